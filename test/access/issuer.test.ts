@@ -7,7 +7,7 @@ import { repositoryRoot } from '../cluster/repository';
 import { superuser } from '../cluster/superuser';
 import { pause, until } from '../cluster/until';
 import { withCluster } from '../cluster/with-cluster';
-import { ways } from './ways-in';
+import { ways } from './protocol-clients';
 
 const TOKEN_SECONDS = 10;
 const ROTATIONS = 4;

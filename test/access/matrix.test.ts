@@ -10,7 +10,7 @@ import { GroveCluster } from '../cluster/grove-cluster';
 import { superuser } from '../cluster/superuser';
 import { pause } from '../cluster/until';
 import { areas, expected, rules, table, visibleAreas, type CallerKind } from './matrix';
-import { ways, type TestCredential } from './ways-in';
+import { ways, type TestCredential } from './protocol-clients';
 
 jest.setTimeout(60_000);
 

@@ -1,5 +1,5 @@
 import { rightNames, type AccessRule } from '@grove/wire';
-import type { OperationName } from './ways-in';
+import type { OperationName } from './protocol-clients';
 
 /** The expected result of each operation under each access rule. Derived from docs/operations/access-control.md, not from the code. */
 

@@ -6,7 +6,7 @@ import { grove } from '../cluster/grove-command';
 import { superuser } from '../cluster/superuser';
 import { until } from '../cluster/until';
 import { sendFourLetterWord } from '../cluster/zookeeper-server';
-import { post, type TestCredential } from './ways-in';
+import { post, type TestCredential } from './protocol-clients';
 
 /** Follows the steps of docs/operations/access-control.md with the CLI. The tests share one cluster and depend on their order. */
 

@@ -3,7 +3,7 @@ import type { Code } from './codes';
 
 /**
  * The expected result of an operation. There is one case per error and one per pair of competing errors. All cases run as an anonymous
- * caller against the same fixture tree (furnished.ts). A failed operation changes nothing, so cases are independent.
+ * caller against the same fixture tree (fixture-tree.ts). A failed operation changes nothing, so cases are independent.
  */
 export interface Case {
   readonly operation: OperationType;

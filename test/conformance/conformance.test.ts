@@ -1,9 +1,9 @@
 import { ErrorCode, encodeOperation, grpcStatusOf } from '@grove/wire';
-import { extensionCases } from './beyond-cases';
+import { extensionCases } from './extension-cases';
 import { create, encoded, type Case } from './cases';
 import { codes, type Code } from './codes';
-import { createFixtureTree } from './furnished';
-import { ConformanceHarness } from './world';
+import { createFixtureTree } from './fixture-tree';
+import { ConformanceHarness } from './harness';
 import { znodeCases } from './znode-cases';
 
 const table: readonly Case[] = [...znodeCases, ...extensionCases];

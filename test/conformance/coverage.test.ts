@@ -1,5 +1,5 @@
 import { OperationField, type OperationType } from '@grove/wire';
-import { extensionCases } from './beyond-cases';
+import { extensionCases } from './extension-cases';
 import { codes, type Code } from './codes';
 import { samples, streamOnly, writes } from './samples';
 import { znodeCases } from './znode-cases';
@@ -9,7 +9,7 @@ import { znodeCases } from './znode-cases';
  * why it cannot occur.
  */
 const table = [...znodeCases, ...extensionCases];
-/** Stream writes that act on the session itself. Tested in at-the-door.test.ts. */
+/** Stream writes that act on the session itself. Tested in admission.test.ts. */
 const ofSession: readonly OperationType[] = ['addAuth', 'close'];
 const operations = [...(Object.keys(samples) as OperationType[]), ...ofSession];
 
@@ -30,31 +30,31 @@ const inStream =
  * Errors caused by the state of the cluster or session, and the operations that they apply to. The comments name the files that test them.
  */
 const situations: Partial<Record<Code, readonly Applies[]>> = {
-  // situations.test.ts, and for addAuth and close at-the-door.test.ts
+  // situations.test.ts, and for addAuth and close admission.test.ts
   SESSIONEXPIRED: [() => true],
   SESSIONMOVED: [(_, way) => way === 'stream'],
   GAP: [(operation, way) => way === 'stream' && isWrite(operation)],
   MARSHALLINGERROR: [(operation) => operation !== 'sync' && operation !== 'close'],
   THROTTLEDOP: [(operation, way) => way === 'stream' || isWrite(operation)],
-  // On a stream, after the response was acknowledged: at-the-door.test.ts.
+  // On a stream, after the response was acknowledged: admission.test.ts.
   OUTCOMEUNKNOWN: [(operation) => isWrite(operation) && operation !== 'close'],
   OPERATIONTIMEOUT: [(operation, way) => way === 'unary' && !isWrite(operation)],
-  // Unary calls: at-the-door.test.ts.
+  // Unary calls: admission.test.ts.
   CONNECTIONLOSS: [() => true],
   AUTHFAILED: [(_, way) => way === 'unary', inStream('addAuth')],
   NOTREADONLY: [(_, way) => way === 'stream'],
-  // rights.test.ts, and for the quotas situations.test.ts
+  // permissions.test.ts, and for the quotas situations.test.ts
   NOAUTH: [
     oneOf('create', 'delete', 'setData', 'multi', 'exists', 'getData', 'getChildren', 'getAllChildrenNumber', 'setAcl', 'getAcl'),
     oneOf('setQuota', 'removeQuota', 'listQuotas'),
   ],
-  // lists-too-long.test.ts
+  // oversized-responses.test.ts
   LISTTOOLONG: [oneOf('getChildren', 'getEphemerals', 'listQuotas')],
   // resumption.test.ts
   COMPACTED: [inStream('setWatches')],
-  // request-ids.test.ts and resumption.test.ts. For an unreachable minZxid, misplaced options and too many identities: at-the-door.test.ts.
+  // request-ids.test.ts and resumption.test.ts. For an unreachable minZxid, misplaced options and too many identities: admission.test.ts.
   BADARGUMENTS: [(operation) => operation !== 'close'],
-  // at-the-door.test.ts
+  // admission.test.ts
   DATATOOLARGE: [(operation, way) => way === 'unary' && isWrite(operation)],
 };
 
@@ -181,7 +181,7 @@ const pairs = operations.flatMap((operation) =>
 /** A combination needs either a test case or a reason why it cannot occur, but not both. */
 function isAccountedFor([operation, code, way]: (typeof pairs)[number]): boolean {
   const hasCase = table.some((line) => line.operation === operation && line[way] === code);
-  // These succeed in situations.test.ts, resumption.test.ts and at-the-door.test.ts.
+  // These succeed in situations.test.ts, resumption.test.ts and admission.test.ts.
   if (code === 'OK') return hasCase || ['removeQuota', 'setWatches', ...ofSession].includes(operation);
   if (given[operation]?.includes(code) === true && !hasCase) return false;
   const isSituation = situations[code]?.some((applies) => applies(operation, way)) === true;

@@ -1,8 +1,8 @@
 import { encodeOperation, type Acl, type MultiPart, type Operation } from '@grove/wire';
 import { OPEN, QUOTA, TOO_LARGE, check, create, multi, read, remove, setData } from './cases';
 import type { Code } from './codes';
-import { createFixtureTree } from './furnished';
-import { ConformanceHarness } from './world';
+import { createFixtureTree } from './fixture-tree';
+import { ConformanceHarness } from './harness';
 
 /**
  * Requests to which several errors apply must return the first in the specified order of checks. The caller is anonymous, and locked znodes

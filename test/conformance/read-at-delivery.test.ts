@@ -1,6 +1,6 @@
 import { decodeWatchResponse, encodeOperation, type Acl, type Operation } from '@grove/wire';
 import { OPEN, create, read, remove, setData } from './cases';
-import { ConformanceHarness, type Session } from './world';
+import { ConformanceHarness, type Session } from './harness';
 
 /** A znode event requires READ permission on the znode at the time of the change. A child event requires READ on the parent. */
 const ANN = 'CN=ann';

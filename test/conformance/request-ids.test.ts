@@ -1,8 +1,8 @@
 import { encodeOperation, type Operation, type OperationType } from '@grove/wire';
 import { create, read } from './cases';
-import { createFixtureTree } from './furnished';
+import { createFixtureTree } from './fixture-tree';
 import { samples, writes } from './samples';
-import { ConformanceHarness } from './world';
+import { ConformanceHarness } from './harness';
 
 /** A unary write that is retried with the same request ID is applied once and returns the original response. */
 const world = new ConformanceHarness(3);

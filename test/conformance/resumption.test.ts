@@ -7,7 +7,7 @@ import {
   type WatchEvent,
 } from '@grove/wire';
 import { create, read, remove, setData } from './cases';
-import { ConformanceHarness, type Session } from './world';
+import { ConformanceHarness, type Session } from './harness';
 
 /** Tests watch events for automatic deletions, values in events, and resuming from before the retained history. */
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);

@@ -2,7 +2,7 @@ import type { WatchCall } from '@grove/engine';
 import { decodeWatchResponse, encodeOperation } from '@grove/wire';
 import { create } from './cases';
 import { nameOf, type Code } from './codes';
-import { ConformanceHarness, type Session } from './world';
+import { ConformanceHarness, type Session } from './harness';
 
 /** Tests the errors of the session lifecycle calls, `Watch`, and the first frame of a stream. */
 type Answered = Code | number;

@@ -1,8 +1,8 @@
 import { encodeOperation, type Operation, type OperationType } from '@grove/wire';
 import { create, encoded, remove } from './cases';
-import { createFixtureTree } from './furnished';
+import { createFixtureTree } from './fixture-tree';
 import { samples, streamOnly, writes } from './samples';
-import { ConformanceHarness, type Session } from './world';
+import { ConformanceHarness, type Session } from './harness';
 
 /**
  * Tests errors that depend on the state of the cluster, session or caller, and so apply to every operation. Combinations that cannot occur

@@ -1,7 +1,7 @@
 import { decodeWatchResponse, encodeOperation, type Operation, type SetWatchesOperation } from '@grove/wire';
 import { OPEN, create, multi, read, remove, setData } from './cases';
 import { cells, type Cell, type Change, type WatchLocation } from './watch-table';
-import { ConformanceHarness, type Session } from './world';
+import { ConformanceHarness, type Session } from './harness';
 
 const REAP_MS = 500;
 const TTL_MS = 700;

@@ -4,7 +4,7 @@ import type { ReplicaStatus } from '../cluster/grove-cluster';
 import { newDataDirectory, repositoryRoot } from '../cluster/repository';
 import { UnaryClient } from '../cluster/unary-client';
 import { until } from '../cluster/until';
-import { FakeStatefulSet, livenessPath, readinessPath, statefulSet } from './acted-stateful-set';
+import { FakeStatefulSet, livenessPath, readinessPath, statefulSet } from './fake-stateful-set';
 import { KubernetesApi } from './kubernetes-api';
 
 describe('three replicas with the environment from the manifests', () => {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { missingWrites } from '../cluster/acknowledged-writes';
 import { newDataDirectory } from '../cluster/repository';
 import { until } from '../cluster/until';
-import { FakeStatefulSet } from './acted-stateful-set';
+import { FakeStatefulSet } from './fake-stateful-set';
 import { KubernetesApi } from './kubernetes-api';
 import { ServiceLoad } from './service-load';
 

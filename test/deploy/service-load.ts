@@ -1,6 +1,6 @@
 import { CallError, UnaryClient } from '../cluster/unary-client';
 import { pause } from '../cluster/until';
-import type { FakeStatefulSet } from './acted-stateful-set';
+import type { FakeStatefulSet } from './fake-stateful-set';
 
 /** Delay before a change in pod readiness affects Service routing. */
 const PROPAGATION_MS = 200;

@@ -6,7 +6,7 @@ import { UnaryClient } from '../cluster/unary-client';
 import { until } from '../cluster/until';
 import { mutated } from './mutation';
 import { SeededRandom } from './seeded-random';
-import { recordedConnection, sendBody, sendMessages, sendRaw } from './socket-doors';
+import { recordedConnection, sendBody, sendMessages, sendRaw } from './socket-senders';
 import { expectThat } from './target';
 import { operationsOf, peerMessages, sessionFrame } from './wire-targets';
 

@@ -1,5 +1,5 @@
-import { parseAcl } from '@grove/cli/dist/acl-text';
-import { CliError } from '@grove/cli/dist/failure';
+import { parseAcl } from '@grove/cli/dist/input/acl-text';
+import { CliError } from '@grove/cli/dist/errors/cli-error';
 import { normalizeAddress, distinguishedName } from '@grove/replica/dist/connections/caller-identity';
 import { readConfiguration } from '@grove/replica/dist/configuration/configuration';
 import { environmentName, settingGroups } from '@grove/replica/dist/configuration/settings';

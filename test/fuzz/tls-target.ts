@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createSecureContext } from 'node:tls';
-import { ConfigurationError } from '@grove/replica/dist/configuration/configuration-mistake';
+import { ConfigurationError } from '@grove/replica/dist/configuration/configuration-error';
 import { readTls } from '@grove/replica/dist/configuration/tls';
 import { expectThat, type Target } from './target';
 

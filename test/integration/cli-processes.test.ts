@@ -7,7 +7,7 @@ import { connect } from '@grove/client';
 import type { GroveClient } from '@grove/client';
 import { startReplica } from '@grove/local';
 import type { CommandResult } from '../cluster/grove-command';
-import { groveCommand, runInTerminal } from '../cluster/typed-command';
+import { groveCommand, runInTerminal } from '../cluster/terminal-command';
 import { until } from '../cluster/until';
 
 /** These tests need a real `grove` process: they cover output errors, signals and terminals. */

@@ -1,5 +1,5 @@
 import { GroveError, connect, type GroveClient } from '@grove/client';
-import { FaultProxy } from '../cluster/cut-off';
+import { FaultProxy } from '../cluster/fault-proxy';
 import type { GroveCluster } from '../cluster/grove-cluster';
 import { CallError, UnaryClient } from '../cluster/unary-client';
 import { pause, until } from '../cluster/until';

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { startReplica } from '@grove/local';
 import { grove } from '../cluster/grove-command';
 import { repositoryRoot } from '../cluster/repository';
-import { groveCommand, keys, runInTerminal } from '../cluster/typed-command';
-import type { TerminalCommand } from '../cluster/typed-command';
+import { groveCommand, keys, runInTerminal } from '../cluster/terminal-command';
+import type { TerminalCommand } from '../cluster/terminal-command';
 
 const GROVE = join(repositoryRoot, 'services', 'cli', 'bin', 'grove.cjs');
 

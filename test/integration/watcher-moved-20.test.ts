@@ -1,5 +1,5 @@
 import { connect, watchStream, type GroveClient, type WatchEvent } from '@grove/client';
-import { FaultProxy } from '../cluster/cut-off';
+import { FaultProxy } from '../cluster/fault-proxy';
 import type { GroveCluster } from '../cluster/grove-cluster';
 import { until } from '../cluster/until';
 import { withCluster } from '../cluster/with-cluster';

@@ -7,7 +7,7 @@ import type { SeededRandom } from './random';
 import type { SimulatedClient } from './simulated-client';
 import type { SimulatedNetwork } from './simulated-network';
 import type { SimulatedReplica } from './simulated-replica';
-import type { ClonedReplicas } from './copies';
+import type { ClonedReplicas } from './cloned-replicas';
 import type { Strays } from './strays';
 import type { Trace } from './trace';
 

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import type { HoldRunStats } from './holding-run';
+import type { HoldRunStats } from './hold-run';
 
 const SEEDS = 10;
 /** First seed. The range includes a seed in which a lock holder is paused for longer than its timeout. */

@@ -1,4 +1,4 @@
-import { HoldRun } from './holding-run';
+import { HoldRun } from './hold-run';
 
 /**
  * Usage: `node test/dist/simulation/holdings.js FROM COUNT [VALIDITY_FACTOR]`. Prints one JSON line per seed and exits at the first

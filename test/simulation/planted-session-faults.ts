@@ -4,7 +4,7 @@ import { LiveReplica } from '@grove/engine/dist/live-replica';
 import { ChangeRequests } from '@grove/engine/dist/membership/change-requests';
 import { replacement } from '@grove/engine/dist/membership/configuration-rules';
 import { PeerProcesses } from '@grove/engine/dist/consensus/peer-processes';
-import { IncarnationAdmission, type IncarnationAdmissionDeps } from '@grove/engine/dist/membership/volume-replacement';
+import { IncarnationAdmission, type IncarnationAdmissionDeps } from '@grove/engine/dist/membership/incarnation-admission';
 import { SessionConnection } from '@grove/engine/dist/clients/session-connection';
 import { WatchTable } from '@grove/tree';
 import { PagedChildren } from '@grove/tree/dist/operations/paged-children';

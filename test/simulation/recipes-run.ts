@@ -1,7 +1,7 @@
 import { TestCluster } from '@grove/engine/dist/testing/test-cluster';
 import type { Cache, Hold, Recipes } from '@grove/recipes';
 import { ProcessHost, SimulatedProcess } from './simulated-process';
-import { CoordinationWorkload } from './teamwork';
+import { CoordinationWorkload } from './coordination-workload';
 
 const REPLICAS = 3;
 const PROCESSES = 4;

@@ -1,6 +1,6 @@
 import { beginRecoveredCluster, readDataDir, type EngineOptions, type RescuedDataDir } from '@grove/engine';
 import { ErrorCode, encodeOperation } from '@grove/wire';
-import { decodeAnswer } from './answer-bytes';
+import { decodeAnswer } from './unary-response';
 import { engineOptionsOf } from './engine-options';
 import { EventQueue, Phase } from './event-queue';
 import { planOf, type SimulationPlan } from './plan';

@@ -1,7 +1,7 @@
 import type { SessionCredentials, UnaryCall } from '@grove/engine';
 import { ErrorCode, encodeOperation, isWrite } from '@grove/wire';
 import type { Operation } from '@grove/wire';
-import { decodeAnswer } from './answer-bytes';
+import { decodeAnswer } from './unary-response';
 import { Phase, type EventQueue } from './event-queue';
 import { bytesOf, textOf, type History, type RequestRecord } from './history';
 import { nextPageOf } from './page-chain';

@@ -1,6 +1,6 @@
 import { FEATURE_LEVEL_NEWEST } from '@grove/tree';
 import { Phase, type EventQueue } from './event-queue';
-import { AS_SUPERUSER } from './membership-asks';
+import { AS_SUPERUSER } from './membership-requests';
 import type { SeededRandom } from './random';
 import type { SimulatedReplica } from './simulated-replica';
 import type { Trace } from './trace';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { FaultProxy } from '../cluster/cut-off';
+import { FaultProxy } from '../cluster/fault-proxy';
 import { GroveCluster } from '../cluster/grove-cluster';
 import { repositoryRoot } from '../cluster/repository';
 import { pause } from '../cluster/until';

@@ -1,7 +1,7 @@
 import { readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { BackupHeader } from './backup-header';
-import { PART_SUFFIX } from './new-file';
+import { PART_SUFFIX } from './atomic-file';
 import { openBackup } from './open-backup';
 import type { OpenedBackup } from './open-backup';
 

@@ -3,7 +3,7 @@ import { constants, crc32, deflateRaw } from 'node:zlib';
 import { CHUNK_HEAD_BYTES, ChunkKind, encodeBeginning, encodeChunkHead, encodeEnd } from './backup-format';
 import type { BackupEnd } from './backup-format';
 import type { BackupHeader } from './backup-header';
-import { AtomicFile } from './new-file';
+import { AtomicFile } from './atomic-file';
 
 const deflate = promisify(deflateRaw);
 

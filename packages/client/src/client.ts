@@ -545,7 +545,7 @@ export class GroveClient {
 
   /**
    * Sends an operation. If `operation` is a function that throws, the promise rejects. Public methods should return this promise directly:
-   * chaining another would reorder continuations (see `received-order.ts`) and cost as much as decoding the response.
+   * chaining another would reorder continuations (see `delivery-order.ts`) and cost as much as decoding the response.
    */
   private call<Type extends OperationType, Value>(
     operation: OperationOf<Type> | (() => OperationOf<Type>),

@@ -1,5 +1,5 @@
 import type { MultiPart, OperationResult } from '@grove/wire';
-import { isSmallView } from './session/small-parts';
+import { isSmallView } from './session/buffer-views';
 
 /** Znode data as accepted by the client: a string (stored as UTF-8), a Buffer, a typed array or an ArrayBuffer. */
 export type DataInput = string | ArrayBufferView | ArrayBufferLike;

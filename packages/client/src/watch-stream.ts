@@ -11,7 +11,7 @@ import type { Endpoints } from './endpoints';
 import { asBuffer, identity, methods, openChannel, toGroveError } from './grpc-channel';
 import { GroveError } from './session';
 import { EndpointRotation } from './session/endpoint-rotation';
-import { detachView, detachEvent } from './session/small-parts';
+import { detachView, detachEvent } from './session/buffer-views';
 import { TIMER_MS_MAX, nodeRandom } from './node-clock';
 import { watchStreamTypes } from './option-types';
 import { channelCredentials } from './tls';

@@ -1,9 +1,9 @@
 import { randomBytes } from 'node:crypto';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { createRequestHandler } from './answer';
-import { ClusterProxy } from './cluster-calls';
-import { RequestGuard } from './guard';
+import { createRequestHandler } from './request-handler';
+import { ClusterProxy } from './cluster-proxy';
+import { RequestGuard } from './request-guard';
 import { readPage } from './page-files';
 import type { Credential, ReplicaTls } from './replica-connection';
 

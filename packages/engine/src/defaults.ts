@@ -7,7 +7,7 @@ import {
   PAGE_BYTES_MAX,
   SUBTREE_DELETIONS_MAX,
 } from '@grove/tree';
-import type { EngineOptions } from './ports';
+import type { EngineOptions } from './options';
 
 /** Production defaults for all options except those that identify the replica and its peers. */
 export const defaultEngineOptions: Omit<EngineOptions, 'replica' | 'initialMembers'> = {

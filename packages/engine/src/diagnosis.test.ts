@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { ErrorCode } from '@grove/wire';
 import type { SessionsPage, SessionsQuery } from '@grove/wire';
-import type { DiagnosisApi, DiagnosisCaller } from './ports';
+import type { DiagnosisApi, DiagnosisCaller } from './api';
 import { TestClient, TestCluster } from './testing/test-cluster';
 
 const ALL: SessionsQuery = { sessionId: 0, owningBelow: '', limit: 0, afterSessionId: 0 };

@@ -3,11 +3,12 @@ import type { ReadOutcome, TreeApi } from '@grove/tree';
 import { ErrorCode, decodeUnaryAnswer, encodeOperation } from '@grove/wire';
 import type { QuotaUse, SessionsPage, SessionsQuery, Traffic, TrafficShare } from '@grove/wire';
 import { sha256 } from '@noble/hashes/sha2';
-import { CallerIdentities, SUPER_IDENTITY } from './admission/caller';
+import { CallerIdentities, SUPER_IDENTITY } from './authentication/caller';
 import { listSessions } from './clients/session-list';
 import { caughtUpMembers } from './inspection';
 import type { LiveReplica } from './live-replica';
-import type { DiagnosisApi, DiagnosisCaller, EngineOptions } from './ports';
+import type { DiagnosisApi, DiagnosisCaller } from './api';
+import type { EngineOptions } from './options';
 
 const SUPERUSER_REQUIRED =
   'this operation requires a superuser: authenticate with a credential, a client certificate or a superuser session ' +

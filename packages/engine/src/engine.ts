@@ -4,40 +4,20 @@ import { ByteWriter, ErrorCode, SessionResponseBuilder, Shortage } from '@grove/
 import type { Lineage, Membership, MembershipChange } from '@grove/wire';
 import { REMOVED } from './client-eviction';
 import { SessionConnection } from './clients/session-connection';
-import { Bootstrap } from './consensus/formation';
-import { OwnStatusMonitor } from './consensus/own-standing';
+import { Bootstrap } from './consensus/bootstrap';
+import { OwnStatusMonitor } from './consensus/own-status-monitor';
 import { decodeControlMessage } from './consensus/peer-codec';
 import { statusByLineage } from './consensus/lineage';
 import { PeerProcesses } from './consensus/peer-processes';
-import { RollbackDetector } from './consensus/promise-memory';
+import { RollbackDetector } from './consensus/rollback-detector';
 import { Diagnosis } from './diagnosis';
 import { EMPTY_INSPECTION, inspect } from './inspection';
 import type { Inspection } from './inspection';
 import { transferLeadership } from './leader-transfer';
 import { LiveReplica } from './live-replica';
-import type {
-  AnswerBytes,
-  Caller,
-  ClientSink,
-  Credential,
-  EngineApi,
-  EngineOptions,
-  EnginePorts,
-  EngineStatus,
-  MembershipCall,
-  PartSink,
-  PeerChannel,
-  PeerIdentity,
-  PeerStatus,
-  SessionCredentials,
-  SessionResult,
-  SessionStream,
-  StreamOptions,
-  UnaryCall,
-  DataDirProgress,
-  WatchCall,
-  WatchSink,
-} from './ports';
+import type { AnswerBytes, Caller, ClientSink, Credential, EngineApi, EngineStatus, MembershipCall, PartSink, SessionCredentials, SessionResult, SessionStream, StreamOptions, UnaryCall, WatchCall, WatchSink } from './api';
+import type { EngineOptions } from './options';
+import type { EnginePorts, PeerChannel, PeerIdentity, PeerStatus, DataDirProgress } from './ports';
 import { RETRY_AFTER_MS } from './reads/freshness';
 import { SnapshotPace } from './snapshot-pace';
 import { Snapshots } from './state/snapshots';

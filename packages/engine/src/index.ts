@@ -1,6 +1,8 @@
+export * from './api';
+export * from './options';
 export * from './ports';
 export { defaultEngineOptions, fixedLimits } from './defaults';
-export { SUPER_IDENTITY } from './admission/caller';
+export { SUPER_IDENTITY } from './authentication/caller';
 export { Engine } from './engine';
 export { beginRecoveredCluster, readDataDir, savedStateLoader } from './state/new-cluster';
 export type { RescuedState, RescuedDataDir } from './state/new-cluster';

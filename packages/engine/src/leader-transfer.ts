@@ -2,7 +2,9 @@ import { votersOf } from '@grove/raft';
 import type { ReplicaId } from '@grove/raft';
 import { ErrorCode } from '@grove/wire';
 import type { LiveReplica } from './live-replica';
-import type { Clock, EngineOptions, SessionResult } from './ports';
+import type { SessionResult } from './api';
+import type { EngineOptions } from './options';
+import type { Clock } from './ports';
 
 const POLL_INTERVAL_MS = 10;
 /** Deadline for a transfer, in election timeouts. It covers the transfer and a new election if the target fails. */

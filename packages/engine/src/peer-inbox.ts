@@ -1,8 +1,8 @@
 import type { Message, ReplicaId } from '@grove/raft';
 import { encodeAppend, encodeControl } from '@grove/wire';
 import type { ControlMessage } from '@grove/wire';
-import type { ClusterPressure } from './admission/cluster-shortage';
-import type { SessionManager } from './clients/session-life';
+import type { ClusterPressure } from './admission/cluster-pressure';
+import type { SessionManager } from './clients/session-lifecycle';
 import type { Consensus } from './consensus/consensus';
 import { decodeAppendMessage, decodeControlMessage, decodeSnapshotMessage } from './consensus/peer-codec';
 import type { ValueInterest } from './delivery/value-interest';

@@ -1,7 +1,8 @@
 import { SnapshotLoader, type TreeApi } from '@grove/tree';
 import { ErrorCode, decodeSavedSnapshotPart, type SavedSnapshotHeader } from '@grove/wire';
 import { defaultEngineOptions } from './defaults';
-import type { EngineOptions, MembershipCall } from './ports';
+import type { MembershipCall } from './api';
+import type { EngineOptions } from './options';
 import { TestClient, TestCluster, create, type TestReplica } from './testing/test-cluster';
 import { treeOptions } from './state/startup';
 

@@ -7,7 +7,8 @@ import type { Lineage } from '@grove/wire';
 import { LINEARIZABLE } from './clients/unary-calls';
 import type { UnaryCalls } from './clients/unary-calls';
 import { clusterMembers } from './membership/configuration-rules';
-import type { Clock, Host, MembershipCall, PartSink, TimerHandle } from './ports';
+import type { MembershipCall, PartSink } from './api';
+import type { Clock, Host, TimerHandle } from './ports';
 import { RETRY_AFTER_MS } from './reads/freshness';
 import type { SnapshotSchedule } from './state/snapshot-schedule';
 import type { Snapshots } from './state/snapshots';
@@ -30,7 +31,7 @@ const SUPERUSER_REQUIRED =
 export interface SavedSnapshotsDeps {
   readonly clusterName: string;
   readonly lineage: Lineage;
-  readonly unary: Pick<UnaryCalls, 'whoCalls' | 'permitsSuperuser' | 'whenFresh'>;
+  readonly unary: Pick<UnaryCalls, 'resolveCaller' | 'permitsSuperuser' | 'whenFresh'>;
   readonly schedule: Pick<SnapshotSchedule, 'want'>;
   readonly snapshots: Pick<Snapshots, 'pin' | 'readChunk' | 'discard'>;
   readonly clock: Clock;

@@ -1,6 +1,6 @@
 import type { LogStore } from '@grove/storage';
 import type { DiskReserve } from './admission/disk-reserve';
-import type { EngineOptions } from './ports';
+import type { EngineOptions } from './options';
 
 /** Lower bound for the size limit of the log retained before a snapshot. */
 const KEPT_BYTES_MIN = 32 * 1024 * 1024;

@@ -14,10 +14,11 @@ import type { ApplyEvents } from './log/apply-loop';
 import { LogClock } from './log/log-clock';
 import { Proposer } from './log/proposer';
 import { VoterClocks } from './log/voter-clocks';
-import type { EngineOptions, EnginePorts } from './ports';
+import type { EngineOptions } from './options';
+import type { EnginePorts } from './ports';
 import { epochAbove } from './state/startup';
 import type { Recovered } from './state/startup';
-import type { FlushScheduler } from './turn-end';
+import type { FlushScheduler } from './flush-scheduler';
 
 /** Per-block callbacks from the write path. */
 export interface BlockEvents {

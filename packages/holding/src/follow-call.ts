@@ -1,8 +1,8 @@
 import type { PartSink, TimerHandle } from '@grove/engine';
 import { encodeHoldersList, type FollowHoldersRequest } from '@grove/wire';
-import type { RecipeServiceDeps } from './parts';
+import type { RecipeServiceDeps } from './deps';
 import { childOf, type DetailedList, type PathQueue, type QueueListener } from './path-queue';
-import { QueueSnapshot } from './place-order';
+import { QueueSnapshot } from './queue-snapshot';
 import type { Failure, Result, CallerAuth } from './ports';
 
 /** The minimum interval between two lists. It grows with the list: 10,000 holders are sent at most every two seconds. */

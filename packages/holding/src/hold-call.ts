@@ -2,13 +2,13 @@ import type { TimerHandle } from '@grove/engine';
 import { canSharePath, parseLockNode } from '@grove/lock-rules';
 import { ErrorCode, type HoldRequest, type HoldResponse, type UnaryAnswer } from '@grove/wire';
 import { CONFIRMATION_TIMEOUT_MS, confirmSession, type Confirmation } from './confirmation';
-import type { LockNodeRef } from './known-places';
-import type { CreatedLockNode, IdAlreadyUsed } from './new-places';
-import type { RecipeServiceDeps } from './parts';
+import type { LockNodeRef } from './lock-node-cache';
+import type { CreatedLockNode, IdAlreadyUsed } from './lock-node-creator';
+import type { RecipeServiceDeps } from './deps';
 import { childOf, type PathQueue, type QueueListener } from './path-queue';
 import type { QueueView } from './path-queues';
-import { deriveLockNodeKeys, type LockNodeKeys } from './place-keys';
-import type { QueueSnapshot } from './place-order';
+import { deriveLockNodeKeys, type LockNodeKeys } from './lock-node-keys';
+import type { QueueSnapshot } from './queue-snapshot';
 import { asAuthenticated, type Failure, type Result, type CallerAuth } from './ports';
 
 type CallOutcome = Pick<UnaryAnswer<'exists'>, 'code' | 'message' | 'retryAfterMs'>;

@@ -1,2 +1,2 @@
-export { RecipeService } from './holding';
+export { RecipeService } from './recipe-service';
 export type { Failure, RecipeServiceEngine, RecipeServicePorts, Result, CallerAuth } from './ports';

@@ -1,6 +1,6 @@
 import type { TimerHandle } from '@grove/engine';
 import { ErrorCode, WatchEventTypeNumber, decodeWatchResponse, type Child, type GetChildrenResult, type UnaryAnswer } from '@grove/wire';
-import { QueueSnapshot } from './place-order';
+import { QueueSnapshot } from './queue-snapshot';
 import type { Failure, RecipeServicePorts, Result, CallerAuth } from './ports';
 import type { TreeCalls } from './tree-calls';
 

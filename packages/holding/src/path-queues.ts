@@ -1,7 +1,7 @@
 import { sha256 } from '@noble/hashes/sha2';
 import { ErrorCode, encodeUtf8 } from '@grove/wire';
 import { PathQueue } from './path-queue';
-import type { QueueSnapshot } from './place-order';
+import type { QueueSnapshot } from './queue-snapshot';
 import { asAuthenticated, type RecipeServicePorts, type Result, type CallerAuth } from './ports';
 import type { TreeCalls } from './tree-calls';
 

@@ -1,5 +1,5 @@
 import { ErrorCode, decodeUtf8, encodeUtf8, type HoldResponse } from '@grove/wire';
-import { RecipeTestCluster, idOf, tokenOf } from './world.testkit';
+import { RecipeTestCluster, idOf, tokenOf } from './recipe-cluster.testkit';
 
 const NO_BYTES = new Uint8Array(0);
 const znodeOf = (response: HoldResponse): string => (response.state === 'lost' ? '' : response.znode);

@@ -2,7 +2,7 @@ import { ErrorCode, POLICY_ACL, POLICY_PATH, decodeUtf8, encodePolicy, encodeUtf
 import type { SessionResult } from '@grove/engine';
 import { TestClient, create } from '../../engine/src/testing/test-cluster';
 import type { CallerAuth } from './index';
-import { RecipeTestCluster, idOf, tokenOf } from './world.testkit';
+import { RecipeTestCluster, idOf, tokenOf } from './recipe-cluster.testkit';
 
 const TIMEOUT_MS = 4_000;
 const ROOT: CallerAuth = { caller: { identities: ['x509:CN=root'] }, credentials: [] };

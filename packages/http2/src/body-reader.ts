@@ -1,5 +1,5 @@
 import type { MessageEvents, MessageFault } from './message-reader';
-import type { ReassemblyShare } from './unfinished';
+import type { ReassemblyShare } from './reassembly-budget';
 
 /** The buffer grows to this multiple of the bytes received so far. */
 const GROWTH_FACTOR = 2;

@@ -1,5 +1,5 @@
 import type { Duplex } from 'node:stream';
-import { ResetStreams } from './broken-streams';
+import { ResetStreams } from './reset-streams';
 import type { ByteCall, CallEvents } from './call';
 import {
   flag,
@@ -22,10 +22,10 @@ import { Keepalive } from './keepalive';
 import { OpenCall, type CallOwner } from './open-call';
 import { Outbox } from './outbox';
 import { errorCode, ProtocolError, type ErrorCode } from './protocol-error';
-import type { Reader, ReadScheduler } from './reading-turns';
+import type { Reader, ReadScheduler } from './read-scheduler';
 import { isValidRequest } from './request-fields';
 import { SendLimits, SendQueue } from './send-queue';
-import { ReassemblyShare, type ReassemblyBudget } from './unfinished';
+import { ReassemblyShare, type ReassemblyBudget } from './reassembly-budget';
 
 export interface ConnectionOptions {
   /** Flow-control window, per stream and for the connection, in bytes. At least 65,535. */

@@ -1,5 +1,5 @@
 import { errorCode, ProtocolError } from './protocol-error';
-import type { ReassemblyShare } from './unfinished';
+import type { ReassemblyShare } from './reassembly-budget';
 
 /**
  * Far above the header size limit of a call. To reject only that call, the entire block must still be decoded, so that both HPACK tables

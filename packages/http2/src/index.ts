@@ -3,6 +3,6 @@ export { type ByteCall, type CallEvents } from './call';
 export { BodyReader } from './body-reader';
 export { MessageReader, type MessageEvents, type MessageFault } from './message-reader';
 export { type HeaderField, type Headers } from './header-fields';
-export { ReadScheduler } from './reading-turns';
+export { ReadScheduler } from './read-scheduler';
 export { errorCode, ProtocolError } from './protocol-error';
-export { ReassemblyShare, type ReassemblyBudget } from './unfinished';
+export { ReassemblyShare, type ReassemblyBudget } from './reassembly-budget';

@@ -1,4 +1,4 @@
-import type { ReassemblyShare } from './unfinished';
+import type { ReassemblyShare } from './reassembly-budget';
 
 /** Each message is preceded by a 1-byte compressed flag and a 4-byte length (gRPC over HTTP/2, "Length-Prefixed-Message"). */
 export const MESSAGE_PREFIX_BYTES = 5;

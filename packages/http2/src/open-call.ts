@@ -7,7 +7,7 @@ import { MessageReader, type MessageEvents, type MessageFault } from './message-
 import type { Outbox } from './outbox';
 import { errorCode, type ErrorCode } from './protocol-error';
 import type { SendQueue } from './send-queue';
-import type { ReassemblyShare } from './unfinished';
+import type { ReassemblyShare } from './reassembly-budget';
 
 const noBytes = Buffer.alloc(0);
 const noTrailers: readonly HeaderField[] = [];

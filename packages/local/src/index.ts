@@ -2,6 +2,6 @@ export { startCluster, startReplica } from './start-cluster';
 export type { ClusterOptions, LocalCluster, LocalReplica, ReplicaOptions } from './local-cluster';
 export type { ReplicaSettings } from './replica-process';
 export { StartError } from './start-error';
-export { startAtTerminal } from './start-at-terminal';
-export type { StartInvocation, StartTerminal } from './start-at-terminal';
+export { startAtTerminal } from './start-command';
+export type { StartInvocation, StartTerminal } from './start-command';
 export { startUsage } from './start-options';

@@ -2,11 +2,11 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { host, membersOf, portsOf, type ClusterLayout } from './addresses';
-import { replicaDataDir } from './data-folder';
+import { replicaDataDir } from './data-directory';
 import { eachLine } from './log-lines';
 import { replicaProgram } from './replica-program';
 import { StartError } from './start-error';
-import type { Lifeline } from './temporary-folder';
+import type { Lifeline } from './temporary-directory';
 
 /** Replica settings, keyed by flag name without the leading dashes. */
 export type ReplicaSettings = Readonly<Record<string, string | number | boolean>>;

@@ -1,14 +1,14 @@
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { addressesOf, replicaNumbers, portsOf } from './addresses';
-import { readClusterLayout, deleteClusterData, writeClusterLayout } from './data-folder';
+import { readClusterLayout, deleteClusterData, writeClusterLayout } from './data-directory';
 import { claimFreePorts, claimPorts, type ClaimedPorts } from './free-ports';
 import type { ClusterOptions, LocalCluster, LocalReplica, ReplicaOptions } from './local-cluster';
 import { ReplicaHandle, type ClusterContext } from './replica-handle';
 import type { ClusterSetup } from './replica-process';
 import { leadingTerm } from './replica-status';
 import { StartError } from './start-error';
-import { TemporaryDirectory } from './temporary-folder';
+import { TemporaryDirectory } from './temporary-directory';
 
 const replicasDefault = 3;
 const startTimeoutMsDefault = 30_000;

@@ -3,7 +3,7 @@ import { ErrorCode } from '@grove/client';
 import type { DataInput, GroveClient } from '@grove/client';
 import { LockQueue } from '@grove/lock-rules';
 import { afterAccessChange } from './access-changes';
-import type { LockType } from './contenders';
+import type { LockType } from './lock-types';
 import { endsSession, hasCode } from './errors';
 import { Hold } from './hold';
 import type { Sessions } from './sessions';

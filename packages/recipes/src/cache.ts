@@ -5,7 +5,7 @@ import { CachedZnodes } from './cached-znodes';
 import type { CacheChange, CachedZnode } from './cached-znodes';
 import { hasCode } from './errors';
 import type { Sessions } from './sessions';
-import { SetupLoop } from './standing';
+import { SetupLoop } from './setup-loop';
 import { Deadline, abortable } from './waiting';
 import type { WaitOptions } from './waiting';
 import { checkedPath } from './znodes';

@@ -2,7 +2,7 @@ import { ErrorCode, checkFunction } from '@grove/client';
 import { LockQueue } from '@grove/lock-rules';
 import { acquire, listChildNames } from './acquire';
 import type { HoldOptions } from './acquire';
-import { exclusiveLock } from './contenders';
+import { exclusiveLock } from './lock-types';
 import { hasCode } from './errors';
 import type { Hold } from './hold';
 import type { Sessions } from './sessions';

@@ -2,7 +2,7 @@ import { ErrorCode, checkFunction } from '@grove/client';
 import { acquire } from './acquire';
 import type { HoldOptions } from './acquire';
 import { textOf } from './cached-znodes';
-import { exclusiveLock } from './contenders';
+import { exclusiveLock } from './lock-types';
 import { endsSession, hasCode } from './errors';
 import { withHold } from './hold';
 import type { Hold } from './hold';

@@ -3,7 +3,7 @@ import type { DataInput, GroveClient, WatchHandle } from '@grove/client';
 import { afterAccessChange } from './access-changes';
 import { acquire, listChildNames } from './acquire';
 import { textOf } from './cached-znodes';
-import { exclusiveLock } from './contenders';
+import { exclusiveLock } from './lock-types';
 import { endsSession, hasCode } from './errors';
 import type { Hold } from './hold';
 import { QueueCall } from './queue-call';

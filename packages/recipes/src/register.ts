@@ -3,7 +3,7 @@ import { ErrorCode, bytesOf } from '@grove/client';
 import type { DataInput, GroveClient } from '@grove/client';
 import { endsSession, hasCode } from './errors';
 import type { Sessions } from './sessions';
-import { SetupLoop } from './standing';
+import { SetupLoop } from './setup-loop';
 import { readAndWatch } from './waiting';
 import { checkedPath, createWithParents, retryThrottled, remove } from './znodes';
 

@@ -2,7 +2,7 @@ import { setMaxListeners } from 'node:events';
 import { ErrorCode, GroveError, checkFunction } from '@grove/client';
 import type { Acl, GroveClient, SessionState } from '@grove/client';
 import { endsSession } from './errors';
-import { abortable } from './unless';
+import { abortable } from './abortable';
 
 /**
  * The I/O dependencies of {@link Sessions}. The simulator provides its own.

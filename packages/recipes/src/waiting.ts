@@ -4,7 +4,7 @@ import type { GroveClient, Stat, WatchEventType } from '@grove/client';
 import { afterAccessChange } from './access-changes';
 import { WaitTimeoutError, hasCode } from './errors';
 import { isSessionEnded } from './sessions';
-import { abortable } from './unless';
+import { abortable } from './abortable';
 
 export { abortable };
 

@@ -13,7 +13,7 @@ export {
   type OpenedBlock,
 } from './block-codec';
 export { MemoryKeyValueStore, type MemoryDiskOptions } from './testing/memory-key-value-store';
-export { MemoryTailMarkerFile } from './testing/memory-witness-file';
+export { MemoryTailMarkerFile } from './testing/memory-tail-marker-file';
 export { CallbackQueue, type DiskOperation, type DiskScheduler } from './testing/scheduling';
 export { journalRecordBytes, readJournalHeader, readJournalRecords, decodeJournalMark, type JournalMark } from './journal-codec';
 export { JournaledStore, type JournaledStoreOptions } from './journaled-store';
@@ -22,6 +22,6 @@ export { LogStore, type LogStoreOptions, type OpenedLog } from './log-store';
 export { openChunk, sealChunk, type OpenedChunk, type SnapshotInfo } from './snapshot-codec';
 export { SnapshotStore, type PartialSnapshot, type SnapshotStoreOptions } from './snapshot-store';
 export { SnapshotWriter } from './snapshot-writer';
-export { SegmentedStore } from './stretched-store';
-export { SerialQueue } from './one-at-a-time';
-export { decodeTailMarker } from './witness-codec';
+export { SegmentedStore } from './segmented-store';
+export { SerialQueue } from './serial-queue';
+export { decodeTailMarker } from './tail-marker-codec';

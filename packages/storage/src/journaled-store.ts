@@ -13,7 +13,7 @@ import {
 } from './journal-codec';
 import { crc32c } from './crc32c';
 import { ALL_END, ALL_START, LogKey, sameKey } from './log-keys';
-import { SerialQueue } from './one-at-a-time';
+import { SerialQueue } from './serial-queue';
 import { JOURNAL_PAGE_BYTES, type JournalFile, type KeyValueOp, type KeyValueRow, type KeyValueStore, type ScanRange } from './ports';
 import { CHECKSUM_BYTES } from './record-codec';
 

@@ -6,7 +6,7 @@ import { LogStore, type LogStoreOptions, type OpenedLog } from './log-store';
 import { CallbackQueue } from './testing/scheduling';
 import { MemoryJournalFile } from './testing/memory-journal-file';
 import { MemoryKeyValueStore } from './testing/memory-key-value-store';
-import { MemoryTailMarkerFile } from './testing/memory-witness-file';
+import { MemoryTailMarkerFile } from './testing/memory-tail-marker-file';
 
 /** Fixtures for the log store tests: a simulated machine and sample blocks. */
 

@@ -4,7 +4,7 @@ import type { Lineage } from '@grove/wire';
 import { endOf, LOG_ORIGIN, openBlock, previousChainOf } from './block-codec';
 import { BlockIndex, indexed, type IndexedBlock } from './block-index';
 import { ALL_END, ALL_START, blockKey, LogKey } from './log-keys';
-import { emptyLogOf, verifyLog, type VerifiedLog } from './log-proof';
+import { emptyLogOf, verifyLog, type VerifiedLog } from './log-verification';
 import type { KeyValueOp, KeyValueStore, TailMarkerFile } from './ports';
 import {
   encodeConfigRecord,
@@ -16,8 +16,8 @@ import {
   encodeText,
   type DataDirectoryIdentity,
 } from './record-codec';
-import type { TailMarker } from './witness-codec';
-import { TailMarkerWriter } from './witness-writer';
+import type { TailMarker } from './tail-marker-codec';
+import { TailMarkerWriter } from './tail-marker-writer';
 import { WriteQueue } from './write-queue';
 
 export interface LogStoreOptions {

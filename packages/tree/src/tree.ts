@@ -22,7 +22,7 @@ import { ZnodeReaper } from './operations/znode-reaper';
 import { SnapshotWriter } from './snapshot/snapshot-writer';
 import { recomputeDigest } from './snapshot/state-audit';
 import { Compaction } from './state/compaction';
-import { estimateMemory } from './state/memory-count';
+import { estimateMemory } from './state/memory-usage';
 import { REQUEST_ID_BYTES, type OperationHash } from './state/request-ids';
 import type { Session } from './state/session-table';
 import { CONFIG_ROW, TreeState, type Checkpoint } from './state/tree-state';

@@ -1,7 +1,7 @@
 import { grove } from '../src/generated/grove';
 import * as wire from './index';
-import { ByteReader } from './byte-reader';
-import { readStat } from './stat';
+import { ByteReader } from './encoding/byte-reader';
+import { readStat } from './client/stat';
 import type { Operation, OperationType, UnaryKind } from './index';
 import { randomValues } from './testing/random-values';
 

@@ -1,8 +1,8 @@
 // This path must resolve from both src/ and dist/, because the compiler does not copy JavaScript.
 import { grove } from '../src/generated/grove';
-import type { WatchRequest } from './watch';
-import { WatchEventTypeNumber, eventTypeName } from './watch';
-import type { WatchEventType } from './watch';
+import type { WatchRequest } from './client/watch';
+import { WatchEventTypeNumber, eventTypeName } from './client/watch';
+import type { WatchEventType } from './client/watch';
 
 /**
  * Codecs for infrequent messages, built on the generated code. Only this file and tests use generated types. Decoders return null for

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { digestIdentity } from '@grove/client';
-import { formatAcl, parseAcl } from './acl-text';
+import { formatAcl, parseAcl } from './input/acl-text';
 import { newCliFixture, ok } from './run-grove.testkit';
 import type { CliFixture } from './run-grove.testkit';
 

@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { GroveClient } from '@grove/client';
-import { overwriteData, refuseEphemeral } from './overwrite-data';
+import { overwriteData, refuseEphemeral } from './client/overwrite-data';
 import { newCliFixture } from './run-grove.testkit';
 import type { CliFixture } from './run-grove.testkit';
 

@@ -1,2 +1,2 @@
 export { run } from './program';
-export type { Terminal } from './terminal';
+export type { Terminal } from './output/terminal';

@@ -1,8 +1,8 @@
 import { closeSync } from 'node:fs';
 import { isatty } from 'node:tty';
 import { run } from './program';
-import { exitOnOutputError, outputFlushed } from './standard-output';
-import { processTerminal } from './terminal';
+import { exitOnOutputError, outputFlushed } from './output/standard-output';
+import { processTerminal } from './output/terminal';
 
 /** Entry point of the `grove` command. */
 export function main(): void {

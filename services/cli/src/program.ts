@@ -1,6 +1,6 @@
 import { startAtTerminal, startUsage } from '@grove/local';
 import { Command, CommanderError } from 'commander';
-import { addAccessCommands } from './access-commands';
+import { addAccessCommands } from './commands/access-commands';
 import { addAclCommands } from './commands/acl-commands';
 import { addCopyCommands } from './commands/copy-commands';
 import type { Environment, ToAction } from './commands/declaration';
@@ -8,17 +8,17 @@ import { addGlobalOptions } from './commands/global-options';
 import { addMemberCommands } from './commands/member-commands';
 import { addQuotaCommands } from './commands/quota-commands';
 import { addZnodeReadCommands, addZnodeWriteCommands } from './commands/znode-commands';
-import { addConsoleCommand } from './console-command';
-import { Interrupted, newContext } from './context';
-import type { Context, GlobalOptions } from './context';
-import { addDiagnosisCommands } from './diagnosis-commands';
-import { CliError, formatError } from './failure';
-import { addLockCommands } from './lock-commands';
-import { colored } from './screen/piece';
-import { screenOf } from './screen/screen';
-import { addShellCommands } from './shell-commands';
-import { addSnapshotCommands } from './snapshot-commands';
-import type { Terminal } from './terminal';
+import { addConsoleCommand } from './commands/console-command';
+import { Interrupted, newContext } from './client/context';
+import type { Context, GlobalOptions } from './client/context';
+import { addDiagnosisCommands } from './commands/diagnosis-commands';
+import { CliError, formatError } from './errors/cli-error';
+import { addLockCommands } from './commands/lock-commands';
+import { colored } from './output/piece';
+import { screenOf } from './output/screen';
+import { addShellCommands } from './commands/shell-commands';
+import { addSnapshotCommands } from './commands/snapshot-commands';
+import type { Terminal } from './output/terminal';
 import { version } from './version';
 
 const programHelp = `

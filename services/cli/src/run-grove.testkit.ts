@@ -5,7 +5,7 @@ import { connect } from '@grove/client';
 import type { GroveClient } from '@grove/client';
 import { FakeServer } from '../../../packages/client/src/testing/fake-server';
 import { run } from './program';
-import type { Terminal } from './terminal';
+import type { Terminal } from './output/terminal';
 
 /** The exit code and output of a command. */
 export interface RunResult {

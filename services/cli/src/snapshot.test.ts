@@ -6,8 +6,8 @@ import { SavedState, openBackup } from '@grove/backup';
 import { Feature } from '@grove/tree';
 import type { FakeSnapshot } from '../../../packages/client/src/testing/fake-server';
 import { TreeDriver } from '../../../packages/tree/src/testing/tree-driver';
-import { planRestore } from './restore/restore-plan';
-import { writeRestored } from './restore/write-restored';
+import { planRestore } from './backup/restore-plan';
+import { writeRestored } from './backup/write-restored';
 import { newCliFixture, ok } from './run-grove.testkit';
 import type { CliFixture, RunResult, RunOptions } from './run-grove.testkit';
 

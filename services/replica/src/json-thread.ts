@@ -1,5 +1,5 @@
 import { GrpcStatus } from '@grove/wire';
-import { LazyWorker, RequestTooLargeError, workerScriptPath } from './asked-thread';
+import { LazyWorker, RequestTooLargeError, workerScriptPath } from './lazy-worker';
 import type { JsonConversionResult, JsonConversionRequest, JsonTask } from './json-worker';
 
 /** Long enough to keep the worker running for a script that polls every minute. */

@@ -2,12 +2,12 @@
 import { Engine } from '@grove/engine';
 import { openStores } from './disk/stores';
 import { BackgroundThreads } from './process/background-threads';
-import { startBufferGcTrigger } from './process/garbage';
+import { startBufferGcTrigger } from './process/buffer-gc-trigger';
 import { setUpV8 } from './process/v8-settings';
 import { runRecovery } from './recovery/run-recovery';
 import { runReplica } from './replica-process';
 import { runWorker } from './workers/run-worker';
-import { WORKER_ARGUMENT } from './workers/worker-orders';
+import { WORKER_ARGUMENT } from './workers/worker-protocol';
 
 setUpV8();
 startBufferGcTrigger();

@@ -1,4 +1,4 @@
-import { LazyWorker, workerScriptPath } from './asked-thread';
+import { LazyWorker, workerScriptPath } from './lazy-worker';
 import type { ReflectionWorkerResponse, ReflectionWorkerRequest } from './reflection-worker';
 
 /** Keeps the worker running between requests, because tools send many in a row. */

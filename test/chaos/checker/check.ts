@@ -12,7 +12,7 @@ import { checkRegisters } from './rules/registers';
 import { checkRequestIds } from './rules/request-ids';
 import { checkSequentials } from './rules/sequentials';
 import { checkSessionOrder } from './rules/session-order';
-import { checkTimestamps } from './rules/stamps';
+import { checkTimestamps } from './rules/timestamps';
 import { checkUnknownOutcomes } from './rules/unknown-outcomes';
 import { checkHeldWatches } from './rules/held-watches';
 import { checkWatches } from './rules/watches';

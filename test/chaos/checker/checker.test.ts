@@ -2,8 +2,8 @@ import { check } from './check';
 import { goodHistory } from './good-history.testkit';
 import { History, isWrite, type Line } from './history';
 import { answers, callOf, isGood, withoutZxid, type AnswerLine } from './history-edits.testkit';
-import { defects } from './mistakes.testkit';
-import { operationDefects } from './operation-mistakes.testkit';
+import { defects } from './defects.testkit';
+import { operationDefects } from './operation-defects.testkit';
 import { RULES, type Rule } from './report';
 
 const SEEDS = [1, 2];

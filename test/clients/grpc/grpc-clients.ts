@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { repositoryRoot } from '../../cluster/repository';
 import type { ForeignClient } from '../foreign-client';
-import { cachedBuild, runBuildCommand } from '../kept-folder';
+import { cachedBuild, runBuildCommand } from '../build-cache';
 import { pythonWith } from '../python-environment';
 import { runProgram, type Program } from '../zookeeper/run-program';
-import { refused } from './h2spec-refused';
+import { refused } from './h2spec-expected-failures';
 import { startInteropServer } from './interop-server';
 
 const HERE = join(repositoryRoot, 'test', 'clients', 'grpc');
@@ -47,7 +47,7 @@ export const grpcClients: readonly ForeignClient[] = [
 ];
 
 function h2spec(): Prepared {
-  const list = join(HERE, 'h2spec-refused.ts');
+  const list = join(HERE, 'h2spec-expected-failures.ts');
   const kept = cachedBuild('h2spec', [], (folder) => runBuildCommand('go', ['install', H2SPEC], folder, { GOBIN: folder }));
   if ('missing' in kept) return kept;
   return {

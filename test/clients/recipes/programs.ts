@@ -2,7 +2,7 @@ import { cpSync, mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { repositoryRoot } from '../../cluster/repository';
 import { fetchedZooKeeper } from '../../cluster/zookeeper-jars';
-import { cachedBuild, runBuildCommand } from '../kept-folder';
+import { cachedBuild, runBuildCommand } from '../build-cache';
 import { pythonWith } from '../python-environment';
 
 const HERE = join(repositoryRoot, 'test', 'clients', 'recipes');

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { repositoryRoot } from '../../cluster/repository';
 import { fetchedJars, fetchedZooKeeper, installedZooKeeper } from '../../cluster/zookeeper-jars';
 import type { ForeignClient } from '../foreign-client';
-import { cachedBuild, runBuildCommand } from '../kept-folder';
+import { cachedBuild, runBuildCommand } from '../build-cache';
 import { pythonWith } from '../python-environment';
 import { KAFKA_FOLDER, kafkaMessages, securedKafkaMessages } from './kafka/kafka-messages';
 import { runProgram, type Program } from './run-program';

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { grove } from '../../cluster/grove-command';
 import { recover } from '../../cluster/recover-command';
 import { Login } from './access-policy';
-import { BACKUP_FILE } from './kept-state';
+import { BACKUP_FILE } from './recorded-state';
 import { listAll, persistentContents, type Listing } from './listing';
 import { connectAs, openRecording, start, SUPERUSER_AUTH } from './recorded-cluster';
 

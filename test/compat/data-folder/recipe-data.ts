@@ -1,7 +1,7 @@
 import type { Recipes } from '@grove/recipes';
 import { hold, type HoldRequest } from '../hold-call';
 import { Login } from './access-policy';
-import type { RecordedHold } from './kept-state';
+import type { RecordedHold } from './recorded-state';
 
 const CENTURY_MS = 100 * 365 * 86_400_000;
 const base64 = (text: string): string => Buffer.from(text).toString('base64');

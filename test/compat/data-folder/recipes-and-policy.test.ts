@@ -4,7 +4,7 @@ import { FEATURE_LEVEL_NEWEST } from '@grove/tree';
 import type { GroveCluster } from '../../cluster/grove-cluster';
 import { hold } from '../hold-call';
 import { Login } from './access-policy';
-import type { RecordedHold } from './kept-state';
+import type { RecordedHold } from './recorded-state';
 import { listAll } from './listing';
 import { connectAs, openRecording, start, SUPERUSER_AUTH } from './recorded-cluster';
 

@@ -5,7 +5,7 @@ import { GroveCluster } from '../../cluster/grove-cluster';
 import { repositoryRoot } from '../../cluster/repository';
 import { unpack, writeDirectory, type Files } from '../pack';
 import { recordedFile } from '../release';
-import { SUPERUSER, type RecordedState } from './kept-state';
+import { SUPERUSER, type RecordedState } from './recorded-state';
 
 export const DAY_MS = 86_400_000;
 export const SUPERUSER_AUTH = { scheme: 'digest', credential: `${SUPERUSER.user}:${SUPERUSER.password}` } as const;

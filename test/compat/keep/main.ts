@@ -3,7 +3,7 @@ import { dirname } from 'node:path';
 import { parseArgs } from 'node:util';
 import { pack } from '../pack';
 import { recordedFile } from '../release';
-import { recordDataDirectories } from './data-folder';
+import { recordDataDirectories } from './data-directory';
 import { bundlePrograms } from './programs';
 
 const USAGE =

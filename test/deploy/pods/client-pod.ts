@@ -1,6 +1,6 @@
 import { fork, type ChildProcess } from 'node:child_process';
 import type { LoadOrder, LoadReport } from './load-report';
-import type { FakeKubernetes } from './acted-kubernetes';
+import type { FakeKubernetes } from './fake-kubernetes';
 import { Sandbox } from './sandbox';
 
 /** A pod that runs the load-generating clients. */

@@ -1,4 +1,4 @@
-import { testScenarios } from './acted-scenarios';
+import { testScenarios } from './scenario-runner';
 
 testScenarios('pods that are replaced', {}, ['rollout restart', 'drain all nodes at once', 'lose the node of the leader with its volume']);
 

@@ -1,4 +1,4 @@
-import { testScenarios } from './acted-scenarios';
+import { testScenarios } from './scenario-runner';
 
 testScenarios('pods with IPv6 alone, in another namespace', { family: 'IPv6', namespace: 'coordination' }, [
   'apply',

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { FakeKubernetes, type ClusterOptions } from './acted-kubernetes';
+import { FakeKubernetes, type ClusterOptions } from './fake-kubernetes';
 import { ClientPod } from './client-pod';
 import type { LoadReport } from './load-report';
 import { scenarios, type ScenarioName } from './scenarios';

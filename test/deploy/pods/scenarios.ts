@@ -1,4 +1,4 @@
-import type { FakeKubernetes } from './acted-kubernetes';
+import type { FakeKubernetes } from './fake-kubernetes';
 import type { ClientPod } from './client-pod';
 
 /** Operator actions and failures to run under client load. Each starts with three replicas, except for the scale-down from five. */

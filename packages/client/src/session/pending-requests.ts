@@ -1,7 +1,7 @@
 import { OperationField, decodeResult, operationTypeOf } from '@grove/wire';
 import type { AnswerView, OperationSlice, OperationResult, OperationType } from '@grove/wire';
-import type { AnswerTaker } from './received-order';
-import { RETAINED_BYTES_MIN } from './small-parts';
+import type { AnswerTaker } from './delivery-order';
+import { RETAINED_BYTES_MIN } from './buffer-views';
 
 const noBytes: Uint8Array = new Uint8Array(0);
 /** Results above this size get their own copy instead of sharing one. */

@@ -12,12 +12,12 @@ import { EndpointRotation } from './endpoint-rotation';
 import { Answer, CallbackRequest, PendingRequests } from './pending-requests';
 import type { PendingRequest, RequestCallback } from './pending-requests';
 import type { ClientClock, ClientConnection, ClientRandom, ClientTransport, TimerHandle } from './ports';
-import { DeliveryOrder } from './received-order';
-import type { AnswerTaker } from './received-order';
+import { DeliveryOrder } from './delivery-order';
+import type { AnswerTaker } from './delivery-order';
 import { Confirmation } from './session-state';
 import type { SessionState, StateListener } from './session-state';
 import type { SessionOptions } from './session-options';
-import { detachEvent } from './small-parts';
+import { detachEvent } from './buffer-views';
 import { WatchRegistry } from './watch-registry';
 
 /** Target size of a frame. A single request may exceed it, up to the server's limit. */

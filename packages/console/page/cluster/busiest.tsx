@@ -1,8 +1,8 @@
 import type { ComponentChildren, JSX } from 'preact';
 import type { Rate, TrafficRates } from '../../src/diagnosis';
-import { PathLink } from '../parts';
+import { PathLink } from '../components';
 import { hashOf } from '../route';
-import { rateText } from './texts';
+import { rateText } from './rate-format';
 
 const SHOWN = 8;
 /** Rows with less than this fraction of the top row's traffic are hidden. */

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import type { Activity } from './activity';
 import { LineChart } from './line-chart';
-import { latencyText, rateText } from './texts';
+import { latencyText, rateText } from './rate-format';
 
 const MINUTE_MS = 60_000;
 

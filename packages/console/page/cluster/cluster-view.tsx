@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import { isResponding, type ClusterOverview } from '../../src/diagnosis';
-import { ErrorNote } from '../parts';
+import { ErrorNote } from '../components';
 import { Busiest } from './busiest';
 import { Charts } from './charts';
 import { FindingList } from './finding-list';

@@ -2,7 +2,7 @@ import type { JSX } from 'preact';
 import type { ClusterMember } from '@grove/wire';
 import type { ProbedReplica } from '../../src/diagnosis';
 import { duration, formatCount } from '../human';
-import { Bytes } from '../parts';
+import { Bytes } from '../components';
 import { memberState } from './member-state';
 import type { ClusterPoll } from './use-cluster';
 

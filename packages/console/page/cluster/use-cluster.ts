@@ -2,9 +2,9 @@ import { useRef, useState } from 'preact/hooks';
 import { laggingReplicas, highestCommitIndex, isResponding, diagnoseCluster, overviewOf } from '../../src/diagnosis';
 import type { ProbedReplica, ClusterFinding, ClusterOverview } from '../../src/diagnosis';
 import { ActivityLog, type Activity } from './activity';
-import { queryReplica, clusterMembers } from './ask-replicas';
+import { queryReplica, clusterMembers } from './query-replicas';
 import { examinationOf, statusOf, type ExaminationJson, type StatusJson } from './examination-json';
-import { usePolling } from './use-repeatedly';
+import { usePolling } from './use-polling';
 
 const POLL_INTERVAL_MS = 2_000;
 /** Poll interval while another view is open. */

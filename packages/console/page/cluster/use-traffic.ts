@@ -1,8 +1,8 @@
 import { useState } from 'preact/hooks';
 import { trafficRates, type TrafficRates } from '../../src/diagnosis';
-import { queryReplicas } from './ask-replicas';
+import { queryReplicas } from './query-replicas';
 import { trafficOf, type TrafficJson } from './examination-json';
-import { usePolling } from './use-repeatedly';
+import { usePolling } from './use-polling';
 
 const POLL_INTERVAL_MS = 5_000;
 /** Request more rows than are shown: a path can rank low on each replica but high in total. */

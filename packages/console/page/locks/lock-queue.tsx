@@ -1,7 +1,7 @@
 import { useEffect, useRef } from 'preact/hooks';
 import type { JSX } from 'preact';
 import { formatCount } from '../human';
-import { Ago, ErrorNote, PathLink } from '../parts';
+import { Ago, ErrorNote, PathLink } from '../components';
 import { hashOf } from '../route';
 import type { Holder } from './follow-holders';
 import { shortPath } from './short-path';

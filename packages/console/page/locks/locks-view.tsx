@@ -1,7 +1,7 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { JSX } from 'preact';
 import { go } from '../route';
-import { LockPicker } from './lock-choice';
+import { LockPicker } from './lock-picker';
 import { LockQueue } from './lock-queue';
 import { rememberLock } from './recent-locks';
 

@@ -1,5 +1,5 @@
 import { useRef, useState } from 'preact/hooks';
-import { LOW_DUTY_CYCLE, usePolling } from '../cluster/use-repeatedly';
+import { LOW_DUTY_CYCLE, usePolling } from '../cluster/use-polling';
 import { readSessions } from '../sessions/read-sessions';
 import type { Queue } from './follow-holders';
 

@@ -1,6 +1,6 @@
 import { addSession, type KnownSession } from '../../src/diagnosis';
 import type { ProbeFailure } from '../../src/diagnosis';
-import { queryReplica, clusterMembers } from '../cluster/ask-replicas';
+import { queryReplica, clusterMembers } from '../cluster/query-replicas';
 import { sessionOf, type SessionJson } from '../cluster/examination-json';
 
 /** Number of ephemeral paths shown per row. The details panel loads more. */

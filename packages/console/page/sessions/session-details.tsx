@@ -3,12 +3,12 @@ import type { JSX } from 'preact';
 import type { KnownSession } from '../../src/diagnosis';
 import { isLockNode } from '../locks/locks-among';
 import { SuperuserNote } from '../cluster/superuser-note';
-import { usePolling } from '../cluster/use-repeatedly';
+import { usePolling } from '../cluster/use-polling';
 import { duration, formatCount } from '../human';
 import { shortPath } from '../locks/short-path';
-import { ErrorNote } from '../parts';
+import { ErrorNote } from '../components';
 import { hashOf } from '../route';
-import { lastSeenText } from './heard-text';
+import { lastSeenText } from './last-seen-text';
 import { readSessions, type SessionsRead } from './read-sessions';
 
 const POLL_INTERVAL_MS = 1_000;

@@ -3,7 +3,7 @@ import type { KnownSession } from '../../src/diagnosis';
 import { formatCount } from '../human';
 import { hashOf } from '../route';
 import { shortPath } from '../locks/short-path';
-import { lastSeenText } from './heard-text';
+import { lastSeenText } from './last-seen-text';
 import { PATHS_SHOWN } from './read-sessions';
 import type { Order, Sorting } from './session-order';
 import { useVisibleRows } from './visible-rows';

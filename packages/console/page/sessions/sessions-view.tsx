@@ -1,7 +1,7 @@
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import type { JSX } from 'preact';
 import { formatCount } from '../human';
-import { ErrorNote } from '../parts';
+import { ErrorNote } from '../components';
 import { SuperuserNote } from '../cluster/superuser-note';
 import { PATHS_SHOWN, type SessionsRead } from './read-sessions';
 import { SessionDetails } from './session-details';

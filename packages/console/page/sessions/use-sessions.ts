@@ -1,5 +1,5 @@
 import { useRef, useState } from 'preact/hooks';
-import { LOW_DUTY_CYCLE, usePolling } from '../cluster/use-repeatedly';
+import { LOW_DUTY_CYCLE, usePolling } from '../cluster/use-polling';
 import { readSessions, type SessionsRead } from './read-sessions';
 
 const READ_EVERY_MS = 2_000;

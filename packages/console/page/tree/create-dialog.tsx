@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
 import { Dialog } from '../dialog';
-import { ErrorNote } from '../parts';
+import { ErrorNote } from '../components';
 import { go } from '../route';
 import { toBase64 } from './bytes';
 import { callInOrder } from './in-order';

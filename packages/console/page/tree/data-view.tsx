@@ -1,7 +1,7 @@
 import { useEffect, useMemo, useState } from 'preact/hooks';
-import { Bytes as Size } from '../parts';
+import { Bytes as Size } from '../components';
 import { fromBase64, gunzip, isGzip, type Bytes } from './bytes';
-import { displayOf } from './reading';
+import { displayOf } from './data-display';
 import type { Znode } from './znode';
 
 /** Initial display limit. Browsers are slow to render a megabyte of text. */

@@ -1,7 +1,7 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { Dialog } from '../dialog';
 import { formatCount } from '../human';
-import { ErrorNote } from '../parts';
+import { ErrorNote } from '../components';
 import { go } from '../route';
 import { deleteSubtree } from './delete-subtree';
 import { callInOrder } from './in-order';

@@ -1,5 +1,5 @@
 import { fromHex, gunzip, gzip, isGzip, toHex, type Bytes } from './bytes';
-import { textOf } from './reading';
+import { textOf } from './data-display';
 
 /** An editable form of znode data that preserves unedited content byte for byte. */
 export interface Draft {

@@ -1,11 +1,11 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { CallError } from '../calls';
-import { Ago, ErrorNote } from '../parts';
+import { Ago, ErrorNote } from '../components';
 import { fromBase64, toBase64 } from './bytes';
 import { DataView } from './data-view';
 import { bytesOf, draftOf } from './draft';
 import { callInOrder } from './in-order';
-import { isJson, formatJson } from './json-layout';
+import { isJson, formatJson } from './format-json';
 import { editBaseOf, unsaved, type Edited, type EditBase } from './unsaved';
 import type { Znode } from './znode';
 

@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { formatCount } from '../human';
-import { ErrorNote, PathLink } from '../parts';
+import { ErrorNote, PathLink } from '../components';
 import { findZnodes } from './find-znodes';
 
 /** The search pauses after this many results until the user asks for more. */

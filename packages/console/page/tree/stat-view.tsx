@@ -1,8 +1,8 @@
 import type { ComponentChildren } from 'preact';
 import { duration, formatCount } from '../human';
-import { Ago, Bytes } from '../parts';
+import { Ago, Bytes } from '../components';
 import { hashOf } from '../route';
-import { describeIdentity, describePermissions } from './rights';
+import { describeIdentity, describePermissions } from './acl-text';
 import type { Acl, Stat } from './znode';
 
 const kinds: Readonly<Record<string, string>> = {

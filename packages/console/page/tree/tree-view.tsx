@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { useKeys } from '../keys';
-import { ErrorNote } from '../parts';
+import { ErrorNote } from '../components';
 import { go } from '../route';
 import { useStore } from '../store';
 import { SearchResults } from './search-results';

@@ -1,8 +1,8 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { CallError } from '../calls';
-import { usePolling } from '../cluster/use-repeatedly';
+import { usePolling } from '../cluster/use-polling';
 import { useKeys } from '../keys';
-import { ErrorNote } from '../parts';
+import { ErrorNote } from '../components';
 import { go, hashOf } from '../route';
 import { CreateDialog } from './create-dialog';
 import { DataView } from './data-view';

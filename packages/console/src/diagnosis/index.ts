@@ -1,10 +1,10 @@
 /** Combines and evaluates the replicas' diagnostics for the CLI and the web console. Performs no I/O. */
-export { isResponding } from './asked-replica';
-export type { ProbedReplica, ProbeFailure } from './asked-replica';
-export { diagnoseCluster } from './judge';
+export { isResponding } from './probed-replica';
+export type { ProbedReplica, ProbeFailure } from './probed-replica';
+export { diagnoseCluster } from './diagnose';
 export { addSession, mergedSessions } from './known-sessions';
 export type { KnownSession } from './known-sessions';
 export { roundedRate, trafficRates } from './traffic-rates';
 export type { Rate, TrafficRates } from './traffic-rates';
-export { laggingReplicas, highestCommitIndex, overviewOf } from './whole-cluster';
-export type { ClusterFinding, Lag, ClusterOverview } from './whole-cluster';
+export { laggingReplicas, highestCommitIndex, overviewOf } from './cluster-overview';
+export type { ClusterFinding, Lag, ClusterOverview } from './cluster-overview';

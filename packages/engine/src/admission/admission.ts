@@ -1,8 +1,8 @@
 import { ByteReader, ErrorCode, OperationField, decodeUtf8 } from '@grove/wire';
 import { fixedLimits } from '../defaults';
 import type { Forwarder } from '../log/forwarder';
-import type { EngineOptions } from '../ports';
-import type { ClusterPressure } from './cluster-shortage';
+import type { EngineOptions } from '../options';
+import type { ClusterPressure } from './cluster-pressure';
 import { grows } from './growth';
 
 export type AdmissionLimits = Pick<

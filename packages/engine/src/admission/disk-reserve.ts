@@ -24,7 +24,7 @@ export interface ReserveOptions {
 
 /**
  * Monitors free space on the disk that holds the log. The replica reports disk pressure to the leader if the next snapshot would leave less
- * than the reserve (see `cluster-shortage.ts`). The reserve is kept for closing sessions, deletions and the snapshot, without which the log
+ * than the reserve (see `cluster-pressure.ts`). The reserve is kept for closing sessions, deletions and the snapshot, without which the log
  * cannot be compacted.
  *
  * A ballast file is not used: it helps only once, and any process can take the space it frees.

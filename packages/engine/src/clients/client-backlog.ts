@@ -1,5 +1,5 @@
-import { clientDrainedBytes } from '../ports';
-import type { ClientSink } from '../ports';
+import { clientDrainedBytes } from '../api';
+import type { ClientSink } from '../api';
 
 /**
  * Reads pause while this many bytes are unread by the client. This lets a client pipeline reads whose responses exceed the backlog limit,

@@ -1,6 +1,6 @@
 import type { ReadCaller } from '@grove/tree';
 import type { EncodedEventDetails, RequestView } from '@grove/wire';
-import type { Caller } from '../ports';
+import type { Caller } from '../api';
 
 // The views of a `SessionConnection` that its components and the replica's services depend on.
 

@@ -1,5 +1,5 @@
 import { ByteReader } from '@grove/wire';
-import type { Credential } from '../ports';
+import type { Credential } from '../api';
 
 /**
  * Decodes the credential of the AddAuthRequest in buffer[start, end), which includes the operation's tag. Returns null if it is malformed.

@@ -1,5 +1,5 @@
 import type { ReplicaId } from '@grove/raft';
-import type { SessionManager } from './session-life';
+import type { SessionManager } from './session-lifecycle';
 
 /** Clients treat the leader as lost after it has been silent for this many maximum election timeouts. */
 export const SILENT_ELECTION_TIMEOUTS = 2;

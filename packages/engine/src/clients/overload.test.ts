@@ -2,7 +2,7 @@ import { ErrorCode } from '@grove/wire';
 import type { Operation } from '@grove/wire';
 import { EVENTS_PER_TURN } from '../delivery/event-dispatch';
 import { FRAMES_PER_TURN } from '../delivery/outgoing-frames';
-import type { SessionStream } from '../ports';
+import type { SessionStream } from '../api';
 import { TestClient, TestCluster, create } from '../testing/test-cluster';
 
 const SESSIONS = 10_000;

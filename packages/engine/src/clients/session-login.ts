@@ -1,8 +1,8 @@
 import type { PolicyView } from '@grove/tree';
 import { ErrorCode, type RequestView } from '@grove/wire';
-import type { CallerResult } from '../admission/caller';
-import { ANONYMOUS } from '../admission/logins';
-import type { Credential, StreamOptions } from '../ports';
+import type { CallerResult } from '../authentication/caller';
+import { ANONYMOUS } from '../authentication/authenticator';
+import type { Credential, StreamOptions } from '../api';
 import type { AuthenticatingConnection } from './connection-roles';
 import type { SessionServices } from './session-services';
 

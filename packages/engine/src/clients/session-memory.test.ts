@@ -1,6 +1,6 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import type { ClientSink } from '../ports';
+import type { ClientSink } from '../api';
 import { TestCluster } from '../testing/test-cluster';
 
 const STREAMS = 2_000;

@@ -1,11 +1,11 @@
 import { ErrorCode, OperationField } from '@grove/wire';
 import type { RequestView, SessionResponseBuilder } from '@grove/wire';
-import { BLOCKING_WORK_PER_TURN, BlockingReadAllowance } from '../reads/read-turn';
-import type { WaitingReader } from '../reads/read-turn';
+import { BLOCKING_WORK_PER_TURN, BlockingReadAllowance } from '../reads/read-budget';
+import type { WaitingReader } from '../reads/read-budget';
 import type { ClientBacklog } from './client-backlog';
 import type { ReadingConnection } from './connection-roles';
 import { emptyAnswer } from './empty-answer';
-import { FRAME_BYTES_MAX, ReadExecutor } from './read-answers';
+import { FRAME_BYTES_MAX, ReadExecutor } from './read-executor';
 import { QueuedKind } from './request-queue';
 import type { QueuedKindNumber, RequestQueue } from './request-queue';
 import type { SessionServices } from './session-services';

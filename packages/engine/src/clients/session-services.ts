@@ -1,12 +1,12 @@
 import type { TreeApi, WatchTableApi } from '@grove/tree';
 import type { Admission } from '../admission/admission';
-import type { Authenticator } from '../admission/logins';
+import type { Authenticator } from '../authentication/authenticator';
 import type { RequestMemory } from '../admission/request-memory';
-import type { TrafficSampler } from '../admission/traffic-shares';
+import type { TrafficSampler } from '../traffic/traffic-sampler';
 import type { Forwarder } from '../log/forwarder';
 import type { SlowRequests } from '../log/slow-requests';
 import type { ReadBarrier } from '../reads/read-barrier';
-import type { ReadBudget } from '../reads/read-turn';
+import type { ReadBudget } from '../reads/read-budget';
 import type { WatchBudget } from '../watches/watch-budget';
 import type { BufferedConnection, SessionWatcher } from './connection-roles';
 import type { SessionReports } from './session-reports';

@@ -2,7 +2,7 @@ import { EntryKind } from '@grove/wire';
 import type { RequestView } from '@grove/wire';
 import type { EntryOwner } from '../log/forwarder';
 import type { ClientConnection } from './connection-roles';
-import { hasTooManyStoredAnswers } from './kept-answers';
+import { hasTooManyStoredAnswers } from './stored-answers';
 import { QueuedKind } from './request-queue';
 import type { RequestQueue } from './request-queue';
 import type { SessionServices } from './session-services';

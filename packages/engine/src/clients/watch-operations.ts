@@ -1,8 +1,8 @@
 import type { ReadCaller, TreeApi, WatchKind, WatchTableApi } from '@grove/tree';
 import { ErrorCode, OperationField } from '@grove/wire';
-import type { Authenticator } from '../admission/logins';
-import type { ReadBudget } from '../reads/read-turn';
-import { isVisible } from '../watches/event-sight';
+import type { Authenticator } from '../authentication/authenticator';
+import type { ReadBudget } from '../reads/read-budget';
+import { isVisible } from '../watches/event-visibility';
 import type { WatchBudget } from '../watches/watch-budget';
 import { rearm } from '../watches/watch-rearm';
 import type { Emit } from '../watches/watch-rearm';

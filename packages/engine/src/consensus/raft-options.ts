@@ -1,5 +1,5 @@
 import type { RaftOptions } from '@grove/raft';
-import type { EngineOptions } from '../ports';
+import type { EngineOptions } from '../options';
 
 export function raftOptions(options: EngineOptions, incarnation: string): RaftOptions {
   return {

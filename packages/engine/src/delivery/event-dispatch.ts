@@ -4,7 +4,7 @@ import { POLICY_PATH } from '@grove/wire';
 import type { SessionWatcher } from '../clients/connection-roles';
 import { WHOLE_ZXID, encodeCursor } from '../watches/cursor';
 import { detailsBytes } from '../watches/event-details';
-import { mayReceive, isVisible, visibleDetails } from '../watches/event-sight';
+import { mayReceive, isVisible, visibleDetails } from '../watches/event-visibility';
 
 export interface EventDispatchDeps {
   tree(): TreeApi;

@@ -1,7 +1,7 @@
 import { EntryGroupBuilder, EntryKind, withOriginEpoch } from '@grove/wire';
 import type { EntryFields } from '@grove/wire';
 import type { Disposition, Outcome } from '@grove/tree';
-import type { Caller } from '../ports';
+import type { Caller } from '../api';
 import type { SlowRequests } from './slow-requests';
 
 /** The submitter of an entry, which is notified of its outcome. */

@@ -1,7 +1,8 @@
 import { encodeBlockBody, operationTypeOf, pathOfOperation, readGroupHeader, visitBlockBody } from '@grove/wire';
-import type { Caller, SlowRequest } from '../ports';
+import type { Caller } from '../api';
+import type { SlowRequest } from '../ports';
 import type { BlockTimes } from './block-times';
-import { truncatePath } from './shortened';
+import { truncatePath } from './truncate-path';
 
 /** Rate limit for reports. After a disk stall, thousands of requests are slow for the same reason. */
 const REPORTS_MAX = 10;

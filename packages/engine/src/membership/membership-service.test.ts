@@ -1,6 +1,6 @@
 import { ErrorCode, decodeControl, encodeControl, encodeMembershipChange } from '@grove/wire';
 import type { ControlMessage, MembershipChange } from '@grove/wire';
-import type { EngineOptions } from '../ports';
+import type { EngineOptions } from '../options';
 import {
   address,
   ordinaryCaller,

@@ -5,16 +5,17 @@ import { ErrorCode, decodeMembershipChange, encodeControl } from '@grove/wire';
 import type { ControlMessage, Lineage, Membership, MembershipChange } from '@grove/wire';
 import { LINEARIZABLE } from '../clients/unary-calls';
 import type { UnaryCalls, ReadConsistency } from '../clients/unary-calls';
-import { probeReply } from '../consensus/formation';
+import { probeReply } from '../consensus/bootstrap';
 import { REMOVED_GRACE_MS } from '../consensus/peer-addresses';
-import type { Host, MembershipCall, PeerTransport, SessionResult } from '../ports';
+import type { MembershipCall, SessionResult } from '../api';
+import type { Host, PeerTransport } from '../ports';
 import type { ReadBarrier } from '../reads/read-barrier';
 import { ChangeProposer } from './change-proposer';
 import { ChangeRequests } from './change-requests';
 import { clusterMembers, versionOf } from './configuration-rules';
 import type { LevelObjection } from './feature-levels';
-import { IncarnationAdmission } from './volume-replacement';
-import type { Probe } from './volume-replacement';
+import { IncarnationAdmission } from './incarnation-admission';
+import type { Probe } from './incarnation-admission';
 
 type Message = Extract<ControlMessage, { type: 'membershipChange' | 'membershipChangeReply' | 'probeReply' }>;
 

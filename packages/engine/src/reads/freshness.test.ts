@@ -1,6 +1,6 @@
 import { decodeWatchResponse, decodeResult, encodeOperation, answerToUnaryResponse, ErrorCode } from '@grove/wire';
 import type { Operation } from '@grove/wire';
-import type { UnaryCall, WatchCall } from '../ports';
+import type { UnaryCall, WatchCall } from '../api';
 import { TestClient, TestCluster, create } from '../testing/test-cluster';
 
 function cluster(size = 3): TestCluster {

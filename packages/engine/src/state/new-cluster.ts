@@ -6,7 +6,8 @@ import { encodeUtf8 } from '@grove/wire';
 import type { Lineage } from '@grove/wire';
 import { ApplyLoop, configText } from '../log/apply-loop';
 import type { ApplyEvents } from '../log/apply-loop';
-import type { EngineOptions, EnginePorts } from '../ports';
+import type { EngineOptions } from '../options';
+import type { EnginePorts } from '../ports';
 import { Snapshots } from './snapshots';
 import { newIncarnation, recoverOffline, treeOptions } from './startup';
 

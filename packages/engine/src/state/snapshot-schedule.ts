@@ -1,7 +1,8 @@
 import type { ClusterConfig, Input, LogPosition, ReplicaId, SnapshotMeta } from '@grove/raft';
 import type { LogStore, SnapshotInfo } from '@grove/storage';
 import type { TreeApi } from '@grove/tree';
-import type { Clock, EngineOptions, Host, TimerHandle } from '../ports';
+import type { EngineOptions } from '../options';
+import type { Clock, Host, TimerHandle } from '../ports';
 import type { Snapshots } from './snapshots';
 import { treeOptions } from './startup';
 import type { Recovered } from './startup';

@@ -13,12 +13,12 @@ export interface LoadedSnapshot {
 
 /** The reason why a snapshot cannot be loaded. An `otherFormat` snapshot is intact, and another version of Grove can read it. */
 export interface SnapshotDefect {
-  readonly kind: 'notWhole' | 'otherFormat';
+  readonly kind: 'corrupted' | 'otherFormat';
   readonly reason: string;
 }
 
 function corrupted(reason: string): SnapshotDefect {
-  return { kind: 'notWhole', reason };
+  return { kind: 'corrupted', reason };
 }
 
 /** The leader resends a rejected snapshot immediately, so the rejection is delayed to avoid a busy loop. */

@@ -3,7 +3,8 @@ import { JournaledStore, LOG_ORIGIN, LogStore } from '@grove/storage';
 import type { KeyValueStore, OpenedLog } from '@grove/storage';
 import { Tree } from '@grove/tree';
 import type { TreeApi, TreeOptions } from '@grove/tree';
-import type { EngineOptions, EnginePorts } from '../ports';
+import type { EngineOptions } from '../options';
+import type { EnginePorts } from '../ports';
 import { soleVoterError } from './sole-voter-error';
 import type { LoadedSnapshot, Snapshots } from './snapshots';
 

@@ -1,7 +1,7 @@
 import type { Raft } from '@grove/raft';
 import type { Membership, MembershipChange } from '@grove/wire';
-import { SUPER_IDENTITY } from '../admission/caller';
-import type { MembershipCall, SessionResult } from '../ports';
+import { SUPER_IDENTITY } from '../authentication/caller';
+import type { MembershipCall, SessionResult } from '../api';
 import { TestCluster } from './test-cluster';
 import type { TestReplica } from './test-cluster';
 

@@ -1,4 +1,4 @@
-import type { WatchSink } from '../ports';
+import type { WatchSink } from '../api';
 
 /** Under pressure, a stream whose client has read nothing for this long is ended. It can resume from its cursor. */
 const STALLED_MS = 2_000;

@@ -2,7 +2,8 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { ErrorCode } from '@grove/wire';
 import type { Operation } from '@grove/wire';
-import type { EngineApi, EngineOptions } from '../ports';
+import type { EngineApi } from '../api';
+import type { EngineOptions } from '../options';
 import { TestClient, TestCluster, create } from '../testing/test-cluster';
 
 const MIB = 1024 * 1024;

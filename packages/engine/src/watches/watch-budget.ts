@@ -1,4 +1,5 @@
-import type { EngineOptions, Host } from '../ports';
+import type { EngineOptions } from '../options';
+import type { Host } from '../ports';
 
 const MIB = 1024 * 1024;
 /** The default limit is this fraction of the memory limit, clamped to fit the JavaScript heap. */

@@ -1,13 +1,13 @@
 import { RequestedValues, textBytes } from '@grove/tree';
 import type { ChangeRecord, ReadCaller, TreeApi } from '@grove/tree';
 import { ByteWriter, ErrorCode, writeWatchEvent } from '@grove/wire';
-import type { CallerResult } from '../admission/caller';
-import type { Authenticator } from '../admission/logins';
-import type { WatchCall, WatchSink } from '../ports';
+import type { CallerResult } from '../authentication/caller';
+import type { Authenticator } from '../authentication/authenticator';
+import type { WatchCall, WatchSink } from '../api';
 import { FRESH_WAIT_MS, NOT_FRESH, RETRY_AFTER_MS } from '../reads/freshness';
 import type { ReadBarrier } from '../reads/read-barrier';
 import { WHOLE_ZXID, decodeCursor, encodeCursor } from './cursor';
-import { mayReceive, isVisible, visibleDetails } from './event-sight';
+import { mayReceive, isVisible, visibleDetails } from './event-visibility';
 import { StreamBacklog } from './stream-backlog';
 import type { WatchBudget } from './watch-budget';
 import { replay } from './watch-rearm';

@@ -1,6 +1,6 @@
 import type { KeyValueOp } from '../ports';
 import { MemoryKeyValueStore } from './memory-key-value-store';
-import { MemoryTailMarkerFile } from './memory-witness-file';
+import { MemoryTailMarkerFile } from './memory-tail-marker-file';
 import { CallbackQueue } from './scheduling';
 
 const key = (n: number): Uint8Array => Uint8Array.of(n);

@@ -1,4 +1,4 @@
-import { invalidReference } from './not-there';
+import { invalidReference } from './invalid-reference';
 
 /**
  * A slab allocator for paths and data. With 1 MiB slabs, a million znodes are a few hundred buffers for the garbage collector instead of

@@ -1,5 +1,5 @@
 import type { ByteArena } from './byte-arena';
-import { invalidReference } from './not-there';
+import { invalidReference } from './invalid-reference';
 import { Field, type ZnodeColumns } from './znode-columns';
 
 /**

@@ -1,4 +1,4 @@
-import { invalidReference } from './not-there';
+import { invalidReference } from './invalid-reference';
 
 /**
  * The fixed-size part of every znode, stored as a row of 40 words. Rows are grouped in chunks of 4,096, each with an Int32Array and a

@@ -1,6 +1,6 @@
 import type { ByteArena } from '../memory/byte-arena';
 import { finalMix } from '../memory/final-mix';
-import { invalidReference } from '../memory/not-there';
+import { invalidReference } from '../memory/invalid-reference';
 import { readUtf8 } from '../memory/utf8';
 import { parseAnyIdentity, type AclIdentity } from './identity';
 

@@ -1,5 +1,5 @@
 import { copyBytes } from '../memory/byte-arena';
-import { invalidReference } from '../memory/not-there';
+import { invalidReference } from '../memory/invalid-reference';
 import { readUtf8 } from '../memory/utf8';
 import type { ChangeKind, ChangeRecord, HistoryApi } from '../types';
 import type { AclTable } from './acl-table';

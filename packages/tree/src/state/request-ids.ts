@@ -1,4 +1,4 @@
-import { invalidReference } from '../memory/not-there';
+import { invalidReference } from '../memory/invalid-reference';
 import { ItemSeed, type DigestSum, type ItemHasher } from './digest';
 import { authenticatedNames } from './identity';
 

@@ -1,7 +1,7 @@
 import { ByteArena } from '../memory/byte-arena';
 import { PathIndex } from '../memory/path-index';
 import { PathScan } from '../memory/path-scan';
-import type { RowCache } from '../memory/row-notes';
+import type { RowCache } from '../memory/row-cache';
 import { Field, HASHED_START, NO_DATA_LOW, NumberField, RowKind, STRIDE, ZnodeColumns } from '../memory/znode-columns';
 import { AclTable } from './acl-table';
 import type { DigestSum, ItemHasher } from './digest';

@@ -1,7 +1,7 @@
 import type { Command, Option } from 'commander';
-import type { Context } from '../context';
-import { usageError } from '../failure';
-import { DATA_FILE } from '../file-kind';
+import type { Context } from '../client/context';
+import { usageError } from '../errors/cli-error';
+import { DATA_FILE } from '../files/file-kind';
 import { exportDirectory } from '../verbs/export';
 import { importDirectory } from '../verbs/import';
 import { exportToZooKeeper, importFromZooKeeper } from '../verbs/mirror';

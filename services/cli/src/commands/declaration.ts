@@ -1,5 +1,5 @@
 import { InvalidArgumentError } from 'commander';
-import type { Context } from '../context';
+import type { Context } from '../client/context';
 
 /**
  * The implementation of a subcommand. Commander does not type its arguments, so a handler receives whatever its declaration specifies. A

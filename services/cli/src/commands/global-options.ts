@@ -1,6 +1,6 @@
 import { Option } from 'commander';
 import type { Command } from 'commander';
-import { defaultEndpoints } from '../context';
+import { defaultEndpoints } from '../client/context';
 import { parsePositiveNumber } from './declaration';
 import type { Environment } from './declaration';
 

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import type { Context } from '../context';
+import type { Context } from '../client/context';
 import { list } from '../verbs/list';
 import { multi } from '../verbs/multi';
 import { deleteAll, getAllChildrenNumber, getEphemerals } from '../verbs/subtree';

@@ -1,4 +1,4 @@
-import { inParallel } from '../in-parallel';
+import { inParallel } from '../client/in-parallel';
 import { parentOf, COUNTER_MODULUS } from './side';
 import type { MirrorSide } from './side';
 

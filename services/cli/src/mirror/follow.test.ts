@@ -1,5 +1,5 @@
 import type { Acl } from '@grove/client';
-import { Interrupted } from '../context';
+import { Interrupted } from '../client/context';
 import { follow } from './follow';
 import type { FollowOptions } from './follow';
 import { MemoryTree, openAcl } from './memory-side.testkit';

@@ -1,11 +1,11 @@
 import type { Acl } from '@grove/client';
-import { Interrupted } from '../context';
-import { CliError } from '../failure';
+import { Interrupted } from '../client/context';
+import { CliError } from '../errors/cli-error';
 import { SequenceCounters } from './counters';
 import { Mirror } from './mirror';
 import { SessionLostError, parentOf } from './side';
 import type { OpenSide, MirrorSide } from './side';
-import { CopyState } from './tally';
+import { CopyState } from './copy-state';
 
 /** Give up after this many consecutive session losses without catching up. */
 const LOSSES_MAX = 10;

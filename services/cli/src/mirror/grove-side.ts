@@ -1,8 +1,8 @@
 import { ErrorCode, GroveError, connect } from '@grove/client';
 import type { Acl, GroveClient, MultiPart } from '@grove/client';
-import type { Context } from '../context';
-import { CliError } from '../failure';
-import { retryThrottled } from '../patiently';
+import type { Context } from '../client/context';
+import { CliError } from '../errors/cli-error';
+import { retryThrottled } from '../client/retry-throttled';
 import { isReserved } from '../zookeeper/address';
 import { SessionLostError, absolutePath, sequenceCounterOf, temporaryChildren, relativePath } from './side';
 import type { OpenSide, WriteOutcome, MirrorSide, Znode } from './side';

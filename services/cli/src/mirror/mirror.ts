@@ -1,9 +1,9 @@
 import type { Acl } from '@grove/client';
-import { CliError } from '../failure';
+import { CliError } from '../errors/cli-error';
 import type { SequenceCounters } from './counters';
 import { isHidden, isSameAcl, isSameData, parentOf } from './side';
 import type { WriteOutcome, MirrorSide, Znode } from './side';
-import type { CopyState } from './tally';
+import type { CopyState } from './copy-state';
 
 /** Number of znodes in flight, enough to saturate the connection. */
 const ZNODES_IN_FLIGHT_MAX = 512;

@@ -2,7 +2,7 @@ import { ErrorCode, Right, errorName } from '@grove/client';
 import type { Acl, AuthOptions, NodeKind } from '@grove/client';
 import { AddWatchMode, CreateFlag, EventType } from '@grove/zookeeper-wire';
 import type { ZooKeeperAcl, ZooKeeperRequest, ZooKeeperStat } from '@grove/zookeeper-wire';
-import { CliError } from '../failure';
+import { CliError } from '../errors/cli-error';
 import { isReserved } from '../zookeeper/address';
 import type { ZooKeeperAddress } from '../zookeeper/address';
 import { ConnectionLost, ZooKeeperConnection } from '../zookeeper/connection';

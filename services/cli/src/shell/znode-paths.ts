@@ -1,6 +1,6 @@
 import { connect } from '@grove/client';
 import type { GroveClient } from '@grove/client';
-import type { Context } from '../context';
+import type { Context } from '../client/context';
 import type { Completer } from './completion';
 
 /** Maximum number of candidates. */

@@ -1,10 +1,10 @@
 import { ErrorCode, createPolicy, newUser, readPolicy } from '@grove/client';
 import { ADMIN_ROLE, POLICY_PATH, validatePolicy, rightNames } from '@grove/wire';
-import { bytesOfFile, type Context } from '../context';
-import { usageError } from '../failure';
-import { json, table } from '../format';
-import { parseJsonFile } from '../json-file';
-import { editPolicy, withPolicy } from '../policy-edit';
+import { bytesOfFile, type Context } from '../client/context';
+import { usageError } from '../errors/cli-error';
+import { json, table } from '../output/format';
+import { parseJsonFile } from '../input/json-file';
+import { editPolicy, withPolicy } from '../client/policy-edit';
 import { withoutRights } from './access-rules';
 import { withPassword, type PasswordOptions } from './access-users';
 

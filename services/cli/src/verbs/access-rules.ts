@@ -1,7 +1,7 @@
 import { rightNames, type AccessRule, type RightName } from '@grove/wire';
-import { checkPath, type Context } from '../context';
-import { CliError, usageError } from '../failure';
-import { editPolicy } from '../policy-edit';
+import { checkPath, type Context } from '../client/context';
+import { CliError, usageError } from '../errors/cli-error';
+import { editPolicy } from '../client/policy-edit';
 
 export const grant = ruleAdder('allow');
 export const deny = ruleAdder('deny');

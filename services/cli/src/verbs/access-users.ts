@@ -1,10 +1,10 @@
 import { randomBytes } from 'node:crypto';
 import { changePolicy, newUser, readPolicy, type AccessPolicy, type AccessUser } from '@grove/client';
-import { bytesOfFile, type Context } from '../context';
-import { CliError, usageError } from '../failure';
-import { json } from '../format';
-import { editPolicy, withPolicy } from '../policy-edit';
-import { textOfFile } from '../text-file';
+import { bytesOfFile, type Context } from '../client/context';
+import { CliError, usageError } from '../errors/cli-error';
+import { json } from '../output/format';
+import { editPolicy, withPolicy } from '../client/policy-edit';
+import { textOfFile } from '../input/text-file';
 
 export interface PasswordOptions {
   readonly passwordFile?: string;

@@ -1,9 +1,9 @@
 import type { GroveClient } from '@grove/client';
-import { formatAcl, formatRights, parseAcl } from '../acl-text';
-import { checkPath, withClient } from '../context';
-import type { Context } from '../context';
-import { json, statTable, table } from '../format';
-import { walkTree } from '../walk-tree';
+import { formatAcl, formatRights, parseAcl } from '../input/acl-text';
+import { checkPath, withClient } from '../client/context';
+import type { Context } from '../client/context';
+import { json, statTable, table } from '../output/format';
+import { walkTree } from '../client/walk-tree';
 
 /** Implements `grove getAcl`, `setAcl` and `whoami`. */
 

@@ -1,13 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { laggingReplicas, highestCommitIndex, isResponding, diagnoseCluster, overviewOf } from '@grove/console';
 import type { ProbedReplica, ClusterFinding, Lag, ClusterOverview } from '@grove/console';
-import { unlessInterrupted } from '../context';
-import type { Context } from '../context';
-import { PROBE_TIMEOUT_MS, probeAllReplicas, probeReplica } from '../every-replica';
-import { CliError } from '../failure';
-import { json } from '../format';
-import { colored } from '../screen/piece';
-import type { Piece } from '../screen/piece';
+import { unlessInterrupted } from '../client/context';
+import type { Context } from '../client/context';
+import { PROBE_TIMEOUT_MS, probeAllReplicas, probeReplica } from '../diagnostics/probe-replicas';
+import { CliError } from '../errors/cli-error';
+import { json } from '../output/format';
+import { colored } from '../output/piece';
+import type { Piece } from '../output/piece';
 
 const POLL_INTERVAL_MS = 100;
 

@@ -3,15 +3,15 @@ import { join } from 'node:path';
 import { ErrorCode, GroveError } from '@grove/client';
 import type { GroveClient } from '@grove/client';
 import { POLICY_PATH } from '@grove/wire';
-import { checkPath, withClient } from '../context';
-import type { Context } from '../context';
-import { CliError } from '../failure';
-import { DATA_FILE, kindOf } from '../file-kind';
-import { json } from '../format';
-import { inParallel } from '../in-parallel';
-import { ExportLayout, PATH_FILE_SUFFIX } from '../long-names';
-import { Progress } from '../screen/progress';
-import { walkTree } from '../walk-tree';
+import { checkPath, withClient } from '../client/context';
+import type { Context } from '../client/context';
+import { CliError } from '../errors/cli-error';
+import { DATA_FILE, kindOf } from '../files/file-kind';
+import { json } from '../output/format';
+import { inParallel } from '../client/in-parallel';
+import { ExportLayout, PATH_FILE_SUFFIX } from '../files/long-names';
+import { Progress } from '../output/progress';
+import { walkTree } from '../client/walk-tree';
 
 /** Number of files exported in parallel. */
 const FILES_AT_A_TIME = 64;

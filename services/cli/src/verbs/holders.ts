@@ -1,13 +1,13 @@
 import { ErrorCode, GroveError } from '@grove/client';
 import type { GroveClient } from '@grove/client';
-import { checkPath, withClient } from '../context';
-import type { Context } from '../context';
-import { json, table } from '../format';
-import { HolderAddresses } from '../holder-addresses';
-import { duration, readQueue, shownName } from '../lock-queue';
-import type { QueueEntry } from '../lock-queue';
-import { colored } from '../screen/piece';
-import type { Table } from '../screen/table';
+import { checkPath, withClient } from '../client/context';
+import type { Context } from '../client/context';
+import { json, table } from '../output/format';
+import { HolderAddresses } from '../locks/holder-addresses';
+import { duration, readQueue, shownName } from '../locks/lock-queue';
+import type { QueueEntry } from '../locks/lock-queue';
+import { colored } from '../output/piece';
+import type { Table } from '../output/table';
 
 /** Poll even without watch events, because only a request detects an expired session. */
 const POLL_INTERVAL_MS = 5_000;

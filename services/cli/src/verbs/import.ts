@@ -1,15 +1,15 @@
 import { readFile, stat } from 'node:fs/promises';
 import { ErrorCode, GroveError, serverInfo } from '@grove/client';
 import type { GroveClient } from '@grove/client';
-import { checkPath, withClient } from '../context';
-import type { Context } from '../context';
-import { CliError, usageError } from '../failure';
-import { json } from '../format';
-import { inParallel } from '../in-parallel';
-import { overwriteData, refuseEphemeral } from '../overwrite-data';
-import { scanDirectory } from '../scan-folder';
-import type { ScannedEntry } from '../scan-folder';
-import { Progress } from '../screen/progress';
+import { checkPath, withClient } from '../client/context';
+import type { Context } from '../client/context';
+import { CliError, usageError } from '../errors/cli-error';
+import { json } from '../output/format';
+import { inParallel } from '../client/in-parallel';
+import { overwriteData, refuseEphemeral } from '../client/overwrite-data';
+import { scanDirectory } from '../files/scan-directory';
+import type { ScannedEntry } from '../files/scan-directory';
+import { Progress } from '../output/progress';
 
 /** Number of files imported in parallel. It is enough to fill frames, and bounds memory use. */
 const FILES_AT_A_TIME = 64;

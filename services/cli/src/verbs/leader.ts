@@ -1,9 +1,9 @@
 import { transferLeadership } from '@grove/client';
-import { unlessInterrupted } from '../context';
-import type { Context } from '../context';
-import { probeAllReplicas } from '../every-replica';
-import { CliError } from '../failure';
-import { json } from '../format';
+import { unlessInterrupted } from '../client/context';
+import type { Context } from '../client/context';
+import { probeAllReplicas } from '../diagnostics/probe-replicas';
+import { CliError } from '../errors/cli-error';
+import { json } from '../output/format';
 
 /** Allows time for the new leader to catch up and win the election. */
 const TRANSFER_MS = 10_000;

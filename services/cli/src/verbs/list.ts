@@ -1,11 +1,11 @@
 import type { GroveClient, Stat } from '@grove/client';
-import { checkPath, withClient } from '../context';
-import type { Context } from '../context';
-import { json, statTable, table } from '../format';
-import type { Piece } from '../screen/piece';
-import { Progress } from '../screen/progress';
-import { dateAndTime } from '../screen/times';
-import { walkTree } from '../walk-tree';
+import { checkPath, withClient } from '../client/context';
+import type { Context } from '../client/context';
+import { json, statTable, table } from '../output/format';
+import type { Piece } from '../output/piece';
+import { Progress } from '../output/progress';
+import { dateAndTime } from '../output/times';
+import { walkTree } from '../client/walk-tree';
 
 export interface ListCommandOptions {
   readonly recursive?: boolean;

@@ -1,13 +1,13 @@
 import { hostname, userInfo } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Hold, HoldOptions, Recipes } from '@grove/recipes';
-import { Interrupted, checkPath } from '../context';
-import type { Context } from '../context';
-import { CliError, formatError, usageError } from '../failure';
-import { recipesPackage } from '../load-recipes';
-import { duration, readQueue, shownName } from '../lock-queue';
-import { explainNoSession } from '../no-session';
-import { runCommand } from '../run-command';
+import { Interrupted, checkPath } from '../client/context';
+import type { Context } from '../client/context';
+import { CliError, formatError, usageError } from '../errors/cli-error';
+import { recipesPackage } from '../locks/load-recipes';
+import { duration, readQueue, shownName } from '../locks/lock-queue';
+import { explainNoSession } from '../client/connection-error';
+import { runCommand } from '../locks/run-command';
 
 /** Implements `grove lock` and `grove elect`. */
 

@@ -1,8 +1,8 @@
 import { errorName } from '@grove/client';
 import type { ClusterMember, DryRun, Membership } from '@grove/client';
-import type { Context } from '../context';
-import { json, table } from '../format';
-import { memberRoleOf } from './member-part';
+import type { Context } from '../client/context';
+import { json, table } from '../output/format';
+import { memberRoleOf } from './member-role';
 
 /**
  * Prints the result of a dry run. Returns exit code 1 if the membership change would be rejected, for example because it would leave no

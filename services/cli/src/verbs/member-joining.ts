@@ -1,9 +1,9 @@
 import { changeMembers } from '@grove/client';
 import type { DryRun, Membership, MembershipOptions } from '@grove/client';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Context } from '../context';
-import { formatError } from '../failure';
-import { Progress } from '../screen/progress';
+import type { Context } from '../client/context';
+import { formatError } from '../errors/cli-error';
+import { Progress } from '../output/progress';
 
 const POLL_INTERVAL_MS = 500;
 /** A replica that is already running makes contact within this time. */

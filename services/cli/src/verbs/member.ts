@@ -1,11 +1,11 @@
 import { ErrorCode, GroveError, changeMembers, listMembers } from '@grove/client';
 import type { ClusterMember, MemberAddress, Membership, MembershipChange, MembershipOptions } from '@grove/client';
-import type { Context } from '../context';
-import { usageError } from '../failure';
-import { json, table } from '../format';
+import type { Context } from '../client/context';
+import { usageError } from '../errors/cli-error';
+import { json, table } from '../output/format';
 import { printDryRun } from './member-dry-run';
 import { showJoining } from './member-joining';
-import { memberRoleOf } from './member-part';
+import { memberRoleOf } from './member-role';
 
 /** Implements the `grove member` subcommands. */
 

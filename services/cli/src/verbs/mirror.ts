@@ -1,14 +1,14 @@
 import type { Acl } from '@grove/client';
-import { parseAcl } from '../acl-text';
-import { checkPath, parseAuth } from '../context';
-import type { Context } from '../context';
-import { CliError, usageError } from '../failure';
+import { parseAcl } from '../input/acl-text';
+import { checkPath, parseAuth } from '../client/context';
+import type { Context } from '../client/context';
+import { CliError, usageError } from '../errors/cli-error';
 import { follow } from '../mirror/follow';
 import { groveSides } from '../mirror/grove-side';
 import type { OpenSide } from '../mirror/side';
-import type { CopyState } from '../mirror/tally';
+import type { CopyState } from '../mirror/copy-state';
 import { zooKeeperSides } from '../mirror/zookeeper-side';
-import { Progress } from '../screen/progress';
+import { Progress } from '../output/progress';
 import { isReserved, parseZooKeeperAddress } from '../zookeeper/address';
 
 export interface MirrorCommandOptions {

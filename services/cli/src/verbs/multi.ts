@@ -2,13 +2,13 @@ import { readFile } from 'node:fs/promises';
 import { MultiError } from '@grove/client';
 import type { MultiPart, MultiPartResult } from '@grove/client';
 import { errorName } from '@grove/wire';
-import { parseAcl } from '../acl-text';
-import { checkPath, withClient } from '../context';
-import type { Context } from '../context';
-import { CliError, usageError } from '../failure';
-import { json, jsonData } from '../format';
-import { parseJsonFile } from '../json-file';
-import { checkFields } from '../multi-fields';
+import { parseAcl } from '../input/acl-text';
+import { checkPath, withClient } from '../client/context';
+import type { Context } from '../client/context';
+import { CliError, usageError } from '../errors/cli-error';
+import { json, jsonData } from '../output/format';
+import { parseJsonFile } from '../input/json-file';
+import { checkFields } from '../input/multi-fields';
 
 /** Parses the JSON input of `grove multi`. See `grove multi --help` for the format. */
 export function parseMulti(value: unknown): MultiPart[] {

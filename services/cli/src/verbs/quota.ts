@@ -1,8 +1,8 @@
 import type { QuotaUse } from '@grove/client';
-import { checkPath, withClient } from '../context';
-import type { Context } from '../context';
-import { usageError } from '../failure';
-import { json, table } from '../format';
+import { checkPath, withClient } from '../client/context';
+import type { Context } from '../client/context';
+import { usageError } from '../errors/cli-error';
+import { json, table } from '../output/format';
 
 /** Implements the `grove quota` subcommands. A quota covers a subtree, including its root. */
 

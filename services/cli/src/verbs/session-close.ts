@@ -1,9 +1,9 @@
 import { ErrorCode, GroveError, terminateSession } from '@grove/client';
-import { unlessInterrupted } from '../context';
-import type { Context } from '../context';
-import { probeAllReplicas } from '../every-replica';
-import { CliError } from '../failure';
-import { json } from '../format';
+import { unlessInterrupted } from '../client/context';
+import type { Context } from '../client/context';
+import { probeAllReplicas } from '../diagnostics/probe-replicas';
+import { CliError } from '../errors/cli-error';
+import { json } from '../output/format';
 
 export const FENCING_WARNING =
   "The session's locks pass to the next waiters immediately, while the previous holder may still be running. Only fencing tokens protect a resource from it.";

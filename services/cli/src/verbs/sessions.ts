@@ -1,10 +1,10 @@
 import type { KnownSession } from '@grove/console';
-import { checkPath, unlessInterrupted } from '../context';
-import type { Context } from '../context';
-import { probeAllReplicas } from '../every-replica';
-import { CliError } from '../failure';
-import { json, table } from '../format';
-import { knownSessions } from '../session-owners';
+import { checkPath, unlessInterrupted } from '../client/context';
+import type { Context } from '../client/context';
+import { probeAllReplicas } from '../diagnostics/probe-replicas';
+import { CliError } from '../errors/cli-error';
+import { json, table } from '../output/format';
+import { knownSessions } from '../diagnostics/list-sessions';
 import { requireSuperuser } from './check';
 
 /** Number of paths shown per row. JSON output has up to 100. */

@@ -1,10 +1,10 @@
 import type { BackupHeader, SavedState, StateSizes, SubtreeSize } from '@grove/backup';
-import { formatAcl } from '../acl-text';
-import { checkPath } from '../context';
-import type { Context } from '../context';
-import { CliError, usageError } from '../failure';
-import { json, jsonData, megabytes, statTable, table } from '../format';
-import { backupPackage, loadBackup } from '../load-backup';
+import { formatAcl } from '../input/acl-text';
+import { checkPath } from '../client/context';
+import type { Context } from '../client/context';
+import { CliError, usageError } from '../errors/cli-error';
+import { json, jsonData, megabytes, statTable, table } from '../output/format';
+import { backupPackage, loadBackup } from '../backup/load-backup';
 import { parentOf } from '../mirror/side';
 import { isReserved } from '../zookeeper/address';
 

@@ -1,12 +1,12 @@
-import { checkPath, withClient } from '../context';
-import type { Context } from '../context';
-import { CliError, usageError } from '../failure';
-import { json, megabytes } from '../format';
-import { loadBackup } from '../load-backup';
-import { planRestore } from '../restore/restore-plan';
-import type { RestoreMode, RestorePlan } from '../restore/restore-plan';
-import { writeRestored } from '../restore/write-restored';
-import { Progress } from '../screen/progress';
+import { checkPath, withClient } from '../client/context';
+import type { Context } from '../client/context';
+import { CliError, usageError } from '../errors/cli-error';
+import { json, megabytes } from '../output/format';
+import { loadBackup } from '../backup/load-backup';
+import { planRestore } from '../backup/restore-plan';
+import type { RestoreMode, RestorePlan } from '../backup/restore-plan';
+import { writeRestored } from '../backup/write-restored';
+import { Progress } from '../output/progress';
 import { isReserved } from '../zookeeper/address';
 
 /** Implements `grove snapshot restore`. */

@@ -3,15 +3,15 @@ import { basename, join } from 'node:path';
 import type { RetentionResult, WrittenBackup } from '@grove/backup';
 import { ErrorCode, GroveError, saveSnapshot, status } from '@grove/client';
 import type { SavedSnapshotHeader } from '@grove/client';
-import { isStandardOutput, openBackupStream } from '../backup-stream';
-import type { BackupStream } from '../backup-stream';
-import { Interrupted, unlessInterrupted } from '../context';
-import type { Context } from '../context';
-import { CliError, formatError, usageError } from '../failure';
-import { json, megabytes, seconds } from '../format';
-import { backupPackage } from '../load-backup';
-import { Progress } from '../screen/progress';
-import type { Terminal } from '../terminal';
+import { isStandardOutput, openBackupStream } from '../backup/backup-stream';
+import type { BackupStream } from '../backup/backup-stream';
+import { Interrupted, unlessInterrupted } from '../client/context';
+import type { Context } from '../client/context';
+import { CliError, formatError, usageError } from '../errors/cli-error';
+import { json, megabytes, seconds } from '../output/format';
+import { backupPackage } from '../backup/load-backup';
+import { Progress } from '../output/progress';
+import type { Terminal } from '../output/terminal';
 
 /** Implements `grove snapshot save`. */
 

@@ -1,10 +1,10 @@
 import { status as askStatus } from '@grove/client';
 import type { ReplicaStatus } from '@grove/client';
-import type { Context } from '../context';
-import { formatError } from '../failure';
-import { json, table } from '../format';
-import { colored } from '../screen/piece';
-import type { Piece } from '../screen/piece';
+import type { Context } from '../client/context';
+import { formatError } from '../errors/cli-error';
+import { json, table } from '../output/format';
+import { colored } from '../output/piece';
+import type { Piece } from '../output/piece';
 
 /** Prints the status of every endpoint. Returns exit code 1 if any did not respond. */
 export async function status(context: Context): Promise<number> {

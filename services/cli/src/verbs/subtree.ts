@@ -1,11 +1,11 @@
 import { ErrorCode, GroveError } from '@grove/client';
 import type { Child, GroveClient } from '@grove/client';
-import { checkPath, withClient } from '../context';
-import type { Context } from '../context';
-import { CliError } from '../failure';
-import { json, table } from '../format';
-import { Progress } from '../screen/progress';
-import { joinPath, walkTree } from '../walk-tree';
+import { checkPath, withClient } from '../client/context';
+import type { Context } from '../client/context';
+import { CliError } from '../errors/cli-error';
+import { json, table } from '../output/format';
+import { Progress } from '../output/progress';
+import { joinPath, walkTree } from '../client/walk-tree';
 
 /** Implements `grove deleteall`, `getAllChildrenNumber` and `getEphemerals`. */
 

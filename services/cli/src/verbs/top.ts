@@ -1,10 +1,10 @@
 import { listTraffic, type Traffic } from '@grove/client';
 import { roundedRate, trafficRates, type Rate } from '@grove/console';
-import { unlessInterrupted } from '../context';
-import type { Context } from '../context';
-import { probeAllReplicas, probeOptions } from '../every-replica';
-import { CliError } from '../failure';
-import { json, table } from '../format';
+import { unlessInterrupted } from '../client/context';
+import type { Context } from '../client/context';
+import { probeAllReplicas, probeOptions } from '../diagnostics/probe-replicas';
+import { CliError } from '../errors/cli-error';
+import { json, table } from '../output/format';
 import { requireSuperuser } from './check';
 
 /** Request more rows than are shown: a path can rank low on each replica but high in total. */

@@ -1,11 +1,11 @@
 import { watchStream } from '@grove/client';
 import type { WatchEvent } from '@grove/client';
-import { checkPath } from '../context';
-import type { Context } from '../context';
-import { jsonData, megabytes, table } from '../format';
-import { colored, textOf } from '../screen/piece';
-import { clockTime } from '../screen/times';
-import { textOfBytes, escapeControlsInLine } from '../screen/visible';
+import { checkPath } from '../client/context';
+import type { Context } from '../client/context';
+import { jsonData, megabytes, table } from '../output/format';
+import { colored, textOf } from '../output/piece';
+import { clockTime } from '../output/times';
+import { textOfBytes, escapeControlsInLine } from '../output/escape-controls';
 
 const words = {
   created: colored('green', 'created'),

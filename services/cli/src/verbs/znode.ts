@@ -1,11 +1,11 @@
 import { readFile } from 'node:fs/promises';
 import { ErrorCode, GroveError } from '@grove/client';
 import type { CreateOptions, GroveClient, VersionOption } from '@grove/client';
-import { checkPath, withClient } from '../context';
-import type { Context } from '../context';
-import { parseAcl } from '../acl-text';
-import { CliError, usageError } from '../failure';
-import { json, jsonData, statTable } from '../format';
+import { checkPath, withClient } from '../client/context';
+import type { Context } from '../client/context';
+import { parseAcl } from '../input/acl-text';
+import { CliError, usageError } from '../errors/cli-error';
+import { json, jsonData, statTable } from '../output/format';
 
 /** Implements the subcommands that operate on a single znode. */
 

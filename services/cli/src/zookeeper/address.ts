@@ -1,4 +1,4 @@
-import { usageError } from '../failure';
+import { usageError } from '../errors/cli-error';
 
 const DEFAULT_PORT = 2181;
 

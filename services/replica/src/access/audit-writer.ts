@@ -3,7 +3,7 @@ import type { Logger } from '@grove/telemetry';
 import { ErrorCode } from '@grove/wire';
 import type { AuditSettings } from '../configuration/access';
 import { AuditFile } from './audit-file';
-import { AuditEncoder, encodeAuditNote } from './audit-lines';
+import { AuditEncoder, encodeAuditNote } from './audit-encoder';
 
 const FLUSH_MS = 100;
 const FLUSH_BYTES = 256 * 1024;

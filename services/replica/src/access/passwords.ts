@@ -2,7 +2,7 @@ import { scrypt, timingSafeEqual } from 'node:crypto';
 import type { Verdict } from '@grove/engine';
 import { PASSWORD_COST, PASSWORD_HASH } from '@grove/wire';
 import { FairQueue } from './fair-queue';
-import { BUSY, CredentialCache } from './verdict-cache';
+import { BUSY, CredentialCache } from './credential-cache';
 
 /** A hash that matches no password. It is checked for unknown users so that their rejection takes as long as any other. */
 const DUMMY_HASH = `$scrypt$ln=${PASSWORD_COST.ln},r=8,p=${PASSWORD_COST.p}$${'A'.repeat(22)}$${'A'.repeat(43)}`;

@@ -5,7 +5,7 @@ import type { TokenSettings } from '../configuration/access';
 import { FairQueue } from './fair-queue';
 import { IssuerKeys } from './issuer-keys';
 import { createIssuers, type IssuerDeps } from './issuers';
-import { BUSY, CredentialCache } from './verdict-cache';
+import { BUSY, CredentialCache } from './credential-cache';
 
 const TOKEN_BYTES_MAX = 32 * 1024;
 const QUEUED_PER_ADDRESS_MAX = 2_000;

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { ConfigurationError } from './configuration-mistake';
+import { ConfigurationError } from './configuration-error';
 import type { SettingValues } from './settings';
 import { apiServerAddress } from './stateful-set';
 

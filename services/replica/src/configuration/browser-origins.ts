@@ -1,4 +1,4 @@
-import { ConfigurationError } from './configuration-mistake';
+import { ConfigurationError } from './configuration-error';
 
 /** Parses `--browser-origins`. There is no wildcard, because it would let any web page access the tree through a visitor's browser. */
 export function parseOrigins(list: string): ReadonlySet<string> {

@@ -1,12 +1,12 @@
 import { createPrivateKey, type X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { createSecureContext, type SecureContextOptions, type TlsOptions } from 'node:tls';
-import { ConfigurationError } from './configuration-mistake';
+import { ConfigurationError } from './configuration-error';
 import { parseCertificates, normalizePem } from './pem';
 import { trustAnchors } from './trust-anchors';
 
 /**
- * TLS certificates and key in PEM format. They can be reloaded at run time (`process/renewed-tls.ts`), so read them for each new
+ * TLS certificates and key in PEM format. They can be reloaded at run time (`process/reloading-tls.ts`), so read them for each new
  * connection.
  */
 export interface Tls {

@@ -3,7 +3,7 @@ import type { Metrics } from '@grove/telemetry';
 import type { Method } from '../grpc/grpc-call';
 import { unaryMethod } from '../grpc/unary-method';
 import { examineHandler } from './examine';
-import type { DiagnosticsCollector } from './examiner';
+import type { DiagnosticsCollector } from './diagnostics-collector';
 import { listSessionsHandler } from './list-sessions';
 import { listTrafficHandler } from './list-traffic';
 

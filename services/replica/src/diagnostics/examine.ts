@@ -2,7 +2,7 @@ import type { DiagnosisApi } from '@grove/engine';
 import { ErrorCode, decodeListMembersRequest, encodeExamination } from '@grove/wire';
 import type { UnaryHandler } from '../grpc/unary-method';
 import { whenPermitted } from '../grpc/when-permitted';
-import type { DiagnosticsCollector } from './examiner';
+import type { DiagnosticsCollector } from './diagnostics-collector';
 
 /** Handles Examine. Its request has the same single field as ListMembersRequest, so it shares that decoder. */
 export function examineHandler(diagnosis: DiagnosisApi, examiner: DiagnosticsCollector): UnaryHandler {

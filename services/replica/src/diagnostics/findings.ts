@@ -2,7 +2,7 @@ import type { EngineStatus } from '@grove/engine';
 import type { CertificateExpiry } from '@grove/telemetry';
 import { Feature } from '@grove/tree';
 import type { Finding, QuotaUse, Severity } from '@grove/wire';
-import { expiresSoon, timeText } from '../process/certificate-term';
+import { expiresSoon, timeText } from '../process/certificate-expiry';
 import { sharesOf } from '../process/open-files';
 import type { ReadinessCheck } from '../process/readiness';
 import type { Buckets, RecentCounts } from './recent-counts';

@@ -3,7 +3,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { bindingToLoad } from '../native-binding';
 import { rocksDbSettings, type StoreUse } from './rocksdb-store';
-import { listSegmentDatabases } from './stretch-folder';
+import { listSegmentDatabases } from './segment-directory';
 
 /** Signals that indicate a crash. SIGKILL and SIGTERM are external and do not indicate a corrupted store. */
 const CRASH_SIGNALS: readonly string[] = ['SIGABRT', 'SIGSEGV', 'SIGBUS', 'SIGILL', 'SIGFPE', 'SIGTRAP'];

@@ -2,7 +2,7 @@ import { close, constants, fsync, open, read, write } from 'node:fs';
 import { dirname } from 'node:path';
 import { JOURNAL_PAGE_BYTES, type JournalFile } from '@grove/storage';
 import { DirectFile } from './direct-file';
-import { syncDirectory } from './sync-folder';
+import { syncDirectory } from './sync-directory';
 
 type Done = (error: Error | null) => void;
 

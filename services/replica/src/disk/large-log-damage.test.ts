@@ -8,7 +8,7 @@ import type rocksdb from 'rocksdb';
 import { RocksDbStore } from './rocksdb-store';
 import type { Stores } from './stores';
 import { openStores } from './stores';
-import { openTailMarkerFile, type FileTailMarker } from './witness-file';
+import { openTailMarkerFile, type FileTailMarker } from './tail-marker-file';
 
 /** Enough blocks to produce several tables with a small write buffer. */
 const BLOCKS = 3_000;

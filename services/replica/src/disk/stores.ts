@@ -7,8 +7,8 @@ import { probeForCrash } from './crash-probe';
 import { JOURNAL_IS_SUPPORTED, JOURNAL_PAGES, openJournalFile, type FileJournal } from './journal-file';
 import { OpeningMarker } from './opening-marker';
 import { isCorruption, logWriteBufferBytes, openRocksDb, type RocksDbStore, type StoreUse } from './rocksdb-store';
-import { openSegmentDirectory } from './stretch-folder';
-import { openTailMarkerFile, type FileTailMarker } from './witness-file';
+import { openSegmentDirectory } from './segment-directory';
+import { openTailMarkerFile, type FileTailMarker } from './tail-marker-file';
 
 /** Maximum size of a log segment. The active segment is held in memory, and creating a segment costs several syncs. */
 const SEGMENT_BYTES_MAX = 16 * 1024 * 1024;

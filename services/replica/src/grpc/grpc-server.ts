@@ -6,7 +6,7 @@ import { GrpcStatus } from '@grove/wire';
 import { listenerOptions, type ClientCertificate, type Tls } from '../configuration/tls';
 import { callerOf, withAuthorization } from '../connections/caller-identity';
 import { ConnectionAcceptor } from '../connections/connection-acceptor';
-import { detectProtocol } from '../connections/first-bytes';
+import { detectProtocol } from '../connections/protocol-detection';
 import { Http1Server } from '../connections/http1-server';
 import { Deadlines } from './deadlines';
 import { DecompressionQueue } from './decompression';

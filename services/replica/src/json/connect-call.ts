@@ -7,7 +7,7 @@ import { encodings, type DecompressionQueue } from '../grpc/decompression';
 import type { Call, CallFailure, CallHandler, Method } from '../grpc/grpc-call';
 import type { JsonThread } from '../json-thread';
 import { FaultScope } from '../process/fault-scope';
-import type { ResponseWriter } from './answer';
+import type { ResponseWriter } from './response-formats';
 import { connectError, type ConnectError } from './connect-error';
 
 /** Dependencies shared by all calls. */

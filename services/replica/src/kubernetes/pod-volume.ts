@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { Logger } from '@grove/telemetry';
 import type { Configuration } from '../configuration/configuration';
 import { blockBytes } from '../disk/block-size';
-import { listStores } from '../recovery/new-volume';
+import { listStores } from '../recovery/staging-directory';
 
 /** Marker file in the data directory of a replica that has left the cluster. The data next to it is obsolete. */
 const LEFT_CLUSTER_FILE = 'left-the-members';

@@ -1,7 +1,7 @@
 import { createMetrics, declareCertificateExpiry } from '@grove/telemetry';
 import { TestAuthority } from '../testing/certificates.testkit';
 import { SilentLogger } from '../testing/silent-logger.testkit';
-import { chainExpiryMs } from './certificate-term';
+import { chainExpiryMs } from './certificate-expiry';
 import { CertificateManager } from './certificates';
 
 const dayMs = 86_400_000;

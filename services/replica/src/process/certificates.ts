@@ -1,8 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { CertificateExpiry, Logger } from '@grove/telemetry';
 import type { Tls } from '../configuration/tls';
-import { expiresSoon, formatExpiry, timeText } from './certificate-term';
-import { ReloadingTls } from './renewed-tls';
+import { expiresSoon, formatExpiry, timeText } from './certificate-expiry';
+import { ReloadingTls } from './reloading-tls';
 
 const pollIntervalMs = 2_000;
 /** Delay before rereading changed files, to check that they have stopped changing. */

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { Socket } from 'node:net';
-import { BufferGcTrigger } from './garbage';
+import { BufferGcTrigger } from './buffer-gc-trigger';
 import { OpenFiles } from './open-files';
 
 test('client connections leave file descriptors for peers and storage', async () => {

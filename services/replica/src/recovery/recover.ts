@@ -10,8 +10,8 @@ import { openStores, type OpenOptions } from '../disk/stores';
 import { identify } from '../peers/identify';
 import { SystemClock } from '../process/clock';
 import { SystemRandom } from '../process/random';
-import { StagingDirectory, listStores } from './new-volume';
-import { recoveryHost } from './rescue-host';
+import { StagingDirectory, listStores } from './staging-directory';
+import { recoveryHost } from './recovery-host';
 
 export interface RecoveryOutput {
   /** Prints a line of the result. */

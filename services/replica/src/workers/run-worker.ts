@@ -1,10 +1,10 @@
 import { writeSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { clientPort } from '../grpc/client-port';
-import { ConnectFrontEnd } from '../json/connect-calls';
+import { ConnectFrontEnd } from '../json/connect-front-end';
 import { onContainedFault } from '../process/fault-scope';
 import { CallRelay } from './call-relay';
-import { HEARTBEAT_MS, FROM_REPLICA, SILENT_BEATS_MAX, TO_REPLICA, type WorkerCommand, type WorkerEvent } from './worker-orders';
+import { HEARTBEAT_MS, FROM_REPLICA, SILENT_BEATS_MAX, TO_REPLICA, type WorkerCommand, type WorkerEvent } from './worker-protocol';
 
 /**
  * Runs this process as a worker, which handles TLS and HTTP for the connections that the replica passes to it. A worker has no access to

@@ -7,7 +7,7 @@ import { listenOn } from '../connections/connection-acceptor';
 import type { ClientPort, ClientPortSettings } from '../grpc/client-port';
 import type { Method } from '../grpc/grpc-call';
 import { openFiles } from '../process/open-files';
-import type { WorkerCommand } from './worker-orders';
+import type { WorkerCommand } from './worker-protocol';
 import { WorkerProcess } from './worker-process';
 
 /** Extra time allowed for a worker to finish draining or closing. */

@@ -5,7 +5,7 @@ import type { Logger } from '@grove/telemetry';
 import type { Method } from '../grpc/grpc-call';
 import { reportFault } from '../process/fault-scope';
 import { RelayedCalls } from './relayed-calls';
-import { HEARTBEAT_MS, FROM_REPLICA, SILENT_BEATS_MAX, TO_REPLICA, WORKER_ARGUMENT, type WorkerCommand, type WorkerEvent } from './worker-orders';
+import { HEARTBEAT_MS, FROM_REPLICA, SILENT_BEATS_MAX, TO_REPLICA, WORKER_ARGUMENT, type WorkerCommand, type WorkerEvent } from './worker-protocol';
 
 /** The replica's handle to one worker process. */
 export class WorkerProcess {

@@ -25,7 +25,7 @@ import { writeChange } from './reconfig';
 import { ReplyTranslation, isSessionGone, type AnswerHead, type FrameListener, type StartedSession } from './reply-translation';
 import { RequestAdmission } from './request-admission';
 import { CONFIG_NOTE, CONFIG_PATH, RequestTranslation } from './request-translation';
-import { CapacityWait } from './room-wait';
+import { CapacityWait } from './capacity-wait';
 import { NO_PASSWORD, closeFrame, sessionStart, writeSessionExpired } from './session-start';
 import type { ConnectionStatistics } from './statistics';
 

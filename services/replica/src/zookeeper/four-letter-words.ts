@@ -8,7 +8,7 @@ import { formatRemoteAddress } from '../connections/caller-identity';
 import { version } from '../version';
 import { zooKeeperConfig } from './config-text';
 import type { ConnectionHandle } from './connection-handle';
-import { fileDescriptors, directoryBytes } from './host-figures';
+import { fileDescriptors, directoryBytes } from './host-stats';
 import type { ServerStatistics } from './statistics';
 
 /** Server state that the commands need in addition to the engine and the configuration. */

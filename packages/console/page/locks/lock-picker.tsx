@@ -1,0 +1,67 @@
+import { useState } from 'preact/hooks';
+import type { JSX } from 'preact';
+import { LOW_DUTY_CYCLE, usePolling } from '../cluster/use-polling';
+import { formatCount } from '../human';
+import { hashOf } from '../route';
+import { busiestLocks, type BusyLocks } from './busy-locks';
+import { recentLocks } from './recent-locks';
+
+const POLL_INTERVAL_MS = 5_000;
+
+/** Sidebar that lists active and recently viewed locks. */
+export function LockPicker({ chosen }: { readonly chosen: string }): JSX.Element {
+  const [busy, setBusy] = useState<BusyLocks | 'untold' | null>(null);
+  usePolling(
+    POLL_INTERVAL_MS,
+    async (signal) => {
+      // A user who may not list sessions can still enter a path.
+      const locks = await busiestLocks().catch(() => 'untold' as const);
+      if (!signal.aborted) setBusy(locks);
+    },
+    [],
+    LOW_DUTY_CYCLE,
+  );
+  const locks = busy === 'untold' || busy === null ? [] : busy.locks;
+  const recent = recentLocks().filter((path) => !locks.some((lock) => lock.path === path));
+  return (
+    <nav class="lock-choice" aria-label="Locks">
+      <h2>Active locks</h2>
+      {busy === null && <p class="faint">Looking for locks…</p>}
+      {busy === 'untold' && <p class="faint">Could not list active locks. Enter a lock path instead.</p>}
+      {busy !== 'untold' && busy?.locks.length === 0 && <p class="faint">{noneText(busy)}</p>}
+      <ul>
+        {locks.map(({ path, places }) => (
+          <li key={path}>
+            <LockLink path={path} chosen={chosen} note={places === 1 ? 'held' : `${formatCount(places - 1)} queued`} />
+          </li>
+        ))}
+      </ul>
+      {recent.length > 0 && (
+        <>
+          <h2>Recently viewed</h2>
+          <ul>
+            {recent.map((path) => (
+              <li key={path}>
+                <LockLink path={path} chosen={chosen} />
+              </li>
+            ))}
+          </ul>
+        </>
+      )}
+    </nav>
+  );
+}
+
+function noneText({ sessions, isComplete: isWhole }: BusyLocks): string {
+  if (isWhole) return 'No locks are held.';
+  return `No locks found in the first ${formatCount(sessions)} sessions (up to 100 znodes each). Enter a lock path instead.`;
+}
+
+function LockLink({ path, chosen, note }: { readonly path: string; readonly chosen: string; readonly note?: string }): JSX.Element {
+  return (
+    <a href={hashOf('locks', path)} aria-current={path === chosen ? 'true' : undefined}>
+      <span class="path">{path}</span>
+      {note !== undefined && <span class="faint">{note}</span>}
+    </a>
+  );
+}

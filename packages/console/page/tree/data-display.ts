@@ -1,0 +1,43 @@
+import { hexLines } from './bytes';
+import { formatJson } from './format-json';
+
+/** Znode data formatted for display. */
+export interface DataDisplay {
+  readonly kind: 'empty' | 'text' | 'JSON' | 'number' | 'binary';
+  readonly text: string;
+  /** An alternative interpretation, such as a timestamp. May be empty. */
+  readonly remark: string;
+}
+
+/** Decodes UTF-8. Returns null if the bytes are invalid UTF-8 or contain control characters. */
+export function textOf(bytes: Uint8Array): string | null {
+  try {
+    const text = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);
+    return /[\u0000-\u0008\u000b\u000e-\u001f\u007f]/.test(text) ? null : text;
+  } catch {
+    return null;
+  }
+}
+
+export function displayOf(bytes: Uint8Array): DataDisplay {
+  if (bytes.length === 0) return { kind: 'empty', text: '', remark: '' };
+  const text = textOf(bytes);
+  if (text === null) return { kind: 'binary', text: hexLines(bytes), remark: binaryNumberOf(bytes) };
+  if (/^\s*[+-]?\d+(\.\d+)?([eE][+-]?\d+)?\s*$/.test(text)) return { kind: 'number', text, remark: timestampRemark(Number(text)) };
+  const json = formatJson(text);
+  return json === null ? { kind: 'text', text, remark: '' } : { kind: 'JSON', text: json, remark: '' };
+}
+
+/** ZooKeeper recipes store counters as big-endian integers of 4 or 8 bytes. */
+function binaryNumberOf(bytes: Uint8Array): string {
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  if (bytes.length === 4) return `as an integer: ${view.getInt32(0)}`;
+  return bytes.length === 8 ? `as an integer: ${view.getBigInt64(0)}` : '';
+}
+
+/** Interprets a number as Unix seconds or milliseconds, if that gives a date in this century. */
+function timestampRemark(value: number): string {
+  const ms = value > 1e11 ? value : value * 1_000;
+  const isLikely = Number.isInteger(value) && ms >= Date.UTC(2001) && ms < Date.UTC(2100);
+  return isLikely ? `as a timestamp: ${new Date(ms).toISOString()}` : '';
+}

@@ -1,0 +1,186 @@
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { forwardStream } from './forward-stream';
+import { sendError } from './error-response';
+import { isReadOnly, withCallOptions, isIdempotent } from './retry-policy';
+import { ReplicaUnavailableError, ReplicaConnections, type Credential, type ReplicaTls } from './replica-connection';
+
+/** Response timeout for retryable calls, after which the proxy fails over to the next replica. */
+const responseTimeoutMs = 3_000;
+/** Response timeout for calls that must not be sent twice. */
+const nonRetryableTimeoutMs = 60_000;
+/** Total time to keep trying replicas before reporting a failure. It is longer than an election. */
+const retryBudgetMs = 5_000;
+const pauseMs = 100;
+/** Refresh interval for the members' addresses. */
+const addressRefreshMs = 10_000;
+
+/** Errors after which another replica may succeed, or the outcome of a write is unknown. */
+const retryableErrors = new Set(['CONNECTIONLOSS', 'OPERATIONTIMEOUT', 'THROTTLEDOP', 'OUTCOMEUNKNOWN', 'NOTREADONLY']);
+
+/** An RPC from the page. */
+export interface ClusterCall {
+  /** Fully qualified name, such as `grove.v1.CoordinationService`. */
+  readonly service: string;
+  readonly method: string;
+  readonly body: Readonly<Record<string, unknown>>;
+  /** The replica to call, or null for any available replica. */
+  readonly replica: number | null;
+}
+
+interface ProxiedResponse {
+  readonly endpoint: string;
+  readonly status: number;
+  readonly type: string;
+  /** The complete body, or the live response for a streaming RPC. */
+  readonly content: Buffer | IncomingMessage;
+}
+
+/** Proxies RPCs to the replica that responded last, and fails over to the next one. */
+export class ClusterProxy {
+  private readonly endpoints: readonly string[];
+  private readonly credentials: readonly Credential[];
+  private readonly connections: ReplicaConnections;
+  private current = 0;
+  private addresses: ReadonlyMap<number, string> = new Map();
+  private addressesReadMs = -Infinity;
+
+  constructor(options: { readonly endpoints: readonly string[]; readonly auth?: readonly Credential[]; readonly tls?: ReplicaTls }) {
+    this.endpoints = options.endpoints;
+    this.credentials = options.auth ?? [];
+    this.connections = new ReplicaConnections(options.tls);
+  }
+
+  /** Forwards a call and writes the replica's response. */
+  async answer(call: ClusterCall, response: ServerResponse): Promise<void> {
+    const gone = new AbortController();
+    response.once('close', () => gone.abort());
+    try {
+      const { endpoint, status, type, content } = await (call.replica === null
+        ? this.callWithFailover(call, gone.signal)
+        : this.callReplica(await this.addressOf(call.replica, gone.signal), call, gone.signal));
+      response.writeHead(status, { 'content-type': type, 'grove-replica': endpoint });
+      if (Buffer.isBuffer(content)) response.end(content);
+      else if (!(await forwardStream(content, response, idleTimeoutMsOf(call)))) this.failOverFrom(endpoint);
+    } catch (error) {
+      if (gone.signal.aborted) return;
+      const isUnknown = error instanceof ReplicaUnavailableError && error.wasSent && !isReadOnly(call.method);
+      const message = error instanceof Error ? error.message : String(error);
+      if (isUnknown) sendError(response, { status: 500, code: 'unknown', message: `OUTCOMEUNKNOWN: ${message}` });
+      else sendError(response, { status: 503, code: 'unavailable', message: `CONNECTIONLOSS: ${message}` });
+    }
+  }
+
+  close(): void {
+    this.connections.close();
+  }
+
+  /**
+   * Tries the replicas in rotation. Rejects if none returns a final response. A replica without a leader may queue a write and forward it
+   * later, so `wasSent` records whether any attempt reached a replica.
+   */
+  private async callWithFailover(call: ClusterCall, signal: AbortSignal): Promise<ProxiedResponse> {
+    const untilMs = performance.now() + retryBudgetMs;
+    // Every retry sends the same bytes, so a write keeps its request ID.
+    const body = this.bodyOf(call);
+    const isRepeatable = isIdempotent(call.method);
+    let wasSent = false;
+    for (let attempt = 1; ; attempt += 1) {
+      const endpoint = this.endpoints[this.current] ?? '';
+      const isLast = performance.now() >= untilMs;
+      try {
+        const answer = await this.send(endpoint, call, body, isRepeatable ? responseTimeoutMs : nonRetryableTimeoutMs, signal);
+        const reason = retryReasonOf(answer);
+        if (reason === null || !isRepeatable) return answer;
+        wasSent ||= reason === 'OUTCOMEUNKNOWN';
+        if (isLast && (!wasSent || isReadOnly(call.method))) return answer;
+        if (isLast) throw new ReplicaUnavailableError(`${endpoint}: ${reason}`, true);
+      } catch (error) {
+        if (!(error instanceof ReplicaUnavailableError)) throw error;
+        wasSent ||= error.wasSent;
+        if (isLast || signal.aborted || (wasSent && !isRepeatable)) throw new ReplicaUnavailableError(error.message, wasSent);
+      }
+      this.failOverFrom(endpoint);
+      if (attempt % this.endpoints.length === 0) await sleep(pauseMs, undefined, { signal });
+    }
+  }
+
+  private callReplica(endpoint: string, call: ClusterCall, signal: AbortSignal): Promise<ProxiedResponse> {
+    return this.send(endpoint, call, this.bodyOf(call), isIdempotent(call.method) ? responseTimeoutMs : nonRetryableTimeoutMs, signal);
+  }
+
+  private bodyOf({ method, body }: ClusterCall): Buffer {
+    return Buffer.from(JSON.stringify(withCallOptions(method, body, this.credentials)));
+  }
+
+  private async send(
+    endpoint: string,
+    { service, method }: ClusterCall,
+    body: Buffer,
+    withinMs: number,
+    signal: AbortSignal,
+  ): Promise<ProxiedResponse> {
+    const message = await this.connections.post(endpoint, `/${service}/${method}`, body, withinMs, signal);
+    const { statusCode: status = 502, headers } = message;
+    const type = headers['content-type'] ?? 'application/json';
+    const isStream = type.startsWith('application/x-ndjson');
+    return { endpoint, status, type, content: isStream ? message : await readResponseBody(message, endpoint, withinMs) };
+  }
+
+  /** Fails over from `endpoint`, unless a concurrent call has already done so. */
+  private failOverFrom(endpoint: string): void {
+    if (this.endpoints[this.current] === endpoint) this.current = (this.current + 1) % this.endpoints.length;
+  }
+
+  private async addressOf(replica: number, signal: AbortSignal): Promise<string> {
+    if (!this.addresses.has(replica)) {
+      await this.readAddresses(signal);
+    } else if (performance.now() - this.addressesReadMs > addressRefreshMs) {
+      // Refresh in the background: the replica that serves the refresh may hang while the target is healthy.
+      this.addressesReadMs = performance.now();
+      void this.readAddresses(new AbortController().signal).catch(() => undefined);
+    }
+    const address = this.addresses.get(replica);
+    if (address === undefined) throw new Error(`the cluster has no replica ${replica}`);
+    return address;
+  }
+
+  private async readAddresses(signal: AbortSignal): Promise<void> {
+    const request = { service: 'grove.v1.MaintenanceService', method: 'ListMembers', body: {}, replica: null };
+    const { status, content } = await this.callWithFailover(request, signal);
+    if (status !== 200 || !Buffer.isBuffer(content)) throw new Error('could not list the cluster members');
+    const { members = [] } = JSON.parse(content.toString('utf8')) as {
+      readonly members?: readonly { readonly replica: number; readonly clientAddress?: string }[];
+    };
+    this.addresses = new Map(members.map(({ replica, clientAddress = '' }) => [replica, clientAddress]));
+    this.addressesReadMs = performance.now();
+  }
+}
+
+/** Reads a unary response body. Throws ReplicaUnavailableError if it is interrupted or stalls. */
+async function readResponseBody(message: IncomingMessage, endpoint: string, withinMs: number): Promise<Buffer> {
+  const timer = setTimeout(() => message.destroy(new Error('the response stalled')), withinMs);
+  try {
+    const pieces: Buffer[] = [];
+    for await (const piece of message) pieces.push(piece as Buffer);
+    return Buffer.concat(pieces);
+  } catch (error) {
+    throw new ReplicaUnavailableError(`${endpoint}: ${error instanceof Error ? error.message : String(error)}`, true);
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
+/** Returns the reason to retry on another replica, or null if the response is final. */
+function retryReasonOf({ status, content }: ProxiedResponse): string | null {
+  if (status === 200 || !Buffer.isBuffer(content)) return null;
+  const reason = /"message":\s*"([A-Z]+)/.exec(content.toString('utf8'))?.[1] ?? '';
+  return retryableErrors.has(reason) || status === 503 ? reason || `HTTP ${status}` : null;
+}
+
+/** Returns the idle timeout after which a stream is considered dead. */
+function idleTimeoutMsOf({ method, body }: ClusterCall): number {
+  if (method !== 'Watch') return 15_000;
+  const interval = Number(body['bookmarkIntervalMs'] ?? 0);
+  return 3 * (interval > 0 ? Math.min(Math.max(interval, 500), 60_000) : 5_000);
+}

@@ -1,0 +1,53 @@
+import type { ClusterMember, Finding } from '@grove/wire';
+import { isResponding, type ProbedReplica } from './probed-replica';
+
+/** The cluster's state, combined from the responses of all replicas. */
+export interface ClusterOverview {
+  readonly asked: readonly ProbedReplica[];
+  /** Membership according to the most up-to-date replica. Empty if no replica's version reports it. */
+  readonly members: readonly ClusterMember[];
+  /** ID of the leader in the highest reported term, or 0 if there is no leader. */
+  readonly leader: number;
+  /** IDs of the leader and the members that are caught up with it. */
+  readonly heard: readonly number[];
+  /** Replicas that, by the last poll, had not applied what was committed at the first poll. */
+  readonly behind: readonly Lag[];
+}
+
+export interface Lag {
+  readonly replica: number;
+  readonly entries: number;
+}
+
+/** A finding and the replicas it affects. An empty list means the whole cluster. */
+export interface ClusterFinding extends Omit<Finding, 'ofCluster'> {
+  readonly replicas: readonly number[];
+}
+
+/** The caller computes `behind` from a second poll. */
+export function overviewOf(asked: readonly ProbedReplica[], behind: readonly Lag[] = []): ClusterOverview {
+  const answering = asked.filter(isResponding);
+  const furthest = [...answering].sort((one, other) => other.status.appliedIndex - one.status.appliedIndex);
+  const members = furthest.find(({ examination }) => (examination?.members.length ?? 0) > 0)?.examination?.members ?? [];
+  const newest = answering.filter(({ status }) => status.leader !== 0).sort((one, other) => other.status.term - one.status.term)[0];
+  const leader = newest?.status.leader ?? 0;
+  const leading = answering.find(({ status }) => status.role === 'leader' && status.replica === leader);
+  const heard = leading === undefined ? [] : [leader, ...(leading.examination?.inStep ?? [])];
+  return { asked, members, leader, heard, behind };
+}
+
+/** Returns the highest commit index that any replica reports. */
+export function highestCommitIndex(asked: readonly ProbedReplica[]): number {
+  return Math.max(0, ...asked.map(({ status }) => status?.commitIndex ?? 0));
+}
+
+/**
+ * Returns the replicas that have not applied `committed`, a commit index from an earlier poll. Replicas without a leader are reported
+ * separately.
+ */
+export function laggingReplicas(asked: readonly ProbedReplica[], committed: number): readonly Lag[] {
+  return asked.filter(isResponding).flatMap(({ replica, status }) => {
+    const entries = committed - status.appliedIndex;
+    return status.leader !== 0 && entries > 0 ? [{ replica, entries }] : [];
+  });
+}

@@ -1,0 +1,264 @@
+import type { ClusterMember } from '@grove/wire';
+import { isResponding, type ProbedReplica } from './probed-replica';
+import type { ClusterFinding, ClusterOverview } from './cluster-overview';
+
+/** Clock skew that triggers a warning. Znode timestamps and certificate expiry depend on wall clocks; sessions and elections do not. */
+const CLOCK_SKEW_WARNING_MS = 2_000;
+
+const order = ['problem', 'warning', 'note'];
+
+/** Returns the cluster's health findings, most severe first. They combine each replica's own findings with checks across replicas. */
+export function diagnoseCluster(cluster: ClusterOverview): readonly ClusterFinding[] {
+  const found = [
+    ...leadership(cluster),
+    ...unreachableReplicas(cluster),
+    ...faultTolerance(cluster),
+    ...ownFindings(cluster),
+    ...lag(cluster),
+    ...clockSkew(cluster),
+    ...versions(cluster),
+    ...notExamined(cluster),
+  ];
+  return found.sort((one, other) => order.indexOf(one.severity) - order.indexOf(other.severity));
+}
+
+function majority({ members }: ClusterOverview): { voters: readonly ClusterMember[]; needed: number } {
+  const voters = members.filter(({ voter }) => voter);
+  return { voters, needed: Math.floor(voters.length / 2) + 1 };
+}
+
+function* leadership(cluster: ClusterOverview): Iterable<ClusterFinding> {
+  const { asked, members, leader } = cluster;
+  const answering = asked.filter(isResponding);
+  if (answering.length === 0) {
+    yield {
+      severity: 'problem',
+      name: 'nobody-answers',
+      problem: `no replica responds at ${asked.map(({ endpoint }) => endpoint).join(', ')}`,
+      remedy:
+        'check that the cluster is running and that --endpoints (GROVE_ENDPOINTS) and --tls are correct. To start a local cluster, run `grove start`',
+      replicas: [],
+    };
+    return;
+  }
+  if (leader === 0) {
+    const { voters, needed } = majority(cluster);
+    const there = voters.filter(({ replica }) => answering.some((each) => each.replica === replica)).length;
+    const count = voters.length === 0 ? '' : `: ${there} of ${voters.length} voters are up, and a quorum needs ${needed}`;
+    yield {
+      severity: 'problem',
+      name: 'no-leader',
+      problem: `there is no leader, so writes and session renewals fail${count}`,
+      remedy:
+        there < needed
+          ? 'restart the missing voters. If they are permanently lost, see `grove-replica recover --help` to recover from the surviving replicas'
+          : `the replicas cannot reach each other; check the network and firewalls between ${members.map(({ peerAddress }) => peerAddress).join(', ')}`,
+      replicas: [],
+    };
+    return;
+  }
+  for (const { replica, status } of answering) {
+    if (status.leader !== 0) continue;
+    const isMember = members.length === 0 || members.some((member) => member.replica === replica);
+    yield isMember
+      ? {
+          severity: 'problem',
+          name: 'cut-off',
+          problem: `this replica has no leader although others follow replica ${leader}, so it can serve only reads at best`,
+          remedy: `check its log to see why it cannot reach ${peerOf(members, leader)} (network, firewall or peer certificate). If another machine has replaced it, stop it`,
+          replicas: [replica],
+        }
+      : {
+          severity: 'warning',
+          name: 'no-member',
+          problem: 'this replica is running but is not a member of the cluster',
+          remedy: `stop it, or add it with \`grove member add ${replica}=HOST:PEERPORT\``,
+          replicas: [replica],
+        };
+  }
+}
+
+function peerOf(members: readonly ClusterMember[], replica: number): string {
+  return members.find((member) => member.replica === replica)?.peerAddress ?? `replica ${replica}`;
+}
+
+/** Reports unresponsive members and dead endpoints. */
+function* unreachableReplicas({ asked, members, leader, heard }: ClusterOverview): Iterable<ClusterFinding> {
+  for (const each of asked) {
+    const { replica, endpoint, silence } = each;
+    if (each.status !== null || silence === null) continue;
+    const replicas = replica === null ? [] : [replica];
+    const where = replica === null ? endpoint : `the client port (${endpoint})`;
+    const isAwaited = members.some((member) => member.replica === replica && !member.voter && member.incarnation === '');
+    if (isAwaited) {
+      yield {
+        severity: 'warning',
+        name: 'member-awaited',
+        problem: 'this replica was added as a member but has never joined',
+        remedy: `start it with an empty --data-dir, or remove it with \`grove member remove ${replica}\``,
+        replicas,
+      };
+    } else if (replica !== null && heard.includes(replica)) {
+      yield {
+        severity: 'warning',
+        name: 'not-reached',
+        problem: `${where} is unreachable from here, although the leader is in contact with the replica: ${silence.reason}`,
+        remedy: 'check the firewall, DNS name and TLS settings for that port, or pass an address that is reachable from here in --endpoints',
+        replicas,
+      };
+    } else if (replica === null && leader !== 0 && members.length > 0) {
+      yield {
+        severity: 'warning',
+        name: 'endpoint-dead',
+        problem: `no replica responds at endpoint ${endpoint}: ${silence.reason}`,
+        remedy: 'all members were found at other addresses; remove this endpoint from --endpoints (GROVE_ENDPOINTS) and from client configurations',
+        replicas,
+      };
+    } else if (silence.kind === 'hangs') {
+      yield {
+        severity: 'problem',
+        name: 'replica-hangs',
+        problem: `${where} timed out: ${silence.reason}`,
+        remedy:
+          'check whether the process is suspended or the machine is hung (`ps`, `dmesg`), then restart the replica. The other replicas have every write that it acknowledged',
+        replicas,
+      };
+    } else {
+      const moveHint =
+        replica === null || leader === 0 ? '' : `. If its machine is lost, move it to another with \`grove member move ${replica}=HOST:PEERPORT\``;
+      yield {
+        severity: 'problem',
+        name: 'replica-down',
+        problem: `${where} is unreachable: ${silence.reason}`,
+        remedy: `restart the replica; the last lines of its log show why it exited${moveHint}`,
+        replicas,
+      };
+    }
+  }
+}
+
+/** Warns if the cluster cannot tolerate another failure. */
+function* faultTolerance(cluster: ClusterOverview): Iterable<ClusterFinding> {
+  const { asked, leader, heard } = cluster;
+  const { voters, needed } = majority(cluster);
+  if (leader === 0 || voters.length === 0) return;
+  const follows = (replica: number): boolean =>
+    heard.includes(replica) || asked.some((each) => each.replica === replica && isResponding(each) && each.status.leader !== 0);
+  const working = voters.filter(({ replica }) => follows(replica)).length;
+  if (voters.length === 1) {
+    yield {
+      severity: 'note',
+      name: 'single-replica',
+      problem: 'the cluster has a single voter, so it has no fault tolerance and only one copy of the data',
+      remedy:
+        cluster.members.length > 1
+          ? 'start the other members so that they become voters; a new member needs an empty --data-dir'
+          : 'this is fine for development. For production, add two replicas with unused IDs: `grove member add N=HOST:PEERPORT M=HOST:PEERPORT`',
+      replicas: [],
+    };
+  } else if (working <= needed) {
+    yield {
+      severity: 'warning',
+      name: 'no-spare',
+      problem: `${working} of ${voters.length} voters are up, and a quorum needs ${needed}. If one more fails, the cluster loses quorum`,
+      remedy:
+        working < voters.length
+          ? 'restore the missing voters, and do not restart any other voter until then'
+          : 'add a voter with `grove member add N=HOST:PEERPORT`. Three voters tolerate one failure, and five tolerate two',
+      replicas: [],
+    };
+  }
+}
+
+/** Collects the replicas' own findings and merges identical ones. */
+function ownFindings({ asked }: ClusterOverview): ClusterFinding[] {
+  const merged = new Map<string, ClusterFinding>();
+  for (const { replica, examination } of asked) {
+    for (const { ofCluster, ...finding } of examination?.findings ?? []) {
+      const id = `${finding.severity} ${finding.name} ${finding.problem}`;
+      merged.set(id, { ...finding, replicas: [...(merged.get(id)?.replicas ?? []), ...(replica === null || ofCluster ? [] : [replica])] });
+    }
+  }
+  return [...merged.values()];
+}
+
+function lag({ behind }: ClusterOverview): ClusterFinding[] {
+  return behind.map(({ replica, entries }) => ({
+    severity: 'warning',
+    name: 'replica-behind',
+    problem: `this replica is ${entries} entries behind what was committed seconds ago, so its clients read stale data and it adds no fault tolerance`,
+    remedy: 'check whether it is catching up (APPLIED in `grove status`). If not, its disk, CPU or network is too slow',
+    replicas: [replica],
+  }));
+}
+
+/** Reports only clock skew that request latency cannot explain. */
+function* clockSkew({ asked }: ClusterOverview): Iterable<ClusterFinding> {
+  const known = asked.flatMap(({ replica, clockAheadMs }) =>
+    replica === null || clockAheadMs === null ? [] : [{ replica, ...clockAheadMs }],
+  );
+  const [first] = [...known].sort((one, other) => other.least - one.least);
+  const [last] = [...known].sort((one, other) => one.most - other.most);
+  if (first === undefined || last === undefined || first.least - last.most < CLOCK_SKEW_WARNING_MS) return;
+  yield {
+    severity: 'warning',
+    name: 'clocks-apart',
+    problem: `the clock of replica ${first.replica} is ${Math.round((first.least - last.most) / 1_000)} s ahead of replica ${last.replica}. Cluster time follows the majority, but each replica validates tokens and certificates against its own clock`,
+    remedy: 'synchronize both clocks with NTP; check with `timedatectl` or `chronyc tracking` on each machine',
+    replicas: [first.replica, last.replica].sort((one, other) => one - other),
+  };
+}
+
+function* versions({ asked }: ClusterOverview): Iterable<ClusterFinding> {
+  const answering = asked.filter(isResponding);
+  const known = [...new Set(answering.map(({ status }) => status.version))];
+  if (known.length > 1) {
+    const each = known.map((version) => `${version} on ${numbersOf(answering.filter(({ status }) => status.version === version))}`);
+    yield {
+      severity: 'note',
+      name: 'versions-mixed',
+      problem: `the replicas run different versions: ${each.join(', ')}`,
+      remedy: 'this is expected during a rolling upgrade; finish upgrading one replica at a time',
+      replicas: [],
+    };
+    return;
+  }
+  const level = Math.max(...answering.map(({ status }) => status.featureLevel));
+  const supported = Math.min(...answering.map(({ examination, status }) => examination?.featureLevelSupported ?? status.featureLevel));
+  if (answering.length === 0 || supported <= level) return;
+  yield {
+    severity: 'note',
+    name: 'level-not-raised',
+    problem: `the cluster is at feature level ${level}, but all replicas support level ${supported}`,
+    remedy: 'run `grove member raise` once you are sure that you will not downgrade',
+    replicas: [],
+  };
+}
+
+function* notExamined({ asked }: ClusterOverview): Iterable<ClusterFinding> {
+  const notChecked = 'its disk, memory, clock and certificates were not checked';
+  for (const { replica, silence } of asked) {
+    if (replica === null) continue;
+    if (silence?.kind === 'refuses') {
+      yield {
+        severity: 'warning',
+        name: 'superuser-differs',
+        problem: `this replica rejects superuser credentials that the others accept, so ${notChecked}`,
+        remedy: 'configure it with the same --superuser-digest or --superuser-x509 as the other replicas',
+        replicas: [replica],
+      };
+    } else if (silence?.kind === 'old') {
+      yield {
+        severity: 'note',
+        name: 'not-examined',
+        problem: `this replica's version has no health checks, so ${notChecked}`,
+        remedy: 'upgrade it; until then, monitor its metrics',
+        replicas: [replica],
+      };
+    }
+  }
+}
+
+function numbersOf(replicas: readonly ProbedReplica[]): string {
+  return `replica ${replicas.map(({ replica }) => String(replica)).join(', ')}`;
+}

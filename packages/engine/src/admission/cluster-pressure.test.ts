@@ -1,0 +1,46 @@
+import type { ClusterConfig } from '@grove/raft';
+import { Shortage } from '@grove/wire';
+import { ClusterPressure } from './cluster-pressure';
+
+const member = (id: number, voter: boolean) => ({ id, incarnation: `v${id}`, voter, peerAddress: `r${id}:1`, clientAddress: `r${id}:2` });
+
+/** Replica 1 is the leader and has disk space. The replicas in `short` report disk pressure. */
+function leader(config: ClusterConfig, short: readonly number[], memoryShort: readonly number[] = []): ClusterPressure {
+  const shortage = new ClusterPressure({
+    replica: 1,
+    memory: { isReached: false },
+    disk: { isReached: false, leftBytes: 1e9, reserveBytes: 1, spend: () => undefined },
+    config: () => config,
+    nowMs: () => 0,
+    log: () => undefined,
+    onStopped: () => undefined,
+    catchUp: () => undefined,
+  });
+  for (const { id } of config.members) {
+    shortage.recordReport(id, (short.includes(id) ? Shortage.disk : 0) | (memoryShort.includes(id) ? Shortage.memory : 0));
+  }
+  return shortage;
+}
+
+const three = { members: [member(1, true), member(2, true), member(3, true), member(4, false)] };
+/** A joint configuration that changes the voters from 1, 2, 3 to 1, 4, 5. */
+const joint = {
+  members: [member(1, true), member(2, false), member(3, false), member(4, true), member(5, true)],
+  joint: { votersBefore: [1, 2, 3], leaving: [2, 3] },
+};
+
+test.each<[string, ClusterConfig, number[], number[]]>([
+  ['one of three voters', three, [2], []],
+  ['two of three voters', three, [2, 3], [2, 3]],
+  ['one voter and a learner', three, [2, 4], []],
+  ['two old voters in a joint change', joint, [2, 3], [2, 3]],
+  ['two new voters in a joint change', joint, [4, 5], [4, 5]],
+  ['one old and one new voter in a joint change', joint, [2, 4], []],
+])('disk pressure: %s', (_, config, short, shortReplicas) => {
+  expect(leader(config, short).decide()).toEqual({ shortage: shortReplicas.length > 0 ? Shortage.disk : 0, shortReplicas });
+});
+
+test('memory pressure counts for every voter, including one that is leaving', () => {
+  expect(leader(joint, [], [3]).decide()).toEqual({ shortage: Shortage.memory, shortReplicas: [3] });
+  expect(leader(three, [], [4]).decide().shortage).toBe(0);
+});

@@ -1,0 +1,294 @@
+import type { ClusterConfig, ReplicaId } from '@grove/raft';
+import type { Lineage, Membership, MembershipChange, QuotaUse, SessionsPage, SessionsQuery, Traffic } from '@grove/wire';
+import type { Inspection } from './inspection';
+import type { DataDirProgress, PeerEvents } from './ports';
+
+/** The client at the other end of a connection, as authenticated by the transport. */
+export interface Caller {
+  /** Identities as `scheme:id`: always `ip:…`, plus `x509:…` and `spiffe:…` for a verified client certificate. */
+  readonly identities: readonly string[];
+  /** The client's host:port, for display. */
+  readonly address?: string;
+  /** The client's protocol, if it is not Grove's own. */
+  readonly protocol?: 'zookeeper';
+  /** The unverified credential from the call's `authorization` header. */
+  readonly authorization?: Credential;
+  /**
+   * The result of `EngineApi.authenticate`, for calls that the replica makes on a client's behalf. Credentials are then not checked again, so
+   * a password change has no effect; token expiry and user removal still do.
+   */
+  readonly authenticated?: readonly string[];
+}
+
+/** A credential as sent by a client: `user:password` for the `digest` and `password` schemes, or a token for `bearer`. */
+export interface Credential {
+  readonly scheme: string;
+  readonly credential: Uint8Array;
+}
+
+/** Per-stream options for front ends of other protocols, such as ZooKeeper's. The defaults are those for Grove's own clients. */
+export interface StreamOptions {
+  /** Writes that exceed a hard quota cause a warning instead of failing. */
+  readonly quotaWarnsOnly?: boolean;
+  /** The front end applies backpressure with `EngineApi.hasRoomFor`, so its writes are not rejected when the pending queue is full. */
+  readonly waitsForRoom?: boolean;
+  /** Maximum size of a list in a response. Defaults to what fits in a gRPC message. */
+  readonly listBytesMax?: number;
+  /** Accepts any text as a `digest` credential, as ZooKeeper does, instead of only `user:password`. */
+  readonly takesAnyDigest?: boolean;
+  /** Verifies a `sasl` response to the front end's challenge. Returns the authenticated user name, or null. */
+  readonly checkSasl?: (response: Uint8Array, secretOf: (user: string) => string | undefined) => string | null;
+}
+
+/** The engine's output to one client. */
+export interface ClientSink {
+  /** Sends one encoded SessionResponse. The sink takes ownership of the bytes. */
+  send(frame: Uint8Array): void;
+  /** Returns the bytes passed to `send` that have not left the process. The engine disconnects a client whose backlog exceeds the limit. */
+  backlogBytes(): number;
+  /** Returns the total backlog of all clients of this replica, if known. */
+  backlogOfAllBytes?(): number;
+  /** Ends the stream. No more frames are sent. */
+  end(): void;
+}
+
+/** One client's session stream. */
+export interface SessionStream {
+  /**
+   * Processes one encoded SessionRequest. The engine may retain views of the frame. If called from within `send`, the frame is queued
+   * behind the current one.
+   */
+  receive(frame: Uint8Array): void;
+  /** Signals that the backlog has drained, so paused reads can resume. */
+  drained?(): void;
+  /**
+   * May be called after `receive` if the sink can send now. A client that sends one request at a time then gets its response before the end
+   * of the tick.
+   */
+  answerIfAlone?(): void;
+  /** Signals that the connection has closed. */
+  disconnected(): void;
+}
+
+/** A sink must call `drained` whenever a client's backlog falls below this many bytes. */
+export const clientDrainedBytes = 512 * 1024;
+
+/** A unary call: one operation with its options. */
+export interface UnaryCall {
+  /** The encoded oneof field of grove.v1.Request, including its tag but without CallOptions. */
+  readonly operation: Uint8Array;
+  readonly sessionId: number;
+  readonly sessionSecret: Uint8Array;
+  readonly linearizable: boolean;
+  readonly minZxid: number;
+  /** Allows a stale read from a replica that has no leader or has not caught up since it started. */
+  readonly allowReadOnly?: boolean;
+  /** 16 bytes, or empty or absent for none. Any other length fails with BADARGUMENTS. */
+  readonly requestId?: Uint8Array;
+  /** Absent for calls from within this process. */
+  readonly caller?: Caller;
+  readonly credentials?: readonly Credential[];
+}
+
+/** Options of a membership call. */
+export interface MembershipCall extends SessionCredentials {
+  /** The consistency required when listing members. */
+  readonly linearizable: boolean;
+  readonly minZxid: number;
+  readonly allowReadOnly?: boolean;
+  /** Absent for calls from within this process. */
+  readonly caller?: Caller;
+  readonly credentials?: readonly Credential[];
+  /** Marks a call that the replica makes itself, which skips authorization. It must never be set from a request. */
+  readonly isOwn?: boolean;
+}
+
+/** An encoded grove.v1.Answer without its ID. */
+export type AnswerBytes = Uint8Array;
+
+export interface SessionCredentials {
+  readonly sessionId: number;
+  readonly sessionSecret: Uint8Array;
+}
+
+export type SessionResult<T> =
+  | { readonly ok: true; readonly value: T }
+  /** `retryAfterMs` is set for THROTTLEDOP, and if this replica is not serving yet. */
+  | { readonly ok: false; readonly code: number; readonly message: string; readonly retryAfterMs?: number };
+
+export interface WatchCall {
+  readonly path: string;
+  readonly recursive: boolean;
+  /** If empty, the stream starts at the current state. */
+  readonly startCursor: Uint8Array;
+  /** EventType numbers, or empty for all types. */
+  readonly types: readonly number[];
+  readonly minZxid: number;
+  readonly withData?: boolean;
+  readonly withPreviousData?: boolean;
+  /** Maximum interval between responses, even without events. 0 or absent selects the default. */
+  readonly bookmarkIntervalMs?: number;
+  /** Allows the stream on a replica that has no leader or has not caught up since it started. */
+  readonly allowReadOnly?: boolean;
+  /** A session whose identities also apply, or 0 or absent for none. */
+  readonly sessionId?: number;
+  readonly sessionSecret?: Uint8Array;
+  readonly caller?: Caller;
+  readonly credentials?: readonly Credential[];
+}
+
+/** The output of a Watch stream. */
+export interface WatchSink {
+  /** Sends an encoded WatchResponse. */
+  send(response: Uint8Array): void;
+  backlogBytes(): number;
+  /** Code 0 means that the server's shutdown cancelled the stream. `retryAfterMs` suggests when to retry on this replica. */
+  end(code: number, message: string, retryAfterMs?: number): void;
+}
+
+/** The output of a server-streaming call. */
+export interface PartSink {
+  /** Sends an encoded message. */
+  send(part: Uint8Array): void;
+  /** Returns the bytes passed to `send` that have not left the process. */
+  backlogBytes(): number;
+  /** Code 0 means that everything was sent. */
+  end(code: number, message: string, retryAfterMs?: number): void;
+}
+
+export interface EngineStatus {
+  readonly replica: ReplicaId;
+  readonly role: 'leader' | 'follower' | 'learner' | 'candidate';
+  readonly term: number;
+  readonly leader: ReplicaId;
+  readonly commitIndex: number;
+  readonly appliedIndex: number;
+  readonly digest: string;
+  readonly digestZxid: number;
+  readonly historyFirstZxid: number;
+  readonly historyBytes: number;
+  readonly znodes: number;
+  /** Number of exceeded quota limits. */
+  readonly quotasExceeded: number;
+  /** Free space on the disk that holds the log, or null if unknown. */
+  readonly diskFreeBytes: number | null;
+  /** True if free space is below the disk reserve. */
+  readonly diskLow: boolean;
+  /** Accounted memory use, and its limit (0 for none). */
+  readonly memoryBytes: number;
+  readonly memoryMaxBytes: number;
+  /** True if this replica rejected a watch in the last five minutes because `maxWatchBytes` was reached. */
+  readonly watchLimitReached?: boolean;
+  /** True if the cluster rejects writes that add data because of memory or disk pressure, respectively. */
+  readonly refusedForMemory: boolean;
+  readonly refusedForDisk: boolean;
+  /** The replicas under resource pressure. Empty if no writes are rejected. */
+  readonly shortReplicas: readonly ReplicaId[];
+  /** Describes any restriction on service, such as rejected writes, or null if there is none. */
+  readonly limitation: string | null;
+  /** How long pending log writes have waited for the disk, or 0 if none is pending. */
+  readonly diskWaitingMs: number;
+  readonly watches: number;
+  readonly sessions: number;
+  readonly connections: number;
+  /** True if the replica has a leader, is caught up and is not being rebuilt. */
+  readonly ready: boolean;
+  /** True if the state has diverged. The replica serves no clients and exits so that a restart rebuilds the state. */
+  readonly diverged: boolean;
+  /** True if the replica was notified of its removal from the cluster. */
+  readonly removed?: boolean;
+  /** Leader only: how far cluster time is ahead of the voters' clocks; negative if it is behind. */
+  readonly clusterTimeOffsetMs?: number;
+  readonly featureLevel: number;
+  /** The membership as of `appliedIndex`. Uncommitted changes are excluded because they may be rolled back. */
+  readonly config: ClusterConfig;
+}
+
+/** The caller of a diagnostic call, identified by its connection, credentials or session. */
+export type DiagnosisCaller = Pick<MembershipCall, 'sessionId' | 'sessionSecret' | 'caller' | 'credentials'>;
+
+/** Diagnostics for operators. These methods use only local state, so they work without a leader. */
+export interface DiagnosisApi {
+  /** Authorizes a diagnostic call. Passes the error to `done`, or null if the call is allowed. `operation` is its name in the audit log. */
+  authorize(
+    call: DiagnosisCaller,
+    operation: string,
+    done: (refusal: { readonly code: number; readonly message: string } | null) => void,
+  ): void;
+  /** Returns one page of sessions. */
+  sessions(query: SessionsQuery): SessionsPage;
+  /** Returns the top `limit` clients and paths on this replica. A limit of 0 selects the default. */
+  traffic(limit: number): Traffic;
+  /** Returns the other members that are reachable and caught up, or an empty list if this replica is not the leader. */
+  caughtUpMembers(): readonly ReplicaId[];
+  /** Returns all quotas and their usage. */
+  quotas(): readonly QuotaUse[];
+  /** Returns the highest watch count of any session on this replica. */
+  mostWatches(): number;
+}
+
+/** The API that services/replica and the simulator use. Implemented by `Engine`. */
+export interface EngineApi extends PeerEvents {
+  /** The random ID of the data directory, or empty until it is opened. */
+  readonly incarnation: string;
+  /** Null until the data directory is opened, and while the log is damaged. */
+  readonly volumeAge: DataDirProgress | null;
+  /** The cluster that the data directory belongs to, or null until it has joined one. */
+  readonly lineage: Lineage | null;
+  /** True if the replica is waiting to join an existing cluster that it has found, so it will not bootstrap one. */
+  readonly hasFoundCluster: boolean;
+  start(done: (error: Error | null) => void): void;
+  openStream(sink: ClientSink, caller?: Caller, options?: StreamOptions): SessionStream;
+  /**
+   * Returns true if a write of this `OperationField` can be queued for the leader now. Used by front ends that apply backpressure. Memory
+   * and disk pressure are not covered; they cause errors instead.
+   */
+  hasRoomFor(operationField: number): boolean;
+  /** Same as `EngineStatus.ready`. */
+  readonly isReady: boolean;
+  /** The zxid of the last access policy change, or 0 if there is no policy. Data read under a different value must be read again. */
+  readonly policyZxid: number;
+  call(call: UnaryCall, done: (answer: AnswerBytes) => void): void;
+  openSession(
+    timeoutMs: number,
+    done: (result: SessionResult<{ sessionId: number; sessionSecret: Uint8Array; timeoutMs: number; zxid: number }>) => void,
+    caller?: Caller,
+    /** 16 bytes. Defaults to a random secret. */
+    secret?: Uint8Array,
+    credentials?: readonly Credential[],
+  ): void;
+  /** Verifies the credentials of a call, and returns the identities for `Caller.authenticated`. */
+  authenticate(
+    caller: Caller | undefined,
+    credentials: readonly Credential[],
+    done: (result: SessionResult<readonly string[]>) => void,
+  ): void;
+  keepAlive(
+    credentials: SessionCredentials,
+    done: (result: SessionResult<{ confirmedMsAgo: number; timeoutMs: number; zxid: number }>) => void,
+  ): void;
+  closeSession(credentials: SessionCredentials, done: (result: SessionResult<{ zxid: number }>) => void): void;
+  /** Closes a session without its secret. The caller of this method checks permission. */
+  terminateSession(sessionId: number, done: (result: SessionResult<{ zxid: number }>) => void): void;
+  openWatch(call: WatchCall, sink: WatchSink): { cancel(): void };
+  listMembers(call: MembershipCall, done: (result: SessionResult<Membership>) => void): void;
+  /**
+   * Adds, removes or moves members, and calls `done` after the change is committed. Requires a superuser. With `dryRun`, nothing is
+   * changed.
+   */
+  changeMembers(call: MembershipCall, change: MembershipChange, done: (result: SessionResult<Membership>) => void): void;
+  /** Streams a consistent snapshot as encoded SaveSnapshotResponse messages. Requires a superuser. */
+  saveSnapshot(call: MembershipCall, sink: PartSink): { cancel(): void };
+  status(): EngineStatus;
+  /** Lists sessions and, with `withPaths`, ephemeral znodes and watches. The cost is linear in their number, up to a limit. */
+  inspect(withPaths: boolean): Inspection;
+  readonly diagnosis: DiagnosisApi;
+  /** Transfers leadership and passes the new leader to `done`. If `to` is null, the most up-to-date voter is chosen. */
+  transferLeadership(to: ReplicaId | null, done: (result: SessionResult<ReplicaId>) => void): void;
+  /**
+   * First step of a graceful shutdown: transfers leadership, ends client streams and rejects new ones. Unary calls are served until `stop`.
+   */
+  retire(done: () => void): void;
+  /** Completes a graceful shutdown: retires the replica if necessary, answers pending calls and closes the stores. */
+  stop(done: () => void): void;
+}

@@ -1,0 +1,223 @@
+import { Feature, LOGIN_LENGTH_MAX, encodeLogin, isLogin, withoutReplacedToken } from '@grove/tree';
+import type { Principal, ReadCaller, TreeApi } from '@grove/tree';
+import { ErrorCode, decodeUtf8, encodeUtf8 } from '@grove/wire';
+import { fixedLimits } from '../defaults';
+import type { Caller, Credential, StreamOptions } from '../api';
+import type { EnginePorts } from '../ports';
+import { authFailure, type CallerIdentities, type CallerResult } from './caller';
+
+export const ANONYMOUS = 'anonymous access is disabled; provide a password, a token or a client certificate';
+const EXPIRED = 'the token has expired; authenticate with a new token';
+const WRONG_PASSWORD = 'invalid user name or password';
+/** Clients do not retry AUTHFAILED, so a replica with possibly stale state returns this instead. */
+const BEHIND: CallerResult = { ok: false, code: ErrorCode.CONNECTIONLOSS, message: 'this replica is behind the leader and cannot verify the credential; retry' };
+const PASSWORD_BYTES_MAX = 1024;
+const COLON = 0x3a;
+const NO_IDENTITIES: readonly string[] = [];
+const DEFAULT_OPTIONS: StreamOptions = {};
+
+type Done = (result: CallerResult) => void;
+
+export interface AuthenticatorState {
+  tree(): TreeApi;
+  /** Returns true if the local state is caught up with the leader. */
+  isFresh(): boolean;
+  /** Catches up with the leader, if there is one, and then calls `then`. */
+  catchUp(then: () => void): void;
+}
+
+/** Authenticates passwords and tokens, and detects expired or revoked logins. All checks run before anything is logged. */
+export class Authenticator {
+  constructor(
+    private readonly callers: CallerIdentities,
+    private readonly ports: Pick<EnginePorts, 'clock' | 'verifier' | 'audit'>,
+    private readonly state: AuthenticatorState,
+  ) {}
+
+  /** Returns the identities that the transport has authenticated. */
+  ofConnection(caller: Caller | undefined): readonly string[] {
+    const authenticated = this.callers.ofConnection(caller);
+    const spiffe = caller?.identities.find((identity) => identity.startsWith('spiffe:'));
+    return spiffe !== undefined && this.isSupported ? [...authenticated, spiffe] : authenticated;
+  }
+
+  /** Authenticates a call from its connection, authorization header and credentials. May call `done` synchronously. */
+  ofCall(caller: Caller | undefined, credentials: readonly Credential[] | undefined, done: Done): void {
+    if (caller?.authenticated !== undefined) done({ ok: true, identities: caller.authenticated });
+    else if (credentials !== undefined && credentials.length > fixedLimits.maxIdentities) {
+      done({ ok: false, code: ErrorCode.BADARGUMENTS, message: `a call can carry at most ${fixedLimits.maxIdentities} credentials` });
+    } else if (this.dependsOnNewerState(caller) && !this.state.isFresh()) this.state.catchUp(() => this.authenticate(caller, credentials, done));
+    else this.authenticate(caller, credentials, done);
+  }
+
+  /** Returns true if the caller presents a credential that the local state ignores but a newer state might accept. */
+  private dependsOnNewerState(caller: Caller | undefined): boolean {
+    if (caller?.authorization?.scheme === 'password' && this.users === undefined) return true;
+    return !this.isSupported && caller?.identities.some((identity) => identity.startsWith('spiffe:')) === true;
+  }
+
+  private authenticate(caller: Caller | undefined, credentials: readonly Credential[] | undefined, done: Done): void {
+    const header = caller?.authorization;
+    const all = header !== undefined && this.isConfiguredScheme(header) ? [header, ...(credentials ?? [])] : credentials;
+    const authenticateFrom = (at: number, identities: readonly string[]): void => {
+      const credential = all?.[at];
+      if (credential === undefined) {
+        done({ ok: true, identities });
+        return;
+      }
+      this.ofCredential(credential, caller, DEFAULT_OPTIONS, (result) => {
+        if (result.ok) authenticateFrom(at + 1, mergeIdentities(identities, result.identities));
+        else done(result);
+      });
+    };
+    authenticateFrom(0, this.ofConnection(caller));
+  }
+
+  /** Authenticates one credential. Fails with AUTHFAILED if it is invalid, or CONNECTIONLOSS if it cannot be verified now. */
+  ofCredential(credential: Credential, caller: Caller | undefined, streamOptions: StreamOptions, done: Done): void {
+    const { scheme, credential: proof } = credential;
+    const address = caller?.identities[0] ?? '';
+    const settle = (result: CallerResult, user = ''): void => {
+      // Audit only existing user names: an unknown name may be a password typed into the wrong field.
+      const name = this.users?.has(user) === true ? user : '';
+      if (!result.ok)
+        this.record(name === '' ? 'login' : `login ${name}`, { sessionId: 0, identities: this.ofConnection(caller) }, result.code);
+      done(result);
+    };
+    if (scheme === 'bearer') this.ofToken(proof, address, settle);
+    else if (scheme === 'password') this.ofPassword(proof, address, true, settle);
+    else if (scheme === 'sasl' && streamOptions.checkSasl !== undefined) this.ofSasl(proof, streamOptions.checkSasl, settle);
+    else settle(this.callers.ofCredential(credential, streamOptions.takesAnyDigest));
+  }
+
+  /** Returns the reason why one of the principal's logins has expired or was revoked, or null if all are valid. */
+  expiryReasonOf({ isRevoked, isOpenerRemoved, expiresAtMs }: Principal): string | null {
+    if (isRevoked || isOpenerRemoved) return 'the user was removed';
+    return expiresAtMs !== Infinity && expiresAtMs <= this.ports.clock.wallMs() ? EXPIRED : null;
+  }
+
+  /** Returns the reason why the session must not be renewed, or null. `identities` belong to the attaching connection. */
+  renewalRefusalOf(sessionId: number, identities: readonly string[] = NO_IDENTITIES): string | null {
+    return this.expiryReasonOf(this.state.tree().callers.principalOf({ sessionId, identities }));
+  }
+
+  /** Returns and audits the reason why the caller must be rejected with AUTHFAILED, or returns null if it is allowed. */
+  refusalOf(caller: ReadCaller): string | null {
+    const { callers } = this.state.tree();
+    if (callers.policy === null && caller.sessionId === 0 && !caller.identities.some(isLogin)) return null;
+    const principal = callers.principalOf(caller);
+    const refusal = this.expiryReasonOf(principal) ?? (principal.isAdmitted ? null : ANONYMOUS);
+    if (refusal !== null) this.record('login', caller, ErrorCode.AUTHFAILED);
+    return refusal;
+  }
+
+  /** Writes an audit record for an event that the tree does not audit itself. */
+  record(operation: string, caller: ReadCaller, code: number, path = ''): void {
+    const { audit } = this.ports;
+    if (audit === undefined) return;
+    const { callers, appliedZxid: zxid } = this.state.tree();
+    const buffer = encodeUtf8(path);
+    const principal = callers.principalOf(caller);
+    audit.record({
+      principal,
+      sessionId: caller.sessionId,
+      zxid,
+      timeMs: 0,
+      operation,
+      code,
+      buffer,
+      pathStart: 0,
+      pathEnd: buffer.length,
+    });
+  }
+
+  private refusedByState(reason: string): CallerResult {
+    return this.state.isFresh() ? authFailure(reason) : BEHIND;
+  }
+
+  private get isSupported(): boolean {
+    return this.state.tree().featureLevel >= Feature.accessPolicy;
+  }
+
+  private get users() {
+    return this.state.tree().callers.policy?.users;
+  }
+
+  /** Returns false if the header's scheme is not configured. Such a header is ignored because it may be intended for a proxy. */
+  private isConfiguredScheme({ scheme }: Credential): boolean {
+    return scheme === 'bearer' ? this.ports.verifier?.takesTokens === true : this.users !== undefined;
+  }
+
+  private ofToken(token: Uint8Array, address: string, done: Done): void {
+    const { verifier, clock } = this.ports;
+    if (verifier?.takesTokens !== true) done(authFailure('token authentication is not configured on this replica; set --token-issuer or --token-kubernetes'));
+    else if (!this.isSupported) done(this.refusedByState(`token authentication requires feature level ${Feature.accessPolicy}; run grove member raise`));
+    else {
+      verifier.token(token, address, (verdict) => {
+        if (verdict.type !== 'valid') {
+          done(failureOf(verdict));
+          return;
+        }
+        const login = encodeLogin({ ...verdict.proved, userId: '' });
+        if (verdict.proved.expiresAtMs <= clock.wallMs()) done(authFailure(EXPIRED));
+        else if (login.length > LOGIN_LENGTH_MAX)
+          done(
+            authFailure(
+              `the token has too many groups: its subject and groups can have at most ${LOGIN_LENGTH_MAX} characters, counting 7 more for each group; configure the issuer to send fewer`,
+            ),
+          );
+        else done({ ok: true, identities: [login] });
+      });
+    }
+  }
+
+  private ofPassword(secret: Uint8Array, address: string, mayBeBehind: boolean, done: (result: CallerResult, user?: string) => void): void {
+    const { verifier } = this.ports;
+    const colon = secret.indexOf(COLON);
+    const name = colon > 0 && secret.length <= PASSWORD_BYTES_MAX ? decodeUtf8(secret, 0, colon) : null;
+    if (name === null || verifier === undefined) {
+      done(authFailure(`a password credential must be \`user:password\` in UTF-8, at most ${PASSWORD_BYTES_MAX} bytes long`));
+      return;
+    }
+    const user = this.users?.get(name);
+    verifier.password(secret.subarray(colon + 1), user?.password ?? null, address, (verdict) => {
+      if (verdict.type === 'valid' && user !== undefined) done(userLogin([`user:${name}`, `sasl:${name}`], user.id));
+      else if (verdict.type === 'unavailable') done(failureOf(verdict), name);
+      else if (!mayBeBehind) done(authFailure(WRONG_PASSWORD), name);
+      else {
+        // The user or the password may be newer than this replica's state.
+        this.state.catchUp(() => {
+          if (this.users?.get(name)?.password === user?.password) done(this.refusedByState(WRONG_PASSWORD), name);
+          else this.ofPassword(secret, address, false, done);
+        });
+      }
+    });
+  }
+
+  private ofSasl(
+    secret: Uint8Array,
+    check: NonNullable<StreamOptions['checkSasl']>,
+    done: (result: CallerResult, user: string) => void,
+  ): void {
+    let claimed = '';
+    const name = check(secret, (asked) => {
+      claimed = asked;
+      return this.users?.get(asked)?.sasl;
+    });
+    const user = name === null ? undefined : this.users?.get(name);
+    done(user === undefined ? authFailure(WRONG_PASSWORD) : userLogin([`sasl:${user.name}`, `user:${user.name}`], user.id), claimed);
+  }
+}
+
+/** Merges two identity lists without duplicates. A newer token replaces an older one. */
+export function mergeIdentities(identities: readonly string[], newer: readonly string[]): readonly string[] {
+  return [...new Set([...withoutReplacedToken(identities, newer), ...newer])];
+}
+
+function userLogin(identities: readonly string[], userId: string): CallerResult {
+  return { ok: true, identities: [encodeLogin({ identities, expiresAtMs: 0, userId })] };
+}
+
+function failureOf({ type, reason }: { readonly type: string; readonly reason: string }): CallerResult {
+  return type === 'refused' ? authFailure(reason) : { ok: false, code: ErrorCode.CONNECTIONLOSS, message: reason };
+}

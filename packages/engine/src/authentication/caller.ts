@@ -1,0 +1,116 @@
+import { sha1 } from '@noble/hashes/legacy';
+import { ErrorCode, decodeUtf8 } from '@grove/wire';
+import { fixedLimits } from '../defaults';
+import type { Caller, Credential } from '../api';
+
+/** The superuser identity, which bypasses ACL checks. Only the server configuration can grant it. */
+export const SUPER_IDENTITY = 'super:';
+
+/** Maximum size of an identity (`scheme:id`) in the replicated state. Credentials have the same limit. */
+const IDENTITY_BYTES_MAX = 1024;
+const CREDENTIAL_BYTES_MAX = 1024;
+/** Size of a digest identity without the user name: `digest:`, a colon and the hash. */
+const DIGEST_BYTES = 7 + 1 + 28;
+
+const NO_IDENTITIES: readonly string[] = [];
+const COLON = 0x3a;
+const BASE64 = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/';
+
+/** Superuser configuration. An empty string disables the corresponding method. */
+export interface SuperuserOptions {
+  /** `user:base64(SHA-1(user:password))`. */
+  readonly superuserDigest: string;
+  /** Subject of the superuser's client certificate. */
+  readonly superuserX509: string;
+}
+
+/** The authenticated identities, each as `scheme:id`, or the authentication error. */
+export type CallerResult =
+  { readonly ok: true; readonly identities: readonly string[] } | { readonly ok: false; readonly code: number; readonly message: string };
+
+/**
+ * Resolves a caller's identities on the replica it is connected to. Only these identities are logged and replicated; they contain hashes,
+ * never passwords.
+ */
+export class CallerIdentities {
+  private readonly superDigest: string | null;
+  private readonly superX509: string | null;
+
+  constructor(options: SuperuserOptions) {
+    this.superDigest = options.superuserDigest === '' ? null : `digest:${options.superuserDigest}`;
+    this.superX509 = options.superuserX509 === '' ? null : `x509:${options.superuserX509}`;
+  }
+
+  /** The superuser's digest identity, or an empty string if none is configured. */
+  get superuser(): string {
+    return this.superDigest ?? '';
+  }
+
+  /** Returns the connection's identities: its address, its certificate, and `super:` if the certificate is the superuser's. */
+  ofConnection(caller: Caller | undefined): readonly string[] {
+    if (caller === undefined) return NO_IDENTITIES;
+    // Accept only the schemes that the transport authenticates. Any other identity would be trusted without a credential.
+    const authenticated = caller.identities.filter((identity) => identity.startsWith('ip:') || identity.startsWith('x509:'));
+    return this.superX509 !== null && authenticated.includes(this.superX509) ? [...authenticated, SUPER_IDENTITY] : authenticated;
+  }
+
+  /**
+   * Returns the identities for one addAuth credential, or AUTHFAILED if the scheme is not `digest` or the credential is not
+   * `user:password`. With `takesAnyDigest`, a credential without a colon is a user name.
+   * As in ZooKeeper's digest scheme, there is no user database: the identity is derived from the password.
+   */
+  ofCredential(credential: Credential, takesAnyDigest = false): CallerResult {
+    if (credential.scheme !== 'digest') return authFailure(`unsupported authentication scheme '${credential.scheme.slice(0, 32)}'`);
+    if (credential.credential.length > CREDENTIAL_BYTES_MAX) return authFailure(`the credential is longer than ${CREDENTIAL_BYTES_MAX} bytes`);
+    const user = userOf(credential.credential, takesAnyDigest);
+    if (user === null) return authFailure('a digest credential must be `user:password` in UTF-8');
+    const identity = `digest:${user}:${base64(sha1(credential.credential))}`;
+    return { ok: true, identities: identity === this.superDigest ? [identity, SUPER_IDENTITY] : [identity] };
+  }
+
+  /** Returns the deduplicated identities of the connection and of one call's credentials. */
+  ofCall(caller: Caller | undefined, credentials: readonly Credential[] = []): CallerResult {
+    const connection = this.ofConnection(caller);
+    if (credentials.length === 0) return { ok: true, identities: connection };
+    if (credentials.length > fixedLimits.maxIdentities) {
+      return { ok: false, code: ErrorCode.BADARGUMENTS, message: `a call can carry at most ${fixedLimits.maxIdentities} credentials` };
+    }
+    const all = new Set(connection);
+    for (const credential of credentials) {
+      const result = this.ofCredential(credential);
+      if (!result.ok) return result;
+      for (const identity of result.identities) all.add(identity);
+    }
+    return { ok: true, identities: [...all] };
+  }
+}
+
+export function authFailure(message: string): CallerResult {
+  return { ok: false, code: ErrorCode.AUTHFAILED, message };
+}
+
+/**
+ * Returns the user name before the first colon, or null if it is too long. Unless `takesAny` is set, also returns null if the colon or the
+ * name is missing.
+ */
+function userOf(credential: Uint8Array, takesAny: boolean): string | null {
+  const text = decodeUtf8(credential, 0, credential.length);
+  if (text === null) return null;
+  const colon = text.includes(':') || !takesAny ? text.indexOf(':') : text.length;
+  if (colon < (takesAny ? 0 : 1)) return null;
+  const userBytes = credential.includes(COLON) ? credential.indexOf(COLON) : credential.length;
+  return userBytes + DIGEST_BYTES > IDENTITY_BYTES_MAX ? null : text.slice(0, colon);
+}
+
+/** Encodes padded base64, the format of ZooKeeper's digests. */
+function base64(bytes: Uint8Array): string {
+  let text = '';
+  for (let index = 0; index < bytes.length; index += 3) {
+    const [first = 0, second = 0, third = 0] = bytes.subarray(index, index + 3);
+    const bits = (first << 16) | (second << 8) | third;
+    const left = bytes.length - index;
+    text += BASE64.charAt(bits >> 18) + BASE64.charAt((bits >> 12) & 63);
+    text += (left > 1 ? BASE64.charAt((bits >> 6) & 63) : '=') + (left > 2 ? BASE64.charAt(bits & 63) : '=');
+  }
+  return text;
+}

@@ -1,0 +1,156 @@
+import type { ReadOutcome } from '@grove/tree';
+import { ErrorCode, OperationField } from '@grove/wire';
+import type { SessionResponseBuilder } from '@grove/wire';
+import { readWork } from '../reads/read-budget';
+import { WHOLE_ZXID, encodeCursor } from '../watches/cursor';
+import { Replay } from '../watches/watch-rearm';
+import type { Emit } from '../watches/watch-rearm';
+import type { ReadingConnection, SessionWatcher } from './connection-roles';
+import { emptyAnswer } from './empty-answer';
+import type { SessionServices } from './session-services';
+import { OVER_BUDGET, changeWatches, hasRoomFor, isWatchOperation, setWatches } from './watch-operations';
+import type { WatchContext } from './watch-operations';
+
+/** A frame is sent once it reaches this size, so large responses in one tick are split across frames. */
+export const FRAME_BYTES_MAX = 512 * 1024;
+
+const EMPTY = new Uint8Array(0);
+
+/** Scratch result shared by all sessions. It is valid only until the next read. */
+const outcome: ReadOutcome = { code: 0, answer: EMPTY, rows: 0, watch: null };
+
+/** Executes one session's reads and registers their watches. `SessionReads` decides when each read runs. */
+export class ReadExecutor {
+  /** The setWatches request at the head of the queue, if it spans several ticks. */
+  private pendingSetWatches: Generator<undefined, number> | null = null;
+  private holdsApply = false;
+
+  constructor(
+    private readonly host: SessionServices,
+    private readonly watcher: ReadingConnection,
+    private readonly builder: SessionResponseBuilder,
+  ) {}
+
+  /** Executes a read against the current state. Returns its cost in read budget units. */
+  read(id: number, field: number, frame: Uint8Array, start: number, end: number): number {
+    const { host, watcher } = this;
+    let work = 1;
+    if (field === OperationField.sync || isWatchOperation(field)) {
+      this.answerWatches(id, field, field === OperationField.sync ? 0 : changeWatches(field, frame.subarray(start, end), this.watching()));
+    } else {
+      host.tree().read(frame, start, end, outcome, watcher.reader);
+      work = readWork(outcome.rows, outcome.answer.length);
+      const watch = outcome.watch;
+      if (watch === null || (outcome.code !== 0 && (watch.kind !== 'exists' || outcome.code !== ErrorCode.NONODE))) {
+        this.builder.answer(id, outcome.answer);
+      } else if (!hasRoomFor(watch.kind, watch.path, watcher, host.watches, host.limits.maxWatchesPerSession, host.watchBudget)) {
+        this.refuseWatch(id);
+      } else {
+        this.builder.answer(id, outcome.answer);
+        // ZooKeeper registers an exists watch on an existing znode as a data watch. Both fire on the same events.
+        host.watches.add(watch.kind, watch.path, watcher);
+      }
+    }
+    host.readTurn.spend(work);
+    host.markDirty(watcher);
+    return work;
+  }
+
+  get isSettingWatches(): boolean {
+    return this.pendingSetWatches !== null;
+  }
+
+  /**
+   * Restores watches and replays missed events within this tick's budget. Returns false if it must continue in a later tick. Applying is
+   * paused until it finishes, so it sees a single state and live events follow the replayed ones.
+   */
+  setWatches(id: number, operation: Uint8Array): boolean {
+    const { host, watcher } = this;
+    const pendingSetWatches = this.pendingSetWatches ?? this.begin(operation);
+    const step = pendingSetWatches.next();
+    // Clients do not surface a failure to restore one-shot watches. End the stream so that they reconnect to a replica that may have
+    // capacity.
+    if (step.value === OVER_BUDGET) watcher.end(ErrorCode.THROTTLEDOP, host.watchBudget.refusal);
+    if (step.value === ErrorCode.THROTTLEDOP) watcher.end(ErrorCode.THROTTLEDOP, this.countRefusal());
+    if (step.done === true || watcher.isEnded) host.watchBudget.release(watcher);
+    if (watcher.isEnded) {
+      // The step may have set watches after the connection ended.
+      host.watches.removeWatcher(watcher);
+      return false;
+    }
+    host.markDirty(watcher);
+    if (step.done !== true) {
+      this.hold(pendingSetWatches);
+      return false;
+    }
+    this.pendingSetWatches = null;
+    this.release(pendingSetWatches);
+    this.answerWatches(id, OperationField.setWatches, step.value);
+    return true;
+  }
+
+  /** Defers a setWatches request to a later tick and pauses applying, so that it sees the current state. */
+  setWatchesLater(operation: Uint8Array): void {
+    this.hold(this.begin(operation));
+  }
+
+  /** Releases the watch reservation and the apply hold when the connection ends. */
+  abort(): void {
+    this.host.watchBudget.release(this.watcher);
+    if (this.pendingSetWatches !== null) this.release(this.pendingSetWatches);
+    this.pendingSetWatches = null;
+  }
+
+  private begin(operation: Uint8Array): Generator<undefined, number> {
+    const pendingSetWatches = setWatches(operation, this.watching(), this.replay(), this.host.readTurn, () => {
+      const { appliedZxid } = this.host.tree();
+      this.watcher.bookmark(appliedZxid, encodeCursor(appliedZxid, WHOLE_ZXID), true);
+    });
+    this.pendingSetWatches = pendingSetWatches;
+    return pendingSetWatches;
+  }
+
+  private hold(pendingSetWatches: object): void {
+    if (this.holdsApply) return;
+    this.holdsApply = true;
+    this.host.holdApply(pendingSetWatches);
+  }
+
+  private release(pendingSetWatches: object): void {
+    if (!this.holdsApply) return;
+    this.holdsApply = false;
+    this.host.releaseApply(pendingSetWatches);
+  }
+
+  private watching(): WatchContext<SessionWatcher> {
+    const { watches, limits, logins, watchBudget: budget } = this.host;
+    const { watcher } = this;
+    return { tree: this.host.tree(), watches, watcher, reader: watcher.reader, logins, budget, maxWatches: limits.maxWatchesPerSession };
+  }
+
+  /** Replayed events are exempt from the backlog limit. Otherwise a client that missed many events could never resume. */
+  private replay(): Emit {
+    return new Replay(this.host.limits.maxClientBacklogBytes, (type, path, zxid, details) => {
+      if (this.watcher.isEnded) return;
+      this.builder.event(type, path, zxid, details);
+      if (this.builder.byteLength >= FRAME_BYTES_MAX) this.watcher.sendBuffered();
+    }).emit;
+  }
+
+  private answerWatches(id: number, field: number, code: number): void {
+    const { appliedZxid } = this.host.tree();
+    if (code === 0) this.builder.answer(id, emptyAnswer(appliedZxid, field));
+    else if (code === ErrorCode.THROTTLEDOP) this.refuseWatch(id);
+    else this.builder.failure(id, appliedZxid, code, '', 0);
+  }
+
+  private countRefusal(): string {
+    return `a session can have at most ${this.host.limits.maxWatchesPerSession} watches: remove watches, or raise --session-watches-max`;
+  }
+
+  private refuseWatch(id: number): void {
+    const { limits, admission, watches, watchBudget } = this.host;
+    const message = watches.countOf(this.watcher) >= limits.maxWatchesPerSession ? this.countRefusal() : watchBudget.refusal;
+    this.builder.failure(id, this.host.tree().appliedZxid, ErrorCode.THROTTLEDOP, message, admission.retryAfterMs());
+  }
+}

@@ -1,0 +1,216 @@
+import type { ClusterConfig, Member, ReplicaId } from '@grove/raft';
+import { decodeConfig, encodeConfig } from '@grove/storage';
+import { encodeControl, BOOTSTRAP_LINEAGE } from '@grove/wire';
+import type { ControlMessage, Lineage } from '@grove/wire';
+import type { EngineOptions } from '../options';
+import type { Clock, Host, PeerTransport, TimerHandle } from '../ports';
+
+type Probe = Extract<ControlMessage, { type: 'probe' }>;
+type ProbeReply = Extract<ControlMessage, { type: 'probeReply' }>;
+
+/** Interval at which a replica without a cluster probes its peers. */
+const PROBE_INTERVAL_MS = 50;
+/** Interval at which it logs the peers it is waiting for. */
+const LOG_INTERVAL_MS = 5_000;
+/**
+ * How long a sole initial member listens before it bootstraps. It may belong to a cluster that has since grown, and it has no peer to
+ * probe. That cluster's leader connects within a second and then sends the membership every 500 ms.
+ */
+const SOLE_MEMBER_WAIT_MS = 3_000;
+
+/**
+ * Bootstraps or joins a cluster for a replica with an empty data directory.
+ *
+ * A new cluster is bootstrapped only after ALL initial members have reported empty data directories. Each member then knows every
+ * incarnation, and no existing data can be overlooked.
+ *
+ * If a cluster already exists, the replica waits until a configuration entry admits its new incarnation as a learner. It must not take over
+ * as the voter with its ID, because it has lost that voter's votes and acknowledgements.
+ */
+export class Bootstrap {
+  private readonly seenMembers = new Map<ReplicaId, Member>();
+  private timer: TimerHandle | null = null;
+  private finished = false;
+  private isAnswered = false;
+  /** Addresses to probe, by replica ID: the initial members, plus members learned from replies. */
+  private readonly probeTargets = new Map<ReplicaId, string>();
+  /** The challenge from each leader, which this replica echoes to verify its address. */
+  private readonly challenges = new Map<ReplicaId, number>();
+  private readonly levels = new Map<ReplicaId, number>();
+  /** Version of the newest membership received. */
+  private version = 0;
+  private startedMs = 0;
+  private lastLoggedMs = 0;
+
+  constructor(
+    private readonly options: EngineOptions,
+    private readonly incarnation: string,
+    /** False if this replica may only join a cluster: it was a member before, or it knows that a cluster exists. */
+    private mayBootstrap: boolean,
+    private readonly clock: Clock,
+    private readonly transport: PeerTransport,
+    private readonly host: Host,
+    /**
+     * `version` is the membership version that admitted this replica, or 0 for a bootstrap. `level` is the highest feature level that all
+     * initial members support, or 0 if unknown.
+     */
+    private readonly onFormed: (config: ClusterConfig, version: number, level: number, lineage: Lineage) => void,
+  ) {}
+
+  begin(): void {
+    this.startedMs = this.clock.nowMs();
+    this.lastLoggedMs = this.startedMs;
+    const self = this.options.initialMembers.find((member) => member.id === this.options.replica);
+    this.recordMember({
+      id: this.options.replica,
+      incarnation: this.incarnation,
+      voter: true,
+      peerAddress: self?.peerAddress ?? '',
+      clientAddress: self?.clientAddress ?? '',
+    });
+    for (const { id, peerAddress } of this.options.initialMembers) if (id !== this.options.replica) this.probeTargets.set(id, peerAddress);
+    if (this.mayBootstrap && this.isSole && !this.options.mayFormAlone) {
+      this.host.log('info', `bootstrapping a single-replica cluster unless an existing cluster contacts this replica within ${SOLE_MEMBER_WAIT_MS} ms`);
+    }
+    this.connect();
+    if (!this.finished) this.sendProbes();
+  }
+
+  /** True if an existing cluster has replied, so this replica waits to be admitted instead of bootstrapping. */
+  get hasFoundCluster(): boolean {
+    return this.isAnswered;
+  }
+
+  stop(): void {
+    this.finished = true;
+    if (this.timer !== null) this.clock.clearTimer(this.timer);
+  }
+
+  private sendProbes(): void {
+    const self = this.seenMembers.get(this.options.replica);
+    if (self === undefined || this.finished) return;
+    this.bootstrapIfAllSeen();
+    if (this.isFinished()) return;
+    const { id: replica, incarnation, peerAddress, clientAddress } = self;
+    const { featureLevel } = this.options;
+    for (const id of this.probeTargets.keys()) {
+      const proof = this.challenges.get(id) ?? 0;
+      this.transport.send(
+        id,
+        'control',
+        encodeControl({ type: 'probe', replica, incarnation, peerAddress, clientAddress, proof, featureLevel }),
+      );
+    }
+    const nowMs = this.clock.nowMs();
+    if (nowMs - this.lastLoggedMs >= LOG_INTERVAL_MS) {
+      this.lastLoggedMs = nowMs;
+      const missing = this.options.initialMembers
+        .filter((member) => !this.seenMembers.has(member.id))
+        .map((member) => `${member.id} (${member.peerAddress})`);
+      this.host.log(
+        'info',
+        `waiting to bootstrap or join a cluster; peers not seen yet: ${missing.join(', ') || 'none'} (an existing cluster replies only to its members, at their registered addresses; see grove member add and grove member move)`,
+      );
+    }
+    this.timer = this.clock.setTimer(PROBE_INTERVAL_MS, () => {
+      this.sendProbes();
+    });
+  }
+
+  onProbe(from: ReplicaId, probe: Probe): void {
+    if (probe.replica !== from) return;
+    this.levels.set(from, probe.featureLevel);
+    this.recordMember({
+      id: from,
+      incarnation: probe.incarnation,
+      voter: true,
+      peerAddress: probe.peerAddress,
+      clientAddress: probe.clientAddress,
+    });
+  }
+
+  onProbeReply(reply: ProbeReply): void {
+    if (this.finished || !reply.formed) return;
+    this.mayBootstrap = false;
+    this.isAnswered = true;
+    if (reply.challenge !== 0) this.challenges.set(reply.replica, reply.challenge);
+    const config = decodeConfig(reply.initialConfig);
+    // The configuration contains this incarnation: as a voter after a bootstrap, otherwise as a learner.
+    if (config?.members.some((member) => member.id === this.options.replica && member.incarnation === this.incarnation) === true) {
+      this.finish(config, reply.version, reply.featureLevel, reply.lineage);
+    } else if (config !== null) this.addProbeTargets(config, reply.version);
+  }
+
+  /**
+   * Adds the reported members to the probe list, because the configured initial members may be outdated. Membership versions older than the
+   * newest one received are ignored.
+   */
+  private addProbeTargets(config: ClusterConfig, version: number): void {
+    if (version < this.version) return;
+    this.version = version;
+    let isNew = false;
+    for (const { id, peerAddress } of config.members) {
+      if (id === this.options.replica || this.probeTargets.get(id) === peerAddress) continue;
+      this.probeTargets.set(id, peerAddress);
+      isNew = true;
+    }
+    if (isNew) this.connect();
+  }
+
+  private connect(): void {
+    this.transport.setPeers([...this.probeTargets].map(([id, address]) => ({ id, address })));
+  }
+
+  private recordMember(member: Member): void {
+    if (this.finished || !this.options.initialMembers.some((initial) => initial.id === member.id)) return;
+    this.seenMembers.set(member.id, member);
+    this.bootstrapIfAllSeen();
+  }
+
+  private bootstrapIfAllSeen(): void {
+    if (!this.mayBootstrap || this.seenMembers.size !== this.options.initialMembers.length) return;
+    if (this.isSole && !this.options.mayFormAlone && this.clock.nowMs() - this.startedMs < SOLE_MEMBER_WAIT_MS) return;
+    this.finish(
+      { members: [...this.seenMembers.values()].sort((a, b) => a.id - b.id) },
+      0,
+      Math.min(this.options.featureLevel, ...this.levels.values()),
+    );
+  }
+
+  private get isSole(): boolean {
+    return this.options.initialMembers.length === 1;
+  }
+
+  private isFinished(): boolean {
+    return this.finished;
+  }
+
+  private finish(config: ClusterConfig, version: number, level: number, lineage = BOOTSTRAP_LINEAGE): void {
+    this.stop();
+    this.onFormed(config, version, version === 0 ? level : 0, lineage);
+  }
+}
+
+/** Encodes a cluster member's reply to a probe, with a committed configuration and its version (log position). */
+export function probeReply(
+  replica: ReplicaId,
+  incarnation: string,
+  config: ClusterConfig,
+  version: number,
+  challenge: number,
+  featureLevel: number,
+  lineage: Lineage,
+): Uint8Array {
+  const initialConfig = encodeConfig(config);
+  return encodeControl({
+    type: 'probeReply',
+    replica,
+    incarnation,
+    formed: true,
+    initialConfig,
+    version,
+    challenge,
+    featureLevel,
+    lineage,
+  });
+}

@@ -1,0 +1,68 @@
+import { OwnStatusMonitor } from './own-status-monitor';
+
+function standing(address: string | null = 'r1:7420') {
+  const fatal: string[] = [];
+  const said: string[] = [];
+  const clock = { nowMs: 0 };
+  const own = new OwnStatusMonitor({
+    replica: 1,
+    address: () => address,
+    nowMs: () => clock.nowMs,
+    log: (_level, message) => {
+      said.push(message);
+    },
+    fatal: (reason) => {
+      fatal.push(reason);
+    },
+  });
+  return { own, fatal, said, clock };
+}
+
+test("S61 a copy of a running replica exits and names the original's address, unless a peer has accepted the copy", () => {
+  const copy = standing();
+  copy.own.onPeerReport(2, 'copy');
+  expect(copy.fatal).toEqual([expect.stringContaining('data directory is a copy: replica 1 is already running at r1:7420')]);
+  const displaced = standing();
+  displaced.own.onPeerReport(3, 'counts');
+  displaced.own.onPeerReport(2, 'copy');
+  expect(displaced.fatal).toEqual([]);
+  displaced.own.onPeerReport(3, 'copy');
+  expect(displaced.fatal).toHaveLength(1);
+});
+
+test('a replica with data from before a recovery exits, unless the reporting peer had accepted it earlier', () => {
+  const returned = standing();
+  returned.own.onPeerReport(3, 'counts');
+  returned.own.onPeerReport(2, 'superseded');
+  expect(returned.fatal).toEqual([expect.stringContaining('predates a recovery of the cluster')]);
+  const serving = standing();
+  serving.own.onPeerReport(2, 'counts');
+  serving.own.onPeerReport(2, 'superseded');
+  serving.clock.nowMs = 4_000;
+  serving.own.onPeerReport(2, 'superseded');
+  expect(serving.fatal).toEqual([]);
+  expect(serving.said).toEqual([expect.stringContaining('stop that peer and restart it with an empty data directory')]);
+});
+
+test('a replica with a rolled-back data directory exits on the first report and explains how to rejoin', () => {
+  const old = standing();
+  old.own.onPeerReport(3, 'counts');
+  old.own.onPeerReport(2, 'forgotten');
+  expect(old.fatal).toEqual([expect.stringContaining('restart with an empty data directory')]);
+});
+
+test('a replica that stays unreachable logs one warning', () => {
+  const { own, said, fatal, clock } = standing();
+  for (; clock.nowMs < 10_000; clock.nowMs += 1_000) own.onPeerReport(2, 'unreached');
+  expect([said.length, fatal.length]).toEqual([1, 0]);
+  expect(said[0]).toContain('grove member move');
+});
+
+test('a replica that has not joined a cluster logs no warning', () => {
+  const { own, said, fatal, clock } = standing(null);
+  for (; clock.nowMs < 10_000; clock.nowMs += 1_000) own.onPeerReport(2, 'other');
+  expect([said, fatal]).toEqual([[], []]);
+  // A copy still exits.
+  own.onPeerReport(2, 'copy');
+  expect(fatal).toHaveLength(1);
+});

@@ -1,6 +1,0 @@
-import { truncatePath } from './shortened';
-
-test('truncates only very long paths', () => {
-  expect(truncatePath('/a/ü')).toBe('/a/ü');
-  expect(truncatePath(`/${'x'.repeat(1_000)}`)).toBe(`/${'x'.repeat(299)}…`);
-});

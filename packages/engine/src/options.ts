@@ -1,0 +1,71 @@
+import type { ReplicaId } from '@grove/raft';
+
+/** Engine settings. The defaults are in `defaults.ts`. */
+export interface EngineOptions {
+  readonly replica: ReplicaId;
+  /** The members that bootstrap the cluster, including this replica. */
+  readonly initialMembers: readonly { readonly id: ReplicaId; readonly peerAddress: string; readonly clientAddress: string }[];
+  /** With an empty data directory, wait to join an existing cluster and never bootstrap a new one. */
+  readonly joinsOnly: boolean;
+  /** With an empty data directory and no other initial member, bootstrap immediately instead of first listening for an existing cluster. */
+  readonly mayFormAlone: boolean;
+  /** The highest feature level that this replica supports. It is lower than the newest only to emulate an older version. */
+  readonly featureLevel: number;
+  readonly clusterName: string;
+  readonly heartbeatIntervalMs: number;
+  readonly electionTimeoutMsMin: number;
+  readonly electionTimeoutMsMax: number;
+  readonly quickElectionDelayMsMax: number;
+  readonly persistStallMs: number;
+  readonly sessionTimeoutMsMin: number;
+  readonly sessionTimeoutMsMax: number;
+  readonly sessionTimeoutMsDefault: number;
+  readonly maxDataBytes: number;
+  readonly maxFrameBytes: number;
+  /** Maximum path length of a new znode, in UTF-8 bytes. */
+  readonly maxPathBytes: number;
+  readonly maxMultiParts: number;
+  readonly maxOutstandingRequests: number;
+  /** Maximum sessions in the cluster; further opens fail with THROTTLEDOP. Each replica checks its own state. */
+  readonly maxSessions: number;
+  /** Maximum watches per session on this replica. */
+  readonly maxWatchesPerSession: number;
+  /** Memory limit for all watches and Watch streams on this replica. 0 derives it from `memoryMaxBytes`. */
+  readonly maxWatchBytes: number;
+  /** Maximum bytes of local clients' unapplied writes. Further writes fail with THROTTLEDOP. */
+  readonly maxPendingBytes: number;
+  /** Maximum bytes of groups waiting for a block on the leader. Further groups are rejected and resent by their origins. */
+  readonly maxWaitingBytes: number;
+  /**
+   * Free disk space below which this replica reports disk pressure, which may make the cluster reject writes with THROTTLEDOP. 0 disables
+   * monitoring.
+   */
+  readonly diskReserveBytes: number;
+  /** Memory limit for the replicated state. At the limit, writes that add data fail with THROTTLEDOP. 0 disables the limit. */
+  readonly memoryMaxBytes: number;
+  /** How often the leader scans for expired TTL znodes and empty containers. */
+  readonly reapIntervalMs: number;
+  /** The superuser's digest, `user:base64(SHA-1(user:password))`, or empty for none. */
+  readonly superuserDigest: string;
+  /** The subject of the superuser's client certificate, or empty for none. */
+  readonly superuserX509: string;
+  /** A client is disconnected if its unread frames exceed this size. */
+  readonly maxClientBacklogBytes: number;
+  /** Limit on the unread frames of all clients. The per-client limit shrinks as it is approached. */
+  readonly maxBacklogBytes: number;
+  /** A snapshot is taken after this many entries, or after `snapshotEveryBytes` of log. */
+  readonly snapshotEveryEntries: number;
+  /** Threshold for reporting slow requests. 0 disables reporting. */
+  readonly slowRequestMs: number;
+  readonly snapshotEveryBytes: number;
+  /** Log entries retained before a snapshot, for followers that lag slightly. */
+  readonly logKeepEntries: number;
+  readonly snapshotsKept: number;
+  readonly historyMaxBytes: number;
+  /** Maximum size of the values retained for watches that request them. */
+  readonly valueHistoryMaxBytes: number;
+  readonly appendWindowBytes: number;
+  readonly appendMessageBytesMax: number;
+  readonly logCacheBytes: number;
+  readonly blockBytesMax: number;
+}

@@ -1,0 +1,161 @@
+import type { ClientEviction } from './client-eviction';
+import type { ClientServices } from './client-services';
+import type { KnownLeader } from './clients/known-leader';
+import type { RollbackDetector } from './consensus/rollback-detector';
+import { PeriodicTimer } from './periodic-timer';
+import { promotion } from './membership/configuration-rules';
+import type { MembershipService } from './membership/membership-service';
+import type { EngineOptions } from './options';
+import type { EnginePorts } from './ports';
+import { QuotaWarnings } from './state/quota-warnings';
+import { Reaper } from './state/reaper';
+import type { Recovered } from './state/startup';
+import type { WritePath } from './write-path';
+
+/** Timer rounds between session reports. */
+const ROUNDS_PER_REPORT = 2;
+/** This many consecutive late rounds indicate an overloaded machine instead of a single pause. */
+const LATE_ROUNDS_MAX = 10;
+/** Interval between leadership transfer attempts when the leader's disk is nearly full. Each attempt briefly stalls writes. */
+const HANDOVER_EVERY_MS = 10_000;
+/** Timer rounds between cleanups, such as dropping abandoned read waiters. */
+const ROUNDS_PER_CLEANUP = 20;
+
+export interface PeriodicTasksDeps {
+  readonly clients: ClientServices;
+  readonly writes: WritePath;
+  readonly membership: MembershipService;
+  readonly leader: KnownLeader;
+  readonly eviction: ClientEviction;
+  readonly rollbackDetector: RollbackDetector;
+  /** Disconnects removed peers whose grace period has ended. */
+  checkPeers(nowMs: number): void;
+  wantFlush(): void;
+}
+
+/** Housekeeping that runs every 50 ms. Some tasks run only on the leader. */
+export class PeriodicTasks {
+  private readonly timer: PeriodicTimer;
+  private readonly reaper: Reaper;
+  private readonly quotas: QuotaWarnings;
+  private lateRounds = 0;
+  private handoverDueMs = 0;
+  private damaged: boolean;
+
+  constructor(
+    options: EngineOptions,
+    private readonly ports: EnginePorts,
+    private readonly recovered: Recovered,
+    private readonly deps: PeriodicTasksDeps,
+  ) {
+    const { clock, host } = ports;
+    const { clients } = deps;
+    this.damaged = recovered.damaged;
+    this.reaper = new Reaper({
+      forwarder: clients.forwarder,
+      intervalMs: options.reapIntervalMs,
+      tree: () => clients.tree(),
+      nowMs: () => clock.nowMs(),
+    });
+    this.quotas = new QuotaWarnings({
+      overruns: () => clients.tree().quotaOverruns(),
+      warn: (message, fields) => {
+        host.log('warn', message, fields);
+      },
+    });
+    this.timer = new PeriodicTimer(clock, (round, late) => {
+      this.runRound(round, late);
+    });
+  }
+
+  start(): void {
+    this.timer.start();
+  }
+
+  stop(): void {
+    this.timer.stop();
+  }
+
+  beginLeading(): void {
+    this.deps.clients.shortage.beginLeading();
+    this.reaper.beginLeading();
+  }
+
+  endLeading(): void {
+    this.deps.clients.shortage.endLeading();
+    this.reaper.endLeading();
+  }
+
+  private runRound(round: number, late: boolean): void {
+    const { clients, leader, membership, writes } = this.deps;
+    const nowMs = this.ports.clock.nowMs();
+    if (round % ROUNDS_PER_REPORT === 0) {
+      clients.sessions.report(leader.id);
+      this.recovered.log.noteCommitted(writes.apply.appliedIndex);
+    }
+    clients.forwarder.checkStalled(nowMs);
+    this.settleRepair();
+    // A damaged log may hold an outdated configuration.
+    if (!this.damaged) this.recovered.log.noteSoleVoter(writes.consensus.raft.isSoleVoter);
+    if (round % ROUNDS_PER_CLEANUP === 0) {
+      this.recovered.log.writeCommittedIfIdle();
+      clients.barrier.dropAbandoned();
+      clients.sessions.endUnread();
+      if (leader.isReadyLeader) this.noteAcknowledged();
+    }
+    clients.barrier.retry();
+    clients.unary.sweep(nowMs);
+    membership.poll();
+    this.deps.checkPeers(nowMs);
+    clients.disk.poll(nowMs);
+    clients.tree().compact();
+    clients.memory.poll();
+    clients.shortage.poll();
+    if (clients.watchStreams.size > 0) this.deps.wantFlush();
+    if (leader.isReadyLeader) this.runLeaderTasks(nowMs, late);
+    if (!late) {
+      leader.evaluate(nowMs, clients.sessions);
+      this.deps.eviction.check(nowMs);
+    }
+    writes.proposer.pump();
+  }
+
+  private runLeaderTasks(nowMs: number, late: boolean): void {
+    const { clients, writes } = this.deps;
+    clients.freshness.touch(nowMs);
+    // Skip session expiry after the event loop was blocked, because reports may still be unread. Run it occasionally anyway if every round
+    // is late.
+    this.lateRounds = late ? this.lateRounds + 1 : 0;
+    if (this.lateRounds % LATE_ROUNDS_MAX === 0) clients.sessions.expire();
+    this.reaper.poll();
+    this.quotas.poll(nowMs);
+    this.transferIfDiskLow(nowMs);
+    const config = promotion(writes.consensus.raft);
+    if (config !== null) writes.consensus.step({ type: 'proposeConfig', config });
+  }
+
+  /** Transfers leadership if this disk is nearly full. Unlike a follower, a leader cannot pause its log. */
+  private transferIfDiskLow(nowMs: number): void {
+    if (nowMs < this.handoverDueMs) return;
+    const { raft } = this.deps.writes.consensus;
+    const to = this.deps.clients.shortage.successor((id) => raft.matchIndexOf(id));
+    if (to === null) return;
+    this.handoverDueMs = nowMs + HANDOVER_EVERY_MS;
+    this.deps.writes.consensus.step({ type: 'transferLeadership', to });
+  }
+
+  private noteAcknowledged(): void {
+    const { raft } = this.deps.writes.consensus;
+    for (const { id } of raft.config.members) this.deps.rollbackDetector.onAcknowledged(id, raft.matchIndexOf(id));
+  }
+
+  /** Durably marks a damaged log as repaired once it has caught up. */
+  private settleRepair(): void {
+    if (!this.damaged || this.deps.writes.consensus.raft.damaged) return;
+    this.damaged = false;
+    this.recovered.log.markRepaired((error) => {
+      if (error !== null) this.ports.host.fatal('failed to mark the log as repaired', error);
+      else this.ports.host.log('info', 'log repair complete; this replica can vote again');
+    });
+  }
+}

@@ -1,0 +1,32 @@
+import type { EngineObserver } from '../ports';
+
+/** Counts client requests during a tick and reports them to the observer at its end. */
+export class TrafficCounts {
+  private reads = 0;
+  private writes = 0;
+  answered = 0;
+  /** A time no later than the arrival of the oldest unanswered write, or 0 if there is none. */
+  private oldestWriteMs = 0;
+
+  countReads(count: number): void {
+    this.reads += count;
+  }
+
+  countWrite(nowMs: () => number): void {
+    this.writes += 1;
+    if (this.oldestWriteMs === 0) this.oldestWriteMs = nowMs();
+  }
+
+  /** Reports and resets the counts. `hasPending` is true if writes are still in flight. */
+  report(observe: EngineObserver, nowMs: number, hasPending: boolean): void {
+    if (this.reads > 0) observe.reads(this.reads);
+    if (this.writes > 0) observe.writesReceived(this.writes);
+    if (this.answered > 0) observe.writesAnswered(this.answered, nowMs - this.oldestWriteMs);
+    // Reset even if nothing was answered, so that a rejected or lost write does not inflate the next write's latency.
+    if (!hasPending) this.oldestWriteMs = 0;
+    else if (this.answered > 0) this.oldestWriteMs = nowMs;
+    this.reads = 0;
+    this.writes = 0;
+    this.answered = 0;
+  }
+}

@@ -1,0 +1,115 @@
+import { pathOfOperation } from '@grove/wire';
+import type { Traffic, TrafficShare } from '@grove/wire';
+import type { Caller } from '../api';
+import { isWrite } from '../admission/admission';
+import { HeavyHitters } from './heavy-hitters';
+import { truncatePath } from '../log/truncate-path';
+
+/** Target sampling rate, independent of the request rate. */
+const SAMPLES_PER_SECOND = 250;
+/** How often the sampling interval is adjusted to the request rate. */
+const ADJUST_INTERVAL_MS = 100;
+/** Length of a period. A report covers the current and the previous period. */
+const PERIOD_MS = 30_000;
+export const REPORT_LIMIT_MAX = 100;
+
+class Period {
+  readonly clients = new HeavyHitters();
+  readonly paths = new HeavyHitters();
+  reads = 0;
+  writes = 0;
+  bytes = 0;
+
+  constructor(readonly startMs: number) {}
+}
+
+/**
+ * Estimates the busiest clients and paths on this replica. Requests are sampled at random intervals, and each sample is weighted by its
+ * interval. The estimates are unbiased, and an unsampled request costs one subtraction.
+ */
+export class TrafficSampler {
+  /** Requests until the next sample, and the weight of that sample. */
+  private left = 1;
+  private sampleWeight = 1;
+  /** Mean sampling interval, in requests. */
+  private meanInterval = 1;
+  private seed = 0x2545f491;
+  private pacedMs: number;
+  private sincePaced = 0;
+  private now: Period;
+  private before: Period | null = null;
+
+  constructor(private readonly nowMs: () => number) {
+    this.pacedMs = nowMs();
+    this.now = new Period(this.pacedMs);
+  }
+
+  /** Counts a request. The operation is buffer[start, end), including its tag. */
+  count(field: number, buffer: Uint8Array, start: number, end: number, sessionId: number, caller: Caller | undefined): void {
+    this.left -= 1;
+    if (this.left <= 0) this.sample(field, buffer, start, end, sessionId, caller);
+  }
+
+  /** Returns the top `limit` clients and paths. A limit of 0 means 20. */
+  report(limit: number): Traffic {
+    this.rotatePeriod();
+    const { now, before } = this;
+    const most = Math.min(limit > 0 ? limit : 20, REPORT_LIMIT_MAX);
+    const periods = before === null ? [now] : [before, now];
+    const top = (kind: 'clients' | 'paths'): TrafficShare[] =>
+      HeavyHitters.top(
+        periods.map((period) => period[kind]),
+        most,
+      );
+    const sum = (kind: 'reads' | 'writes' | 'bytes'): number => periods.reduce((all, period) => all + period[kind], 0);
+    return {
+      periodMs: Math.max(1, Math.round(this.nowMs() - (before ?? now).startMs)),
+      clients: top('clients'),
+      paths: top('paths'),
+      total: { name: '', reads: sum('reads'), writes: sum('writes'), requestBytes: sum('bytes'), error: 0, sessionIds: [] },
+    };
+  }
+
+  private sample(field: number, buffer: Uint8Array, start: number, end: number, sessionId: number, caller: Caller | undefined): void {
+    const times = this.sampleWeight;
+    const bytes = (end - start) * times;
+    const writes = isWrite(field);
+    this.rotatePeriod();
+    const { now } = this;
+    if (writes) now.writes += times;
+    else now.reads += times;
+    now.bytes += bytes;
+    now.clients.add(caller?.address ?? '', writes, times, bytes, sessionId);
+    const path = pathOfOperation(field, buffer, start, end);
+    if (path !== '') now.paths.add(truncatePath(path), writes, times, bytes, 0);
+    this.adjustInterval(times);
+  }
+
+  private adjustInterval(times: number): void {
+    this.sincePaced += times;
+    const nowMs = this.nowMs();
+    const passedMs = nowMs - this.pacedMs;
+    if (passedMs >= ADJUST_INTERVAL_MS || this.sincePaced >= SAMPLES_PER_SECOND * this.meanInterval) {
+      this.meanInterval = Math.max(1, (this.sincePaced * 1_000) / Math.max(1, passedMs) / SAMPLES_PER_SECOND);
+      this.pacedMs = nowMs;
+      this.sincePaced = 0;
+    }
+    this.sampleWeight = this.meanInterval <= 1 ? 1 : 1 + Math.floor(this.random() * 2 * (this.meanInterval - 1));
+    this.left = this.sampleWeight;
+  }
+
+  private rotatePeriod(): void {
+    const nowMs = this.nowMs();
+    if (nowMs - this.now.startMs < PERIOD_MS) return;
+    this.before = nowMs - this.now.startMs < 2 * PERIOD_MS ? this.now : null;
+    this.now = new Period(nowMs);
+  }
+
+  /** Uses its own generator so that sampling does not affect the engine's random sequence. */
+  private random(): number {
+    this.seed ^= this.seed << 13;
+    this.seed ^= this.seed >>> 17;
+    this.seed ^= this.seed << 5;
+    return (this.seed >>> 0) / 2 ** 32;
+  }
+}

@@ -1,0 +1,134 @@
+import { nameTag } from '@grove/lock-rules';
+import { ErrorCode, REQUEST_ID_REUSED, type HoldRequest } from '@grove/wire';
+import type { Confirmation, SessionKey } from './confirmation';
+import type { LockNodeRef } from './lock-node-cache';
+import { childOf } from './path-queue';
+import type { LockNodeKeys } from './lock-node-keys';
+import { createLockPath } from './lock-path';
+import type { RecipeServicePorts, Result, CallerAuth } from './ports';
+import type { TreeCalls } from './tree-calls';
+
+/** Reports that the ID has already been used. If its lock node still exists, it is visible from `takenZxid` on. */
+export interface IdAlreadyUsed {
+  readonly takenZxid: number;
+}
+
+export interface CreatedLockNode {
+  readonly place: LockNodeRef;
+  readonly confirmation: Confirmation;
+}
+
+/** A request to create a lock node. */
+export interface LockNodeRequest {
+  readonly request: HoldRequest;
+  readonly keys: LockNodeKeys;
+  readonly who: CallerAuth;
+  /** Whether the lock path exists. */
+  readonly exists: boolean;
+  readonly isWanted: () => boolean;
+  readonly done: (result: Result<CreatedLockNode | IdAlreadyUsed>) => void;
+}
+
+/** Errors after which the outcome is unknown. Nothing is cleaned up: the session expires unless a retry adopts it. */
+const UNKNOWN_OUTCOME_CODES: readonly number[] = [ErrorCode.OUTCOMEUNKNOWN, ErrorCode.CONNECTIONLOSS, ErrorCode.OPERATIONTIMEOUT];
+/** Create errors that consume the ID, and after which a new ID may succeed. */
+const ID_CONSUMING_CODES: readonly number[] = [ErrorCode.SESSIONEXPIRED, ErrorCode.NONODE];
+const NO_BYTES = new Uint8Array(0);
+
+/**
+ * Creates lock nodes, each with its own session. If several replicas serve the same caller concurrently, the create's request ID decides
+ * the race: the tree creates one znode and rejects the ID in any other session. The losing replica closes its session and uses the winner's
+ * znode.
+ */
+export class LockNodeCreator {
+  /** Creations in progress, by name prefix. A retry that arrives during a creation waits for the same result. */
+  private readonly inProgress = new Map<string, LockNodeRequest[]>();
+
+  constructor(
+    private readonly ports: RecipeServicePorts,
+    private readonly calls: TreeCalls,
+  ) {}
+
+  make(creation: LockNodeRequest): void {
+    const { prefix } = creation.keys;
+    const others = this.inProgress.get(prefix);
+    if (others !== undefined) {
+      others.push(creation);
+      return;
+    }
+    const creations = [creation];
+    this.inProgress.set(prefix, creations);
+    const done = (result: Result<CreatedLockNode | IdAlreadyUsed>): void => {
+      this.inProgress.delete(prefix);
+      for (const each of creations) if (each.isWanted()) each.done(result);
+    };
+    if (creation.exists) this.open(creation, creations, done);
+    else {
+      const isWanted = (): boolean => creations.some((each) => each.isWanted());
+      createLockPath(this.calls, creation.request.path, creation.who, isWanted, (failure) =>
+        failure === null ? this.open(creation, creations, done) : done(failure),
+      );
+    }
+  }
+
+  /** Consumes the ID, so that a delayed first call cannot create a lock node. The result is null if the ID was unused. */
+  consumeId({ path }: HoldRequest, { requestId }: LockNodeKeys, who: CallerAuth, done: (result: Result<IdAlreadyUsed | null>) => void): void {
+    this.calls.do(
+      // The result of the check is irrelevant. The write only records the request ID.
+      { type: 'multi', parts: [{ type: 'check', path, version: null }] },
+      who,
+      ({ code, message, retryAfterMs, zxid }) => {
+        if (UNKNOWN_OUTCOME_CODES.includes(code) || code === ErrorCode.THROTTLEDOP) done({ ok: false, code, message, retryAfterMs });
+        else done({ ok: true, value: code === ErrorCode.BADARGUMENTS ? { takenZxid: zxid } : null });
+      },
+      { requestId },
+    );
+  }
+
+  private open(creation: LockNodeRequest, creations: readonly LockNodeRequest[], done: LockNodeRequest['done']): void {
+    const { engine, clock } = this.ports;
+    const { request, keys, who } = creation;
+    // A safe lower bound for the confirmation time, because the session is created after this point.
+    const atMs = clock.nowMs();
+    const opened = (result: Parameters<Parameters<typeof engine.openSession>[1]>[0]): void => {
+      if (!result.ok) {
+        done(result);
+        return;
+      }
+      const { sessionId, sessionSecret, timeoutMs } = result.value;
+      const session = { sessionId, sessionSecret };
+      if (creations.some(({ isWanted }) => isWanted())) this.create(creation, session, { atMs, timeoutMs }, done);
+      else {
+        this.close(session);
+        done({ ok: false, code: ErrorCode.CONNECTIONLOSS, message: 'the caller has disconnected' });
+      }
+    };
+    engine.openSession(request.timeoutMs, (result) => clock.defer(() => opened(result)), who.caller, keys.secret, who.credentials);
+  }
+
+  private create({ request, keys, who }: LockNodeRequest, session: SessionKey, confirmation: Confirmation, done: LockNodeRequest['done']): void {
+    const path = childOf(request.path, `${keys.prefix}${nameTag(request.kind ?? 'exclusive', request.permits)}`);
+    this.calls.do(
+      { type: 'create', path, data: request.data ?? NO_BYTES, kind: 'ephemeral', sequential: true },
+      who,
+      ({ code, message, retryAfterMs, zxid, result }) => {
+        if (result !== null) {
+          const place = { znode: result.path, token: result.stat.czxid, sessionId: session.sessionId };
+          done({ ok: true, value: { place, confirmation } });
+          return;
+        }
+        // Keep the session if the znode may have been created: the caller may already hold the lock through another replica.
+        if (!UNKNOWN_OUTCOME_CODES.includes(code)) this.close(session);
+        // A failed create also consumes the ID, for example if the empty lock path was reaped after it was read.
+        if (ID_CONSUMING_CODES.includes(code) || message === REQUEST_ID_REUSED) done({ ok: true, value: { takenZxid: zxid } });
+        else done({ ok: false, code, message, retryAfterMs });
+      },
+      { session, requestId: keys.requestId },
+    );
+  }
+
+  /** If the close fails, the session expires. */
+  private close(session: SessionKey): void {
+    this.ports.engine.closeSession(session, () => undefined);
+  }
+}

@@ -1,0 +1,32 @@
+import { LockQueue } from '@grove/lock-rules';
+import { PREFIX_LENGTH } from './lock-node-keys';
+
+/** The lock queue of a path at one zxid, indexed by the name prefixes that Hold derives from callers' ids. */
+export class QueueSnapshot extends LockQueue {
+  private readonly byPrefix = new Map(this.nodes.map(({ name }, at) => [name.slice(0, PREFIX_LENGTH), at]));
+
+  constructor(
+    names: readonly string[],
+    readonly zxid: number,
+    /** Whether the path exists. */
+    readonly exists: boolean,
+  ) {
+    super(names);
+  }
+
+  /** Returns the name of the lock node with this prefix, or null. */
+  find(prefix: string): string | null {
+    return this.nodes[this.byPrefix.get(prefix) ?? -1]?.name ?? null;
+  }
+
+  /** Whether both have the same lock nodes. */
+  isSame({ nodes, exists }: QueueSnapshot): boolean {
+    return exists === this.exists && nodes.length === this.nodes.length && nodes.every(({ name }, at) => name === this.nodes[at]?.name);
+  }
+
+  /** Returns how many nodes must be deleted before the node with this prefix holds, or null if there is no such node. */
+  aheadOf(prefix: string): number | null {
+    const at = this.byPrefix.get(prefix);
+    return at === undefined ? null : this.ahead(at);
+  }
+}

@@ -1,0 +1,17 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { readClusterLayout } from './data-directory';
+
+test.each(['{"replicas": "3", "basePort": 7410}', '{"Replicas": 3, "basePort": 7410}', 'null', ''])(
+  'cluster.json with %j is an error',
+  (text) => {
+    const folder = mkdtempSync(join(tmpdir(), 'grove-local-'));
+    try {
+      writeFileSync(join(folder, 'cluster.json'), text);
+      expect(() => readClusterLayout(folder)).toThrow('must be JSON with the integers');
+    } finally {
+      rmSync(folder, { recursive: true });
+    }
+  },
+);

@@ -1,0 +1,160 @@
+import { ConsoleError, startConsole } from '@grove/console';
+import { addressesOf, defaultBasePort, firstPortInUse, replicaNumbers } from './addresses';
+import { readClusterLayout, deleteClusterData, writeClusterLayout } from './data-directory';
+import { SupervisedReplica } from './supervised-replica';
+import { replicaProgram } from './replica-program';
+import { StartError } from './start-error';
+import { readStartOptions, startUsage, UsageError, type StartOptions } from './start-options';
+
+/** One Ctrl-C can arrive twice, from the terminal and from npm. Signals within this interval count as one. */
+const secondSignalAfterMs = 700;
+const stopSignals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+
+/** The command's output streams. */
+export interface StartTerminal {
+  /** Writes to standard output. */
+  out(text: string): void;
+  /** Writes a line to standard error. */
+  note(line: string): void;
+  /** Whether to use colors. */
+  readonly isInteractive: boolean;
+}
+
+/** Describes how the command was invoked. */
+export interface StartInvocation {
+  /** The command name shown in the usage line. */
+  readonly command: string;
+  /** Help lines for the caller's additional options. */
+  readonly moreOptions?: string;
+  /** Base directory for a relative `--data`. */
+  readonly directory: string;
+}
+
+/**
+ * Runs a local cluster until a signal stops it. Returns the exit code: 0 if it stopped normally, 1 on failure, 2 for invalid options or
+ * settings.
+ */
+export async function startAtTerminal(args: readonly string[], call: StartInvocation, terminal: StartTerminal): Promise<number> {
+  try {
+    const options = readStartOptions(args, call.directory);
+    if (options.help) {
+      terminal.out(startUsage(call.command, call.moreOptions));
+      return 0;
+    }
+    replicaProgram();
+    await checkPorts(options);
+    prepareDataDirectory(options);
+    return await supervise(options, terminal);
+  } catch (error) {
+    if (!(error instanceof StartError)) throw error;
+    terminal.note(`grove: ${error.message}`);
+    return error instanceof UsageError ? 2 : 1;
+  }
+}
+
+async function checkPorts(options: StartOptions): Promise<void> {
+  const taken = await firstPortInUse(options, options.zooKeeper);
+  if (taken === null) return;
+  const advice =
+    taken.use === 'zooKeeper'
+      ? 'if ZooKeeper is running on this machine, use --no-zookeeper, or choose other ports with --base-port.'
+      : 'if Grove is already running, stop it, or choose other ports with --base-port.';
+  throw new StartError(`port ${taken.port} is in use: ${advice}`);
+}
+
+/** Refuses a data directory with a different cluster layout, because the members and their addresses are part of the data. */
+function prepareDataDirectory(options: StartOptions): void {
+  const { dataDir, replicas, basePort, fresh } = options;
+  if (fresh) deleteClusterData(dataDir);
+  const existing = readClusterLayout(dataDir);
+  if (existing !== null && (existing.replicas !== replicas || existing.basePort !== basePort)) {
+    throw new StartError(
+      `${dataDir} contains a ${existing.replicas}-replica cluster with base port ${existing.basePort}: use --replicas ${existing.replicas} --base-port ${existing.basePort}, a different --data directory, or --fresh.`,
+    );
+  }
+  writeClusterLayout(dataDir, options);
+}
+
+function supervise(options: StartOptions, terminal: StartTerminal): Promise<number> {
+  const print = (line: string): void => terminal.out(`${line}\n`);
+  return new Promise((end) => {
+    let stoppedAt: number | null = null;
+    let webConsole: ConsoleHandle | null = null;
+    const stop = (exitCode: number): void => {
+      const now = performance.now();
+      if (stoppedAt !== null) {
+        if (now - stoppedAt < secondSignalAfterMs) return;
+        print('killing the replicas');
+        for (const replica of replicas) void replica.stop('SIGKILL');
+        end(1);
+        return;
+      }
+      stoppedAt = now;
+      print(`stopping ${options.replicas === 1 ? 'the replica' : 'all replicas'} (press Ctrl-C again to force)`);
+      webConsole?.close();
+      void Promise.all(replicas.map((replica) => replica.stop('SIGTERM'))).then(() => {
+        print('stopped');
+        end(exitCode);
+      });
+    };
+    const setup = {
+      shape: options,
+      dataDir: options.dataDir,
+      zooKeeper: options.zooKeeper,
+      settings: { 'log-level': options.logLevel },
+      environment: process.env,
+      lifeline: null,
+    };
+    const replicas = replicaNumbers(options).map((number) => new SupervisedReplica(number, setup, print, terminal.isInteractive, () => stop(2)));
+    for (const signal of stopSignals) process.on(signal, () => stop(0));
+    for (const replica of replicas) replica.start();
+    void Promise.all(replicas.map(({ ready }) => ready)).then(async () => {
+      webConsole = await tryStartConsole(options);
+      if (stoppedAt === null) terminal.out(readyText(options, webConsole));
+      else webConsole?.close();
+    });
+  });
+}
+
+/** The web console. */
+interface ConsoleHandle {
+  /** The console's URL, or the reason why it could not start. The cluster runs either way. */
+  readonly address: string;
+  close(): void;
+}
+
+async function tryStartConsole(options: StartOptions): Promise<ConsoleHandle | null> {
+  if (options.consolePort === null) return null;
+  try {
+    const { url, close } = await startConsole({ port: options.consolePort, endpoints: addressesOf(options, 'client') });
+    return { address: url, close: () => void close() };
+  } catch (error) {
+    if (!(error instanceof ConsoleError)) throw error;
+    return { address: `unavailable: ${error.message} (choose another port with --console-port)`, close: () => {} };
+  }
+}
+
+function readyText(options: StartOptions, webConsole: ConsoleHandle | null): string {
+  const { replicas, basePort, dataDir, zooKeeper } = options;
+  const endpoints = addressesOf(options, 'client').join(',');
+  const http = addressesOf(options, 'http').map((address) => `http://${address}/status`);
+  const zooKeeperLine = zooKeeper ? `  zookeeper ${addressesOf(options, 'zooKeeper').join(',')} (for ZooKeeper clients)\n` : '';
+  const consoleLine = webConsole === null ? '' : `  console   ${webConsole.address}\n`;
+  const where = basePort === defaultBasePort && replicas === 3 ? '' : `  export GROVE_ENDPOINTS=${endpoints}\n`;
+  return `
+Grove is ready: endpoints ${endpoints}
+
+${consoleLine}  data      ${dataDir}
+  status    ${http.join(' ')}
+${zooKeeperLine}
+Try next, in another shell:
+
+${where}  npx grove create /hello world
+  npx grove get /hello
+  npx grove watch /hello
+  npx grove status
+
+Ctrl-C stops ${replicas === 1 ? 'it' : 'all of them'}.
+
+`;
+}

@@ -1,0 +1,174 @@
+import { Right, type Acl } from './acl';
+import { decodeUtf8, encodeUtf8 } from '../encoding/utf8';
+
+/**
+ * The access policy is a JSON document stored in one znode. Replicas validate it when they apply the write, so the validation rules and the
+ * error messages in this file may change only with a new feature level.
+ */
+
+export const POLICY_PATH = '/zookeeper/access';
+/** The role whose members are superusers. */
+export const ADMIN_ROLE = 'admin';
+/**
+ * The ACL that marks the znode at POLICY_PATH as the policy. Earlier feature levels reject this ACL, so a pre-existing znode cannot become
+ * the policy.
+ */
+export const POLICY_ACL: readonly Acl[] = [{ rights: Right.all, identity: { scheme: 'role', id: ADMIN_ROLE } }];
+/** The realm and server name that ZooKeeper clients use in DIGEST-MD5. */
+export const SASL_REALM = 'zk-sasl-md5';
+
+export const RULES_MAX = 10_000;
+const RULE_PATH_LENGTH_MAX = 1_024;
+const RULE_DEPTH_MAX = 32;
+
+export const rightNames = ['read', 'write', 'create', 'delete', 'admin'] as const;
+/** The name of a permission in an {@link AccessRule}. */
+export type RightName = (typeof rightNames)[number];
+
+/** Grants or denies permissions on a subtree. A denial overrides every grant. */
+export interface AccessRule {
+  /** The root of the subtree that the rule applies to. */
+  readonly path: string;
+  /** The identity that the rule applies to, as `scheme:id`. */
+  readonly who: string;
+  /** The permissions to grant. At least one of `allow` and `deny` is required. */
+  readonly allow?: readonly RightName[];
+  /** The permissions to deny. */
+  readonly deny?: readonly RightName[];
+}
+
+/** A named set of identities. */
+export interface AccessRole {
+  /** The role name: 1 to 128 letters, digits or `_ . @ / -`. */
+  readonly name: string;
+  /** The members, as `scheme:id`. Roles cannot be nested. */
+  readonly members: readonly string[];
+}
+
+/** A user in the access policy. Create one with {@link newUser}. */
+export interface AccessUser {
+  /** The user name: 1 to 128 letters, digits or `_ . @ / -`. */
+  readonly name: string;
+  /** A random ID that logins are bound to, so that recreating a removed user does not revive its logins. */
+  readonly id: string;
+  /** The password hash, as `$scrypt$ln=…,r=8,p=…$SALT$HASH`. */
+  readonly password: string;
+  /** The hexadecimal MD5 of `name:realm:password`. If absent, the user cannot authenticate with SASL. */
+  readonly sasl?: string;
+}
+
+/** The cluster's users, roles and path rules. See docs/operations/access-control.md. */
+export interface AccessPolicy {
+  /** Whether unauthenticated callers are served. */
+  readonly anonymous: boolean;
+  /** The users that can authenticate with a password. */
+  readonly users: readonly AccessUser[];
+  /** The roles. Members of `admin` are superusers. */
+  readonly roles: readonly AccessRole[];
+  /** The rules, at most 10,000. */
+  readonly rules: readonly AccessRule[];
+}
+
+/** Captures the log2 cost, parallelism, salt and hash. The bounds limit one verification to 64 MiB. */
+export const PASSWORD_HASH = /^\$scrypt\$ln=(1[0-6]),r=8,p=([1-5])\$([A-Za-z0-9+/]{22})\$([A-Za-z0-9+/]{43})$/;
+/** The scrypt parameters for new hashes: 32 MiB of memory and three passes. */
+export const PASSWORD_COST = { ln: 15, p: 3 } as const;
+const NAME = /^[A-Za-z0-9_][A-Za-z0-9_.@/-]{0,127}$/;
+const NAME_FORM = 'a name has 1 to 128 letters, digits and _ . @ / -';
+
+class PolicyError extends Error {}
+
+export function encodePolicy(policy: AccessPolicy): Uint8Array {
+  return encodeUtf8(JSON.stringify(policy));
+}
+
+/**
+ * Returns the policy, or its first validation error as ASCII text of under 128 characters. Paths and identities are validated by the tree.
+ */
+export function decodePolicy(bytes: Uint8Array): AccessPolicy | string {
+  let value: unknown;
+  try {
+    value = JSON.parse(decodeUtf8(bytes) ?? '');
+  } catch {
+    return 'the policy is no JSON in UTF-8';
+  }
+  return validatePolicy(value);
+}
+
+/** Like `decodePolicy`, for JSON that is already parsed. */
+export function validatePolicy(value: unknown): AccessPolicy | string {
+  try {
+    const { anonymous, users = [], roles, rules = [] } = fields(value, 'the policy', ['anonymous', 'users', 'roles', 'rules']);
+    if (typeof anonymous !== 'boolean') return 'anonymous: true or false is wanted';
+    const policy = {
+      anonymous,
+      users: list(users, 'users', userOf),
+      roles: list(roles, 'roles', roleOf),
+      rules: list(rules, 'rules', ruleOf),
+    };
+    if (policy.rules.length > RULES_MAX) return `rules: at most ${RULES_MAX}`;
+    for (const key of ['users', 'roles'] as const) {
+      if (new Set(policy[key].map(({ name }) => name)).size < policy[key].length) return `${key}: a name is used twice`;
+    }
+    return policy;
+  } catch (error) {
+    if (error instanceof PolicyError) return error.message;
+    throw error;
+  }
+}
+
+function userOf(value: unknown, at: string): AccessUser {
+  const { name, id, password, sasl } = fields(value, at, ['name', 'id', 'password', 'sasl']);
+  return {
+    name: text(name, `${at}.name`, NAME, NAME_FORM),
+    id: text(id, `${at}.id`, /^[0-9a-f]{16}$/, '16 hexadecimal digits are wanted'),
+    password: text(password, `${at}.password`, PASSWORD_HASH, 'a hash is wanted, as `grove access user add` makes it'),
+    ...(sasl !== undefined && { sasl: text(sasl, `${at}.sasl`, /^[0-9a-f]{32}$/, '32 hexadecimal digits are wanted') }),
+  };
+}
+
+function roleOf(value: unknown, at: string): AccessRole {
+  const { name, members } = fields(value, at, ['name', 'members']);
+  return { name: text(name, `${at}.name`, NAME, NAME_FORM), members: list(members, `${at}.members`, identityOf) };
+}
+
+function ruleOf(value: unknown, at: string): AccessRule {
+  const { path, who, allow, deny } = fields(value, at, ['path', 'who', 'allow', 'deny']);
+  if (typeof path !== 'string' || path.length > RULE_PATH_LENGTH_MAX || path.split('/').length > RULE_DEPTH_MAX + 1) {
+    throw new PolicyError(`${at}.path: a path of at most ${RULE_PATH_LENGTH_MAX} characters and ${RULE_DEPTH_MAX} levels is wanted`);
+  }
+  if (allow === undefined && deny === undefined) throw new PolicyError(`${at}: allow or deny is wanted`);
+  return {
+    path,
+    who: identityOf(who, `${at}.who`),
+    ...(allow !== undefined && { allow: list(allow, `${at}.allow`, rightOf) }),
+    ...(deny !== undefined && { deny: list(deny, `${at}.deny`, rightOf) }),
+  };
+}
+
+function identityOf(value: unknown, at: string): string {
+  return text(value, at, /^[a-z0-9]{1,16}:(?! )[^\n\r]{0,1000}(?<! )$/, 'SCHEME:ID is wanted, without spaces around the id');
+}
+
+function rightOf(value: unknown, at: string): RightName {
+  const right = rightNames.find((name) => name === value);
+  if (right === undefined) throw new PolicyError(`${at}: one of ${rightNames.join(', ')} is wanted`);
+  return right;
+}
+
+/** Rejects unknown fields, so that a misspelled `deny` is not silently ignored. */
+function fields<Name extends string>(value: unknown, at: string, names: readonly Name[]): Partial<Record<Name, unknown>> {
+  const isObject = typeof value === 'object' && value !== null && !Array.isArray(value);
+  if (isObject && Object.keys(value).every((key) => names.some((name) => name === key))) return value;
+  throw new PolicyError(`${at}: an object with no other fields than ${names.join(', ')} is wanted`);
+}
+
+function list<Item>(value: unknown, at: string, itemOf: (item: unknown, at: string) => Item): Item[] {
+  if (!Array.isArray(value)) throw new PolicyError(`${at}: a list is wanted`);
+  return value.map((item, index) => itemOf(item, `${at}[${index}]`));
+}
+
+function text(value: unknown, at: string, form: RegExp, wanted: string): string {
+  if (typeof value === 'string' && form.test(value)) return value;
+  throw new PolicyError(`${at}: ${wanted}`);
+}

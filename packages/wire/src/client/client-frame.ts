@@ -1,0 +1,226 @@
+import { ByteReader } from '../encoding/byte-reader';
+import { ByteWriter, integerFieldLength } from '../encoding/byte-writer';
+import { newAnswerView, readAnswer } from './result';
+import type { AnswerView } from './result';
+import { readWatchEvent } from './watch';
+import type { EventDetails, WatchEventType } from './watch';
+
+/** The client side of the Session stream: encodes request frames and decodes response frames. */
+
+/** Builds a SessionRequest incrementally in one buffer. */
+export class SessionRequestBuilder {
+  private readonly writer = new ByteWriter(4096);
+
+  get byteLength(): number {
+    return this.writer.byteLength;
+  }
+
+  open(timeoutMs: number, allowReadOnly = false): void {
+    const begin = this.writer.beginMessage(1);
+    this.writer.integerField(1, timeoutMs);
+    this.writer.booleanField(2, allowReadOnly);
+    this.writer.endMessage(begin);
+  }
+
+  attach(sessionId: number, secret: Uint8Array, lastZxidSeen: number, allowReadOnly = false): void {
+    const begin = this.writer.beginMessage(2);
+    this.writer.integerField(1, sessionId);
+    this.writer.bytesField(2, secret);
+    this.writer.integerField(3, lastZxidSeen);
+    this.writer.booleanField(4, allowReadOnly);
+    this.writer.endMessage(begin);
+  }
+
+  /**
+   * Appends a request. `operation`[start, end) is the encoded oneof field, including its tag, and is copied. `consistency` is 0 or 1 for
+   * local, 2 for linearizable.
+   */
+  request(
+    id: number,
+    sequence: number,
+    consistency: number,
+    minZxid: number,
+    operation: Uint8Array,
+    start = 0,
+    end = operation.length,
+  ): void {
+    const writer = this.writer;
+    // Compute the length first, so that the operation is copied only once.
+    const envelope = integerFieldLength(id) + integerFieldLength(sequence) + integerFieldLength(consistency) + integerFieldLength(minZxid);
+    writer.tag(3, 2);
+    writer.varint(envelope + end - start);
+    writer.integerField(1, id);
+    writer.integerField(2, sequence);
+    writer.integerField(3, consistency);
+    writer.integerField(4, minZxid);
+    writer.append(operation, start, end);
+  }
+
+  acknowledged(sequence: number): void {
+    this.writer.integerField(4, sequence);
+  }
+
+  ping(id: number): void {
+    const begin = this.writer.beginMessage(5);
+    this.writer.integerField(1, id);
+    this.writer.endMessage(begin);
+  }
+
+  /** Returns the frame in a new buffer and resets the builder. */
+  take(): Uint8Array {
+    return this.writer.take();
+  }
+}
+
+export interface SessionStarted {
+  readonly sessionId: number;
+  readonly sessionSecret: Uint8Array;
+  readonly timeoutMs: number;
+  readonly generation: number;
+  readonly lastSequence: number;
+  readonly zxid: number;
+  readonly replica: number;
+  /** True if the replica has no leader and serves only local reads. */
+  readonly readOnly: boolean;
+}
+
+/** Receives the items of a server frame, in order. */
+export interface SessionResponseVisitor {
+  onStarted(started: SessionStarted): void;
+  /** The result is frame[answer.resultStart, answer.resultEnd): see `decodeResult`. */
+  onAnswer(frame: Uint8Array, answer: AnswerView): void;
+  /** `details` contains views of the frame, and is omitted if the event has none. */
+  onEvent(type: WatchEventType, path: string, zxid: number, details?: EventDetails): void;
+  onPong(id: number, zxid: number, confirmedMsAgo: number): void;
+  onBookmark(zxid: number, cursor: Uint8Array, accessChanged: boolean): void;
+  onEnded(code: number, message: string): void;
+}
+
+function readStarted(reader: ByteReader): SessionStarted {
+  let sessionId = 0;
+  let sessionSecret = reader.buffer.subarray(0, 0);
+  let timeoutMs = 0;
+  let generation = 0;
+  let lastSequence = 0;
+  let zxid = 0;
+  let replica = 0;
+  let readOnly = false;
+  while (reader.next()) {
+    if (reader.key === 1 << 3) sessionId = reader.unsigned();
+    else if (reader.key === ((2 << 3) | 2)) sessionSecret = reader.bytes();
+    else if (reader.key === 3 << 3) timeoutMs = reader.int32();
+    else if (reader.key === 4 << 3) generation = reader.int32();
+    else if (reader.key === 5 << 3) lastSequence = reader.unsigned();
+    else if (reader.key === 6 << 3) zxid = reader.unsigned();
+    else if (reader.key === 7 << 3) replica = reader.int32();
+    else if (reader.key === 8 << 3) readOnly = reader.boolean();
+    else reader.skip();
+  }
+  return { sessionId, sessionSecret, timeoutMs, generation, lastSequence, zxid, replica, readOnly };
+}
+
+function readItem(reader: ByteReader, frame: Uint8Array, answer: AnswerView, visitor: SessionResponseVisitor): void {
+  while (reader.next()) {
+    const key = reader.key;
+    if ((key & 7) !== 2) {
+      reader.skip();
+      continue;
+    }
+    const outer = reader.enter();
+    switch (key >>> 3) {
+      case 1: {
+        const started = readStarted(reader);
+        if (!reader.failed) visitor.onStarted(started);
+        break;
+      }
+      case 2:
+        readAnswer(reader, answer);
+        if (!reader.failed) visitor.onAnswer(frame, answer);
+        break;
+      case 3: {
+        const event = readWatchEvent(reader);
+        // Skip event types that this version does not know.
+        if (reader.failed || event === null) break;
+        const { type, path, zxid, cursor, ...values } = event;
+        if (cursor.length > 0) visitor.onEvent(type, path, zxid, { ...values, cursor });
+        else if (Object.keys(values).length > 0) visitor.onEvent(type, path, zxid, values);
+        else visitor.onEvent(type, path, zxid);
+        break;
+      }
+      case 4: {
+        let id = 0;
+        let zxid = 0;
+        let confirmedMsAgo = 0;
+        while (reader.next()) {
+          if (reader.key === 1 << 3) id = reader.unsigned();
+          else if (reader.key === 2 << 3) zxid = reader.unsigned();
+          else if (reader.key === 3 << 3) confirmedMsAgo = reader.int32();
+          else reader.skip();
+        }
+        if (!reader.failed) visitor.onPong(id, zxid, confirmedMsAgo);
+        break;
+      }
+      case 5: {
+        let zxid = 0;
+        let cursor = frame.subarray(0, 0);
+        let accessChanged = false;
+        while (reader.next()) {
+          if (reader.key === 1 << 3) zxid = reader.unsigned();
+          else if (reader.key === ((2 << 3) | 2)) cursor = reader.bytes();
+          else if (reader.key === 3 << 3) accessChanged = reader.boolean();
+          else reader.skip();
+        }
+        if (!reader.failed) visitor.onBookmark(zxid, cursor, accessChanged);
+        break;
+      }
+      case 6: {
+        let code = 0;
+        let message = '';
+        while (reader.next()) {
+          if (reader.key === 1 << 3) code = reader.int32();
+          else if (reader.key === ((2 << 3) | 2)) message = reader.string();
+          else reader.skip();
+        }
+        if (!reader.failed) visitor.onEnded(code, message);
+        break;
+      }
+      default:
+        while (reader.next()) reader.skip();
+    }
+    reader.leave(outer);
+  }
+}
+
+/** Visits a SessionResponse. Returns false if it is malformed, in which case some items may already have been visited. */
+export function visitSessionResponse(frame: Uint8Array, visitor: SessionResponseVisitor): boolean {
+  return visitSessionResponseFrom(frame, 0, visitor, neverHeld) === frame.length;
+}
+
+/** Lets a visitor pause. If `isHeld` is true after an item, the visitor has not consumed that item. */
+export interface ItemHold {
+  readonly isHeld: boolean;
+}
+
+const neverHeld: ItemHold = { isHeld: false };
+
+/**
+ * Visits a SessionResponse from offset `start` until an item is held. Returns the offset of the held item, the frame's length if all items
+ * were consumed, or −1 if the frame is malformed.
+ */
+export function visitSessionResponseFrom(frame: Uint8Array, start: number, visitor: SessionResponseVisitor, hold: ItemHold): number {
+  // Allocate a reader and view per frame, because the visitor runs user code that may re-enter this function.
+  const reader = new ByteReader(frame, start);
+  const answer = newAnswerView();
+  while (reader.next()) {
+    if (reader.key !== ((1 << 3) | 2)) {
+      reader.skip();
+      continue;
+    }
+    const itemStart = reader.keyStart;
+    const outer = reader.enter();
+    readItem(reader, frame, answer, visitor);
+    if (hold.isHeld) return itemStart;
+    reader.leave(outer);
+  }
+  return reader.failed ? -1 : frame.length;
+}

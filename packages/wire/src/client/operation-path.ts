@@ -1,0 +1,29 @@
+import { ByteReader } from '../encoding/byte-reader';
+import { OperationField } from './operation-field';
+import { pathOfPart } from './unary';
+
+const PATH = (1 << 3) | 2;
+
+/** Operations whose first field is not a path. For addAuth, it is a secret. */
+const withoutPath: ReadonlySet<number> = new Set([
+  OperationField.close,
+  OperationField.addAuth,
+  OperationField.setWatches,
+  OperationField.whoAmI,
+]);
+
+/** Returns the path of an encoded operation (including its tag), or the first path of a multi. Empty if it has none. */
+export function pathOfOperation(field: number, buffer: Uint8Array, start: number, end: number): string {
+  if (withoutPath.has(field)) return '';
+  const reader = new ByteReader(buffer, start, end);
+  reader.next();
+  reader.enter();
+  if (field === OperationField.multi || field === OperationField.multiRead) {
+    return reader.failed ? '' : pathOfPart(buffer.subarray(reader.position, reader.end), 0);
+  }
+  while (reader.next()) {
+    if (reader.key === PATH) return reader.string();
+    reader.skip();
+  }
+  return '';
+}

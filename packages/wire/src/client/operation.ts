@@ -1,0 +1,283 @@
+import type { Acl, Credential } from './acl';
+import { writeAcl, writeCredential } from './acl';
+import { OperationField } from './operation-field';
+import { ByteWriter } from '../encoding/byte-writer';
+import type { Quota } from './quota';
+import { writeQuota } from './quota';
+import { NodeKindNumber } from './stat';
+import type { NodeKind } from './stat';
+import { writeWatchOperation } from './watch-operations';
+import type { WatchOperation } from './watch-operations';
+
+/**
+ * Operation types and their encoding as the oneof field of a Request. Those bytes are forwarded, logged and applied unchanged. An absent
+ * optional field means the protocol's zero value, and decoding omits zero values.
+ */
+
+export interface CreateOperation {
+  readonly type: 'create';
+  readonly path: string;
+  readonly data: Uint8Array;
+  readonly kind: NodeKind;
+  readonly sequential: boolean;
+  /** For kind `ttl`: the time to live in milliseconds, 1 to 2^40 − 1. */
+  readonly ttlMs?: number;
+  /** If absent or empty, `world:anyone` has all permissions. */
+  readonly acl?: readonly Acl[];
+  /** Also create missing parents. */
+  readonly parents?: boolean;
+  /** Store null data, which is distinct from empty data. `data` must be empty. */
+  readonly noData?: boolean;
+}
+
+export interface DeleteOperation {
+  readonly type: 'delete';
+  readonly path: string;
+  /** The expected version; null for any. */
+  readonly version: number | null;
+  /** Also delete all descendants. */
+  readonly subtree?: boolean;
+}
+
+export interface SetDataOperation {
+  readonly type: 'setData';
+  readonly path: string;
+  readonly data: Uint8Array;
+  /** The expected version; null for any. */
+  readonly version: number | null;
+  /** Store null data, which is distinct from empty data. `data` must be empty. */
+  readonly noData?: boolean;
+}
+
+export interface CheckOperation {
+  readonly type: 'check';
+  readonly path: string;
+  /** The expected version; null to check only that the znode exists. */
+  readonly version: number | null;
+}
+
+export interface CheckNotExistsOperation {
+  readonly type: 'checkNotExists';
+  readonly path: string;
+}
+
+/** A read within a `multi` or `multiRead`. It supports neither pagination nor watches. */
+export interface ReadPart {
+  /** The read to perform. */
+  readonly type: 'exists' | 'getData' | 'getChildren';
+  /** The absolute path. */
+  readonly path: string;
+}
+
+/** One operation of a multi: `create`, `delete`, `setData`, `check`, `checkNotExists` or a read. */
+export type MultiPart = CreateOperation | DeleteOperation | SetDataOperation | CheckOperation | CheckNotExistsOperation | ReadPart;
+
+export interface GetChildrenOperation {
+  readonly type: 'getChildren';
+  readonly path: string;
+  readonly watch: boolean;
+  /** The maximum number of children per page. If absent, all children are returned. */
+  readonly pageSize?: number;
+  /** The previous page's `nextPageToken`; absent for the first page. */
+  readonly pageToken?: Uint8Array;
+  readonly withData?: boolean;
+  readonly withStat?: boolean;
+}
+
+export interface SetAclOperation {
+  readonly type: 'setAcl';
+  readonly path: string;
+  readonly acl: readonly Acl[];
+  /** The expected ACL version; null for any. */
+  readonly aversion: number | null;
+}
+
+export type Operation =
+  | CreateOperation
+  | DeleteOperation
+  | SetDataOperation
+  | { readonly type: 'multi'; readonly parts: readonly MultiPart[] }
+  | { readonly type: 'close' }
+  | SetAclOperation
+  | { readonly type: 'setQuota'; readonly path: string; readonly quota: Quota }
+  | { readonly type: 'removeQuota'; readonly path: string }
+  | { readonly type: 'addAuth'; readonly credential: Credential }
+  | { readonly type: 'exists'; readonly path: string; readonly watch: boolean }
+  | { readonly type: 'getData'; readonly path: string; readonly watch: boolean }
+  | GetChildrenOperation
+  | { readonly type: 'sync'; readonly path: string }
+  | { readonly type: 'getAcl'; readonly path: string }
+  | { readonly type: 'getAllChildrenNumber'; readonly path: string }
+  | { readonly type: 'getEphemerals'; readonly prefix: string }
+  | { readonly type: 'multiRead'; readonly parts: readonly ReadPart[] }
+  | { readonly type: 'whoAmI' }
+  | { readonly type: 'listQuotas'; readonly path: string }
+  | WatchOperation;
+
+export type OperationType = Operation['type'];
+
+/** Operations with a lower field number are writes. */
+export const FIRST_READ_FIELD = 32;
+
+/** Returns true for operations that change replicated state and take a sequence number. */
+export function isWrite(type: OperationType): boolean {
+  return OperationField[type] < FIRST_READ_FIELD;
+}
+
+/** The location of an encoded operation: buffer[start, end). */
+export interface OperationSlice {
+  buffer: Uint8Array;
+  start: number;
+  end: number;
+}
+
+/** Operations are encoded back to back into shared buffers, because allocating one buffer each costs more than the encoding. */
+const SHARED_BYTES = 64 * 1024;
+/** The space reserved for an operation's fields other than data. The writer grows if more is needed. */
+const FIELDS_BYTES = 1024;
+const operationWriter = new ByteWriter(SHARED_BYTES);
+
+const noBytes = new Uint8Array(0);
+
+/** The encoded `close` operation, which is constant. */
+export const closeOperation: Uint8Array = encodeOperation({ type: 'close' });
+
+/** The field numbers of MultiPart.operation. */
+const multiPartField = {
+  create: 1,
+  delete: 2,
+  setData: 3,
+  check: 4,
+  checkNotExists: 5,
+  getData: 6,
+  getChildren: 7,
+  exists: 8,
+} as const;
+
+/** The field numbers of MultiReadPart.operation. */
+const multiReadPartField = { getData: 1, getChildren: 2, exists: 3 } as const;
+
+function writeCreate(writer: ByteWriter, operation: CreateOperation): void {
+  writer.stringField(1, operation.path);
+  writer.bytesField(2, operation.data);
+  writer.integerField(3, NodeKindNumber[operation.kind]);
+  writer.booleanField(4, operation.sequential);
+  writer.integerField(5, operation.ttlMs ?? 0);
+  if (operation.acl !== undefined) for (const acl of operation.acl) writeAcl(writer, 6, acl);
+  writer.booleanField(7, operation.parents ?? false);
+  writer.booleanField(8, operation.noData ?? false);
+}
+
+function writePart(writer: ByteWriter, field: number, part: MultiPart): void {
+  const begin = writer.beginMessage(field);
+  switch (part.type) {
+    case 'create':
+      writeCreate(writer, part);
+      break;
+    case 'delete':
+      writer.stringField(1, part.path);
+      if (part.version !== null) writer.presentIntegerField(2, part.version);
+      writer.booleanField(3, part.subtree ?? false);
+      break;
+    case 'setData':
+      writer.stringField(1, part.path);
+      writer.bytesField(2, part.data);
+      if (part.version !== null) writer.presentIntegerField(3, part.version);
+      writer.booleanField(4, part.noData ?? false);
+      break;
+    case 'check':
+      writer.stringField(1, part.path);
+      if (part.version !== null) writer.presentIntegerField(2, part.version);
+      break;
+    default:
+      writer.stringField(1, part.path);
+  }
+  writer.endMessage(begin);
+}
+
+function writeBody(writer: ByteWriter, operation: Exclude<Operation, { readonly type: 'create' | 'delete' | 'setData' }>): void {
+  switch (operation.type) {
+    case 'multi':
+      for (const part of operation.parts) {
+        const outer = writer.beginMessage(1);
+        writePart(writer, multiPartField[part.type], part);
+        writer.endMessage(outer);
+      }
+      break;
+    case 'multiRead':
+      for (const part of operation.parts) {
+        const outer = writer.beginMessage(1);
+        writePart(writer, multiReadPartField[part.type], part);
+        writer.endMessage(outer);
+      }
+      break;
+    case 'exists':
+    case 'getData':
+      writer.stringField(1, operation.path);
+      writer.booleanField(2, operation.watch);
+      break;
+    case 'getChildren':
+      writer.stringField(1, operation.path);
+      writer.booleanField(2, operation.watch);
+      writer.integerField(3, operation.pageSize ?? 0);
+      if (operation.pageToken !== undefined) writer.bytesField(4, operation.pageToken);
+      writer.booleanField(5, operation.withData ?? false);
+      writer.booleanField(6, operation.withStat ?? false);
+      break;
+    case 'setAcl':
+      writer.stringField(1, operation.path);
+      for (const acl of operation.acl) writeAcl(writer, 2, acl);
+      if (operation.aversion !== null) writer.presentIntegerField(3, operation.aversion);
+      break;
+    case 'setQuota':
+      writer.stringField(1, operation.path);
+      writeQuota(writer, 2, operation.quota);
+      break;
+    case 'addAuth':
+      writeCredential(writer, 1, operation.credential);
+      break;
+    case 'getEphemerals':
+      writer.stringField(1, operation.prefix);
+      break;
+    case 'sync':
+    case 'removeQuota':
+    case 'getAcl':
+    case 'getAllChildrenNumber':
+    case 'listQuotas':
+      writer.stringField(1, operation.path);
+      break;
+    case 'close':
+    case 'whoAmI':
+      break;
+    default:
+      writeWatchOperation(writer, operation);
+  }
+}
+
+/** Encodes an operation, including its tag, into a shared buffer and stores its location. Those bytes are never overwritten. */
+export function encodeOperationInto(operation: Operation, slice: OperationSlice): void {
+  const writer = operationWriter;
+  const bytes = FIELDS_BYTES + ('data' in operation ? operation.data.length : 0);
+  // Also replace an oversized buffer, so that small operations do not keep it alive.
+  if (writer.byteLength + bytes > SHARED_BYTES || writer.bufferSize > SHARED_BYTES) writer.renew(Math.max(bytes, SHARED_BYTES));
+  // This skips any partial output of an earlier operation that failed to encode.
+  const start = writer.byteLength;
+  const field = OperationField[operation.type];
+  if (operation.type === 'create' || operation.type === 'delete' || operation.type === 'setData') {
+    writePart(writer, field, operation);
+  } else {
+    const begin = writer.beginMessage(field);
+    writeBody(writer, operation);
+    writer.endMessage(begin);
+  }
+  slice.buffer = writer.bytes;
+  slice.start = start;
+  slice.end = writer.byteLength;
+}
+
+/** Encodes an operation as the oneof field of a Request, including its tag. The result may be a view of a larger buffer. */
+export function encodeOperation(operation: Operation): Uint8Array {
+  const slice: OperationSlice = { buffer: noBytes, start: 0, end: 0 };
+  encodeOperationInto(operation, slice);
+  return slice.buffer.subarray(slice.start, slice.end);
+}

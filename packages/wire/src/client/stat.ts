@@ -1,0 +1,227 @@
+import type { ByteReader } from '../encoding/byte-reader';
+import type { ByteWriter } from '../encoding/byte-writer';
+
+/**
+ * The lifetime of a znode: until it is deleted (`persistent`), until its session ends (`ephemeral`), until its last child is deleted
+ * (`container`), or until it is childless and unmodified for its time to live (`ttl`).
+ */
+export type NodeKind = 'persistent' | 'ephemeral' | 'container' | 'ttl';
+
+/** The protocol values of `NodeKind`. 0 also means persistent. */
+export const NodeKindNumber = { persistent: 1, ephemeral: 2, container: 3, ttl: 4 } as const;
+
+const nodeKinds: readonly (NodeKind | undefined)[] = [undefined, 'persistent', 'ephemeral', 'container', 'ttl'];
+
+/** Returns the kind for a protocol value; null for 0 or an unknown value. */
+export function nodeKindOf(number: number): NodeKind | null {
+  return nodeKinds[number] ?? null;
+}
+
+/** The metadata of a znode. */
+export interface Stat {
+  /** The zxid of the znode's creation. */
+  readonly czxid: number;
+  /** The zxid of the last data change. */
+  readonly mzxid: number;
+  /** The zxid at which a child was last created or deleted. */
+  readonly pzxid: number;
+  /** The creation time by the leader's clock, in milliseconds since the Unix epoch. */
+  readonly ctimeMs: number;
+  /** The time of the last data change, in milliseconds since the Unix epoch. */
+  readonly mtimeMs: number;
+  /** The number of data changes. Pass it as `version` to make a write conditional. */
+  readonly version: number;
+  /** The number of changes to the znode's children. */
+  readonly cversion: number;
+  /** The number of ACL changes. */
+  readonly aversion: number;
+  /** The kind of znode. `unknown` is a kind introduced by a newer server, and must not be treated as persistent. */
+  readonly kind: NodeKind | 'unknown';
+  /** The session that owns an ephemeral znode; 0 for other kinds. */
+  readonly ownerSessionId: number;
+  /** The time to live of a TTL znode, in milliseconds; 0 for other kinds. */
+  readonly ttlMs: number;
+  /** The size of the data, in bytes. */
+  readonly dataLength: number;
+  /** The number of children. */
+  readonly numChildren: number;
+}
+
+/** A varint is decoded in two parts of whole 7-bit groups. Each part fits an int32, and together they fit a safe integer. */
+const LOW_BITS = 28;
+const HIGH_BITS = 21;
+const TWO_POW_28 = 0x10000000;
+
+/** Reads the fields of a Stat message to its end. */
+export function readStat(reader: ByteReader): Stat {
+  return readStatFast(reader) ?? readStatGeneral(reader);
+}
+
+/**
+ * Fast path with inlined varint decoding, because Stats dominate the cost of decoding responses. Returns null without consuming input if it
+ * finds a negative or very large number, an unknown field or malformed bytes.
+ */
+function readStatFast(reader: ByteReader): Stat | null {
+  const { buffer, end } = reader;
+  if (reader.failed || end > buffer.length) return null;
+  let position = reader.position;
+  let czxid = 0;
+  let mzxid = 0;
+  let pzxid = 0;
+  let ctimeMs = 0;
+  let mtimeMs = 0;
+  let version = 0;
+  let cversion = 0;
+  let aversion = 0;
+  let kind = 0;
+  let ownerSessionId = 0;
+  let ttlMs = 0;
+  let dataLength = 0;
+  let numChildren = 0;
+  while (position < end) {
+    const key = buffer[position++] ?? 0;
+    let byte = buffer[position++] ?? 0;
+    let value = byte & 0x7f;
+    for (let bits = 7; byte >= 0x80 && bits < LOW_BITS; bits += 7) {
+      byte = buffer[position++] ?? 0;
+      value |= (byte & 0x7f) << bits;
+    }
+    if (byte >= 0x80) {
+      let high = 0;
+      for (let bits = 0; byte >= 0x80 && bits < HIGH_BITS; bits += 7) {
+        byte = buffer[position++] ?? 0;
+        high |= (byte & 0x7f) << bits;
+      }
+      // Leave large and negative int32 values to the general path, which truncates them to 32 bits.
+      if (byte >= 0x80 || (key >= 6 << 3 && key !== 10 << 3 && key !== 11 << 3)) return null;
+      value += high * TWO_POW_28;
+    }
+    if (key === 1 << 3) czxid = value;
+    else if (key === 2 << 3) mzxid = value;
+    else if (key === 3 << 3) pzxid = value;
+    else if (key === 4 << 3) ctimeMs = value;
+    else if (key === 5 << 3) mtimeMs = value;
+    else if (key === 6 << 3) version = value;
+    else if (key === 7 << 3) cversion = value;
+    else if (key === 8 << 3) aversion = value;
+    else if (key === 9 << 3) kind = value;
+    else if (key === 10 << 3) ownerSessionId = value;
+    else if (key === 11 << 3) ttlMs = value;
+    else if (key === 12 << 3) dataLength = value;
+    else if (key === 13 << 3) numChildren = value;
+    else return null;
+  }
+  if (position !== end) return null;
+  reader.position = position;
+  return {
+    czxid,
+    mzxid,
+    pzxid,
+    ctimeMs,
+    mtimeMs,
+    version,
+    cversion,
+    aversion,
+    kind: kind === 0 ? 'persistent' : (nodeKindOf(kind) ?? 'unknown'),
+    ownerSessionId,
+    ttlMs,
+    dataLength,
+    numChildren,
+  };
+}
+
+function readStatGeneral(reader: ByteReader): Stat {
+  let czxid = 0;
+  let mzxid = 0;
+  let pzxid = 0;
+  let ctimeMs = 0;
+  let mtimeMs = 0;
+  let version = 0;
+  let cversion = 0;
+  let aversion = 0;
+  let kind = 0;
+  let ownerSessionId = 0;
+  let ttlMs = 0;
+  let dataLength = 0;
+  let numChildren = 0;
+  while (reader.next()) {
+    switch (reader.key) {
+      case 1 << 3:
+        czxid = reader.unsigned();
+        break;
+      case 2 << 3:
+        mzxid = reader.unsigned();
+        break;
+      case 3 << 3:
+        pzxid = reader.unsigned();
+        break;
+      case 4 << 3:
+        ctimeMs = reader.integer();
+        break;
+      case 5 << 3:
+        mtimeMs = reader.integer();
+        break;
+      case 6 << 3:
+        version = reader.int32();
+        break;
+      case 7 << 3:
+        cversion = reader.int32();
+        break;
+      case 8 << 3:
+        aversion = reader.int32();
+        break;
+      case 9 << 3:
+        kind = reader.int32();
+        break;
+      case 10 << 3:
+        ownerSessionId = reader.unsigned();
+        break;
+      case 11 << 3:
+        ttlMs = reader.unsigned();
+        break;
+      case 12 << 3:
+        dataLength = reader.int32();
+        break;
+      case 13 << 3:
+        numChildren = reader.int32();
+        break;
+      default:
+        reader.skip();
+    }
+  }
+  return {
+    czxid,
+    mzxid,
+    pzxid,
+    ctimeMs,
+    mtimeMs,
+    version,
+    cversion,
+    aversion,
+    kind: kind === 0 ? 'persistent' : (nodeKindOf(kind) ?? 'unknown'),
+    ownerSessionId,
+    ttlMs,
+    dataLength,
+    numChildren,
+  };
+}
+
+/** Writes a Stat as field `field`. Throws a RangeError for kind `unknown`, which has no protocol value. */
+export function writeStat(writer: ByteWriter, field: number, stat: Stat): void {
+  if (stat.kind === 'unknown') throw new RangeError('cannot encode a znode of unknown kind');
+  const begin = writer.beginMessage(field);
+  writer.integerField(1, stat.czxid);
+  writer.integerField(2, stat.mzxid);
+  writer.integerField(3, stat.pzxid);
+  writer.integerField(4, stat.ctimeMs);
+  writer.integerField(5, stat.mtimeMs);
+  writer.integerField(6, stat.version);
+  writer.integerField(7, stat.cversion);
+  writer.integerField(8, stat.aversion);
+  writer.integerField(9, NodeKindNumber[stat.kind]);
+  writer.integerField(10, stat.ownerSessionId);
+  writer.integerField(11, stat.ttlMs);
+  writer.integerField(12, stat.dataLength);
+  writer.integerField(13, stat.numChildren);
+  writer.endMessage(begin);
+}

@@ -1,0 +1,31 @@
+import { ByteReader } from '../encoding/byte-reader';
+import { OperationField } from './operation-field';
+import { decodeResult, newAnswerView, readAnswer } from './result';
+import type { ResultOf } from './result';
+import type { UnaryKind } from './unary';
+
+export interface UnaryAnswer<Kind extends UnaryKind> {
+  readonly zxid: number;
+  readonly code: number;
+  readonly message: string;
+  readonly retryAfterMs: number;
+  /** Null if the operation failed. */
+  readonly result: ResultOf<Kind> | null;
+}
+
+/** Decodes an Answer (without an ID) for an in-process caller. Returns null if it is malformed or belongs to another operation type. */
+export function decodeUnaryAnswer<Kind extends UnaryKind>(kind: Kind, bytes: Uint8Array): UnaryAnswer<Kind> | null {
+  const reader = new ByteReader(bytes);
+  const { zxid, code, message, retryAfterMs, resultField, resultStart, resultEnd } = viewOf(reader);
+  if (reader.failed) return null;
+  if (code !== 0) return { zxid, code, message, retryAfterMs, result: null };
+  if (resultField !== OperationField[kind]) return null;
+  const result = decodeResult(kind, bytes, resultStart, resultEnd);
+  return result === null ? null : { zxid, code, message, retryAfterMs, result: result as ResultOf<Kind> };
+}
+
+function viewOf(reader: ByteReader): ReturnType<typeof newAnswerView> {
+  const view = newAnswerView();
+  readAnswer(reader, view);
+  return view;
+}

@@ -1,0 +1,197 @@
+import type { Credential } from './acl';
+import { ByteReader } from '../encoding/byte-reader';
+import { ByteWriter } from '../encoding/byte-writer';
+import { readStat, writeStat } from './stat';
+import type { Stat } from './stat';
+
+/** Codecs for the Watch stream. */
+
+/** The type of change that a watch event reports. */
+export type WatchEventType = 'created' | 'deleted' | 'dataChanged' | 'childrenChanged';
+
+/** The protocol values of `EventType`. */
+export const WatchEventTypeNumber = { created: 1, deleted: 2, dataChanged: 3, childrenChanged: 4 } as const;
+
+const eventTypeNames: readonly (WatchEventType | undefined)[] = [undefined, 'created', 'deleted', 'dataChanged', 'childrenChanged'];
+
+export function eventTypeName(number: number): WatchEventType | undefined {
+  return eventTypeNames[number];
+}
+
+/** The optional fields of a watch event. */
+export interface EventDetails {
+  /** The position for resuming after this event. On the Session stream, it is set only if the events of one zxid span several frames. */
+  readonly cursor?: Uint8Array;
+  /** The new data. Absent if it was not requested, is no longer retained, or does not apply to the event type. */
+  readonly data?: Uint8Array;
+  /** The Stat after the change, if data was requested. */
+  readonly stat?: Stat;
+  /** The previous data, if requested. */
+  readonly previousData?: Uint8Array;
+  /** True if the data was requested but is no longer retained. */
+  readonly dataAbsent?: true;
+  /** True if the previous data was requested but is no longer retained. */
+  readonly previousDataAbsent?: true;
+  /** True if the new data is null rather than empty. `data` is then present and empty. */
+  readonly noData?: true;
+  /** True if the previous data was null rather than empty. */
+  readonly noPreviousData?: true;
+}
+
+/** A change reported by a {@link WatchStream}. */
+export interface WatchEvent extends EventDetails {
+  /** The type of change. */
+  readonly type: WatchEventType;
+  /** The path of the znode that changed. */
+  readonly path: string;
+  /** The zxid of the change. */
+  readonly zxid: number;
+  /** An opaque position. Pass it as `startCursor` to resume after this event. */
+  readonly cursor: Uint8Array;
+}
+
+/** The server's form of `EventDetails`, in which `stat` is already encoded. */
+export interface EncodedEventDetails extends Omit<EventDetails, 'stat'> {
+  readonly stat?: Uint8Array;
+}
+
+export interface WatchResponse {
+  readonly events: readonly WatchEvent[];
+  readonly zxid: number;
+  readonly cursor: Uint8Array;
+}
+
+export interface WatchRequest {
+  readonly path: string;
+  readonly recursive: boolean;
+  /** If empty, the watch starts now. */
+  readonly startCursor: Uint8Array;
+  /** If empty, all event types are reported. */
+  readonly types: readonly WatchEventType[];
+  /** Include the new data and Stat in events. */
+  readonly withData?: boolean;
+  /** Include the previous data in events. */
+  readonly withPreviousData?: boolean;
+  /** The maximum interval between responses; 0 or absent for the server's default. */
+  readonly bookmarkIntervalMs?: number;
+  /** Allow a replica that has no leader or has not caught up since it started. */
+  readonly allowReadOnly?: boolean;
+  readonly sessionId: number;
+  readonly sessionSecret: Uint8Array;
+  readonly minZxid: number;
+  readonly credentials?: readonly Credential[];
+}
+
+function presentBytes(writer: ByteWriter, field: number, bytes: Uint8Array): void {
+  writer.tag(field, 2);
+  writer.varint(bytes.length);
+  writer.append(bytes);
+}
+
+/** Writes the fields of a WatchEvent. */
+export function writeWatchEvent(writer: ByteWriter, type: number, path: string, zxid: number, details?: EncodedEventDetails): void {
+  writer.integerField(1, type);
+  writer.stringField(2, path);
+  writer.integerField(3, zxid);
+  if (details === undefined) return;
+  if (details.cursor !== undefined) writer.bytesField(4, details.cursor);
+  // Write empty data too, to distinguish it from data that was not requested.
+  if (details.data !== undefined) presentBytes(writer, 5, details.data);
+  if (details.stat !== undefined) presentBytes(writer, 6, details.stat);
+  if (details.previousData !== undefined) presentBytes(writer, 7, details.previousData);
+  writer.booleanField(8, details.dataAbsent === true);
+  writer.booleanField(9, details.previousDataAbsent === true);
+  writer.booleanField(10, details.noData === true);
+  writer.booleanField(11, details.noPreviousData === true);
+}
+
+/** Reads the fields of a WatchEvent. Returns null for an unknown event type. */
+export function readWatchEvent(reader: ByteReader): WatchEvent | null {
+  let type = 0;
+  let path = '';
+  let zxid = 0;
+  let cursor = reader.buffer.subarray(0, 0);
+  const details: { -readonly [K in keyof EventDetails]: EventDetails[K] } = {};
+  while (reader.next()) {
+    switch (reader.key) {
+      case 1 << 3:
+        type = reader.int32();
+        break;
+      case (2 << 3) | 2:
+        path = reader.string();
+        break;
+      case 3 << 3:
+        zxid = reader.unsigned();
+        break;
+      case (4 << 3) | 2:
+        cursor = reader.bytes();
+        break;
+      case (5 << 3) | 2:
+        details.data = reader.bytes();
+        break;
+      case (6 << 3) | 2: {
+        const outer = reader.enter();
+        details.stat = readStat(reader);
+        reader.leave(outer);
+        break;
+      }
+      case (7 << 3) | 2:
+        details.previousData = reader.bytes();
+        break;
+      case 8 << 3:
+        if (reader.boolean()) details.dataAbsent = true;
+        break;
+      case 9 << 3:
+        if (reader.boolean()) details.previousDataAbsent = true;
+        break;
+      case 10 << 3:
+        if (reader.boolean()) details.noData = true;
+        break;
+      case 11 << 3:
+        if (reader.boolean()) details.noPreviousData = true;
+        break;
+      default:
+        reader.skip();
+    }
+  }
+  const name = eventTypeName(type);
+  return name === undefined ? null : { type: name, path, zxid, ...details, cursor };
+}
+
+export function encodeWatchResponse(response: WatchResponse): Uint8Array {
+  const writer = new ByteWriter(256);
+  for (const event of response.events) {
+    const begin = writer.beginMessage(1);
+    const { stat, ...details } = event;
+    writeWatchEvent(writer, WatchEventTypeNumber[event.type], event.path, event.zxid, details);
+    if (stat !== undefined) writeStat(writer, 6, stat);
+    writer.endMessage(begin);
+  }
+  writer.integerField(2, response.zxid);
+  writer.bytesField(3, response.cursor);
+  return writer.take();
+}
+
+/** Returns null if the input is malformed. Skips events of unknown types. */
+export function decodeWatchResponse(bytes: Uint8Array): WatchResponse | null {
+  const reader = new ByteReader(bytes);
+  const empty = bytes.subarray(0, 0);
+  const events: WatchEvent[] = [];
+  let responseZxid = 0;
+  let responseCursor = empty;
+  while (reader.next()) {
+    if (reader.key === ((1 << 3) | 2)) {
+      const outer = reader.enter();
+      const event = readWatchEvent(reader);
+      reader.leave(outer);
+      if (event !== null) events.push(event);
+    } else if (reader.key === 2 << 3) {
+      responseZxid = reader.unsigned();
+    } else if (reader.key === ((3 << 3) | 2)) {
+      responseCursor = reader.bytes();
+    } else {
+      reader.skip();
+    }
+  }
+  return reader.failed ? null : { events, zxid: responseZxid, cursor: responseCursor };
+}

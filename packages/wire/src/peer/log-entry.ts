@@ -1,0 +1,219 @@
+import { ByteReader } from '../encoding/byte-reader';
+import { ByteWriter, integerFieldLength, varintLength } from '../encoding/byte-writer';
+
+/** The values of `EntryKind` in proto/grove/peer/v1/log.proto. */
+export const EntryKind = {
+  command: 0,
+  noop: 1,
+  sessionOpen: 2,
+  sessionAttach: 3,
+  sessionExpire: 4,
+  clock: 5,
+  feature: 6,
+  sessionAuth: 7,
+  reap: 8,
+} as const;
+
+export type EntryKindNumber = (typeof EntryKind)[keyof typeof EntryKind];
+
+const NO_REQUEST_ID = new Uint8Array(0);
+const NO_IDENTITIES: readonly string[] = [];
+
+/** The encoded size of a true boolean field: tag and value. */
+const BOOLEAN_FIELD_BYTES = 2;
+/** The maximum encoded size of fields 1 to 4 of an EntryGroup. */
+const GROUP_HEADER_MAX = 2 + 9 + 9 + 6;
+
+/** The envelope fields that are logged with an operation. */
+export interface EntryFields {
+  kind: number;
+  sessionId: number;
+  generation: number;
+  sequence: number;
+  acknowledgedSequence: number;
+  refusalCode: number;
+  /** The 16-byte idempotency key, if any. */
+  requestId?: Uint8Array;
+  /** The identities of a unary caller, as `scheme:id`. */
+  caller?: readonly string[];
+  /** If true, exceeding a hard quota only produces a warning. */
+  quotaWarnsOnly?: boolean;
+}
+
+/** The origin of an entry: the replica that received it, that replica's epoch, and the entry's number within the epoch. */
+export interface Origin {
+  replica: number;
+  epoch: number;
+  number: number;
+}
+
+/** A log entry with only its envelope decoded. The object is reused and must not be retained. */
+export interface EntryView {
+  kind: number;
+  sessionId: number;
+  generation: number;
+  sequence: number;
+  acknowledgedSequence: number;
+  refusalCode: number;
+  /** The idempotency key of a unary write: 16 bytes, or empty. */
+  requestId: Uint8Array;
+  /** The identities (`scheme:id`) of a unary caller, in addition to those of its session. */
+  caller: readonly string[];
+  /** If true, exceeding a hard quota only produces a warning. */
+  quotaWarnsOnly?: boolean;
+  /** The operation is buffer[operationStart, operationEnd). */
+  buffer: Uint8Array;
+  operationStart: number;
+  operationEnd: number;
+}
+
+/** The header fields of an EntryGroup. */
+export interface GroupHeader {
+  readonly originReplica: number;
+  readonly originEpoch: number;
+  readonly firstNumber: number;
+  readonly count: number;
+}
+
+/** Builds an EntryGroup. The bytes returned by `take` are stored unchanged on every replica. */
+export class EntryGroupBuilder {
+  private readonly entries = new ByteWriter(16 * 1024);
+  private readonly header = new ByteWriter(64);
+  private readonly identities = new ByteWriter(64);
+  private entryCount = 0;
+
+  get count(): number {
+    return this.entryCount;
+  }
+
+  /** An upper bound on the size of the encoded group, accurate to a few bytes. */
+  get byteLength(): number {
+    return this.entryCount === 0 ? 0 : this.entries.byteLength + GROUP_HEADER_MAX;
+  }
+
+  /** Adds an entry, copying its operation from buffer[start, end). */
+  add(entry: EntryFields, buffer: Uint8Array, start: number, end: number): void {
+    const writer = this.entries;
+    const operationLength = end - start;
+    const refusal = ((entry.refusalCode << 1) ^ (entry.refusalCode >> 31)) >>> 0;
+    // Compute the length first, so that the operation is copied only once.
+    let length =
+      integerFieldLength(entry.kind) +
+      integerFieldLength(entry.sessionId) +
+      integerFieldLength(entry.generation) +
+      integerFieldLength(entry.sequence) +
+      integerFieldLength(entry.acknowledgedSequence) +
+      integerFieldLength(refusal);
+    if (operationLength > 0) length += 1 + varintLength(operationLength) + operationLength;
+    const requestId = entry.requestId ?? NO_REQUEST_ID;
+    const caller = entry.caller ?? NO_IDENTITIES;
+    if (requestId.length > 0) length += 1 + varintLength(requestId.length) + requestId.length;
+    const identities = this.identities;
+    identities.reset();
+    for (const identity of caller) identities.presentStringField(10, identity);
+    length += identities.byteLength;
+    const quotaWarnsOnly = entry.quotaWarnsOnly === true;
+    if (quotaWarnsOnly) length += BOOLEAN_FIELD_BYTES;
+    writer.tag(5, 2);
+    writer.varint(length);
+    writer.integerField(1, entry.kind);
+    writer.integerField(2, entry.sessionId);
+    writer.integerField(3, entry.generation);
+    writer.integerField(4, entry.sequence);
+    writer.integerField(5, entry.acknowledgedSequence);
+    if (requestId.length > 0) writer.presentBytesField(7, requestId);
+    if (operationLength > 0) writer.presentBytesField(8, buffer, start, end);
+    writer.integerField(9, refusal);
+    if (caller.length > 0) writer.append(identities.view());
+    if (quotaWarnsOnly) writer.booleanField(11, true);
+    this.entryCount++;
+  }
+
+  /** Returns the encoded EntryGroup and resets the builder. */
+  take(originReplica: number, originEpoch: number, firstNumber: number): Uint8Array {
+    const header = this.header;
+    header.reset();
+    header.integerField(1, originReplica);
+    header.integerField(2, originEpoch);
+    header.integerField(3, firstNumber);
+    header.integerField(4, this.entryCount);
+    const group = new Uint8Array(header.byteLength + this.entries.byteLength);
+    group.set(header.view());
+    group.set(this.entries.view(), header.byteLength);
+    this.entries.reset();
+    this.entryCount = 0;
+    return group;
+  }
+}
+
+interface MutableHeader {
+  originReplica: number;
+  originEpoch: number;
+  firstNumber: number;
+  count: number;
+}
+
+/** Reads fields 1 to 4 and stops before the first entry. */
+export function readHeader(reader: ByteReader, header: MutableHeader): boolean {
+  header.originReplica = 0;
+  header.originEpoch = 0;
+  header.firstNumber = 0;
+  header.count = 0;
+  while (reader.next()) {
+    if (reader.key === ((5 << 3) | 2)) {
+      reader.position = reader.keyStart;
+      break;
+    }
+    switch (reader.key) {
+      case (1 << 3) | 0:
+        header.originReplica = reader.int32();
+        break;
+      case (2 << 3) | 0:
+        header.originEpoch = reader.unsigned();
+        break;
+      case (3 << 3) | 0:
+        header.firstNumber = reader.unsigned();
+        break;
+      case (4 << 3) | 0:
+        header.count = reader.int32();
+        break;
+      default:
+        reader.skip();
+    }
+  }
+  return (
+    !reader.failed &&
+    header.originReplica > 0 &&
+    header.count > 0 &&
+    // An entry takes at least two bytes, so a larger count indicates corruption.
+    header.count * 2 <= reader.end - reader.position &&
+    header.firstNumber > 0 &&
+    Number.isSafeInteger(header.firstNumber + header.count)
+  );
+}
+
+/** Decodes the header of an EntryGroup. Returns null if it has no origin, no entries or out-of-range numbers. Entry numbers start at 1. */
+export function readGroupHeader(bytes: Uint8Array): GroupHeader | null {
+  const header = { originReplica: 0, originEpoch: 0, firstNumber: 0, count: 0 };
+  return readHeader(new ByteReader(bytes), header) ? header : null;
+}
+
+/**
+ * Returns a copy of the group with a different origin epoch. Throws if the group is malformed, which would be a bug because this replica
+ * encoded it.
+ */
+export function withOriginEpoch(group: Uint8Array, originEpoch: number): Uint8Array {
+  const reader = new ByteReader(group);
+  const header = { originReplica: 0, originEpoch: 0, firstNumber: 0, count: 0 };
+  if (!readHeader(reader, header)) throw new Error('the group is malformed');
+  const writer = new ByteWriter(64);
+  writer.integerField(1, header.originReplica);
+  writer.integerField(2, originEpoch);
+  writer.integerField(3, header.firstNumber);
+  writer.integerField(4, header.count);
+  const entries = group.subarray(reader.position);
+  const made = new Uint8Array(writer.byteLength + entries.length);
+  made.set(writer.view());
+  made.set(entries, writer.byteLength);
+  return made;
+}

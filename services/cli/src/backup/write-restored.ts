@@ -1,0 +1,186 @@
+import { ErrorCode, GroveError, serverInfo } from '@grove/client';
+import type { GroveClient, MultiPart, TlsOptions } from '@grove/client';
+import { CliError } from '../errors/cli-error';
+import { inParallel } from '../client/in-parallel';
+import { SequenceCounters } from '../mirror/counters';
+import { GroveSide } from '../mirror/grove-side';
+import { sequenceCounterOf, temporaryChildren, relativePath } from '../mirror/side';
+import { overwriteData } from '../client/overwrite-data';
+import { retryThrottled } from '../client/retry-throttled';
+import { isReserved } from '../zookeeper/address';
+import { kindCheck, targetOf } from './restore-plan';
+import type { Difference, RestoreRequest, RestorePlan } from './restore-plan';
+import { counterOf } from './sequence-counter';
+
+/** A replica applies a multi in one event loop iteration, so small batches keep latency low for other clients. */
+const PARTS_MAX = 500;
+const BYTES_MAX = 256 * 1024;
+/** Estimated size of a part's ACL and framing, in addition to its path and data. */
+const PART_BYTES = 100;
+const MULTIS_AT_A_TIME = 8;
+const OVERWRITTEN_AT_A_TIME = 64;
+
+interface Batch {
+  readonly paths: readonly string[];
+  readonly parts: readonly MultiPart[];
+}
+
+export interface RestoreOptions {
+  readonly connection: { readonly tls?: TlsOptions };
+  /** Called with the number of znodes restored so far. */
+  readonly onProgress: (done: number) => void;
+  readonly note: (line: string) => void;
+}
+
+/** Executes a restore plan. If it is interrupted, the znodes written so far remain, and another run can resume. */
+export async function writeRestored(
+  client: GroveClient,
+  restoration: RestoreRequest,
+  plan: RestorePlan,
+  { connection, onProgress, note }: RestoreOptions,
+): Promise<void> {
+  let done = 0;
+  const advance = (znodes: number): void => {
+    done += znodes;
+    onProgress(done);
+  };
+  const endpoint = client.endpoint;
+  const limits = endpoint === null ? null : await serverInfo(endpoint, connection).catch(() => null);
+  const serverPartsMax = limits?.maxMultiParts ?? PARTS_MAX;
+  // A session's requests are applied in order, so pipelined batches still create parents before children.
+  const again: string[] = [];
+  await inParallel(batchesOf(restoration, plan.missing, serverPartsMax), MULTIS_AT_A_TIME, async ({ paths, parts }) => {
+    try {
+      await retryThrottled(() => client.multi(parts), client);
+      advance(paths.length);
+    } catch (error) {
+      if (!isChangedMeanwhile(error)) throw error;
+      again.push(...paths);
+    }
+  });
+  const madeByOthers: Difference[] = [];
+  for (const path of again) {
+    if (!(await createOne(client, restoration, path, serverPartsMax))) madeByOthers.push({ path, data: true, acl: true });
+    advance(1);
+  }
+  const overwritten = restoration.mode === 'force' ? [...plan.different, ...madeByOthers] : [];
+  await inParallel(overwritten, OVERWRITTEN_AT_A_TIME, async (difference) => {
+    await overwrite(client, restoration, difference);
+    advance(1);
+  });
+  await raiseCounters(client, restoration, plan.parents, note);
+}
+
+/**
+ * Returns true if another client created one of the znodes or deleted a parent, or if the batch that creates the parent failed for that
+ * reason.
+ */
+function isChangedMeanwhile(error: unknown): boolean {
+  return error instanceof GroveError && (error.code === ErrorCode.NODEEXISTS || error.code === ErrorCode.NONODE);
+}
+
+function* batchesOf(restoration: RestoreRequest, missing: Iterable<string>, serverPartsMax: number): Generator<Batch> {
+  const partsMax = Math.min(PARTS_MAX, serverPartsMax);
+  let paths: string[] = [];
+  let parts: MultiPart[] = [];
+  let bytes = 0;
+  for (const path of missing) {
+    const made = createPart(restoration, path);
+    const passing = counterRaisingParts(restoration, path, serverPartsMax);
+    const madeBytes = made.path.length + made.data.length + PART_BYTES;
+    if (parts.length > 0 && (parts.length + passing.length >= partsMax || bytes + madeBytes > BYTES_MAX)) {
+      yield { paths, parts };
+      paths = [];
+      parts = [];
+      bytes = 0;
+    }
+    paths.push(path);
+    parts.push(made, ...passing);
+    bytes += madeBytes;
+  }
+  if (parts.length > 0) yield { paths, parts };
+}
+
+function createPart(restoration: RestoreRequest, path: string): Extract<MultiPart, { readonly type: 'create' }> {
+  const { state } = restoration;
+  const stat = state.stat(path);
+  if (stat === null || stat.kind === 'unknown') throw new CliError(`${path} has a znode kind that this version does not support`);
+  const data = state.data(path);
+  return {
+    type: 'create',
+    path: targetOf(restoration, path),
+    data: data ?? new Uint8Array(0),
+    ...(data === null && { noData: true }),
+    kind: stat.kind,
+    ...(stat.kind === 'ttl' && { ttlMs: stat.ttlMs }),
+    acl: state.acl(path),
+    sequential: false,
+  };
+}
+
+/**
+ * Returns create and delete pairs that raise a new parent's sequence counter in the multi that creates it, so that no client gets a reused
+ * number.
+ * Children restored later advance the counter themselves and are subtracted. That does not apply if they are sequential, because a new
+ * child must sort after all of them from the start, or to ancestors of the restored subtree.
+ * Whatever does not fit in one multi is raised at the end of the restore. So is the whole counter of a container, which could be deleted
+ * once it has no children.
+ */
+function counterRaisingParts(restoration: RestoreRequest, path: string, serverPartsMax: number): MultiPart[] {
+  const { state } = restoration;
+  const { count, restored, hasSequentialChild: isProved, isSkipped: isGivenUp } = counterOf(state, path);
+  if (count === 0 || isGivenUp || state.stat(path)?.kind === 'container') return [];
+  const isAbove = relativePath(restoration.path, path) === null;
+  const by = Math.min(isProved || isAbove ? count : count - restored, Math.floor((serverPartsMax - 1) / 2));
+  if (by <= 0) return [];
+  return temporaryChildren(targetOf(restoration, path), by).flatMap((child): MultiPart[] => [
+    { type: 'create', path: child, data: new Uint8Array(0), kind: 'persistent', sequential: false },
+    { type: 'delete', path: child, version: null },
+  ]);
+}
+
+/** Returns false if another client has created the znode. */
+async function createOne(client: GroveClient, restoration: RestoreRequest, path: string, serverPartsMax: number): Promise<boolean> {
+  try {
+    await retryThrottled(() => client.multi([createPart(restoration, path), ...counterRaisingParts(restoration, path, serverPartsMax)]), client);
+    return true;
+  } catch (error) {
+    if (error instanceof GroveError && error.code === ErrorCode.NODEEXISTS) return false;
+    if (!isChangedMeanwhile(error)) throw error;
+    throw new CliError(`the parent of ${targetOf(restoration, path)} was deleted during the restore; run the command again with --missing-only`);
+  }
+}
+
+async function overwrite(client: GroveClient, restoration: RestoreRequest, { path, data, acl }: Difference): Promise<void> {
+  const { state } = restoration;
+  const target = targetOf(restoration, path);
+  if (data) await overwriteData(client, target, state.data(path), kindCheck(restoration, path));
+  // Set the ACL after the data, because the ACL may lock out the caller.
+  if (acl) await retryThrottled(() => client.setAcl(target, state.acl(path)), client);
+}
+
+/** Raises the counters of parents that already existed or whose increase did not fit in one multi. */
+async function raiseCounters(
+  client: GroveClient,
+  restoration: RestoreRequest,
+  parents: readonly string[],
+  note: (line: string) => void,
+): Promise<void> {
+  const { state, path: root, target } = restoration;
+  const counters = new SequenceCounters({
+    source: {
+      count: (path) => {
+        const stat = state.stat(root === '/' ? path || '/' : root + path);
+        return Promise.resolve(stat === null ? null : sequenceCounterOf(stat));
+      },
+      isReserved: () => false,
+    },
+    target: new GroveSide(client, target),
+    note,
+  });
+  for (const path of parents) {
+    const relative = relativePath(root, path);
+    if (relative !== null && !isReserved(path)) counters.add(relative === '/' ? '' : relative);
+  }
+  await counters.raise();
+}

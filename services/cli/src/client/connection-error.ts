@@ -1,0 +1,28 @@
+import { ErrorCode, GroveError, status } from '@grove/client';
+import type { TlsOptions } from '@grove/client';
+import { CliError } from '../errors/cli-error';
+
+const STATUS_TIMEOUT_MS = 1_000;
+
+/** Replaces a connection error with a more specific one if a replica is reachable but has no leader. */
+export async function explainNoSession(
+  context: { readonly endpoints: readonly string[]; readonly connection: { readonly tls?: TlsOptions } },
+  error: unknown,
+): Promise<unknown> {
+  if (!(error instanceof GroveError) || error.code !== ErrorCode.CONNECTIONLOSS) return error;
+  const { endpoints, connection } = context;
+  const answers = await Promise.all(
+    endpoints.map((endpoint) =>
+      status(endpoint, { timeoutMs: STATUS_TIMEOUT_MS, ...connection }).then(
+        ({ leader }) => ({ endpoint, leader }),
+        () => null,
+      ),
+    ),
+  );
+  const leaderless = answers.filter((answer) => answer?.leader === 0).map((answer) => answer?.endpoint);
+  if (leaderless.length === 0) return error;
+  return new CliError(
+    `no leader: ${leaderless.join(', ')} ${leaderless.length === 1 ? 'is' : 'are'} up, but the cluster needs a quorum. Start the other replicas, or use --read-only for stale reads; ` +
+      'if the other replicas are permanently lost, see `grove-replica recover --help`',
+  );
+}

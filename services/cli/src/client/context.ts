@@ -1,0 +1,203 @@
+import { readFileSync } from 'node:fs';
+import { connect } from '@grove/client';
+import type { AuthOptions, GroveClient, TlsOptions } from '@grove/client';
+import { CliError, formatError, usageError } from '../errors/cli-error';
+import { explainNoSession } from './connection-error';
+import type { OutputFormat } from '../output/format';
+import { screenOf } from '../output/screen';
+import type { Screen } from '../output/screen';
+import type { Terminal } from '../output/terminal';
+import { pemOfFile, textOfFile } from '../input/text-file';
+
+export const defaultEndpoints = '127.0.0.1:7411,127.0.0.1:7412,127.0.0.1:7413';
+
+/** Options shared by all subcommands. */
+export interface GlobalOptions {
+  readonly endpoints: string;
+  readonly output: OutputFormat;
+  readonly json?: boolean;
+  /** Seconds to wait for a usable replica before failing. */
+  readonly timeout: number;
+  /** Each entry is `scheme:credential`. */
+  readonly auth: readonly string[];
+  /** File with one `scheme:credential` per line. */
+  readonly authFile?: string;
+  readonly tokenFile?: string;
+  readonly readOnly?: boolean;
+  readonly tls?: boolean;
+  /** Paths of PEM files. */
+  readonly tlsCa?: string;
+  readonly tlsCert?: string;
+  readonly tlsKey?: string;
+  readonly tlsServerName?: string;
+}
+
+/** The parsed global options and the terminal, passed to every subcommand. */
+export interface Context {
+  readonly endpoints: readonly string[];
+  readonly output: OutputFormat;
+  readonly timeoutMs: number;
+  /** Options for every connection. `tls` is set if any TLS option was given. */
+  readonly connection: { readonly tls?: TlsOptions };
+  readonly auth: readonly (AuthOptions | { readonly scheme: 'bearer'; readonly credential: () => string })[];
+  readonly allowReadOnly: boolean;
+  readonly terminal: Screen;
+}
+
+export function parseEndpoints(text: string): string[] {
+  const endpoints = text
+    .split(',')
+    .map((endpoint) => endpoint.trim())
+    .filter((endpoint) => endpoint !== '');
+  if (endpoints.length === 0) throw usageError('--endpoints requires at least one host:port');
+  for (const endpoint of endpoints) {
+    const port = Number(/^(?:\[[0-9a-fA-F:.]+\]|[^:[\]\s]+):(\d{1,5})$/.exec(endpoint)?.[1] ?? 0);
+    if (port < 1 || port > 65_535) throw usageError(`invalid endpoint "${endpoint}"; expected host:port (for example 127.0.0.1:7411)`);
+  }
+  return endpoints;
+}
+
+/** Parses `scheme:credential`, such as `digest:user:password`. Error messages never include the credential. */
+export function parseAuth(text: string, option = '--auth'): AuthOptions {
+  const [, scheme, credential] = /^([a-z0-9]+):(.+)$/s.exec(text) ?? [];
+  if (scheme === undefined || credential === undefined)
+    throw usageError(
+      `${option} requires SCHEME:CREDENTIAL (for example digest:USER:PASSWORD). GROVE_AUTH separates credentials with spaces, so use --auth-file for a password that contains spaces`,
+    );
+  if ((scheme === 'digest' || scheme === 'password') && !/^[^:]+:/.test(credential))
+    throw usageError(`${option} ${scheme}: must be followed by USER:PASSWORD`);
+  return { scheme, credential };
+}
+
+/** Reads the file given to a command-line option. `option` names the option in errors. */
+export function bytesOfFile(option: string, file: string): Uint8Array {
+  try {
+    return readFileSync(file);
+  } catch (error) {
+    throw usageError(`${option}: ${formatError(error)}`);
+  }
+}
+
+function pemOf(option: string, file: string): Uint8Array {
+  return pemOfFile(bytesOfFile(option, file), `${option}: ${file}`);
+}
+
+/** The file is reread whenever a token is needed, so tokens can rotate. It is also read now, to report a bad path early. */
+function tokenOf({ tokenFile }: GlobalOptions): Context['auth'] {
+  if (tokenFile === undefined) return [];
+  const credential = (): string => textOfFile(bytesOfFile('--token-file', tokenFile), `--token-file: ${tokenFile}`).trim();
+  if (credential() === '') throw usageError(`--token-file: ${tokenFile} is empty`);
+  return [{ scheme: 'bearer', credential }];
+}
+
+/** Reads one credential per line, ignoring blank lines and whitespace around a line. */
+function authOfFile({ authFile }: GlobalOptions): AuthOptions[] {
+  if (authFile === undefined) return [];
+  const source = `--auth-file: ${authFile}`;
+  const lines = textOfFile(bytesOfFile('--auth-file', authFile), source).split(/\r\n?|\n/);
+  const auth = lines.flatMap((line, at) => (line.trim() === '' ? [] : [parseAuth(line.trim(), `${source}, line ${at + 1}`)]));
+  if (auth.length === 0) throw usageError(`${source} is empty; write one SCHEME:CREDENTIAL per line`);
+  return auth;
+}
+
+function tlsOf(options: GlobalOptions): TlsOptions | null {
+  const { tlsCa, tlsCert, tlsKey, tlsServerName } = options;
+  const isWanted = options.tls === true || [tlsCa, tlsCert, tlsKey, tlsServerName].some((each) => each !== undefined);
+  if (!isWanted) return null;
+  if ((tlsCert === undefined) !== (tlsKey === undefined)) throw usageError('--tls-cert and --tls-key must be used together');
+  return {
+    ...(tlsCa !== undefined && { ca: pemOf('--tls-ca', tlsCa) }),
+    ...(tlsCert !== undefined && { cert: pemOf('--tls-cert', tlsCert) }),
+    ...(tlsKey !== undefined && { key: pemOf('--tls-key', tlsKey) }),
+    ...(tlsServerName !== undefined && { serverName: tlsServerName }),
+  };
+}
+
+export function newContext(options: GlobalOptions, terminal: Terminal): Context {
+  const tls = tlsOf(options);
+  return {
+    endpoints: parseEndpoints(options.endpoints),
+    output: options.json === true ? 'json' : options.output,
+    timeoutMs: options.timeout * 1000,
+    connection: tls === null ? {} : { tls },
+    auth: [...options.auth.map((each) => parseAuth(each)), ...authOfFile(options), ...tokenOf(options)],
+    allowReadOnly: options.readOnly === true,
+    terminal: screenOf(terminal),
+  };
+}
+
+/** Delay before a progress message. Connecting to a healthy replica takes less time. */
+const PROGRESS_DELAY_MS = 1_000;
+
+/** Checks the leading and trailing slash of a znode path. The server validates the rest. */
+export function checkPath(path: string): string {
+  if (!path.startsWith('/')) throw usageError(`invalid path "${path}": a path must start with /`);
+  if (path.length > 1 && path.endsWith('/')) throw usageError(`invalid path "${path}": a path must not end with /`);
+  return path;
+}
+
+/**
+ * Runs `work` in a new session and then closes the session. Ctrl-C aborts the work, unless `onInterrupt` is 'work', in which case `work`
+ * handles it.
+ */
+export async function withClient<T>(
+  context: Context,
+  work: (client: GroveClient) => Promise<T>,
+  onInterrupt: 'stop' | 'work' = 'stop',
+): Promise<T> {
+  const client = await openSession(context, onInterrupt);
+  const stop = client.onState((state) => {
+    if (state === 'SUSPENDED') context.terminal.progress('no replica is reachable; retrying …');
+    else if (state === 'CONNECTED' || state === 'CONNECTED_READ_ONLY') context.terminal.progress('');
+  });
+  try {
+    return await (onInterrupt === 'work' ? work(client) : unlessInterrupted(context.terminal, work(client)));
+  } finally {
+    stop();
+    await client.close(2_000);
+  }
+}
+
+function openSession(context: Context, onInterrupt: 'stop' | 'work'): Promise<GroveClient> {
+  const progressTimer = setTimeout(() => context.terminal.progress('no replica has responded yet; retrying …'), PROGRESS_DELAY_MS);
+  const connecting = connect({
+    endpoints: context.endpoints,
+    shuffleEndpoints: false,
+    connectTimeoutMs: Math.min(context.timeoutMs, 10_000),
+    giveUpAfterMs: context.timeoutMs,
+    auth: context.auth,
+    allowReadOnly: context.allowReadOnly,
+    ...context.connection,
+  }).catch(async (error: unknown) => {
+    throw await explainNoSession(context, error);
+  });
+  return (onInterrupt === 'work' ? connecting : unlessInterrupted(context.terminal, connecting))
+    .catch((error: unknown) => {
+      // Close the session if it still opens after the interruption.
+      connecting.then(
+        (late) => late.close(0),
+        () => undefined,
+      );
+      throw error;
+    })
+    .finally(() => {
+      clearTimeout(progressTimer);
+      context.terminal.progress('');
+    });
+}
+
+/** Rejects with Interrupted on Ctrl-C. `work` is not canceled; it stops when the process exits. */
+export function unlessInterrupted<T>(terminal: Pick<Terminal, 'interrupted'>, work: Promise<T>): Promise<T> {
+  const interrupted = terminal.interrupted.then(() => {
+    throw new Interrupted();
+  });
+  interrupted.catch(() => {});
+  return Promise.race([work, interrupted]);
+}
+
+/** Ctrl-C was pressed before the command finished. */
+export class Interrupted extends CliError {
+  constructor() {
+    super('interrupted');
+  }
+}

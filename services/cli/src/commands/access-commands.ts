@@ -1,0 +1,96 @@
+import { Argument, type Command } from 'commander';
+import type { Handler, ToAction } from './declaration';
+import { applyPolicy, closeAccess, initAccess, removePolicy, setAnonymous, showPolicy } from '../verbs/access-policy';
+import { addToRole, deny, grant, removeFromRole, revoke } from '../verbs/access-rules';
+import { addUser, removeUser, setPassword } from '../verbs/access-users';
+
+/** Declares `grove access` and its subcommands. */
+
+const whoHelp = `
+WHO is one of:
+  user:NAME                 a cluster user, authenticated by password or SASL
+  role:NAME                 the members of a role; the role "admin" has full access
+  oidc:NAME, group:NAME     the subject or a group of a bearer token from --token-issuer
+  k8s:NAMESPACE/ACCOUNT     a Kubernetes service account; k8s:NAMESPACE/* matches a whole namespace
+  x509:SUBJECT, spiffe://…  a client certificate
+  ip:BLOCK/BITS             clients in an IP address range
+  digest:USER:HASH          a ZooKeeper digest identity
+  auth:                     any authenticated client
+  world:anyone              any client
+
+RIGHTS is "all", or a comma-separated list of read, write, create, delete and admin (change a znode's ACL).
+
+A rule applies to its path and all descendants. A deny rule overrides every grant, and anything not granted
+is denied. The znode's own ACL must also allow the operation.`;
+
+const accessHelp = `${whoHelp}
+
+Examples:
+  grove --auth digest:super:SECRET access init alice     create the first administrator and print the password
+  export GROVE_AUTH=password:alice:PASSWORD
+  grove access user add billing-app
+  grove access role add billing user:billing-app group:billing
+  grove access grant /billing role:billing all
+  grove access deny /billing/keys group:interns
+  grove access close                                     allow only what the rules grant`;
+
+const initHelp = `
+Requires the superuser that is configured on the replicas. The superuser can also restore access if you lock
+yourself out. Without --closed, all clients keep their current access until you run "grove access close".
+
+Examples:
+  grove --auth digest:super:SECRET access init alice
+  grove --auth digest:super:SECRET access init group:platform --closed`;
+
+const applyHelp = `
+The file uses the format that "grove access show --json" prints. Users are not changed.
+
+  {"anonymous": false,
+   "roles": [{"name": "admin", "members": ["user:alice"]}],
+   "rules": [{"path": "/config", "who": "auth:", "allow": ["read"]}]}`;
+
+const passwordFile = [
+  '--password-file <file>',
+  'read the password from a file, or - for stdin (default: generate and print one)',
+] as const;
+const SASL = 'also allow SASL DIGEST-MD5 on the ZooKeeper port; stores an additional, weaker password hash';
+
+export function addAccessCommands(parent: Command, toAction: ToAction): void {
+  const access = parent
+    .command('access')
+    .description('manage the access policy: users, roles and path rules')
+    .addHelpText('after', accessHelp);
+  const add = (to: Command, form: string, description: string, work: Handler): Command =>
+    to.command(form).description(description).action(toAction(work));
+  add(access, 'init [administrator]', 'create the access policy and its first administrator: a new user (default: admin) or any WHO', initAccess)
+    .option('--closed', 'deny access to everyone except the administrator')
+    .option(...passwordFile)
+    .addHelpText('after', initHelp);
+  add(access, 'show', 'show users, roles and rules', showPolicy);
+  add(access, 'grant <path> <who> <rights>', 'grant permissions on a subtree', grant).addHelpText('after', whoHelp);
+  add(access, 'deny <path> <who> [rights]', 'deny permissions (default: all) on a subtree, overriding any grant', deny).addHelpText('after', whoHelp);
+  add(access, 'revoke <path> <who> [rights]', 'remove granted or denied permissions (default: all) at a path', revoke);
+  add(access, 'close', 'reject anonymous clients and revoke the grant to world:anyone on /', closeAccess);
+  add(access, 'anonymous', 'allow or reject unauthenticated clients', setAnonymous).addArgument(
+    new Argument('<served>').choices(['on', 'off']),
+  );
+  add(access, 'apply <file>', 'atomically replace all roles and rules from a JSON file, or - for stdin', applyPolicy).addHelpText(
+    'after',
+    applyHelp,
+  );
+  add(access, 'remove', 'delete the access policy and all users, leaving only znode ACLs in effect', removePolicy).option('--force', 'confirm the deletion');
+
+  const user = access.command('user').description('manage password users');
+  add(user, 'add <name>', 'create a user', addUser)
+    .option(...passwordFile)
+    .option('--sasl', SASL);
+  add(user, 'password <name>', "change a user's password; existing sessions stay connected", setPassword)
+    .option(...passwordFile)
+    .option('--sasl', SASL)
+    .option('--no-sasl', 'disable SASL authentication for the user');
+  add(user, 'remove <name>', 'delete a user, remove it from roles and rules, and disconnect its sessions', removeUser);
+
+  const role = access.command('role').description('manage roles (named sets of identities)');
+  add(role, 'add <name> [who...]', 'create a role or add members to it', addToRole).addHelpText('after', whoHelp);
+  add(role, 'remove <name> [who...]', 'remove members from a role; if none are given, delete the role and its rules', removeFromRole);
+}

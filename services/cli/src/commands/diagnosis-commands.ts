@@ -1,0 +1,152 @@
+import { InvalidArgumentError, type Command } from 'commander';
+import type { ToAction } from './declaration';
+import { check } from '../verbs/check';
+import { leader, transferLeader } from '../verbs/leader';
+import { FENCING_WARNING, closeSession } from '../verbs/session-close';
+import { sessions } from '../verbs/sessions';
+import { status } from '../verbs/status';
+import { top } from '../verbs/top';
+
+/** Declares `grove status`, `check`, `sessions`, `session`, `leader` and `top`. */
+
+const superuserHelp = `
+If the cluster has a superuser, this command requires its credentials (--auth digest:USER:PASSWORD) or certificate.`;
+
+const checkHelp = `
+Queries all replicas in parallel, including members that are not in --endpoints, with a timeout of 2 seconds
+each. Works without a leader and with unresponsive replicas.
+
+Checks for:
+  - replicas that are down, hung, partitioned, lagging or diverged
+  - frequent leader changes, and whether the cluster can tolerate another failure
+  - slow or nearly full disks, memory pressure and CPU load
+  - clock skew and expiring certificates
+  - quotas, sessions, watches and connections near their limits
+  - mixed versions and the feature level
+It does not check for backups (see \`grove snapshot save\`).
+
+Each finding has a stable name for scripts, a remedy and a severity:
+  PROBLEM  something is failing now
+  warning  something will fail soon, or after the next failure
+  note     informational
+${superuserHelp}
+
+Exit codes: 0 no PROBLEM; 1 at least one PROBLEM, or permission denied.
+
+Examples:
+  grove check
+  grove check --json | jq -r '.findings[] | select(.severity != "note") | .name'`;
+
+const sessionsHelp = `
+Columns:
+  ADDRESS   the client's host:port, or only its host while it is disconnected
+  REPLICA   the replica that the client is or was last connected to
+  CLIENT    grpc or zookeeper; - if the client uses unary calls (such as RecipeService) or has disconnected
+  SILENT    time since the last activity; at TIMEOUT, the session expires and its ephemeral znodes are deleted
+  WAITING   number of pending requests
+  OWNS      ephemeral znodes, such as lock nodes and service registrations
+
+To end a session, run \`grove session close ID\`. To stop its client instead, find the process with
+\`ss -tnp | grep PORT\` on the client's host.
+${superuserHelp}
+
+Examples:
+  grove sessions                    list all sessions
+  grove sessions /locks             list the sessions that hold or wait for a lock under /locks
+  grove sessions --json | jq -r '.[].address' | cut -d: -f1 | sort | uniq -c | sort -n
+                                    count the sessions of each host`;
+
+const sessionCloseHelp = `
+Deletes the session's ephemeral znodes. Its client gets SESSIONEXPIRED. To find session IDs, use
+\`grove sessions\` or \`grove holders\`.
+
+Warning: ${FENCING_WARNING}
+
+Requires a superuser if the cluster has a superuser or an access policy.
+
+Exit codes: 0 closed; 1 no such session, permission denied, or no leader.
+
+Example:
+  grove session close 4711`;
+
+const topHelp = `
+Shows request rates over the last 30 to 60 seconds, from all reachable replicas. Heavy traffic is sampled, so
+the rates are accurate to within a few percent.
+
+Columns:
+  REPLICA   the replica that the client is connected to
+  SESSIONS  the client's session IDs; see \`grove sessions\`
+${superuserHelp}
+
+Examples:
+  grove top                         show the 10 busiest clients and paths
+  watch -n 5 grove top              refresh every 5 seconds
+  grove top --json | jq -r '.paths[0].path'`;
+
+const leaderHelp = `
+Transfers leadership to the given replica, or by default to the most up-to-date voter. Clients see only a pause
+of a few milliseconds.
+
+A leader transfers leadership automatically during a graceful shutdown. Use this command before maintenance on
+a machine whose replica keeps running, or to keep the leader close to its clients.
+${superuserHelp}
+
+Examples:
+  grove leader                      show the leader
+  grove leader transfer 2           make replica 2 the leader`;
+
+export function addDiagnosisCommands(program: Command, toAction: ToAction): void {
+  program
+    .command('status')
+    .description("show each endpoint's role, log indexes and digest; exit code 1 if any is unreachable")
+    .action(toAction(status));
+  program
+    .command('check')
+    .description('check cluster health and suggest remedies')
+    .addHelpText('after', checkHelp)
+    .action(toAction(check));
+  program
+    .command('sessions [path]')
+    .description('list client sessions, or only those with ephemeral znodes under a path')
+    .addHelpText('after', sessionsHelp)
+    .action(toAction(sessions));
+  program
+    .command('session')
+    .description("manage other clients' sessions")
+    .command('close')
+    .argument('<id>', 'session ID', parseSessionId)
+    .description('close a session, which releases its locks and deletes its ephemeral znodes')
+    .addHelpText('after', sessionCloseHelp)
+    .action(toAction(closeSession));
+  const leading = program.command('leader').description('show the leader or transfer leadership').action(toAction(leader));
+  leading
+    .command('transfer')
+    .argument('[replica]', 'ID of the new leader', parseReplicaId)
+    .description('transfer leadership to another replica')
+    .addHelpText('after', leaderHelp)
+    .action(toAction(transferLeader));
+  program
+    .command('top')
+    .description('show the busiest clients and paths')
+    .option('-n, --count <number>', 'number of clients and of paths to show', parseCount, 10)
+    .addHelpText('after', topHelp)
+    .action(toAction(top));
+}
+
+function parseReplicaId(text: string): number {
+  const replica = Number(text);
+  if (!Number.isInteger(replica) || replica < 1) throw new InvalidArgumentError(`'${text}' is not a replica ID.`);
+  return replica;
+}
+
+function parseSessionId(text: string): number {
+  const id = /^(\d+|0x[\da-f]+)$/i.test(text) ? Number(text) : 0;
+  if (!Number.isSafeInteger(id) || id < 1) throw new InvalidArgumentError('Expected a session ID as printed by `grove sessions`.');
+  return id;
+}
+
+function parseCount(text: string): number {
+  const count = Number(text);
+  if (!Number.isInteger(count) || count < 1 || count > 100) throw new InvalidArgumentError('Expected an integer from 1 to 100.');
+  return count;
+}

@@ -1,0 +1,103 @@
+import { InvalidArgumentError } from 'commander';
+import type { Command } from 'commander';
+import { parsePositiveInteger } from './declaration';
+import type { ToAction } from './declaration';
+import { holders } from '../verbs/holders';
+import { elect, lock } from '../verbs/lock';
+
+/** Declares `grove lock`, `grove elect` and `grove holders`. */
+
+const commandHelp = `
+Environment variables passed to COMMAND:
+  GROVE_LOCK_PATH   PATH
+  GROVE_LOCK_TOKEN  the fencing token, which increases with each new holder. Send it with every write, and have
+                    the target reject tokens lower than the highest it has seen. Only this stops a late write
+                    from a frozen machine or from a command whose grove process was suspended.
+  GROVE_LOCK_ZNODE  the lock node. A "check" on it in \`grove multi\` fails the write if the lock was lost.
+
+Processes and signals:
+  - The lock is released after COMMAND and all processes that it started have exited. To leave a daemon running,
+    start it with setsid.
+  - SIGINT, SIGTERM, SIGHUP, SIGQUIT and similar signals are forwarded to these processes. In the foreground of
+    a terminal, SIGINT is not forwarded, because Ctrl-C reaches them directly.
+  - If the session cannot be renewed in time, or grove is killed, the processes get SIGTERM and then SIGKILL
+    within 2.5 seconds, before the next holder can start.
+  - Ctrl-Z is ignored. After SIGSTOP, grove loses the lock when its session expires, and terminates COMMAND only
+    after it is resumed.
+  - At a terminal on systems other than Linux, only COMMAND itself is tracked. Start the last line of a script
+    with exec.`;
+
+const lockHelp = `
+Waiters acquire the lock in FIFO order. If the holder crashes, the next waiter acquires the lock after the
+holder's session expires (10 seconds). Shared holders can run together, but never with an exclusive holder.
+${commandHelp}
+
+Exit codes: that of COMMAND (128 + N if signal N terminated it); 75 if the lock was not acquired within --wait;
+1 if the lock was lost or no replica is reachable.
+
+Examples:
+  grove lock /locks/report --wait 0 -- ./report.sh       in every machine's crontab: one runs, the others exit
+  grove lock /locks/migration -- npm run migrate         run migrations on one instance at a time
+  grove lock /locks/downloads --permits 5 -- ./fetch.sh  run at most five at a time; all must use the same number
+
+A cron job that finishes within a second can run again on a machine whose clock is behind. To prevent this, add
+a short sleep at the end of the job.`;
+
+const electHelp = `
+Keeps COMMAND running on one machine. Start this command on several machines, and the elected leader runs
+COMMAND. If COMMAND exits, grove exits and another candidate takes over. If leadership is lost, grove terminates
+COMMAND and rejoins the election as soon as the cluster is reachable.
+${commandHelp}
+
+Exit codes: that of COMMAND; 75 if not elected within --wait; with --once, 1 if leadership was lost.
+
+Examples:
+  grove elect /leaders/scheduler -- ./scheduler          run on each machine, under a supervisor such as systemd
+  grove holders /leaders/scheduler                       show the leader and the candidates`;
+
+const holdersHelp = `
+Lists holders and waiters in queue order, including clients of the TypeScript recipes, RecipeService, Curator
+and kazoo. To evict a holder, delete its lock node (the "znode" field of --output json).
+
+Columns:
+  SINCE     when the client joined the queue, by the cluster's clock
+  TOKEN     the fencing token (GROVE_LOCK_TOKEN)
+  SESSION   the session that owns the lock node
+  ADDRESS   the client's host:port; if the cluster has a superuser, shown only to the superuser (--auth)
+
+Examples:
+  grove holders /locks/report
+  grove holders /locks/report -f                         print the list again after every change
+  grove holders /locks/report --output json | jq -r '.[] | select(.holds) | .name'`;
+
+function seconds(text: string): number {
+  const number = Number(text);
+  if (text.trim() === '' || !(number >= 0) || !Number.isFinite(number))
+    throw new InvalidArgumentError('Expected a non-negative number of seconds.');
+  return number;
+}
+
+export function addLockCommands(program: Command, toAction: ToAction): void {
+  const running = (name: string, description: string): Command =>
+    program
+      .command(`${name} <path> <command...>`)
+      .usage('[options] PATH -- COMMAND [ARGS...]')
+      .description(description)
+      .option('-w, --wait <seconds>', 'exit with code 75 after waiting this long; 0 does not wait (default: no limit)', seconds)
+      .option('--name <text>', 'name shown to other clients (default: user@host:pid)');
+  running('lock', 'run a command while holding a lock')
+    .option('--shared', 'acquire a shared (read) lock')
+    .option('--permits <number>', 'allow this many concurrent holders (semaphore)', parsePositiveInteger)
+    .addHelpText('after', lockHelp)
+    .action(toAction(lock));
+  running('elect', 'run a command while elected leader, and rejoin the election if leadership is lost')
+    .option('--once', 'exit with code 1 if leadership is lost')
+    .addHelpText('after', electHelp)
+    .action(toAction(elect));
+  program
+    .command('holders <path>')
+    .description('list the holders and waiters of a lock, semaphore or election')
+    .option('-f, --follow', 'print the list again after every change, until Ctrl-C')
+    .addHelpText('after', holdersHelp)
+    .action(toAction(holders));
+}

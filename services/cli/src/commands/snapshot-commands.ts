@@ -1,0 +1,91 @@
+import type { Command } from 'commander';
+import { parsePositiveInteger } from './declaration';
+import type { ToAction } from './declaration';
+import { inspectBackup, verifyBackup } from '../verbs/snapshot-inspect';
+import { restoreBackup } from '../verbs/snapshot-restore';
+import { saveBackup } from '../verbs/snapshot-save';
+
+/** Declares `grove snapshot` and its subcommands. */
+
+const saveHelp = `
+The backup contains all data, ACLs, password hashes and sessions. It is created with mode 0600; treat it as a
+secret. Requires the superuser (--superuser-digest on the replicas): pass --auth digest:USER:PASSWORD, or set
+GROVE_AUTH to keep the password out of the process list.
+
+The backup is a consistent snapshot that includes every write acknowledged before the command started. Writes
+continue meanwhile. Followers are tried first to spare the leader; if a replica fails, the next one is tried.
+
+The file appears only after it is complete and synced to disk, so Ctrl-C or an error leaves nothing behind.
+With --force, a symbolic link is kept and its target is replaced.
+
+If FILE is -, the backup goes to standard output and the summary to standard error. Standard output, FIFOs and
+character devices are written in place, so check the exit code: after a failure, the backup is incomplete.
+
+With --dir, the file name contains the cluster name, time and zxid. --keep N then deletes this cluster's older
+backups after verifying N newer ones. It never deletes other files, corrupted backups, or backups from before a
+recovery. Use separate directories for clusters that have the same name.
+
+Examples:
+  grove snapshot save /backup/before-upgrade
+  grove snapshot save - | ssh vault 'cat > grove.backup'
+  grove snapshot save --dir /backup --keep 7       run daily from cron or deploy/kubernetes/backup.yaml`;
+
+const inspectHelp = `
+Without a path, shows when and from which cluster the backup was taken, and a summary of its contents. With a
+path, shows that znode and the size of each child's subtree. Loads and verifies the whole file. Needs no cluster.
+
+Examples:
+  grove snapshot inspect FILE
+  grove snapshot inspect FILE /app                 check a subtree before restoring it
+  grove snapshot inspect FILE /app/config --data > config.json`;
+
+const restoreHelp = `
+Recreates the subtree at PATH in the running cluster, at the same path or at TARGET, with its data, ACLs, znode
+kinds and TTLs. Prints the plan before writing. Run it as the superuser, or as an identity that the restored ACLs
+allow to create children.
+
+  - If the target exists, the command fails unless you pass --missing-only or --force. Neither deletes anything.
+    To resume an interrupted restore, use --missing-only.
+  - Ephemeral znodes are skipped; their clients recreate them. Versions, timestamps and zxids are not preserved.
+  - Sequence numbers continue from the backup. To raise a counter, the command creates and deletes temporary
+    children (passing-...), which watches can observe. This takes about a minute per million, so a large counter
+    is skipped, with a note, if its znode has no sequential children.
+
+To restore the whole tree into a new cluster after all replicas lost their data, use
+grove-replica recover --from FILE.
+
+Examples:
+  grove snapshot restore FILE /app --dry-run       print the plan only
+  grove snapshot restore FILE /app
+  grove snapshot restore FILE /app /app-yesterday  restore to another path, for comparison`;
+
+export function addSnapshotCommands(parent: Command, toAction: ToAction): void {
+  const snapshot = parent.command('snapshot').description('save, inspect, verify and restore backups');
+  snapshot
+    .command('save [file]')
+    .description('save a backup of the running cluster')
+    .option('--force', 'overwrite the file if it exists')
+    .option('--dir <dir>', 'save into this directory under a generated name')
+    .option('--keep <number>', 'with --dir: keep this many backups of the cluster and delete older ones', parsePositiveInteger)
+    .addHelpText('after', saveHelp)
+    .action(toAction(saveBackup));
+  snapshot
+    .command('inspect <file> [path]')
+    .description('summarize a backup or show one of its znodes')
+    .option('-R, --recursive', 'list the paths of all descendants')
+    .option('-d, --data', "print only the znode's data")
+    .addHelpText('after', inspectHelp)
+    .action(toAction(inspectBackup));
+  snapshot
+    .command('verify <file>')
+    .description("verify a backup's checksums and state digest; exit code 1 if it is corrupted")
+    .action(toAction(verifyBackup));
+  snapshot
+    .command('restore <file> [path] [target]')
+    .description('restore a subtree from a backup into the running cluster')
+    .option('--dry-run', 'print the plan without changing anything')
+    .option('--missing-only', 'create missing znodes and leave existing ones unchanged')
+    .option('--force', 'create missing znodes and overwrite data and ACLs that differ')
+    .addHelpText('after', restoreHelp)
+    .action(toAction(restoreBackup));
+}

@@ -1,0 +1,30 @@
+import { ErrorCode, GroveError, listSessions } from '@grove/client';
+import type { SessionsFilter } from '@grove/client';
+import { mergedSessions, type ProbedReplica, type KnownSession } from '@grove/console';
+import type { Context } from '../client/context';
+import { probeOptions } from './probe-replicas';
+
+export interface KnownSessions {
+  /** Sorted by ID. */
+  readonly sessions: readonly KnownSession[];
+  /** Replicas that did not respond. Their clients are listed without connection details. */
+  readonly missing: readonly ProbedReplica[];
+}
+
+/** Lists the sessions on all replicas in parallel and merges the results. */
+export async function knownSessions(context: Context, asked: readonly ProbedReplica[], filter: SessionsFilter): Promise<KnownSessions> {
+  const missing: ProbedReplica[] = [];
+  const lists = await Promise.all(
+    asked.map(async (each) => {
+      try {
+        if (each.examination !== null)
+          return { replica: each.replica, sessions: await listSessions(each.endpoint, filter, probeOptions(context)) };
+      } catch (error) {
+        if (!(error instanceof GroveError) || error.code === ErrorCode.NOAUTH) throw error;
+      }
+      missing.push(each);
+      return { replica: each.replica, sessions: [] };
+    }),
+  );
+  return { sessions: mergedSessions(lists), missing };
+}

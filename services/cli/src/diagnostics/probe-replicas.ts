@@ -1,0 +1,85 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { ErrorCode, GroveError, examine, status as askStatus } from '@grove/client';
+import type { MembershipOptions } from '@grove/client';
+import type { ProbedReplica, ProbeFailure } from '@grove/console';
+import type { Context } from '../client/context';
+import { formatError } from '../errors/cli-error';
+
+/** Response timeout per replica. */
+export const PROBE_TIMEOUT_MS = 2_000;
+/** Healthy replicas respond within this time. After it, members that no endpoint has reached are probed directly. */
+const TYPICAL_RESPONSE_MS = 300;
+
+/** Returns the options for a diagnostic request to one replica. */
+export function probeOptions({ auth, connection, timeoutMs }: Context): MembershipOptions {
+  return { timeoutMs: Math.min(PROBE_TIMEOUT_MS, timeoutMs), auth, ...connection };
+}
+
+export async function probeReplica(context: Context, endpoint: string, known: number | null = null): Promise<ProbedReplica> {
+  const options = probeOptions(context);
+  const sentMs = Date.now();
+  try {
+    const examination = await examine(endpoint, options);
+    const { status, clockMs } = examination;
+    const clockAheadMs = { least: clockMs - Date.now(), most: clockMs - sentMs };
+    return { endpoint, replica: status.replica, status, examination, silence: null, clockAheadMs };
+  } catch (error) {
+    const silence = probeFailureOf(error, options.timeoutMs);
+    const answers = silence.kind === 'refuses' || silence.kind === 'old';
+    const status = answers ? await askStatus(endpoint, options).catch(() => null) : null;
+    return { endpoint, replica: status?.replica ?? known, status, examination: null, silence, clockAheadMs: null };
+  }
+}
+
+function probeFailureOf(error: unknown, timeoutMs = PROBE_TIMEOUT_MS): ProbeFailure {
+  const code = error instanceof GroveError ? error.code : 0;
+  const reason = error instanceof GroveError ? error.message.replace(/^[A-Z]+: /, '') : formatError(error);
+  if (code === ErrorCode.OPERATIONTIMEOUT) return { kind: 'hangs', reason: `no response within ${timeoutMs / 1_000} s` };
+  if (code === ErrorCode.NOAUTH || code === ErrorCode.AUTHFAILED) return { kind: 'refuses', reason };
+  return { kind: code === ErrorCode.UNIMPLEMENTED ? 'old' : 'down', reason };
+}
+
+/**
+ * Probes every endpoint in parallel, and every member that no endpoint reaches. The result is sorted by replica ID, with unidentified
+ * endpoints last.
+ */
+export async function probeAllReplicas(context: Context): Promise<readonly ProbedReplica[]> {
+  const answered: ProbedReplica[] = [];
+  const ask = async (endpoint: string, known: number | null): Promise<void> => {
+    answered.push(await probeReplica(context, endpoint, known));
+  };
+  const endpoints = [...new Set(context.endpoints)];
+  const first = endpoints.map((endpoint) => ask(endpoint, null));
+  const hasAnswered = first.map(async (each) => {
+    await each;
+    if (answered.every(({ examination }) => examination === null)) throw new Error('no response yet');
+  });
+  await Promise.race([
+    Promise.all(first),
+    Promise.any(hasAnswered).then(
+      () => sleep(TYPICAL_RESPONSE_MS),
+      () => undefined,
+    ),
+  ]);
+  const members = answered.flatMap(({ examination }) => examination?.members ?? []);
+  const isReached = (replica: number): boolean => answered.some((each) => each.replica === replica);
+  const others = new Map(
+    members.filter(({ replica }) => !isReached(replica)).map(({ clientAddress, replica }) => [clientAddress, replica]),
+  );
+  await Promise.all([...first, ...[...others].filter(([at]) => !endpoints.includes(at)).map(([at, replica]) => ask(at, replica))]);
+  return deduplicate(answered.map((each) => (each.replica === null ? { ...each, replica: others.get(each.endpoint) ?? null } : each)));
+}
+
+/** Keeps only the most complete response of a replica that was reached at several addresses. */
+function deduplicate(asked: readonly ProbedReplica[]): ProbedReplica[] {
+  const best = new Map<number | string, ProbedReplica>();
+  const worth = ({ status, examination }: ProbedReplica): number => Number(status !== null) + Number(examination !== null);
+  for (const each of asked) {
+    const id = each.replica ?? each.endpoint;
+    const other = best.get(id);
+    if (other === undefined || worth(other) < worth(each)) best.set(id, each);
+  }
+  return [...best.values()].sort(
+    (one, other) => (one.replica ?? Infinity) - (other.replica ?? Infinity) || one.endpoint.localeCompare(other.endpoint),
+  );
+}

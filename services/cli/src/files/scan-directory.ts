@@ -1,0 +1,116 @@
+import { readFile, readdir, realpath, stat } from 'node:fs/promises';
+import { basename, join } from 'node:path';
+import { CliError } from '../errors/cli-error';
+import { DATA_FILE } from './file-kind';
+import { PATH_FILE_SUFFIX, aliasOf, isAlias } from './long-names';
+import { textOfFile } from '../input/text-file';
+
+/** A file or directory to import as a znode. */
+export interface ScannedEntry {
+  /** Path on disk. */
+  readonly source: string;
+  /** Znode path relative to the scanned directory, such as `/a/b`. Empty for the directory itself. */
+  readonly path: string;
+  readonly isDirectory: boolean;
+  /** True for a `DATA_FILE`, which holds the data of its directory. `path` is then the directory's path. */
+  readonly isDirectoryData?: true;
+  /** File size at the time of the scan. */
+  readonly byteLength: number;
+}
+
+export interface Scan {
+  /** Each directory precedes its contents. */
+  readonly entries: readonly ScannedEntry[];
+  /** Skipped entries, each with the reason. */
+  readonly skipped: readonly string[];
+}
+
+/** Ranges of UTF-16 code units that the server rejects in znode names: control characters, surrogates, private use and specials. */
+const FORBIDDEN: readonly (readonly [number, number])[] = [
+  [0x0000, 0x001f],
+  [0x007f, 0x009f],
+  [0xd800, 0xf8ff],
+  [0xfff0, 0xffff],
+];
+
+const DANGLING_LINK_CODES = ['ENOENT', 'ENOTDIR', 'ELOOP'];
+
+/** Returns the reason why a name is not a valid znode name, or null if it is valid. */
+export function nameProblem(name: Buffer): string | null {
+  const text = name.toString('utf8');
+  if (!Buffer.from(text, 'utf8').equals(name)) return 'it is not valid UTF-8';
+  for (const character of text) {
+    const unit = character.charCodeAt(0);
+    if (!FORBIDDEN.some(([first, last]) => unit >= first && unit <= last)) continue;
+    const number = (character.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0');
+    return `it contains the character U+${number}, which is not allowed in znode names`;
+  }
+  return null;
+}
+
+/**
+ * Scans a directory recursively, following symbolic links. Skips cyclic and dangling links, sockets, pipes and devices. Throws on an
+ * invalid znode name, so the import fails before its first write.
+ */
+export async function scanDirectory(folder: string): Promise<Scan> {
+  const entries: ScannedEntry[] = [{ source: folder, path: '', isDirectory: true, byteLength: 0 }];
+  const skipped: string[] = [];
+  const visit = async (source: string, path: string, above: readonly string[]): Promise<void> => {
+    const names = await readdir(source, { encoding: 'buffer' });
+    names.sort((a, b) => a.compare(b));
+    for (const name of names) {
+      const text = name.toString('utf8');
+      const ofFolder = text === DATA_FILE ? await fileAt(join(source, text)) : null;
+      if (ofFolder !== null) {
+        entries.push({ source: join(source, text), path, isDirectory: false, isDirectoryData: true, byteLength: ofFolder.size });
+        continue;
+      }
+      if (text.endsWith(PATH_FILE_SUFFIX) && isAlias(text.slice(0, -PATH_FILE_SUFFIX.length))) continue;
+      const problem = isAlias(text) ? null : nameProblem(name);
+      if (problem !== null)
+        throw new CliError(`${JSON.stringify(join(source, text))} is not a valid znode name: ${problem}. Nothing was imported; rename it first`);
+      const child = join(source, text);
+      const childPath = path + (isAlias(text) ? await pathOfAlias(child, text) : `/${text}`);
+      let found;
+      try {
+        found = await stat(child);
+      } catch (error) {
+        if (!DANGLING_LINK_CODES.includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
+        skipped.push(`${child}: dangling symbolic link`);
+        continue;
+      }
+      if (found.isFile()) {
+        entries.push({ source: child, path: childPath, isDirectory: false, byteLength: found.size });
+      } else if (found.isDirectory()) {
+        const real = await realpath(child);
+        if (above.includes(real)) {
+          skipped.push(`${child}: symbolic link to a parent directory`);
+          continue;
+        }
+        entries.push({ source: child, path: childPath, isDirectory: true, byteLength: 0 });
+        await visit(child, childPath, [...above, real]);
+      } else {
+        skipped.push(`${child}: not a regular file or directory`);
+      }
+    }
+  };
+  await visit(folder, '', [await realpath(folder)]);
+  // An alias can be listed before its parent znode.
+  const depthOf = ({ path }: ScannedEntry): number => path.split('/').length;
+  if (entries.some(({ source }) => isAlias(basename(source)))) entries.sort((one, other) => depthOf(one) - depthOf(other));
+  return { entries, skipped };
+}
+
+/** Returns the relative znode path of a file or directory that export has written under an alias. */
+async function pathOfAlias(source: string, alias: string): Promise<string> {
+  const file = source + PATH_FILE_SUFFIX;
+  const path = (await fileAt(file)) === null ? '' : textOfFile(await readFile(file), file).replace(/[\r\n]+$/, '');
+  if (path.startsWith('/') && aliasOf(path) === alias) return path;
+  throw new CliError(`${file} is missing or was modified, so the znode's name is unknown. Nothing was imported; export it again`);
+}
+
+/** Returns null unless the path is a regular file. */
+async function fileAt(path: string): Promise<{ readonly size: number } | null> {
+  const found = await stat(path).catch(() => null);
+  return found?.isFile() === true ? found : null;
+}

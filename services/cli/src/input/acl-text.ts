@@ -1,0 +1,43 @@
+import { Right } from '@grove/client';
+import type { Acl } from '@grove/client';
+import { usageError } from '../errors/cli-error';
+
+/** Parses and formats ACLs in the syntax of ZooKeeper's CLI: comma-separated `scheme:id:permissions` entries. */
+
+/** Permission letters, in output order. */
+const letters = [
+  ['c', Right.create],
+  ['d', Right.delete],
+  ['r', Right.read],
+  ['w', Right.write],
+  ['a', Right.admin],
+] as const;
+
+export function formatRights(rights: number): string {
+  return letters.map(([letter, right]) => ((rights & right) === 0 ? '' : letter)).join('');
+}
+
+export function formatAcl(acl: Acl): string {
+  return `${acl.identity.scheme}:${acl.identity.id}:${formatRights(acl.rights)}`;
+}
+
+/**
+ * An ID can contain commas (certificate subjects) and colons (IPv6 addresses), so an entry ends only at permission letters followed by a
+ * comma.
+ */
+export function parseAcl(text: string): Acl[] {
+  const list: Acl[] = [];
+  let rest = text;
+  while (rest !== '') {
+    const [whole, scheme, id, rights] = /^([^:,]+):(.*?):([cdrwa]+)(?:,|$)/s.exec(rest) ?? [];
+    if (whole === undefined || scheme === undefined || id === undefined || rights === undefined) break;
+    list.push({
+      rights: letters.reduce((sum, [letter, right]) => (rights.includes(letter) ? sum | right : sum), 0),
+      identity: { scheme: scheme.trim(), id },
+    });
+    rest = rest.slice(whole.length);
+    if (rest === '' && whole.endsWith(',')) break;
+    if (rest === '') return list;
+  }
+  throw usageError(`invalid ACL "${text}"; expected SCHEME:ID:RIGHTS,... where RIGHTS is any of the letters cdrwa (for example world:anyone:r,auth::cdrwa)`);
+}

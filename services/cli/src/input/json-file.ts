@@ -1,0 +1,48 @@
+import { parse } from '@humanwhocodes/momoa';
+import type { ValueNode } from '@humanwhocodes/momoa';
+import { usageError } from '../errors/cli-error';
+import { textOfFile } from './text-file';
+
+/** Parses a JSON file. Errors name the file as `what` and give the position of the syntax error. */
+export function parseJsonFile(bytes: Uint8Array, what: string): unknown {
+  const text = textOfFile(bytes, what);
+  if (text.trim() === '') throw usageError(`${what} is empty`);
+  let value: unknown;
+  try {
+    value = JSON.parse(text);
+  } catch (error) {
+    throw usageError(`${what} is not valid JSON: ${syntaxErrorPosition(text) ?? (error instanceof Error ? error.message : String(error))}`);
+  }
+  refuseDuplicateKeys(parse(text).body, text, what);
+  return value;
+}
+
+/** JSON.parse silently keeps the last of several values for a key. */
+function refuseDuplicateKeys(node: ValueNode, text: string, what: string): void {
+  if (node.type === 'Array') for (const { value } of node.elements) refuseDuplicateKeys(value, text, what);
+  if (node.type !== 'Object') return;
+  const seen = new Map<string, string>();
+  for (const { name, value } of node.members) {
+    const key = name.type === 'String' ? name.value : name.name;
+    const source = text.slice(value.loc.start.offset, value.loc.end.offset);
+    if ((seen.get(key) ?? source) !== source && !/^(?:\/\/|#|_*comment)/i.test(key)) {
+      throw usageError(`${what}, line ${name.loc.start.line}: the key ${JSON.stringify(key)} appears twice in one object; remove one`);
+    }
+    seen.set(key, source);
+    refuseDuplicateKeys(value, text, what);
+  }
+}
+
+/** Returns the line and column of a syntax error, which JSON.parse does not report. */
+function syntaxErrorPosition(text: string): string | null {
+  try {
+    parse(text);
+    return null;
+  } catch (error) {
+    const { line, column } = error as { readonly line?: number; readonly column?: number };
+    const shown = text.split(/\r\n|\r|\n/)[(line ?? 0) - 1]?.trim();
+    return line === undefined || column === undefined
+      ? null
+      : `line ${line}, column ${column}${shown ? `, in ${JSON.stringify(shown.slice(0, 60))}` : ''}`;
+  }
+}

@@ -1,0 +1,31 @@
+import type { Context } from '../client/context';
+import { probeAllReplicas } from '../diagnostics/probe-replicas';
+import type { QueueEntry } from './lock-queue';
+import { knownSessions } from '../diagnostics/list-sessions';
+
+/** Caches the client addresses of a lock's holders and waiters. Queries the replicas only when a new session appears. */
+export class HolderAddresses {
+  private known: ReadonlyMap<number, string> = new Map();
+  /** True if sessions cannot be listed, because the caller is not the superuser or the replicas are too old. */
+  private isUnavailable = false;
+
+  constructor(
+    private readonly context: Context,
+    private readonly path: string,
+  ) {}
+
+  /** Returns the addresses by session ID. Never rejects, because addresses are optional in the output. */
+  async of(queue: readonly QueueEntry[]): Promise<ReadonlyMap<number, string>> {
+    const isNew = queue.some(({ sessionId }) => sessionId !== null && !this.known.has(sessionId));
+    if (!isNew || this.isUnavailable) return this.known;
+    try {
+      const asked = await probeAllReplicas(this.context);
+      const { sessions, missing } = await knownSessions(this.context, asked, { owningBelow: this.path });
+      this.isUnavailable = missing.length === asked.length;
+      this.known = new Map(sessions.map(({ sessionId, address }) => [sessionId, address]));
+    } catch {
+      this.isUnavailable = true;
+    }
+    return this.known;
+  }
+}

@@ -1,0 +1,127 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { constants } from 'node:os';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { formatError } from '../errors/cli-error';
+import { startWatchdog } from './job-watchdog';
+import { isInBackground, ownSession, sharedSession } from './job-processes';
+import type { JobProcesses } from './job-processes';
+
+const FORWARDED_SIGNALS = [
+  'SIGINT',
+  'SIGTERM',
+  'SIGHUP',
+  'SIGQUIT',
+  'SIGUSR1',
+  'SIGUSR2',
+  'SIGALRM',
+  'SIGVTALRM',
+  'SIGXCPU',
+  'SIGABRT',
+  'SIGIO',
+  'SIGPWR',
+] as const;
+
+const EXIT_POLL_MS = 50;
+/** How often to refresh the watchdog's process list for a command that runs at a terminal. */
+const TRACK_EVERY_MS = 1_000;
+/** Processes that outlive the command for less than this are not reported. */
+const QUIET_MS = 1_000;
+
+export interface CommandOptions {
+  /** Variables added to this process's environment. */
+  readonly environment: Readonly<Record<string, string>>;
+  /** Aborting terminates the command: SIGTERM, then SIGKILL after `graceMs`. */
+  readonly signal: AbortSignal;
+  readonly graceMs: number;
+  readonly note: (line: string) => void;
+}
+
+/**
+ * Runs a command with inherited stdio and forwards termination signals to it. Returns the exit code as a shell does: 128 + N after signal
+ * N, 127 if the command is not found, and 126 if it cannot be executed. Resolves only after the processes that the command started (except
+ * with setsid) have also exited.
+ */
+export async function runCommand(command: readonly string[], options: CommandOptions): Promise<number> {
+  const [file = '', ...args] = command;
+  const { environment, signal, graceMs, note } = options;
+  // At a terminal, the command stays in the foreground process group so that it can read input and receive Ctrl-C. Otherwise it gets its
+  // own POSIX session, so that all processes started by a script can be terminated with it.
+  const isAtTerminal = [process.stdin, process.stdout, process.stderr].some(({ isTTY }) => isTTY);
+  let job: JobProcesses = { targets: () => [] };
+  const kill = (name: NodeJS.Signals): void => job.targets().forEach((target) => sendSignal(target, name));
+  // Ctrl-C reaches the command directly, and many programs treat a second SIGINT as a request to skip their cleanup.
+  const forwardSignal = (name: NodeJS.Signals): void => {
+    if (name !== 'SIGINT' || !isAtTerminal || isInBackground()) kill(name);
+  };
+  // If this process were suspended, the lock would expire and the command could run concurrently with the next holder.
+  const refuseToSuspend = (): void => {
+    // Ctrl-Z has stopped the rest of the foreground process group.
+    if (isAtTerminal) sendSignal(0, 'SIGCONT');
+    note('grove: ignoring SIGTSTP while the command runs, because the lock would expire');
+  };
+  let killTimer: NodeJS.Timeout | undefined;
+  let trackTimer: NodeJS.Timeout | undefined;
+  const end = (): void => {
+    kill('SIGTERM');
+    const killAll = (): void => {
+      kill('SIGKILL');
+      killTimer = setTimeout(killAll, EXIT_POLL_MS);
+    };
+    killTimer = setTimeout(killAll, graceMs);
+  };
+  for (const name of FORWARDED_SIGNALS) process.on(name, forwardSignal);
+  process.on('SIGTSTP', refuseToSuspend);
+  const watchdog = startWatchdog(graceMs, isAtTerminal ? environment : null);
+  try {
+    const child = spawn(file, args, { stdio: 'inherit', env: { ...process.env, ...environment }, detached: !isAtTerminal });
+    if (child.pid === undefined) {
+      const [error] = (await once(child, 'error')) as [NodeJS.ErrnoException];
+      note(`grove: ${file}: ${error.code === 'ENOENT' ? 'command not found' : formatError(error)}`);
+      return error.code === 'ENOENT' ? 127 : 126;
+    }
+    job = isAtTerminal
+      ? sharedSession(child.pid, () => child.exitCode === null && child.signalCode === null, environment)
+      : ownSession(child.pid);
+    watchdog.watch([isAtTerminal ? child.pid : -child.pid]);
+    if (isAtTerminal) trackTimer = setInterval(() => watchdog.watch(job.targets()), TRACK_EVERY_MS);
+    if (signal.aborted) end();
+    else signal.addEventListener('abort', end, { once: true });
+    const [code, endedBy] = (await once(child, 'exit')) as [number | null, NodeJS.Signals | null];
+    await untilExited(job, (targets) => {
+      const names = targets.map((target) => (target < 0 ? `process group ${-target}` : `process ${target}`)).join(', ');
+      if (!signal.aborted) note(`grove: ${file} has exited; keeping the lock until the processes that it started have exited (${names})`);
+    });
+    return endedBy === null ? (code ?? 1) : 128 + constants.signals[endedBy];
+  } finally {
+    watchdog.dismiss();
+    clearTimeout(killTimer);
+    clearInterval(trackTimer);
+    signal.removeEventListener('abort', end);
+    for (const name of FORWARDED_SIGNALS) process.off(name, forwardSignal);
+    process.off('SIGTSTP', refuseToSuspend);
+  }
+}
+
+/** Calls `onSlow` once if the wait is noticeable. */
+async function untilExited(job: JobProcesses, onSlow: (targets: readonly number[]) => void): Promise<void> {
+  let reportAtMs = performance.now() + QUIET_MS;
+  for (;;) {
+    const targets = job.targets();
+    // A listing of processes is not atomic: it misses a process whose parent forks and exits meanwhile.
+    if (targets.length === 0 && job.targets().length === 0) return;
+    if (targets.length > 0 && performance.now() >= reportAtMs) {
+      onSlow(targets);
+      reportAtMs = Infinity;
+    }
+    await sleep(EXIT_POLL_MS);
+  }
+}
+
+function sendSignal(target: number, name: NodeJS.Signals): void {
+  try {
+    process.kill(target, name);
+  } catch {
+    // The process has already exited.
+  }
+}

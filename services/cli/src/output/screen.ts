@@ -1,0 +1,56 @@
+import type { Terminal } from './terminal';
+import { textOf } from './piece';
+import type { Color, Piece } from './piece';
+import { renderTable } from './table';
+import type { Table } from './table';
+import { textWidth } from './text-width';
+import { textOfBytes, escapeControls, escapeControlsInLine } from './escape-controls';
+
+/**
+ * The output of a subcommand. A pipe receives the bytes unchanged. At a terminal, control characters are escaped, columns are aligned by
+ * display width, and colors are applied.
+ */
+export interface Screen extends Omit<Terminal, 'out' | 'note'> {
+  out(...content: readonly (Piece | Uint8Array | Table)[]): void;
+  /** Writes one line to stderr. */
+  note(...line: readonly Piece[]): void;
+}
+
+const CODES: Readonly<Record<Color, number>> = { red: 31, green: 32, yellow: 33, cyan: 36, grey: 90 };
+
+export function screenOf(terminal: Terminal): Screen {
+  const paint = (piece: Piece, text: string): string =>
+    typeof piece === 'string' || terminal.hasColors !== true ? text : `\x1b[${CODES[piece.color]}m${text}\x1b[0m`;
+  const forTerminal = (part: Piece | Uint8Array | Table): string => {
+    if (part instanceof Uint8Array) return escapeControls(textOfBytes(part));
+    if (typeof part === 'string' || 'color' in part) return paint(part, escapeControls(textOf(part)));
+    return renderTable(part, (cell) => {
+      const text = escapeControlsInLine(textOf(cell));
+      return { text: paint(cell, text), width: textWidth(text) };
+    });
+  };
+  const forPipe = (part: Piece | Uint8Array | Table): string | Uint8Array => {
+    if (typeof part === 'string' || part instanceof Uint8Array) return part;
+    return 'color' in part ? part.text : renderTable(part, (cell) => ({ text: textOf(cell), width: textOf(cell).length }));
+  };
+  return {
+    out: (...content) => {
+      for (const part of content) terminal.out(terminal.isInteractive ? forTerminal(part) : forPipe(part));
+    },
+    ...(terminal.outRequired !== undefined && { outRequired: terminal.outRequired }),
+    note: (...line) => {
+      terminal.note(
+        line.map((piece) => (terminal.isNoteInteractive === true ? paint(piece, escapeControls(textOf(piece))) : textOf(piece))).join(''),
+      );
+    },
+    progress: (line) => terminal.progress(escapeControlsInLine(line)),
+    isInteractive: terminal.isInteractive,
+    isNoteInteractive: terminal.isNoteInteractive === true,
+    hasColors: terminal.hasColors === true,
+    get hasInput() {
+      return terminal.hasInput === true;
+    },
+    readStdin: () => terminal.readStdin(),
+    interrupted: terminal.interrupted,
+  };
+}

@@ -1,0 +1,71 @@
+import { fstatSync } from 'node:fs';
+import { truncateToWidth } from './text-width';
+import { failOnClosedPipe, outputFlushed, writeOutput } from './standard-output';
+
+/** The I/O of a command: the process's standard streams, or fakes in tests. */
+export interface Terminal {
+  out(text: string | Uint8Array): void;
+  /** Like `out`, for output that is useless if truncated: applies backpressure, and a closed pipe is a failure. */
+  readonly outRequired?: (bytes: Uint8Array) => Promise<void>;
+  /** Writes one line to stderr. */
+  note(line: string): void;
+  /** Shows a status line on stderr, replacing the previous one. Does nothing unless stderr is a TTY. */
+  progress(line: string): void;
+  /** True if stdout is a TTY. */
+  readonly isInteractive: boolean;
+  /** True if stderr is a TTY. */
+  readonly isNoteInteractive?: boolean;
+  /** True if colors are supported and not disabled. */
+  readonly hasColors?: boolean;
+  /** True if stdin is a pipe, file or socket, and so may contain input. */
+  readonly hasInput?: boolean;
+  readStdin(): Promise<Uint8Array>;
+  /** Resolves at the first SIGINT, SIGTERM or SIGHUP. */
+  readonly interrupted: Promise<void>;
+}
+
+export function processTerminal(): Terminal {
+  let hasProgress = false;
+  const clear = (): void => {
+    if (hasProgress) process.stderr.write('\r\x1b[K');
+    hasProgress = false;
+  };
+  return {
+    out: (text) => {
+      clear();
+      writeOutput(text);
+    },
+    outRequired: (bytes) => {
+      failOnClosedPipe('the output is incomplete');
+      writeOutput(bytes);
+      return outputFlushed();
+    },
+    note: (line) => {
+      clear();
+      process.stderr.write(`${line}\n`);
+    },
+    progress: (line) => {
+      if (!process.stderr.isTTY) return;
+      clear();
+      // Truncate the line, because a wrapped line cannot be erased.
+      process.stderr.write(truncateToWidth(line, (process.stderr.columns || 80) - 1));
+      hasProgress = line !== '';
+    },
+    isInteractive: process.stdout.isTTY,
+    isNoteInteractive: process.stderr.isTTY,
+    // See no-color.org for NO_COLOR. hasColors() checks the terminal type.
+    hasColors: process.stdout.isTTY && !process.env['NO_COLOR'] && process.stdout.hasColors(),
+    get hasInput() {
+      const input = fstatSync(0);
+      return input.isFIFO() || input.isFile() || input.isSocket();
+    },
+    readStdin: async () => {
+      const pieces: Buffer[] = [];
+      for await (const piece of process.stdin) pieces.push(Buffer.from(piece as Uint8Array));
+      return Buffer.concat(pieces);
+    },
+    interrupted: new Promise((resolve) => {
+      for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.once(signal, () => resolve());
+    }),
+  };
+}

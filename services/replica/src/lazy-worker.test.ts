@@ -1,0 +1,28 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { LazyWorker, RequestTooLargeError } from './lazy-worker';
+
+const folder = mkdtempSync(join(tmpdir(), 'grove-asked-thread-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+test("only the request that exhausts the worker's memory fails, with the reason", async () => {
+  const file = join(folder, 'hoards.js');
+  writeFileSync(
+    file,
+    `const { parentPort } = require('node:worker_threads');
+     parentPort.on('message', ({ id, what, bytes }) => {
+       for (const all = []; what === 'everything'; ) all.push(new Array(10_000).fill(id));
+       parentPort.postMessage({ id, answer: what + bytes[0] });
+     });`,
+  );
+  const lost: string[] = [];
+  const options = { file, lingerMs: 60_000, heapMegabytesMax: 16, lost: (reason: string) => lost.push(reason) };
+  const thread = new LazyWorker<{ what: string }, { id: number; answer: string }>(options);
+  const questions = ['one', 'everything', 'two', 'everything', 'three'];
+  const answers = await Promise.allSettled(questions.map((what, index) => thread.request({ what }, 'bytes', Uint8Array.of(index))));
+  thread.close();
+  const seen = answers.map((each) => (each.status === 'fulfilled' ? each.value.answer : each.reason instanceof RequestTooLargeError));
+  expect(seen).toEqual(['one0', true, 'two2', true, 'three4']);
+  expect(lost).toEqual([expect.stringContaining('memory'), expect.stringContaining('memory')]);
+});

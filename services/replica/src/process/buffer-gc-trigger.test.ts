@@ -1,0 +1,56 @@
+import { BufferGcTrigger, startBufferGcTrigger } from './buffer-gc-trigger';
+
+const MIB = 1024 * 1024;
+
+test('buffer growth triggers a minor collection first, and live buffers trigger only one major collection', () => {
+  const collected: string[] = [];
+  let young = 0;
+  let old = 0;
+  let used = 0;
+  const watch = new BufferGcTrigger(
+    100,
+    (options) => {
+      collected.push(options?.type ?? 'major');
+      young = 0;
+      if (options === undefined) old = 0;
+    },
+    () => young + old + used,
+  );
+  watch.stop();
+  const look = (): string => {
+    collected.length = 0;
+    watch.poll();
+    return collected.join();
+  };
+  young = 100;
+  expect(look()).toBe('');
+  young = 101;
+  expect(look()).toBe('minor');
+  used = 150;
+  expect(look()).toBe('minor,major');
+  expect(look()).toBe('');
+  old = 101;
+  expect(look()).toBe('minor,major');
+  used = 0;
+  expect(look()).toBe('');
+  used = 90;
+  old = 11;
+  expect(look()).toBe('minor,major');
+});
+
+test('this V8 version supports forced collections', async () => {
+  const watch = startBufferGcTrigger();
+  const before = process.memoryUsage().arrayBuffers;
+  // Allocate in a separate function, so that no reference survives.
+  const makeGarbage = (): number => new Uint8Array(128 * MIB).length;
+  for (let round = 0; round < 8; round += 1) {
+    makeGarbage();
+    await new Promise((resolve) => setTimeout(resolve, 1));
+  }
+  watch.poll();
+  watch.stop();
+  // V8 frees buffers on a background thread, so the counter drops later.
+  const leftBytes = (): number => process.memoryUsage().arrayBuffers - before;
+  while (leftBytes() >= 300 * MIB) await new Promise((resolve) => setTimeout(resolve, 5));
+  expect(leftBytes()).toBeLessThan(300 * MIB);
+}, 30_000);

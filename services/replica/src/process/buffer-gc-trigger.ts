@@ -1,0 +1,65 @@
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+import { processMemoryBytes } from '../configuration/memory-limits';
+
+const MIB = 1024 * 1024;
+const POLL_INTERVAL_MS = 200;
+/** Buffer memory growth that triggers a collection: this fraction of process memory, clamped to the bounds below. */
+const GROWTH_SHARE = 1 / 16;
+const GROWTH_BYTES_MIN = 24 * MIB;
+const GROWTH_BYTES_MAX = 256 * MIB;
+
+type Collect = (options?: { readonly type: 'minor' }) => void;
+
+/**
+ * Forces garbage collection when buffer memory grows, so that dead buffers do not take the memory that the data needs.
+ * V8 lets its heap grow severalfold between major collections (`v8-settings.ts`), and buffers account for most of that growth. Without this
+ * class, loading 1.2 GiB of data at startup took 2.3 GiB. The cost is one collection of a small heap per growth step.
+ */
+export class BufferGcTrigger {
+  private leastBytes = 0;
+  private readonly timer: NodeJS.Timeout;
+
+  constructor(
+    private readonly growthBytesMax: number,
+    private readonly collect: Collect,
+    private readonly bufferBytes: () => number = () => process.memoryUsage().arrayBuffers,
+  ) {
+    this.timer = setInterval(() => this.poll(), POLL_INTERVAL_MS).unref();
+  }
+
+  stop(): void {
+    clearInterval(this.timer);
+  }
+
+  poll(): void {
+    if (!this.hasGrown()) return;
+    // Try a minor collection first, because most buffers (messages and disk reads) are short-lived.
+    this.collect({ type: 'minor' });
+    if (!this.hasGrown()) return;
+    this.collect();
+    this.leastBytes = this.measure();
+  }
+
+  /** `process.memoryUsage()` opens a file, so it throws at the open-file limit. That counts as no growth. */
+  private measure(): number {
+    try {
+      return this.bufferBytes();
+    } catch {
+      return this.leastBytes;
+    }
+  }
+
+  private hasGrown(): boolean {
+    const bytes = this.measure();
+    this.leastBytes = Math.min(this.leastBytes, bytes);
+    return bytes - this.leastBytes > this.growthBytesMax;
+  }
+}
+
+export function startBufferGcTrigger(): BufferGcTrigger {
+  setFlagsFromString('--expose-gc');
+  const collect = runInNewContext('gc') as Collect;
+  setFlagsFromString('--no-expose-gc');
+  return new BufferGcTrigger(Math.min(GROWTH_BYTES_MAX, Math.max(GROWTH_BYTES_MIN, processMemoryBytes() * GROWTH_SHARE)), collect);
+}

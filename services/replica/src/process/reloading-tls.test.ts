@@ -1,0 +1,164 @@
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { readTls } from '../configuration/tls';
+import { writeTempFiles, TestAuthority } from '../testing/certificates.testkit';
+import { SilentLogger } from '../testing/silent-logger.testkit';
+import { ReloadingTls } from './reloading-tls';
+
+const authority = new TestAuthority('CN=One');
+const next = new TestAuthority('CN=Two');
+const dayMs = 86_400_000;
+/** Certificate times have one-second precision. */
+const startMs = Math.floor(Date.now() / 1_000) * 1_000;
+const inDays = (days: number): Date => new Date(startMs + days * dayMs);
+const old = authority.issue('CN=old', authority.cert, { until: inDays(30) });
+const young = authority.issue('CN=young', authority.cert, { until: inDays(90) });
+
+describe('certificate reloading', () => {
+  const folders: { remove(): void }[] = [];
+  afterAll(() => {
+    for (const folder of folders) folder.remove();
+  });
+
+  function begin() {
+    const files = writeTempFiles({ cert: old.cert, key: old.key, ca: old.ca });
+    folders.push(files);
+    const paths = { cert: files.file('cert'), key: files.file('key'), ca: files.file('ca') };
+    const read = readTls('peer-tls', paths);
+    if (read === null) throw new Error('nothing was read');
+    const logger = new SilentLogger();
+    const tls = new ReloadingTls('peer', read, logger);
+    const write = (what: Partial<Record<keyof typeof paths, Buffer | string>>): void => {
+      for (const [name, content] of Object.entries(what)) writeFileSync(paths[name as keyof typeof paths], content);
+    };
+    /** Polls until the files are stable. */
+    const settle = async (nowMs = Date.now()): Promise<void> => {
+      while (await tls.poll(nowMs));
+    };
+    return { paths, logger, tls, write, settle };
+  }
+
+  test('applies a change once the files are stable, and logs one line', async () => {
+    const { tls, write, settle, logger } = begin();
+    await settle();
+    expect(logger.lines).toEqual([]);
+    write(young);
+    expect(await tls.poll(Date.now())).toBe(true);
+    expect(tls.cert).toEqual(old.cert);
+    expect(await tls.poll(Date.now())).toBe(false);
+    expect([tls.cert, tls.key, tls.endMs]).toEqual([young.cert, young.key, inDays(90).getTime()]);
+    await settle();
+    expect(logger.lines).toEqual([
+      {
+        level: 'info',
+        message: 'reloaded the peer certificates',
+        fields: { changed: '--peer-tls-cert, --peer-tls-key', validUntil: inDays(90).toISOString().replace('.000', '') },
+      },
+    ]);
+  });
+
+  test('applies files that are written one at a time together', async () => {
+    const { tls, write, settle, logger } = begin();
+    const after = next.issue('CN=after');
+    write({ cert: after.cert.subarray(0, 200) });
+    await tls.poll(Date.now());
+    write({ cert: after.cert });
+    await tls.poll(Date.now());
+    write({ key: after.key });
+    await tls.poll(Date.now());
+    write({ ca: Buffer.concat([authority.cert, next.cert]) });
+    expect([await tls.poll(Date.now()), tls.cert]).toEqual([true, old.cert]);
+    await settle();
+    expect([tls.cert, tls.key, tls.ca?.length]).toEqual([after.cert, after.key, authority.cert.length + next.cert.length]);
+    expect(logger.lines).toHaveLength(1);
+  });
+
+  const chain = Buffer.concat([young.cert, authority.cert]);
+  test.each<[string, Partial<Record<'cert' | 'key' | 'ca', Buffer | string>>, RegExp]>([
+    [
+      'a certificate without its key yet',
+      { cert: young.cert },
+      /^--peer-tls-key: '.*\/key' does not match the certificate in '.*\/cert'/,
+    ],
+    ['a key without its certificate yet', { key: young.key }, /^--peer-tls-key: '.*\/key' does not match the certificate/],
+    ['half a certificate', { ...young, cert: young.cert.subarray(0, 300) }, /^--peer-tls-cert: '.*\/cert' is truncated/],
+    ['a whole certificate and half of the next', { ...young, cert: chain.subarray(0, -30) }, /^--peer-tls-cert: .* is truncated/],
+    ['one CA certificate and half of the next', { ca: chain.subarray(0, -30) }, /^--peer-tls-ca: '.*\/ca' is truncated/],
+    ['half a key', { ...young, key: young.key.subarray(0, 80) }, /^--peer-tls-key: .* is truncated/],
+    ['an empty file', { ca: '' }, /^--peer-tls-ca: .* contains no PEM certificate/],
+    ['an expired certificate', authority.issue('CN=x', authority.cert, { until: inDays(-1) }), /^--peer-tls-cert: .* expired at 20/],
+    ['a certificate that is not yet valid', authority.issue('CN=x', authority.cert, { from: inDays(1) }), /^--peer-tls-cert: .* is not valid until 20/],
+  ])('%s: keeps the old certificates, logs the reason once and accepts valid files later', async (_what, files, reason) => {
+    const { tls, write, settle, logger } = begin();
+    write(files);
+    for (let looks = 0; looks < 5; looks += 1) await settle();
+    expect([tls.cert, tls.key, tls.ca]).toEqual([old.cert, old.key, old.ca]);
+    expect(logger.lines).toMatchObject([{ level: 'warn', message: 'failed to reload the peer certificates; keeping the previous ones' }]);
+    const said = String(logger.lines[0]?.fields['reason']);
+    expect(said).toMatch(reason);
+    expect(said).not.toMatch(/\n|BEGIN|MII/);
+    write(young);
+    await settle();
+    expect([tls.cert, logger.lines.length]).toEqual([young.cert, 2]);
+  });
+
+  test('applies a not-yet-valid certificate once it becomes valid', async () => {
+    const { tls, write, settle } = begin();
+    const tomorrow = authority.issue('CN=x', authority.cert, { from: inDays(1) });
+    write(tomorrow);
+    await settle();
+    expect(tls.cert).toEqual(old.cert);
+    await settle(inDays(1).getTime());
+    expect(tls.cert).toEqual(tomorrow.cert);
+  });
+
+  test('logs a temporarily missing file, and ignores unchanged files when it returns', async () => {
+    const { tls, paths, write, settle, logger } = begin();
+    rmSync(paths.key);
+    await settle();
+    await settle();
+    expect(logger.lines.map(({ fields }) => fields['reason'])).toEqual([`--peer-tls-key: '${paths.key}' cannot be read (ENOENT).`]);
+    write(old);
+    await settle();
+    expect([tls.cert, logger.lines.length]).toEqual([old.cert, 1]);
+  });
+
+  test('reloads a changed CA bundle by itself', async () => {
+    const { tls, write, settle, logger } = begin();
+    const both = Buffer.concat([authority.cert, next.cert]);
+    write({ ca: both });
+    await settle();
+    expect([tls.cert, tls.ca]).toEqual([old.cert, both]);
+    expect(logger.lines[0]?.fields['changed']).toBe('--peer-tls-ca');
+  });
+
+  test('follows a Kubernetes-style symlink swap', async () => {
+    const home = writeTempFiles({});
+    folders.push(home);
+    const folder = home.file('' as never);
+    const volume = (name: string, tls: typeof old): void => {
+      mkdirSync(join(folder, name));
+      for (const each of ['cert', 'key', 'ca'] as const) writeFileSync(join(folder, name, each), tls[each]);
+      symlinkSync(name, join(folder, '..data_tmp'));
+      renameSync(join(folder, '..data_tmp'), join(folder, '..data'));
+    };
+    volume('..1', old);
+    for (const each of ['cert', 'key', 'ca']) symlinkSync(join('..data', each), join(folder, each));
+    const read = readTls('client-tls', { cert: join(folder, 'cert'), key: join(folder, 'key'), ca: join(folder, 'ca') });
+    if (read === null) throw new Error('nothing was read');
+    const tls = new ReloadingTls('client', read, new SilentLogger());
+    volume('..2', young);
+    rmSync(join(folder, '..1'), { recursive: true });
+    while (await tls.poll(Date.now()));
+    expect(tls.cert).toEqual(young.cert);
+  });
+
+  test('does not reread a pipe', async () => {
+    const { tls, paths, settle, logger } = begin();
+    rmSync(paths.key);
+    execFileSync('mkfifo', [paths.key]);
+    await settle();
+    expect([tls.key, logger.lines]).toEqual([old.key, []]);
+  });
+});

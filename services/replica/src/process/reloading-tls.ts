@@ -1,0 +1,125 @@
+import { readFile, stat } from 'node:fs/promises';
+import { isDeepStrictEqual } from 'node:util';
+import type { Logger } from '@grove/telemetry';
+import { ConfigurationError } from '../configuration/configuration-error';
+import { parseCertificates, isTruncated, normalizePem } from '../configuration/pem';
+import { validateTls, unreadableFileError, type Tls, type TlsOrigin } from '../configuration/tls';
+import { chainExpiryMs, timeText, whyNotValid } from './certificate-expiry';
+
+/** Interval for validating rejected files again, because a certificate may become valid over time. Validation takes about 10 ms. */
+const revalidateMs = 60_000;
+
+/** The contents of the three files at one poll. */
+interface Contents {
+  readonly cert: Buffer;
+  readonly key: Buffer;
+  readonly ca: Buffer | null;
+}
+
+/**
+ * The client or peer certificates, reloaded when their files change.
+ * Files are compared by content, because Kubernetes swaps a symlink and other tools write one file at a time. A change takes effect after
+ * two polls see the same content and validation succeeds. Until then, the old certificates stay in use.
+ */
+export class ReloadingTls implements Tls {
+  /** The earliest expiry time in the certificate chain. */
+  endMs: number;
+  /** The changed content or read error from the last poll, or null if the files match the certificates in use. */
+  private changed: Contents | ConfigurationError | null = null;
+  /** The last logged rejection reason, to avoid repeating it. */
+  private lastRejection = '';
+  /** When `changed` was last rejected. */
+  private refusedMs = -Infinity;
+
+  constructor(
+    readonly side: 'client' | 'peer',
+    private current: Tls,
+    private readonly logger: Logger,
+  ) {
+    this.endMs = chainExpiryMs(current);
+  }
+
+  get cert(): Buffer {
+    return this.current.cert;
+  }
+
+  get key(): Buffer {
+    return this.current.key;
+  }
+
+  get ca(): Buffer | null {
+    return this.current.ca;
+  }
+
+  /** Polls the files. Returns true if they have just changed and should be polled again soon. */
+  async poll(nowMs: number): Promise<boolean> {
+    const { origin } = this.current;
+    if (origin === undefined) return false;
+    const found = await contentsOf(origin);
+    const { cert, key, ca } = this.current;
+    if (found === null || isDeepStrictEqual(found, { cert, key, ca })) {
+      this.changed = null;
+      this.lastRejection = '';
+      return false;
+    }
+    const isStable = isDeepStrictEqual(found, this.changed);
+    this.changed = found;
+    if (!isStable) this.refusedMs = -Infinity;
+    else if (nowMs - this.refusedMs >= revalidateMs) this.tryReload(origin, found, nowMs);
+    return !isStable;
+  }
+
+  private tryReload(origin: TlsOrigin, found: Contents | ConfigurationError, nowMs: number): void {
+    try {
+      if (found instanceof ConfigurationError) throw found;
+      const renewed = this.validate(origin, found, nowMs);
+      const changed = (['cert', 'key', 'ca'] as const).filter((each) => !isDeepStrictEqual(found[each], this.current[each]));
+      this.endMs = chainExpiryMs(renewed);
+      this.current = renewed;
+      this.changed = null;
+      this.lastRejection = '';
+      const flags = changed.map((each) => `--${origin.name}-${each}`).join(', ');
+      this.logger.log('info', `reloaded the ${this.side} certificates`, { changed: flags, validUntil: timeText(this.endMs) });
+    } catch (error) {
+      this.refusedMs = nowMs;
+      // Do not log OpenSSL's message, which could quote the file's content.
+      const lastRejection = error instanceof ConfigurationError ? error.message : `--${origin.name}-cert: the files are invalid.`;
+      if (lastRejection === this.lastRejection) return;
+      this.lastRejection = lastRejection;
+      this.logger.log('warn', `failed to reload the ${this.side} certificates; keeping the previous ones`, { reason: lastRejection });
+    }
+  }
+
+  /** Validates new files more strictly than at startup, because they would replace working certificates. */
+  private validate(origin: TlsOrigin, { cert, key, ca }: Contents, nowMs: number): Tls {
+    const { name, files } = origin;
+    for (const [flag, pem] of Object.entries({ cert, key, ca })) {
+      if (pem !== null && isTruncated(pem)) {
+        throw new ConfigurationError(
+          `--${name}-${flag}: '${files[flag as keyof Contents]}' is truncated: it ends inside a PEM block.`,
+        );
+      }
+    }
+    const renewed = validateTls(origin, cert, key, ca);
+    const [own] = parseCertificates(cert);
+    const why = own === undefined || cert.equals(this.current.cert) ? null : whyNotValid(own, nowMs);
+    if (why !== null) throw new ConfigurationError(`--${name}-cert: the certificate in '${files.cert}' ${why}.`);
+    return renewed;
+  }
+}
+
+/** Reads the files. Returns null if one is not a regular file, such as a pipe from `<(command)` that can be read only once. */
+async function contentsOf({ name, files }: TlsOrigin): Promise<Contents | ConfigurationError | null> {
+  const contents: { cert: Buffer; key: Buffer; ca: Buffer | null } = { cert: Buffer.alloc(0), key: Buffer.alloc(0), ca: null };
+  for (const each of ['cert', 'key', 'ca'] as const) {
+    const file = files[each];
+    if (file === '') continue;
+    try {
+      if (!(await stat(file)).isFile()) return null;
+      contents[each] = normalizePem(await readFile(file));
+    } catch (error) {
+      return unreadableFileError(`--${name}-${each}`, file, error);
+    }
+  }
+  return contents;
+}

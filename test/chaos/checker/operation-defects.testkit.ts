@@ -1,0 +1,222 @@
+import { ErrorCode } from '@grove/wire';
+import { answers, callOf, middle, edit, isGood, isLastPage, findRetry } from './history-edits.testkit';
+import type { AnswerLine, Defect } from './history-edits.testkit';
+import { isWrite } from './history';
+import type { Operation, OperationOf, Outcome } from './history';
+
+/** More defects, as in `defects.testkit.ts`: ACLs, quotas, pagination, request IDs, read-only mode and watch management. */
+export const operationDefects: readonly Defect[] = [
+  [
+    'a password digest is returned to a caller without ADMIN',
+    'reads',
+    (lines) => {
+      const isMasked = (answer: AnswerLine): boolean => answer.outcome.acl?.some(({ identity }) => identity.id.endsWith(':x')) === true;
+      const at = lines.findIndex((line) => line.type === 'answer' && (isMasked(line) || line.outcome.acl !== undefined));
+      edit(lines, at, 'answer', (line) => ({
+        ...line,
+        outcome: {
+          ...line.outcome,
+          acl: (line.outcome.acl ?? []).map((each) => ({ ...each, identity: { scheme: 'digest', id: 'alice:shown' } })),
+        },
+      }));
+    },
+  ],
+  [
+    'a caller is given the wrong identity',
+    'reads',
+    (lines) =>
+      edit(lines, middle(answers(lines, (operation) => operation.type === 'whoAmI')), 'answer', (line) => ({
+        ...line,
+        outcome: { ...line.outcome, identities: [...(line.outcome.identities ?? []), { scheme: 'super', id: '' }] },
+      })),
+  ],
+  [
+    'a write that exceeds a hard quota succeeds',
+    'quotas',
+    (lines) =>
+      edit(lines, middle(answers(lines, (_, answer) => answer.code === ErrorCode.QUOTAEXCEEDED)), 'answer', (line) => ({
+        ...line,
+        code: 0,
+      })),
+  ],
+  [
+    'a write within a hard quota is rejected',
+    'quotas',
+    (lines) => {
+      const at = middle(
+        answers(lines, (operation, answer) => operation.type === 'create' && operation.path.startsWith('/quota/') && isGood(answer)),
+      );
+      edit(lines, at, 'answer', (line) => ({ ...line, code: ErrorCode.QUOTAEXCEEDED, outcome: {} }));
+    },
+  ],
+  [
+    'a quota reports the wrong usage',
+    'reads',
+    (lines) =>
+      edit(lines, middle(answers(lines, (operation) => operation.type === 'listQuotas')), 'answer', (line) => ({
+        ...line,
+        outcome: { ...line.outcome, quotas: (line.outcome.quotas ?? []).map((each) => ({ ...each, count: each.count + 1 })) },
+      })),
+  ],
+  [
+    'the last page omits a child',
+    'pages',
+    (lines) => {
+      const at = middle(answers(lines, isLastPage));
+      edit(lines, at, 'answer', (line) => ({ ...line, outcome: { ...line.outcome, children: [], entries: [] } }));
+    },
+  ],
+  [
+    'a child appears on two pages',
+    'pages',
+    (lines) => {
+      const at = middle(answers(lines, isLastPage));
+      const { pageToken } = callOf(lines, lines[at] as AnswerLine).operation as OperationOf<'getChildren'>;
+      const before = lines.findIndex(
+        (line, n) =>
+          n < at && line.type === 'answer' && line.client === (lines[at] as AnswerLine).client && line.outcome.nextPageToken === pageToken,
+      );
+      const { children, entries, stat } = (lines[before] as AnswerLine).outcome;
+      // Reuse the earlier page's zxid, so that the duplicate is the only defect.
+      const { zxid } = lines[before] as AnswerLine;
+      edit(lines, at, 'answer', (line) => ({ ...line, zxid, outcome: { ...line.outcome, ...{ children, entries, stat } } as Outcome }));
+    },
+  ],
+  [
+    'a listing returns the wrong Stat for a child',
+    'reads',
+    (lines) => {
+      const at = middle(answers(lines, (_, answer) => answer.outcome.entries?.some(({ stat }) => stat !== null) === true));
+      edit(lines, at, 'answer', (line) => ({
+        ...line,
+        outcome: {
+          ...line.outcome,
+          entries: (line.outcome.entries ?? []).map((each) => ({ ...each, stat: each.stat && { ...each.stat, version: 77 } })),
+        },
+      }));
+    },
+  ],
+  [
+    'a page exceeds the requested size',
+    'reads',
+    (lines) => {
+      const at = middle(
+        answers(
+          lines,
+          (operation, { outcome }) =>
+            operation.type === 'getChildren' && operation.pageSize !== undefined && outcome.children?.length === 2,
+        ),
+      );
+      edit(lines, lines.indexOf(callOf(lines, lines[at] as AnswerLine)), 'call', (line) => ({
+        ...line,
+        operation: { ...line.operation, pageSize: 1 } as Operation,
+      }));
+    },
+  ],
+  [
+    'a write with a request ID is applied twice',
+    'request ids',
+    (lines) => {
+      const { at } = findRetry(lines);
+      edit(lines, at, 'answer', (line) => ({ ...line, zxid: line.zxid + 1 }));
+    },
+  ],
+  [
+    'a retry with the same request ID returns a different result',
+    'request ids',
+    (lines) => {
+      const { at } = findRetry(lines);
+      edit(lines, at, 'answer', (line) => ({ ...line, outcome: { ...line.outcome, path: '/another' } }));
+    },
+  ],
+  [
+    'a replica without a leader accepts a write',
+    'read-only',
+    (lines) => {
+      const at = middle(answers(lines, (operation, answer) => isWrite(operation) && answer.code === ErrorCode.NOTREADONLY));
+      edit(lines, at, 'answer', (line) => ({ ...line, code: ErrorCode.NONODE }));
+    },
+  ],
+  [
+    'a read-write session gets a read-only error',
+    'read-only',
+    (lines) => {
+      const readOnly = new Set(
+        lines.flatMap((line) => (line.type === 'state' && line.state === 'CONNECTED_READ_ONLY' ? [line.client] : [])),
+      );
+      const at = middle(
+        answers(lines, (operation, answer, call) => operation.type === 'getData' && call.unary !== true && !readOnly.has(answer.client)),
+      );
+      edit(lines, at, 'answer', (line) => ({ ...line, code: ErrorCode.NOTREADONLY, outcome: {} }));
+    },
+  ],
+  [
+    'a replica without a leader returns data that was never written',
+    'reads',
+    (lines) => {
+      const states = new Map<number, string>();
+      const at = lines.findIndex((line) => {
+        if (line.type === 'state') states.set(line.client, line.state);
+        return line.type === 'answer' && states.get(line.client) === 'CONNECTED_READ_ONLY' && line.outcome.data !== undefined;
+      });
+      edit(lines, at, 'answer', (line) => ({ ...line, outcome: { ...line.outcome, data: 'never written' } }));
+    },
+  ],
+  [
+    'checkWatches finds a watch that was never set or has already fired',
+    'held watches',
+    (lines) =>
+      edit(
+        lines,
+        middle(answers(lines, (operation, answer) => operation.type === 'checkWatches' && answer.code === ErrorCode.NOWATCHER)),
+        'answer',
+        (line) => ({ ...line, code: 0 }),
+      ),
+  ],
+  [
+    'checkWatches does not find an active watch',
+    'held watches',
+    (lines) =>
+      edit(lines, middle(answers(lines, (operation, answer) => operation.type === 'checkWatches' && isGood(answer))), 'answer', (line) => ({
+        ...line,
+        code: ErrorCode.NOWATCHER,
+      })),
+  ],
+  [
+    'a watch fires after it was removed',
+    'held watches',
+    (lines) => {
+      const at = middle(answers(lines, (operation, answer) => operation.type === 'removeWatches' && isGood(answer)));
+      const { client } = lines[at] as AnswerLine;
+      const [event] = lines
+        .filter((line, n) => n < at && line.type === 'event' && line.client === client && line.path === '/register/a')
+        .reverse();
+      if (event === undefined) throw new Error('the watch never fired');
+      lines.splice(at + 1, 0, event);
+    },
+  ],
+  [
+    'a persistent watch reports truncated data',
+    'watches',
+    (lines) => {
+      const at = middle(lines.flatMap((line, n) => (line.type === 'event' && (line.data ?? '') !== '' ? [n] : [])));
+      edit(lines, at, 'event', (line) => ({ ...line, data: 'u' }));
+    },
+  ],
+  [
+    'a persistent watch reports the wrong previous data',
+    'watches',
+    (lines) => {
+      const at = middle(lines.flatMap((line, n) => (line.type === 'event' && (line.previousData ?? '') !== '' ? [n] : [])));
+      edit(lines, at, 'event', (line) => ({ ...line, previousData: 'u' }));
+    },
+  ],
+  [
+    'a persistent watch misses a childrenChanged event',
+    'watches',
+    (lines) => {
+      const events = lines.flatMap((line, n) => (line.type === 'event' && line.event === 'childrenChanged' ? [n] : []));
+      lines.splice(middle(events), 1);
+    },
+  ],
+];

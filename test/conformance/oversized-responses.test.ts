@@ -1,0 +1,108 @@
+import { encodeOperation, type Operation, type OperationResult } from '@grove/wire';
+import { create, multi, read } from './cases';
+import { ConformanceHarness } from './harness';
+
+/** Responses that exceed the message size. A listing over 3 MiB requires paging; multi and multiRead have their own limits. */
+const world = new ConformanceHarness();
+const owner = world.session();
+/** Few names, each just below the path limit. */
+const LONG_NAME_BYTES = 16_000;
+const NAMES = 200;
+const QUOTA_NAME_BYTES = 3_900;
+const QUOTAS = 820;
+/** Together these names exceed the listing limit of 3 MiB minus frame overhead. */
+const longNames = Array.from({ length: NAMES }, (_, n) => `${n}-${'n'.repeat(LONG_NAME_BYTES)}`);
+
+function must(operation: Operation): void {
+  const { code } = owner.do(encodeOperation(operation));
+  if (code !== 'OK') throw new Error(`${operation.type} was answered ${code}`);
+}
+
+must(create('/many'));
+must(create('/big'));
+for (const name of longNames) must(create(`/many/${name}`, { kind: 'ephemeral' }));
+// Quota paths have a lower length limit, so more of them are needed.
+must(create('/quotas'));
+for (let n = 0; n < QUOTAS; n += 1) {
+  const path = `/quotas/${n}-${'q'.repeat(QUOTA_NAME_BYTES)}`;
+  must(create(path));
+  must({ type: 'setQuota', path, quota: { countHard: 9, countSoft: -1, bytesHard: -1, bytesSoft: -1 } });
+}
+for (const name of ['a', 'b', 'c', 'd']) must(create(`/big/${name}`, { data: new Uint8Array(1024 * 1024 - 1) }));
+
+const ways = ['stream', 'unary'] as const;
+function ask(way: 'stream' | 'unary', operation: Operation) {
+  return way === 'stream' ? owner.do(encodeOperation(operation)) : world.unary(encodeOperation(operation), { session: owner });
+}
+
+const tooLong: readonly (readonly [string, Operation])[] = [
+  ['getChildren: names', read('getChildren', '/many')],
+  ['getChildren: names, with a watch', read('getChildren', '/many', true)],
+  ['getChildren: data', { ...read('getChildren', '/big'), withData: true }],
+  ['getEphemerals', { type: 'getEphemerals', prefix: '/many' }],
+  ['listQuotas', { type: 'listQuotas', path: '' }],
+];
+
+describe.each(ways)('%s', (way) => {
+  test.each(tooLong)('LISTTOOLONG: %s', (_, operation) => {
+    // Watches require a stream. A unary call that requests one fails with that error first.
+    const asked = way === 'unary' && operation.type === 'getChildren' ? { ...operation, watch: false } : operation;
+    expect(ask(way, asked)).toMatchObject({ code: 'LISTTOOLONG', ended: false, result: null });
+  });
+
+  test('NONODE and BADARGUMENTS take precedence over LISTTOOLONG', () => {
+    expect(ask(way, { ...read('getChildren', '/none'), withData: true }).code).toBe('NONODE');
+    expect(ask(way, { ...read('getChildren', '/big'), withData: true, pageSize: -1 }).code).toBe('BADARGUMENTS');
+  });
+
+  test('paging returns every child exactly once', () => {
+    const names: string[] = [];
+    let pageToken = new Uint8Array(0);
+    do {
+      const { code, result } = ask(way, { ...read('getChildren', '/many'), pageSize: 10, pageToken });
+      expect(code).toBe('OK');
+      const page = result as Extract<OperationResult, { type: 'getChildren' }>;
+      names.push(...page.children);
+      pageToken = Uint8Array.from(page.nextPageToken ?? []);
+    } while (pageToken.length > 0);
+    expect(names.sort()).toEqual([...longNames].sort());
+  });
+
+  test('a listing narrowed by a prefix or path succeeds', () => {
+    expect(ask(way, { type: 'getEphemerals', prefix: '/many/1' }).code).toBe('OK');
+    expect(ask(way, { type: 'listQuotas', path: `/many/${longNames[0] ?? ''}` }).code).toBe('OK');
+  });
+
+  test('multiRead: an oversized read returns LISTTOOLONG or DATATOOLARGE, and later reads still succeed', () => {
+    const bigs = ['a', 'b', 'c', 'd'].map((name) => ({ type: 'getData', path: `/big/${name}` }) as const);
+    const { code, result } = ask(way, { type: 'multiRead', parts: [...bigs, read('getChildren', '/many'), read('exists', '/big')] });
+    expect(code).toBe('OK');
+    // Two reads fit. The third exceeds 3 MiB minus the reserved overhead.
+    expect(codesOf(result)).toEqual([0, 0, -1005, -1005, -1004, 0]);
+  });
+
+  test('multi: fails with DATATOOLARGE and has no effect if its reads exceed the response limit', () => {
+    const parts = [create('/made'), { type: 'getData', path: '/big/a' }, { type: 'getData', path: '/big/b' }] as const;
+    expect(ask(way, multi(...parts)).code).toBe('DATATOOLARGE');
+    expect(ask(way, multi(create('/made'), read('getChildren', '/many'))).code).toBe('DATATOOLARGE');
+    expect(ask(way, read('exists', '/made')).code).toBe('NONODE');
+  });
+});
+
+test('a listing that fails with LISTTOOLONG sets no watch', () => {
+  const session = world.session();
+  session.do(encodeOperation(read('getChildren', '/many', true)));
+  must(create('/many/one-more'));
+  must({ type: 'delete', path: '/many/one-more', version: null });
+  session.do(encodeOperation({ type: 'sync', path: '/' }));
+  expect(session.events).toEqual([]);
+});
+
+function codesOf(result: OperationResult | null): readonly number[] {
+  if (result?.type !== 'multiRead') throw new Error('no answer of a multiRead');
+  return result.results.map(({ code }) => code);
+}
+
+afterAll(() => {
+  world.cluster.assertHealthy();
+});

@@ -1,0 +1,100 @@
+import type { EngineApi, EngineStatus, SessionResult } from '@grove/engine';
+import { apiServerAddress } from '@grove/replica/dist/configuration/stateful-set';
+import { MembershipReconciler } from '@grove/replica/dist/kubernetes/membership-reconciler';
+import { PodVolume } from '@grove/replica/dist/kubernetes/pod-volume';
+import type { Membership, MembershipChange } from '@grove/wire';
+import { until } from '../cluster/until';
+import { KubernetesApi } from './kubernetes-api';
+
+interface FakeEngine extends EngineApi {
+  lineage: EngineApi['lineage'];
+  state: EngineStatus;
+  membership: SessionResult<Membership>;
+  readonly membershipCalls: { readonly change: MembershipChange | null }[];
+}
+// eslint-disable-next-line @typescript-eslint/no-require-imports -- what only the replica's tests use is not built
+const { FakeEngine } = require('../../services/replica/src/testing/fake-engine.testkit') as { FakeEngine: new () => FakeEngine };
+
+const member = (replica: number, host = `grove-${replica - 1}.grove-peers`): Membership['members'][number] => ({
+  replica,
+  voter: true,
+  incarnation: 'v',
+  peerAddress: `${host}:7420`,
+  clientAddress: `${host}:7410`,
+});
+
+describe('the membership reconciler on a leader', () => {
+  let api: KubernetesApi;
+  let keeper: MembershipReconciler;
+  let engine: FakeEngine;
+  const there = new Set<number>();
+
+  beforeEach(async () => {
+    api = await KubernetesApi.start({ replicas: 3 });
+    engine = new FakeEngine();
+    engine.lineage = { clusterId: '', earlierClusterIds: [] };
+    there.clear();
+    keeper = new MembershipReconciler({
+      statefulSet: {
+        name: 'grove',
+        ordinal: 0,
+        service: 'grove-peers',
+        forms: true,
+        peerPort: 7420,
+        clientPort: 7410,
+        api: apiServerAddress(api.environment),
+        accountDir: api.accountDir,
+        intervalMs: 5,
+      },
+      volume: new PodVolume(api.accountDir),
+      logger: { log: () => undefined, failure: () => undefined, writeLines: () => true, flush: () => undefined },
+      isReachable: (replica) => Promise.resolve(there.has(replica)),
+      restart: () => undefined,
+      nowMs: () => performance.now(),
+    });
+  });
+
+  afterEach(async () => {
+    keeper.stop();
+    await api.stop();
+  });
+
+  /** Returns the first membership change requested, or null if there is none after a few polls. */
+  const firstChange = async (members: readonly Membership['members'][number][]): Promise<MembershipChange | null> => {
+    engine.membership = { ok: true, value: { members, version: 7, featureLevel: 2 } };
+    keeper.start(engine);
+    const { requests } = api;
+    const asked = (): MembershipChange | null => engine.membershipCalls.find(({ change }) => change !== null)?.change ?? null;
+    await until('it has looked', 10_000, () => asked() !== null || api.requests > requests + 3);
+    return asked();
+  };
+
+  it('ignores manually added members, even if they use the ID of a pod', async () => {
+    api.scale(5);
+    for (const replica of [1, 2, 3, 5]) there.add(replica);
+    expect(await firstChange([member(1), member(2), member(3), member(4, 'elsewhere'), member(8, 'machine8')])).toEqual({
+      version: 7,
+      joining: [{ replica: 5, peerAddress: 'grove-4.grove-peers:7420', clientAddress: 'grove-4.grove-peers:7410' }],
+      leaving: [],
+      members: null,
+    });
+  });
+
+  it('does not remove unreachable members that were added manually', async () => {
+    for (const replica of [1, 2, 3]) there.add(replica);
+    expect(await firstChange([member(1), member(2), member(3), member(4, 'elsewhere')])).toBeNull();
+  });
+
+  it('recognizes pods by their fully qualified names', async () => {
+    for (const replica of [1, 2, 3]) there.add(replica);
+    const members = [1, 2, 3, 4].map((replica) => member(replica, `grove-${replica - 1}.grove-peers.default.svc.cluster.local`));
+    expect(await firstChange(members)).toMatchObject({ version: 7, joining: [], leaving: [4] });
+  });
+
+  it.each(['deleted', 'stopped'])('changes nothing when the StatefulSet is %s', async (how) => {
+    there.add(1);
+    if (how === 'stopped') api.scale(0);
+    else api.delete();
+    expect(await firstChange([1, 2, 3].map((replica) => member(replica)))).toBeNull();
+  });
+});
