@@ -17,14 +17,15 @@ const everyPackage = [
   'storage',
   'engine',
   'lock-rules',
-  'holding',
+  'recipe-service',
+  'diagnosis',
   'client',
   'telemetry',
   'recipes',
   'http2',
   'zookeeper-wire',
   'console',
-  'local',
+  'local-cluster',
   'backup',
 ];
 
@@ -131,8 +132,8 @@ module.exports = {
       comment:
         'The local cluster runs replicas as child processes. It may import only the console, and no library.',
       severity: 'error',
-      from: { path: sourceOf(['local']), pathNot: notTests },
-      to: { path: [sourceOf(everyPackage.filter((name) => !['local', 'console'].includes(name))), 'node_modules/'] },
+      from: { path: sourceOf(['local-cluster']), pathNot: notTests },
+      to: { path: [sourceOf(everyPackage.filter((name) => !['local-cluster', 'console'].includes(name))), 'node_modules/'] },
     },
     {
       name: 'console-imports',
@@ -151,9 +152,23 @@ module.exports = {
       from: { path: '^packages/console/page/', pathNot: notTests },
       to: {
         path: ['^packages/', '^services/', 'node_modules/'],
-        pathNot: ['^packages/console/(page|src/diagnosis)/', sourceOf(['lock-rules']), 'node_modules/preact/'],
+        pathNot: ['^packages/console/page/', sourceOf(['lock-rules', 'diagnosis']), 'node_modules/preact/'],
         dependencyTypesNot: ['type-only'],
       },
+    },
+    {
+      name: 'diagnosis-imports',
+      comment: 'The diagnosis package also runs in the browser, so it may import only types.',
+      severity: 'error',
+      from: { path: sourceOf(['diagnosis']), pathNot: notTests },
+      to: { pathNot: sourceOf(['diagnosis']), dependencyTypesNot: ['type-only'] },
+    },
+    {
+      name: 'test-kit-only-in-tests',
+      comment: 'Product code must not import the test kit.',
+      severity: 'error',
+      from: { path: '^(packages|services)/', pathNot: [notTests, '[.]testkit[.]ts$', '/testing/', sourceOf(['test-kit'])] },
+      to: { path: sourceOf(['test-kit']) },
     },
     {
       name: 'recipes-imports',

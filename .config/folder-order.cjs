@@ -10,8 +10,8 @@ exports.layouts = [
   },
   {
     source: 'packages/engine',
-    order: ['consensus', 'log', 'state', 'reads', 'admission', 'watches', 'clients', 'delivery', 'membership'],
-    shared: ['ports', 'defaults'],
+    order: ['consensus', 'log', 'state', 'reads', 'authentication', 'admission', 'traffic', 'watches', 'clients', 'delivery', 'membership'],
+    shared: ['ports', 'api', 'options', 'defaults'],
   },
   {
     source: 'services/replica',

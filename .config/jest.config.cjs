@@ -52,7 +52,7 @@ const withoutCluster = ['simulation', 'repository', 'conformance', 'chaos/checke
 );
 const seeds = '<rootDir>/test/simulation/simulation.test.ts';
 /** Tests that assert on latency or use every core. */
-const underLoad = ['integration/leader-failure', 'integration/ephemerals-100000', 'chaos/chaos'].map(
+const underLoad = ['integration/replication/leader-failure', 'integration/sessions/ephemerals-100000', 'chaos/chaos'].map(
   (file) => `<rootDir>/test/${file}.test.ts`,
 );
 
@@ -64,15 +64,15 @@ const long = [
   'clients/recipes/recipes',
   'deploy/pods/disruptions',
   'deploy/pods/ipv6',
-  'integration/background-errors',
-  'integration/certificate-renewal',
-  'integration/diagnosis',
-  'integration/full-cluster',
-  'integration/leader-killed-20',
-  'integration/recipes-faults',
-  'integration/recipes-kazoo',
-  'integration/watcher-moved-20',
-  'integration/zookeeper-counters',
+  'integration/storage/background-errors',
+  'integration/server/certificate-renewal',
+  'integration/cli/diagnosis',
+  'integration/storage/full-cluster',
+  'integration/replication/leader-killed-20',
+  'integration/recipes/recipes-faults',
+  'integration/recipes/recipes-kazoo',
+  'integration/sessions/watcher-moved-20',
+  'integration/zookeeper/zookeeper-counters',
 ].map((file) => `<rootDir>/test/${file}.test.ts`);
 
 /** These files also run in `cluster`, where their `longTest` cases are skipped. */

@@ -1,5 +1,5 @@
 /** The pure packages, which the simulator runs. ESLint and dependency-cruiser both read this list. */
-exports.purePackages = ['raft', 'tree', 'engine', 'lock-rules', 'holding', 'storage', 'wire', 'zookeeper-wire'];
+exports.purePackages = ['raft', 'tree', 'engine', 'lock-rules', 'recipe-service', 'storage', 'wire', 'zookeeper-wire'];
 
 /** The packages that each pure package may import. */
 exports.allowedImports = {
@@ -10,7 +10,7 @@ exports.allowedImports = {
   storage: ['wire', 'raft'],
   engine: ['wire', 'raft', 'tree', 'storage'],
   'lock-rules': [],
-  holding: ['wire', 'engine', 'lock-rules'],
+  'recipe-service': ['wire', 'engine', 'lock-rules'],
 };
 
 /** Libraries without I/O that pure packages may use. */

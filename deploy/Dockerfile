@@ -1,6 +1,6 @@
 # syntax=docker/dockerfile:1
 #
-# docker build --file deploy/Dockerfile --tag grove:0.1.0 .
+# docker build --file deploy/Dockerfile --tag grove:0.2.0 .
 
 # The image installs the output of `npm pack`. No native code is compiled: the RocksDB binding is prebuilt for amd64 and arm64.
 FROM node:24-bookworm-slim AS build

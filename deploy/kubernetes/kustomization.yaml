@@ -22,4 +22,4 @@ images:
   # Set this to the location of the image built from deploy/Dockerfile.
   - name: grove
     newName: grove
-    newTag: 0.1.0
+    newTag: 0.2.0

@@ -38,7 +38,7 @@ spec:
       containers:
         - name: recover
           # Use the same image as in kustomization.yaml.
-          image: grove:0.1.0
+          image: grove:0.2.0
           imagePullPolicy: IfNotPresent
           args:
             - recover

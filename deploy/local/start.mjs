@@ -1,13 +1,13 @@
 /**
- * Entry point of `npm start`: installs and builds whatever is missing, then runs the supervisor in packages/local. It uses only Node.js
+ * Entry point of `npm start`: installs and builds whatever is missing, then runs the supervisor in packages/local-cluster. It uses only Node.js
  * built-ins, because it runs before the dependencies are installed.
  */
 import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { ensureAll, repositoryRoot, SetupError } from '../../.config/setup.mjs';
+import { ensureAll, repositoryRoot, SetupError } from '../../.config/scripts/setup.mjs';
 
-const supervisor = join(repositoryRoot, 'packages', 'local', 'dist', 'index.js');
+const supervisor = join(repositoryRoot, 'packages', 'local-cluster', 'dist', 'index.js');
 const noSetup = '--no-setup';
 const args = process.argv.slice(2);
 

@@ -1,3 +1,4 @@
+import { SeededRandom } from '@grove/test-kit';
 import { performance } from 'node:perf_hooks';
 import { SnapshotLoader, Tree } from '@grove/tree';
 import { EntryKind, OperationField } from '@grove/wire';
@@ -109,16 +110,6 @@ class Writer {
   }
 }
 
-/** A deterministic pseudorandom sequence. */
-class Sequence {
-  private state = 0x2545f491;
-
-  below(bound: number): number {
-    this.state = (Math.imul(this.state, 1664525) + 1013904223) >>> 0;
-    return Math.floor((this.state / 0x100000000) * bound);
-  }
-}
-
 /** The longest event loop iteration, in wall-clock time and in process CPU time. */
 interface LoopStalls {
   readonly longestMs: number;
@@ -188,7 +179,7 @@ function recordLoopStalls(workload: string, turns: LoopStalls, note: Note): void
 async function smallTree(options: TreeOptions, note: Note): Promise<void> {
   const writer = new Writer();
   for (let n = 0; n < SMALL_TREE_ZNODES; n += 1) writer.create(n);
-  const random = new Sequence();
+  const random = new SeededRandom(1);
   const set = (): void => writer.set(random.below(SMALL_TREE_ZNODES));
   await operationsPerSecond(options.measureMs / 4, Infinity, set);
   note('setData 100 B, 1,000 znodes', 'throughput', 'op/s', await operationsPerSecond(options.measureMs, Infinity, set));
@@ -225,7 +216,7 @@ async function largeTree(options: TreeOptions, note: Note): Promise<void> {
   recordLoopStalls(`build ${name}`, built, note);
   note(`build ${name}`, 'throughput', 'op/s', (operations * 1000) / (performance.now() - began));
 
-  const random = new Sequence();
+  const random = new SeededRandom(1);
   const write = (): void => {
     for (let i = 0; i < OPERATIONS_PER_TURN; i += 1) writer.set(random.below(znodes));
   };

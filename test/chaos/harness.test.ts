@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { forgetSynced, losePower, shimFiles } from '../cluster/power-loss';
-import { SeededRandom } from '../simulation/random';
+import { SeededRandom } from '@grove/test-kit';
 import { buildClockShim, clockFile, moveClock } from './clock-shim';
 import { flip } from './nemeses/corrupted';
 import { handledFullDisk } from './nemeses/full-disk';

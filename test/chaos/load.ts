@@ -1,5 +1,5 @@
 import { pause } from '../cluster/until';
-import type { SeededRandom } from '../simulation/random';
+import type { SeededRandom } from '@grove/test-kit';
 import { RecordedClient, type WorkloadClient } from './recorded-client';
 import type { Recorder } from './recorder';
 import { UnaryCaller } from './unary-caller';

@@ -7,7 +7,7 @@ import { superuser } from '../cluster/superuser';
 import { pause } from '../cluster/until';
 import { LOCK_TIMEOUT_MS, type LockEnvironment } from '../locks/lock-environment';
 import { LockWorkload } from '../locks/lock-workload';
-import type { SeededRandom } from '../simulation/random';
+import type { SeededRandom } from '@grove/test-kit';
 
 const HOLD = '/grove.v1.RecipeService/Hold';
 const CALL_TIMEOUT_MS = 1_800;

@@ -1,6 +1,6 @@
 import type { GroveCluster } from '../cluster/grove-cluster';
 import { FatalProbeError, until } from '../cluster/until';
-import type { SeededRandom } from '../simulation/random';
+import type { SeededRandom } from '@grove/test-kit';
 
 const REPAIRED_MS = 60_000;
 const STARTS_MAX = 5;

@@ -9,7 +9,7 @@ import { buildShim, shimEnvironment, shimFiles } from '../cluster/power-loss';
 import { newDataDirectory } from '../cluster/repository';
 import { superuser } from '../cluster/superuser';
 import { pause, until } from '../cluster/until';
-import { SeededRandom } from '../simulation/random';
+import { SeededRandom } from '@grove/test-kit';
 import { buildClockShim, clockFile, moveClock } from './clock-shim';
 import { isolationMissing } from './isolation';
 import { Load } from './load';

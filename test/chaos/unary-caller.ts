@@ -6,7 +6,7 @@ import { decodeUnaryResponse, encodeUnaryRequest, isWrite, unaryKinds } from '@g
 import type { CallOptions, UnaryKind } from '@grove/wire';
 import { UnaryClient, type SessionHandle } from '../cluster/unary-client';
 import { pause } from '../cluster/until';
-import type { SeededRandom } from '../simulation/random';
+import type { SeededRandom } from '@grove/test-kit';
 import { digestOf } from './checker/credentials';
 import type { Operation, Outcome } from './checker/history';
 import { asBytes, asText, bytesOf, textOf } from './checker/text';

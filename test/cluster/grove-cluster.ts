@@ -183,7 +183,7 @@ export class GroveCluster {
       name: `replica ${id}`,
       file,
       args,
-      // Same value as in deploy/Dockerfile and packages/local.
+      // Same value as in deploy/Dockerfile and packages/local-cluster.
       env: { MALLOC_ARENA_MAX: '2', ...this.options.env, ...this.options.envOf?.(this.dataFolder(id), id) },
       logFile: this.logFile(id),
     });

@@ -8,7 +8,7 @@ export const REPLICA_PROGRAM = join(repositoryRoot, 'services', 'replica', 'dist
 /** The unbundled entry point, for tests that replace a module. */
 export const REPLICA_MODULES = join(repositoryRoot, 'services', 'replica', 'dist', 'main.js');
 
-const REMEDY = 'run `node .config/setup.mjs`';
+const REMEDY = 'run `node .config/scripts/setup.mjs`';
 let checked: string | undefined;
 
 /** Returns the problem and its remedy if the bundle is missing or older than the compiler output, otherwise null. */

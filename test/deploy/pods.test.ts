@@ -73,7 +73,7 @@ describe('the image', () => {
   const dockerfile = readFileSync(join(repositoryRoot, 'deploy', 'Dockerfile'), 'utf8');
 
   it('uses the same malloc settings as npm start and the tests', () => {
-    const files = ['deploy/Dockerfile', 'packages/local/src/replica-process.ts', 'test/cluster/grove-cluster.ts'];
+    const files = ['deploy/Dockerfile', 'packages/local-cluster/src/replica-process.ts', 'test/cluster/grove-cluster.ts'];
     const set = files.map((file) => /MALLOC_ARENA_MAX\W+(\d+)/.exec(readFileSync(join(repositoryRoot, file), 'utf8'))?.[1]);
     expect(set).toEqual(['2', '2', '2']);
   });

@@ -9,7 +9,7 @@ import { delimiter, join } from 'node:path';
 import { format, promisify } from 'node:util';
 import { compileFunction } from 'node:vm';
 import * as client from '@grove/client';
-import { startCluster, startReplica, type LocalCluster } from '@grove/local';
+import { startCluster, startReplica, type LocalCluster } from '@grove/local-cluster';
 import * as recipes from '@grove/recipes';
 import { transformSync } from '@swc/core';
 import { repositoryRoot } from '../cluster/repository';

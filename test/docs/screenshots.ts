@@ -1,11 +1,11 @@
 /**
  * Regenerates the console screenshots in docs/images. Requires Chromium and a current build:
  *
- *     npx tsc -b test && node .config/bundle.mjs && node test/dist/docs/screenshots.js
+ *     npx tsc -b test && node .config/scripts/bundle.mjs && node test/dist/docs/screenshots.js
  */
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { startCluster } from '@grove/local';
+import { startCluster } from '@grove/local-cluster';
 import { connectRecipes, type Recipes } from '@grove/recipes';
 import type { Page } from 'playwright-core';
 import { startBrowser } from '../browser/chromium';

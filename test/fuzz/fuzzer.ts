@@ -2,7 +2,7 @@ import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { repositoryRoot } from '../cluster/repository';
 import { mutated } from './mutation';
-import { SeededRandom } from './seeded-random';
+import { SeededRandom } from '@grove/test-kit';
 import type { Target } from './target';
 
 /** CPU time limit per input. Wall-clock time would cause false positives on a busy machine. */

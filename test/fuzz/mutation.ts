@@ -1,4 +1,4 @@
-import type { SeededRandom } from './seeded-random';
+import type { SeededRandom } from '@grove/test-kit';
 
 /** Longer inputs are slower and add no coverage. */
 const INPUT_BYTES_MAX = 64 * 1024;

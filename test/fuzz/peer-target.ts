@@ -1,7 +1,7 @@
 import type { PeerChannel } from '@grove/engine';
 import { TestClient, TestCluster, create } from '@grove/engine/dist/testing/test-cluster';
 import { mutated } from './mutation';
-import type { SeededRandom } from './seeded-random';
+import type { SeededRandom } from '@grove/test-kit';
 import { expectThat, type Target } from './target';
 import { peerMessages } from './wire-targets';
 

@@ -5,7 +5,7 @@ import { processUsage } from '../cluster/server-process';
 import { UnaryClient } from '../cluster/unary-client';
 import { until } from '../cluster/until';
 import { mutated } from './mutation';
-import { SeededRandom } from './seeded-random';
+import { SeededRandom } from '@grove/test-kit';
 import { recordedConnection, sendBody, sendMessages, sendRaw } from './socket-senders';
 import { expectThat } from './target';
 import { operationsOf, peerMessages, sessionFrame } from './wire-targets';

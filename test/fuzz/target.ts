@@ -1,4 +1,4 @@
-import type { SeededRandom } from './seeded-random';
+import type { SeededRandom } from '@grove/test-kit';
 
 /** A fuzz target: code that parses untrusted input. */
 export interface Target {

@@ -1,4 +1,4 @@
-import { HoldCall } from '@grove/holding/dist/hold-call';
+import { HoldCall } from '@grove/recipe-service/dist/hold-call';
 
 interface HoldCallSteps {
   verify(...args: unknown[]): void;

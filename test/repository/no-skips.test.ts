@@ -3,7 +3,7 @@ const { unexpectedSkips } = jest.requireActual<{ unexpectedSkips: (skipped: read
 );
 
 test.each([
-  ['test/integration/shell.test.ts: completion in other shells fish', true],
+  ['test/integration/cli/shell.test.ts: completion in other shells fish', true],
   ['test/deploy/prometheus.test.ts: the alerts fire when they should (needs promtool)', true],
   ['test/browser/tree.test.ts: a hundred thousand children open (npm run test:long)', false],
   ['services/replica/src/process/v8-settings.test.ts: Node 20: a function is compiled well after far fewer calls', false],

@@ -8,6 +8,7 @@ const agreed = [
   'LICENSE',
   'README.md',
   'deploy',
+  'docs',
   'package-lock.json',
   'package.json',
   'packages',

@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { PLANTED_FAULTS, type PlantedFault } from './plan';
-import { plant } from './planted-faults';
+import { plant } from './planted/planted-faults';
 import { runSeeds } from './runner';
 import { runSeed } from './simulation';
 import { describeViolation } from './summary';

@@ -1,6 +1,6 @@
-import { SeededRandom } from './random';
-import type { DiskPlan } from './simulated-disk';
-import type { NetworkPlan } from './simulated-network';
+import { SeededRandom } from '@grove/test-kit';
+import type { DiskPlan } from './environment/simulated-disk';
+import type { NetworkPlan } from './environment/simulated-network';
 
 /** Deliberate bugs, used to verify that the simulation detects them. */
 export const PLANTED_FAULTS = [

@@ -15,7 +15,7 @@ import {
   type GetChildrenOperation,
   type Operation,
 } from '@grove/wire';
-import { bodyOfBlock, levelOfBlock, type DurableBlock } from './durable-log';
+import { bodyOfBlock, levelOfBlock, type DurableBlock } from './environment/durable-log';
 import { textOf, type RequestRecord } from './history';
 
 type Entry = Parameters<BlockBodyVisitor['onEntry']>[1];

@@ -1,6 +1,6 @@
-import { LockRun } from './lock-run';
+import { LockRun } from './scenarios/lock-run';
 import type { PlantedFault } from './plan';
-import { plant } from './planted-faults';
+import { plant } from './planted/planted-faults';
 import type { SeedResult } from './seed-result';
 import { runSeed } from './simulation';
 

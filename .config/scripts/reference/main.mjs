@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { ensureCompiled, repositoryRoot } from '../../setup.mjs';
+import { ensureCompiled, repositoryRoot } from '../setup.mjs';
 import { cliPage } from './cli.mjs';
 import { errorsPage } from './errors.mjs';
 import { metricsPage } from './metrics.mjs';

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { repositoryRoot } from '../../setup.mjs';
+import { repositoryRoot } from '../setup.mjs';
 import { code, codeBlock, page, prose } from './markdown.mjs';
 
 /** The packages that make up `grovekeeper`, and which of their exports it has (default: all). */
@@ -8,7 +8,7 @@ const PACKAGES = [
   { title: 'Recipes', name: 'recipes' },
   {
     title: 'Local clusters for tests',
-    name: 'local',
+    name: 'local-cluster',
     only: ['startCluster', 'startReplica', 'StartError', 'ClusterOptions', 'LocalCluster', 'LocalReplica', 'ReplicaOptions'],
   },
 ];

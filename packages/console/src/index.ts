@@ -1,4 +1,3 @@
 export { startConsole, ConsoleError } from './start-console';
 export type { ConsoleOptions, RunningConsole } from './start-console';
 export type { Credential, ReplicaTls } from './replica-connection';
-export * from './diagnosis';

@@ -35,7 +35,7 @@ export interface RunningConsole {
 /** Starts the HTTP server that serves the page and proxies its RPCs to the cluster. */
 export async function startConsole(options: ConsoleOptions): Promise<RunningConsole> {
   const page = readPage();
-  if (page === null) throw new ConsoleError('the console page is not built; run `node .config/setup.mjs` in the repository');
+  if (page === null) throw new ConsoleError('the console page is not built; run `node .config/scripts/setup.mjs` in the repository');
   const server = createServer();
   await new Promise<void>((resolve, reject) => {
     server.once('error', (error: NodeJS.ErrnoException) => {

@@ -1,6 +1,7 @@
+import { seededRandom } from '@grove/test-kit';
 import { BlockLog } from './block-log';
 import { PersistQueue } from './persist-queue';
-import { seededRandom, testSealer, textBytes } from './testing/sealer';
+import { testSealer, textBytes } from './testing/sealer';
 import type { Block } from './types';
 
 function fill(log: BlockLog, terms: readonly number[], durable = Infinity): Block[] {

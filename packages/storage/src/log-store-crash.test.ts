@@ -1,3 +1,4 @@
+import { seededRandom } from '@grove/test-kit';
 import type { Block, HardState, LogPosition } from '@grove/raft';
 import { endOf, LOG_ORIGIN } from './block-codec';
 import { blockKey } from './log-keys';

@@ -129,11 +129,3 @@ export function blocksAfter(prev: LogPosition, term: number, count: number, salt
   return blocks;
 }
 
-/** Returns a deterministic random number generator. */
-export function seededRandom(seed: number): () => number {
-  let state = seed >>> 0;
-  return () => {
-    state = (Math.imul(state, 1664525) + 1013904223) >>> 0;
-    return state / 0x100000000;
-  };
-}

@@ -1,9 +1,10 @@
+import { seededRandom } from '@grove/test-kit';
 import type { Block, LogPosition } from '@grove/raft';
 import { endOf, LOG_ORIGIN } from './block-codec';
 import { JournaledStore } from './journaled-store';
 import { firstIndexOf, RECORDS_END, RECORDS_START } from './log-keys';
 import { LogStore, type OpenedLog } from './log-store';
-import { blocksAfter, CLUSTER, CONFIG, crash, finish, formattedMachine, seededRandom, tryOpen, type Formed } from './log-store.testkit';
+import { blocksAfter, CLUSTER, CONFIG, crash, finish, formattedMachine, tryOpen, type Formed } from './log-store.testkit';
 import type { KeyValueStore, SegmentDirectory } from './ports';
 import { SegmentedStore } from './segmented-store';
 import { MemoryKeyValueStore } from './testing/memory-key-value-store';

@@ -1,5 +1,6 @@
+import { seededRandom } from '@grove/test-kit';
 import type { SnapshotMeta } from '@grove/raft';
-import { CONFIG, finish, makeMachine, seededRandom, type Machine } from './log-store.testkit';
+import { CONFIG, finish, makeMachine, type Machine } from './log-store.testkit';
 import { openChunk, sealChunk } from './snapshot-codec';
 import { chunkKey, metaKey } from './snapshot-keys';
 import { SnapshotStore, type SnapshotStoreOptions } from './snapshot-store';

@@ -1,9 +1,10 @@
+import { SeededRandom } from '@grove/test-kit';
 import type { Acl, MultiPart, Operation } from '@grove/wire';
 import { FEATURE_LEVEL_NEWEST } from './feature-level';
 import { SnapshotFormat } from './snapshot/snapshot-format';
 import { NO_DATA, ReferenceTree } from './testing/reference-tree';
 import type { ReferenceWrite } from './testing/reference-tree';
-import { SeededRandom, TEST_LIMITS, TreeDriver, loadSnapshot } from './testing/tree-driver';
+import { TEST_LIMITS, TreeDriver, loadSnapshot } from './testing/tree-driver';
 import type { Tree } from './tree';
 import type { ReapableZnode, SnapshotCursor } from './types';
 
@@ -55,7 +56,7 @@ class Comparison {
       this.sessions.push(id);
       this.generations.set(id, 1);
     } else if (dice < 7) {
-      const id = random.of(this.sessions);
+      const id = random.pick(this.sessions);
       const applied = driver.attach(id);
       expect(applied.code).toBe(reference.sessions.has(id) ? 0 : -112);
       reference.attach(id);
@@ -71,13 +72,13 @@ class Comparison {
       this.seenReapable = driver.reapable(1 + random.below(3));
       expect(this.seenReapable.map(({ path }) => path).sort()).toEqual(reference.reapable(driver.timeMs).sort());
     } else if (dice < 15) {
-      const ids = [random.of(this.sessions), random.of(this.sessions)];
+      const ids = [random.pick(this.sessions), random.pick(this.sessions)];
       // Simulate sessions that attached after the expiry decision.
       const generations = ids.map((id) => (reference.sessions.get(id)?.generation ?? 1) - (random.below(3) === 0 ? 1 : 0));
       driver.expireAsOf(ids, generations);
       reference.expire(driver.zxid, driver.timeMs, ids, generations);
     } else {
-      const write = dice < 21 && this.writes.length > 0 ? random.of(this.writes) : this.newWrite();
+      const write = dice < 21 && this.writes.length > 0 ? random.pick(this.writes) : this.newWrite();
       this.writes.push(write);
       const applied = driver.write(write.operation, write);
       const expected = reference.write(driver.zxid, driver.timeMs, write);
@@ -131,7 +132,7 @@ class Comparison {
     if (random.below(4) === 0) {
       return { sessionId: 0, generation: 0, sequence: 0, acknowledgedSequence: 0, operation: this.operation() };
     }
-    const sessionId = random.of(this.sessions);
+    const sessionId = random.pick(this.sessions);
     const last = this.lastSequences.get(sessionId) ?? 0;
     const sequence = random.below(10) === 0 ? 0 : last + 1 + (random.below(20) === 0 ? 1 : 0);
     if (sequence === last + 1) this.lastSequences.set(sessionId, sequence);
@@ -158,11 +159,11 @@ class Comparison {
     const dice = random.below(inMulti ? 110 : 85);
     const version = random.below(3) === 0 ? random.below(4) - 1 : null;
     if (dice < 40) {
-      const kind = random.of(['ephemeral', 'persistent', 'persistent', 'container', 'ttl'] as const);
+      const kind = random.pick(['ephemeral', 'persistent', 'persistent', 'container', 'ttl'] as const);
       const parents = random.below(4) === 0;
-      const path = this.path(false) + (parents ? random.of(['', '/a', '/cc/b/é']) : '');
+      const path = this.path(false) + (parents ? random.pick(['', '/a', '/cc/b/é']) : '');
       // Occasionally use a TTL that does not match the kind.
-      const ttlMs = (kind === 'ttl') !== (random.below(40) === 0) ? random.of([1, 30, 500, 2 ** 40 - 1]) : random.of([0, 0, 2 ** 40]);
+      const ttlMs = (kind === 'ttl') !== (random.below(40) === 0) ? random.pick([1, 30, 500, 2 ** 40 - 1]) : random.pick([0, 0, 2 ** 40]);
       const acl = random.below(20) === 0 ? { acl: [{ ...EVERYBODY, rights: 0 }, EVERYBODY] } : {};
       return { type: 'create', path, ...this.data(), kind, sequential: random.below(4) === 0, ttlMs, parents, ...acl };
     }
@@ -170,13 +171,13 @@ class Comparison {
     if (dice < 85) return { type: 'setData', path: this.path(true), ...this.data(), version };
     if (dice < 95) return { type: 'check', path: this.path(true), version };
     if (dice < 100) return { type: 'checkNotExists', path: this.path(random.below(4) === 0) };
-    return { type: random.of(['exists', 'getData', 'getChildren'] as const), path: this.path(true) };
+    return { type: random.pick(['exists', 'getData', 'getChildren'] as const), path: this.path(true) };
   }
 
   /** Returns random data. Sometimes requests null data, and rarely both null data and bytes. */
   private data(): { readonly data: Uint8Array; readonly noData?: true } {
     const { random } = this;
-    const length = random.of([0, 1, 3, 4, 15, 16, 17, 100, 600, 999, 1000, 1001]);
+    const length = random.pick([0, 1, 3, 4, 15, 16, 17, 100, 600, 999, 1000, 1001]);
     const data = new Uint8Array(length).fill(random.below(256));
     if (random.below(5) > 0) return { data };
     return { data: random.below(10) === 0 ? data : new Uint8Array(0), noData: true };
@@ -185,10 +186,10 @@ class Comparison {
   /** Returns a random path, usually an existing one or a child of one. */
   private path(existing: boolean): string {
     const { random } = this;
-    if (random.below(40) === 0) return random.of(['', 'a', '/a//b', '/a/', '/a/.', '/\u0001', '/😀', '/zookeeper/config']);
-    const parent = random.of([...this.reference.znodes.keys()]);
+    if (random.below(40) === 0) return random.pick(['', 'a', '/a//b', '/a/', '/a/.', '/\u0001', '/😀', '/zookeeper/config']);
+    const parent = random.pick([...this.reference.znodes.keys()]);
     if (existing && random.below(6) > 0) return parent;
-    return `${parent === '/' ? '' : parent}/${random.of(NAMES)}`;
+    return `${parent === '/' ? '' : parent}/${random.pick(NAMES)}`;
   }
 }
 

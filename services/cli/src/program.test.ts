@@ -21,7 +21,7 @@ afterEach(() => {
 const grove = (args: readonly string[], options?: RunOptions): Promise<RunResult> => made.run(args, options);
 
 test('--version prints the package version', async () => {
-  const { version } = JSON.parse(readFileSync(join(__dirname, '..', 'package.json'), 'utf8')) as { version: string };
+  const { version } = JSON.parse(readFileSync(join(__dirname, '..', '..', '..', 'package.json'), 'utf8')) as { version: string };
   expect(await grove(['--version'])).toEqual(ok(`${version}\n`));
 });
 

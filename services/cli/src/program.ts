@@ -1,4 +1,4 @@
-import { startAtTerminal, startUsage } from '@grove/local';
+import { startAtTerminal, startUsage } from '@grove/local-cluster';
 import { Command, CommanderError } from 'commander';
 import { addAccessCommands } from './commands/access-commands';
 import { addAclCommands } from './commands/acl-commands';

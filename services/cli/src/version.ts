@@ -1,12 +1,12 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-/** Returns the version in the nearest package.json above this file. This works in both the repository and the published package. */
+/** Returns the version in Grove's root package.json, in a clone or an installed package. */
 export function version(): string {
-  for (let folder = __dirname; ; folder = dirname(folder)) {
-    const file = join(folder, 'package.json');
-    const found = existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as { readonly version?: string }).version : undefined;
-    if (found !== undefined) return found;
-    if (folder === dirname(folder)) return 'unknown';
+  for (let directory = __dirname; directory !== dirname(directory); directory = dirname(directory)) {
+    const file = join(directory, 'package.json');
+    const manifest = (existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : {}) as { readonly name?: string; readonly version?: string };
+    if (manifest.name?.startsWith('@grove/') !== true && manifest.version !== undefined) return manifest.version;
   }
+  return 'unknown';
 }

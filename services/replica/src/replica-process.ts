@@ -66,7 +66,7 @@ export function runReplica(deps: Omit<ReplicaDeps, 'exit'>): void {
 
 function onReady(): void {
   inlineMore();
-  // A supervisor with an IPC channel (packages/local) waits for this message.
+  // A supervisor with an IPC channel (packages/local-cluster) waits for this message.
   if (process.connected) process.send?.('ready');
 }
 

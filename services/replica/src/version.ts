@@ -1,12 +1,14 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 
-/** The software version from package.json, which is one level above both `src` and `dist`. */
+/** The version in Grove's root package.json, in a clone or an installed package. */
 export const version: string = readVersion();
 
 function readVersion(): string {
-  const content: unknown = JSON.parse(readFileSync(join(__dirname, '..', 'package.json'), 'utf8'));
-  const value = typeof content === 'object' && content !== null && 'version' in content ? content.version : null;
-  if (typeof value !== 'string') throw new Error('package.json has no version');
-  return value;
+  for (let directory = __dirname; directory !== dirname(directory); directory = dirname(directory)) {
+    const file = join(directory, 'package.json');
+    const manifest = (existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : {}) as { readonly name?: string; readonly version?: string };
+    if (manifest.name?.startsWith('@grove/') !== true && manifest.version !== undefined) return manifest.version;
+  }
+  return 'unknown';
 }

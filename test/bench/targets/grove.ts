@@ -8,7 +8,7 @@ import { hangDisk, shimOf } from './shim';
 import { SERVERS, hostOf, type Target, type TargetName, type TlsFiles } from './target';
 
 const METRICS_MS = 2_000;
-const TURN_METER = join(repositoryRoot, 'test', 'dist', 'bench', 'targets', 'turn-meter.js');
+const EVENT_LOOP_METER = join(repositoryRoot, 'test', 'dist', 'bench', 'targets', 'event-loop-meter.js');
 
 /** Grove with its defaults. */
 export const grove: Target = groveBy('grove');
@@ -25,7 +25,7 @@ export const baseline: Target = {
   missing: () =>
     BASELINE_CHECKOUT !== '' && existsSync(BASELINE_PROGRAM)
       ? null
-      : 'set GROVE_BENCH_BASELINE to another checkout of Grove, and run `node .config/setup.mjs` there',
+      : 'set GROVE_BENCH_BASELINE to another checkout of Grove, and run `node .config/scripts/setup.mjs` there',
 };
 
 function tlsFlags({ cert, key }: TlsFiles): Record<string, string> {
@@ -53,7 +53,7 @@ function groveBy(name: TargetName, program = REPLICA_PROGRAM): Target {
         replicas: servers,
         nodeArgs: [
           '--require',
-          TURN_METER,
+          EVENT_LOOP_METER,
           ...(profileFolder === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${join(profileFolder, 'replicas')}`]),
         ],
         flags: snapshotEvery === undefined ? flags : { ...flags, 'snapshot-every-entries': snapshotEvery },

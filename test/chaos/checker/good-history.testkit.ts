@@ -1,5 +1,5 @@
 import { ErrorCode, Right } from '@grove/wire';
-import { SeededRandom } from '../../simulation/random';
+import { SeededRandom } from '@grove/test-kit';
 import { USERS } from '../users';
 import { plain, sequential } from '../workload';
 import { digestOf } from './credentials';

@@ -1,6 +1,6 @@
 import { closeSync, openSync, readdirSync, readFileSync, readSync, statSync, writeSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import type { SeededRandom } from '../../simulation/random';
+import type { SeededRandom } from '@grove/test-kit';
 import { follower, waitVoting, type Nemesis } from '../nemesis';
 
 /** Files that a replica reads back. Excludes RocksDB's info log, options and lock files. */

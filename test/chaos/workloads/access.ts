@@ -1,5 +1,5 @@
 import { Right } from '@grove/wire';
-import type { SeededRandom } from '../../simulation/random';
+import type { SeededRandom } from '@grove/test-kit';
 import { digestOf } from '../checker/credentials';
 import type { WorkloadClient } from '../recorded-client';
 import { USERS } from '../users';

@@ -1,4 +1,4 @@
-import type { SeededRandom } from '../../simulation/random';
+import type { SeededRandom } from '@grove/test-kit';
 import type { WorkloadClient } from '../recorded-client';
 import { plain, type Workload } from '../workload';
 

@@ -1,7 +1,7 @@
 import { encodeLogin } from '@grove/tree';
 import { EntryKind, POLICY_ACL, POLICY_PATH, encodeOperation, encodePolicy, rightNames } from '@grove/wire';
 import type { AccessPolicy, AccessRule, Operation } from '@grove/wire';
-import type { SeededRandom } from '../../simulation/random';
+import type { SeededRandom } from '@grove/test-kit';
 import type { LoggedEntry } from './entry-bytes';
 
 const USER = { name: 'alice', id: '0123456789abcdef', password: `$scrypt$ln=15,r=8,p=3$${'A'.repeat(22)}$${'A'.repeat(43)}` };

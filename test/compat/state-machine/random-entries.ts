@@ -13,8 +13,8 @@ import {
   type Operation,
 } from '@grove/wire';
 import { Feature, type TreeApi } from '@grove/tree';
-import type { SeededRandom } from '../../simulation/random';
-import { Workload, USERS, digestOf } from '../../simulation/workload';
+import type { SeededRandom } from '@grove/test-kit';
+import { Workload, USERS, digestOf } from '../../simulation/clients/workload';
 import { randomLogin, randomPolicyWrite } from './access-entries';
 import { encodeWithNoData, type LoggedEntry, type LoggedOrigin } from './entry-bytes';
 

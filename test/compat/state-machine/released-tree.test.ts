@@ -1,7 +1,7 @@
 import * as treeNow from '@grove/tree';
 import type { ChangeRecord, Outcome, SnapshotCursor, TreeApi, TreeOptions } from '@grove/tree';
 import * as wireNow from '@grove/wire';
-import { SeededRandom } from '../../simulation/random';
+import { SeededRandom } from '@grove/test-kit';
 import { RELEASES, ReleasedFile, releasedProgram } from '../release';
 import { encodeBlock } from './entry-bytes';
 import { RandomEntries, type RandomEntry } from './random-entries';

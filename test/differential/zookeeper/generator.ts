@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { SeededRandom } from '../../fuzz/seeded-random';
+import { SeededRandom } from '@grove/test-kit';
 import type { Item } from './raw-session';
 import type { Acl, Create, CreateMode, MultiPart, MultiReadPart, Operation, Step, WatchLists } from './operation';
 

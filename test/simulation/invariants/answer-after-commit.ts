@@ -1,4 +1,4 @@
-import type { DurableLog } from '../durable-log';
+import type { DurableLog } from '../environment/durable-log';
 import type { Report } from '../violation';
 
 export interface RespondingReplica {

@@ -1,5 +1,5 @@
 import { BlockBodyReader } from '@grove/wire';
-import { bodyOfBlock, type DurableBlock } from '../durable-log';
+import { bodyOfBlock, type DurableBlock } from '../environment/durable-log';
 import type { Report } from '../violation';
 
 /** Allows for the drift of correct clocks and for the skew within which clocks are considered to agree. */

@@ -1,4 +1,4 @@
-import type { DurableBlock, DurableLog } from '../durable-log';
+import type { DurableBlock, DurableLog } from '../environment/durable-log';
 import type { Report } from '../violation';
 
 /**

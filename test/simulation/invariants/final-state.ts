@@ -1,7 +1,7 @@
 import type { EngineApi } from '@grove/engine';
 import { encodeOperation } from '@grove/wire';
 import type { Operation, OperationResult } from '@grove/wire';
-import { decodeAnswer } from '../unary-response';
+import { decodeAnswer } from '../clients/unary-response';
 import type { ReplayResult } from '../replay';
 import type { Report } from '../violation';
 import { sameValue, show } from './same-value';

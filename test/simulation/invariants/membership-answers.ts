@@ -1,8 +1,8 @@
 import { completed, type ClusterConfig } from '@grove/raft';
 import { decodeConfig } from '@grove/storage';
 import { ErrorCode, type ClusterMember, type MembershipChange } from '@grove/wire';
-import { bodyOfBlock, type DurableBlock } from '../durable-log';
-import type { MembershipRequestRecord } from '../membership-requests';
+import { bodyOfBlock, type DurableBlock } from '../environment/durable-log';
+import type { MembershipRequestRecord } from '../faults/membership-requests';
 import type { Report } from '../violation';
 
 export interface Version {

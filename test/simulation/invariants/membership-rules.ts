@@ -1,6 +1,6 @@
 import type { ClusterConfig, Raft } from '@grove/raft';
 import { decodeConfig } from '@grove/storage';
-import { bodyOfBlock, type DurableBlock, type DurableLog } from '../durable-log';
+import { bodyOfBlock, type DurableBlock, type DurableLog } from '../environment/durable-log';
 import type { Report } from '../violation';
 
 const INVARIANT = 'membership rules';

@@ -1,5 +1,5 @@
 import type { EngineApi, EngineOptions } from '@grove/engine';
-import type { DurableLog } from '../durable-log';
+import type { DurableLog } from '../environment/durable-log';
 import type { Report } from '../violation';
 
 /**

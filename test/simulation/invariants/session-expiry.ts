@@ -1,5 +1,5 @@
 import { EntryKind, decodeSessionAttached, decodeSessionOpened, decodeSessionsExpired, visitBlockBody } from '@grove/wire';
-import { bodyOfBlock, type DurableBlock } from '../durable-log';
+import { bodyOfBlock, type DurableBlock } from '../environment/durable-log';
 import type { Report } from '../violation';
 
 /** Allowance for reporting activity to the leader, one round trip, one delayed message, and committing the expiry. */

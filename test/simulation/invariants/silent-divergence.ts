@@ -1,5 +1,5 @@
 import type { EngineApi } from '@grove/engine';
-import type { ReplicaProcess } from '../simulated-replica';
+import type { ReplicaProcess } from '../environment/simulated-replica';
 import type { Report } from '../violation';
 
 /** Access to a field of the replicated state that clients cannot see but the digest covers. */

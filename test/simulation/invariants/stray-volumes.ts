@@ -1,4 +1,4 @@
-import type { DurableBlock } from '../durable-log';
+import type { DurableBlock } from '../environment/durable-log';
 import type { Report } from '../violation';
 import { versionsIn } from './membership-answers';
 

@@ -4,7 +4,7 @@ import type { ReferenceChange } from '@grove/tree/dist/testing/reference-tree';
 import type { History, ObservedEvent, SessionEntry, SessionRecord, WatchName } from '../history';
 import type { ReplayResult } from '../replay';
 import type { Report } from '../violation';
-import { PERSISTENT_WATCH_ROOT, RECURSIVE_WATCH_ROOT } from '../workload';
+import { PERSISTENT_WATCH_ROOT, RECURSIVE_WATCH_ROOT } from '../clients/workload';
 import { checkEventValues, type RequestedValues } from './event-values';
 import { KINDS_OF, oneShotOf } from './watch-requests';
 

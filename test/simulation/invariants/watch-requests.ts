@@ -1,7 +1,7 @@
 import { ErrorCode, type WatcherType } from '@grove/wire';
 import type { History, SessionRecord, WatchName } from '../history';
 import type { Report } from '../violation';
-import { PERSISTENT_WATCH_ROOT, RECURSIVE_WATCH_ROOT } from '../workload';
+import { PERSISTENT_WATCH_ROOT, RECURSIVE_WATCH_ROOT } from '../clients/workload';
 
 /** The kinds of watch that each watcher type matches. */
 export const KINDS_OF: Readonly<Record<WatcherType, readonly WatchName[]>> = {

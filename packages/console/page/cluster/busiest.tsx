@@ -1,5 +1,5 @@
 import type { ComponentChildren, JSX } from 'preact';
-import type { Rate, TrafficRates } from '../../src/diagnosis';
+import type { Rate, TrafficRates } from '@grove/diagnosis';
 import { PathLink } from '../components';
 import { hashOf } from '../route';
 import { rateText } from './rate-format';

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import { isResponding, type ClusterOverview } from '../../src/diagnosis';
+import { isResponding, type ClusterOverview } from '@grove/diagnosis';
 import { ErrorNote } from '../components';
 import { Busiest } from './busiest';
 import { Charts } from './charts';

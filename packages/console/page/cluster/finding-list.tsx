@@ -1,5 +1,5 @@
 import { Fragment, type JSX } from 'preact';
-import type { ClusterFinding } from '../../src/diagnosis';
+import type { ClusterFinding } from '@grove/diagnosis';
 
 const severityWords = { problem: 'Problem', warning: 'Warning', note: 'Note' } as const;
 

@@ -1,5 +1,5 @@
 import type { ClusterMember, ReplicaStatus } from '@grove/wire';
-import { overviewOf, type ProbedReplica, type ProbeFailure } from '../../src/diagnosis';
+import { overviewOf, type ProbedReplica, type ProbeFailure } from '@grove/diagnosis';
 import { examinationOf } from './examination-json';
 import { memberState } from './member-state';
 

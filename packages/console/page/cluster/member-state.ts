@@ -1,5 +1,5 @@
 import type { ClusterMember } from '@grove/wire';
-import type { ProbedReplica } from '../../src/diagnosis';
+import type { ProbedReplica } from '@grove/diagnosis';
 import { duration } from '../human';
 import type { ClusterPoll } from './use-cluster';
 

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import type { ClusterMember } from '@grove/wire';
-import type { ProbedReplica } from '../../src/diagnosis';
+import type { ProbedReplica } from '@grove/diagnosis';
 import { duration, formatCount } from '../human';
 import { Bytes } from '../components';
 import { memberState } from './member-state';

@@ -1,5 +1,5 @@
 import type { ClusterMember } from '@grove/wire';
-import type { ProbeFailure } from '../../src/diagnosis';
+import type { ProbeFailure } from '@grove/diagnosis';
 import { CallError, call } from '../calls';
 import { memberOf, type MemberJson } from './examination-json';
 

@@ -1,4 +1,4 @@
-import { roundedRate } from '../../src/diagnosis';
+import { roundedRate } from '@grove/diagnosis';
 import { formatCount } from '../human';
 
 export function rateText(perSecond: number): string {

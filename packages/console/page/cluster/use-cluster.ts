@@ -1,6 +1,6 @@
 import { useRef, useState } from 'preact/hooks';
-import { laggingReplicas, highestCommitIndex, isResponding, diagnoseCluster, overviewOf } from '../../src/diagnosis';
-import type { ProbedReplica, ClusterFinding, ClusterOverview } from '../../src/diagnosis';
+import { laggingReplicas, highestCommitIndex, isResponding, diagnoseCluster, overviewOf } from '@grove/diagnosis';
+import type { ProbedReplica, ClusterFinding, ClusterOverview } from '@grove/diagnosis';
 import { ActivityLog, type Activity } from './activity';
 import { queryReplica, clusterMembers } from './query-replicas';
 import { examinationOf, statusOf, type ExaminationJson, type StatusJson } from './examination-json';

@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import { trafficRates, type TrafficRates } from '../../src/diagnosis';
+import { trafficRates, type TrafficRates } from '@grove/diagnosis';
 import { queryReplicas } from './query-replicas';
 import { trafficOf, type TrafficJson } from './examination-json';
 import { usePolling } from './use-polling';

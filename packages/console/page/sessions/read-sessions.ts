@@ -1,5 +1,5 @@
-import { addSession, type KnownSession } from '../../src/diagnosis';
-import type { ProbeFailure } from '../../src/diagnosis';
+import { addSession, type KnownSession } from '@grove/diagnosis';
+import type { ProbeFailure } from '@grove/diagnosis';
 import { queryReplica, clusterMembers } from '../cluster/query-replicas';
 import { sessionOf, type SessionJson } from '../cluster/examination-json';
 

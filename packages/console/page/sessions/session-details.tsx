@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
 import type { JSX } from 'preact';
-import type { KnownSession } from '../../src/diagnosis';
+import type { KnownSession } from '@grove/diagnosis';
 import { isLockNode } from '../locks/locks-among';
 import { SuperuserNote } from '../cluster/superuser-note';
 import { usePolling } from '../cluster/use-polling';

@@ -1,4 +1,4 @@
-import type { KnownSession } from '../../src/diagnosis';
+import type { KnownSession } from '@grove/diagnosis';
 import { selectSessions, type Sorting } from './session-order';
 
 const session = (sessionId: number, address: string, changes: Partial<KnownSession> = {}): KnownSession => ({

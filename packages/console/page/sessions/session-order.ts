@@ -1,4 +1,4 @@
-import type { KnownSession } from '../../src/diagnosis';
+import type { KnownSession } from '@grove/diagnosis';
 
 export const sortings = ['session', 'address', 'replica', 'silent', 'owns'] as const;
 export type Sorting = (typeof sortings)[number];

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import type { KnownSession } from '../../src/diagnosis';
+import type { KnownSession } from '@grove/diagnosis';
 import { formatCount } from '../human';
 import { hashOf } from '../route';
 import { shortPath } from '../locks/short-path';

@@ -1,3 +1,4 @@
+import { SeededRandom } from '@grove/test-kit';
 import { MemoryJournalFile, MemoryKeyValueStore, MemoryTailMarkerFile } from '@grove/storage';
 import {
   ErrorCode,
@@ -270,7 +271,7 @@ export class TestCluster {
   readonly work: ClientWork = { frames: 0, events: 0 };
   /** Additional processes that use an existing replica's ID. */
   private readonly duplicates: TestReplica[] = [];
-  private seed: number;
+  private readonly generator: SeededRandom;
   private readonly cut = new Set<string>();
   /** Messages held back until they are released. */
   private slow: { readonly channel: PeerChannel; readonly from: number; readonly held: (() => void)[] } | null = null;
@@ -280,16 +281,12 @@ export class TestCluster {
     private readonly overrides: Partial<EngineOptions> = {},
     seed = 1,
   ) {
-    this.seed = seed;
+    this.generator = new SeededRandom(seed);
     this.replicas = Array.from({ length: size }, (_, at) => new TestReplica(this, at + 1));
   }
 
-  /** Seeded pseudo-random generator (mulberry32), which makes runs reproducible. */
   random(): number {
-    this.seed = (this.seed + 0x6d2b79f5) | 0;
-    let mixed = Math.imul(this.seed ^ (this.seed >>> 15), 1 | this.seed);
-    mixed = (mixed + Math.imul(mixed ^ (mixed >>> 7), 61 | mixed)) ^ mixed;
-    return ((mixed ^ (mixed >>> 14)) >>> 0) / 4294967296;
+    return this.generator.next();
   }
 
   options(replica: number, overrides = this.replica(replica).overrides): EngineOptions {

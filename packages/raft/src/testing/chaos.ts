@@ -1,8 +1,9 @@
+import { seededRandom } from '@grove/test-kit';
 import type { Block, ClusterConfig, Effect, Input, Message, RaftOptions, ReplicaId } from '../types';
 import { stepTowards } from '../joint';
 import { configOfIds, member } from './cluster';
 import { emptyDisk, TestReplica, writeToDisk, type TestDisk, type TestHost, type TestMessage } from './replica';
-import { seededRandom, textBytes } from './sealer';
+import { textBytes } from './sealer';
 
 export interface ChaosSettings {
   readonly seed: number;

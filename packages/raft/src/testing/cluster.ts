@@ -1,6 +1,7 @@
+import { seededRandom } from '@grove/test-kit';
 import type { Block, ClusterConfig, Effect, Input, Member, Message, RaftOptions, ReplicaId } from '../types';
 import { emptyDisk, TestReplica, type TestDisk, type TestHost, type TestMessage } from './replica';
-import { seededRandom, textBytes } from './sealer';
+import { textBytes } from './sealer';
 
 export function member(id: ReplicaId, voter = true, incarnation = `volume-${id}`): Member {
   return { id, incarnation, voter, peerAddress: `host-${id}:7410`, clientAddress: `host-${id}:7420` };

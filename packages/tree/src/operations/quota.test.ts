@@ -1,9 +1,10 @@
+import { SeededRandom } from '@grove/test-kit';
 import { ErrorCode } from '@grove/wire';
 import type { Operation, Quota } from '@grove/wire';
 import { Feature } from '../feature-level';
 import { ZnodeColumns } from '../memory/znode-columns';
 import { QuotaTable } from '../state/quota-table';
-import { loadSnapshot, SeededRandom, TreeDriver } from '../testing/tree-driver';
+import { loadSnapshot, TreeDriver } from '../testing/tree-driver';
 
 const NONE: Quota = { countHard: -1, countSoft: -1, bytesHard: -1, bytesSoft: -1 };
 const bytes = (length: number): Uint8Array => new Uint8Array(length).fill(120);
@@ -313,16 +314,16 @@ describe('quotas', () => {
       const random = new SeededRandom(seed);
       const driver = new TreeDriver();
       const sessions = [driver.open(), driver.open()];
-      const path = (): string => `/${random.of(['a', 'b', 'ab'])}${random.of(['', '/c', '/c/d', '/e'])}`;
+      const path = (): string => `/${random.pick(['a', 'b', 'ab'])}${random.pick(['', '/c', '/c/d', '/e'])}`;
       const part = (): unknown =>
-        random.of([create(path(), random.below(9)), data(path(), random.below(9)), remove(path()), data(path(), 0)]);
+        random.pick([create(path(), random.below(9)), data(path(), random.below(9)), remove(path()), data(path(), 0)]);
       for (let step = 0; step < 300; step += 1) {
         const choice = random.below(12);
         if (choice === 0) driver.write(limit(path(), { countHard: random.below(6), bytesHard: random.below(30) - 1 }));
         else if (choice === 1) driver.write(lift(path()));
         else if (choice === 2) driver.write({ type: 'delete', path: path(), version: null, subtree: true });
         else if (choice === 3) driver.create(path(), { parents: true, data: bytes(4) });
-        else if (choice === 4) driver.create(path(), { kind: 'ephemeral', data: bytes(3) }, { sessionId: random.of(sessions) });
+        else if (choice === 4) driver.create(path(), { kind: 'ephemeral', data: bytes(3) }, { sessionId: random.pick(sessions) });
         else if (choice === 5 && step % 50 === 5) {
           driver.expire(sessions.splice(0, 1)[0] ?? 0);
           sessions.push(driver.open());

@@ -1,7 +1,8 @@
+import { SeededRandom } from '@grove/test-kit';
 import { ErrorCode, POLICY_ACL, POLICY_PATH, encodePolicy, encodeUtf8, errorName, rightNames } from '@grove/wire';
 import type { AccessPolicy, AccessRule, Operation } from '@grove/wire';
 import { encodeLogin } from '../state/login';
-import { SeededRandom, TEST_LIMITS, TreeDriver, loadSnapshot } from '../testing/tree-driver';
+import { TEST_LIMITS, TreeDriver, loadSnapshot } from '../testing/tree-driver';
 import { Tree } from '../tree';
 
 const LIMITS = { ...TEST_LIMITS, maxDataBytes: 1 << 20 };
@@ -141,9 +142,9 @@ test.each(Array.from({ length: 25 }, (_, seed) => seed))(
   (seed) => {
     const random = new SeededRandom(seed);
     const rules: AccessRule[] = [
-      { path: seed % 2 === 0 ? '/' : random.of(NAMES), who: 'auth:', allow: rightNames },
-      ...[1, 2].map(() => ({ path: random.of(PATHS), who, allow: ['read'] as const })),
-      ...[1, 2, 3].map(() => ({ path: random.of(PATHS), who, deny: rightNames })),
+      { path: seed % 2 === 0 ? '/' : random.pick(NAMES), who: 'auth:', allow: rightNames },
+      ...[1, 2].map(() => ({ path: random.pick(PATHS), who, allow: ['read'] as const })),
+      ...[1, 2, 3].map(() => ({ path: random.pick(PATHS), who, deny: rightNames })),
     ];
     const mayRead = (path: string): boolean =>
       rules.some((rule) => covers(rule.path, path)) && !rules.some((rule) => rule.deny && covers(rule.path, path));

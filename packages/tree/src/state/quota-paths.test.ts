@@ -1,4 +1,4 @@
-import { SeededRandom } from '../testing/tree-driver';
+import { SeededRandom } from '@grove/test-kit';
 import { QuotaPaths } from './quota-paths';
 import { isWithin } from './quota-znodes';
 
@@ -8,8 +8,8 @@ test('hasAboveOrBelow agrees with a linear search of all paths', () => {
   const [paths, known] = [new QuotaPaths(), new Set<string>()];
   let above = 0;
   for (let step = 0; step < 1_000; step += 1) {
-    const path = random.of(all);
-    if (random.of([true, false])) {
+    const path = random.pick(all);
+    if (random.pick([true, false])) {
       paths.add(path);
       known.add(path);
     } else {

@@ -1,8 +1,9 @@
+import { SeededRandom } from '@grove/test-kit';
 import { ErrorCode } from '@grove/wire';
 import type { CreateOperation, MultiPart, Operation, Quota } from '@grove/wire';
 import { utf8Bytes } from '../memory/utf8';
 import { ReferenceTree } from '../testing/reference-tree';
-import { loadSnapshot, SeededRandom, TEST_LIMITS, TreeDriver } from '../testing/tree-driver';
+import { loadSnapshot, TEST_LIMITS, TreeDriver } from '../testing/tree-driver';
 import { limitsOf, limitsText, quotaZnodeOf } from './quota-znodes';
 
 const NONE: Quota = { countHard: -1, countSoft: -1, bytesHard: -1, bytesSoft: -1 };
@@ -300,11 +301,11 @@ describe('setQuota and removeQuota', () => {
 
 /** Returns a random quota operation or a direct write to a quota znode. */
 function operation(random: SeededRandom): Operation {
-  const top = (): string => random.of(['/a', '/a/b', '/c', '/']);
+  const top = (): string => random.pick(['/a', '/a/b', '/c', '/']);
   const znode = (): string =>
-    `/zookeeper/quota${top()}/${random.of(['zookeeper_limits', 'zookeeper_limits', 'zookeeper_stats', 'x'])}`.replace('//', '/');
-  const text = (): string => random.of([hard(random.below(7)), `count=1,bytes=${random.below(40)}`, 'byteHardLimit=12', '', 'what?']);
-  const path = (): string => `${random.of(['/a', '/a/b', '/c'])}${random.of(['', '/d', '/e'])}`;
+    `/zookeeper/quota${top()}/${random.pick(['zookeeper_limits', 'zookeeper_limits', 'zookeeper_stats', 'x'])}`.replace('//', '/');
+  const text = (): string => random.pick([hard(random.below(7)), `count=1,bytes=${random.below(40)}`, 'byteHardLimit=12', '', 'what?']);
+  const path = (): string => `${random.pick(['/a', '/a/b', '/c'])}${random.pick(['', '/d', '/e'])}`;
   const part = (): MultiPart => {
     const dice = random.below(12);
     if (dice < 2) return withParents(path(), 'x'.repeat(random.below(9)));
@@ -312,7 +313,7 @@ function operation(random: SeededRandom): Operation {
     if (dice < 4) return remove(path(), true);
     if (dice < 7) return withParents(znode(), text());
     if (dice < 9) return setData(znode(), text());
-    if (dice < 10) return remove(random.below(3) === 0 ? `/zookeeper/quota${random.of(['/a', '/c'])}` : znode(), true);
+    if (dice < 10) return remove(random.below(3) === 0 ? `/zookeeper/quota${random.pick(['/a', '/c'])}` : znode(), true);
     return { type: 'getData', path: znode() };
   };
   const dice = random.below(10);

@@ -224,26 +224,3 @@ export function loadSnapshot(cursor: SnapshotCursor, first: readonly Uint8Array[
   return loader.finish(cursor.zxid, cursor.digest);
 }
 
-/** A deterministic xorshift random number generator. */
-export class SeededRandom {
-  private state: number;
-
-  constructor(seed: number) {
-    this.state = Math.imul(seed + 1, 0x9e3779b1) | 1;
-  }
-
-  below(bound: number): number {
-    let state = this.state;
-    state ^= state << 13;
-    state ^= state >>> 17;
-    state ^= state << 5;
-    this.state = state;
-    return (state >>> 0) % bound;
-  }
-
-  of<T>(items: readonly T[]): T {
-    const item = items[this.below(items.length)];
-    if (item === undefined) throw new RangeError('cannot choose from an empty array');
-    return item;
-  }
-}

@@ -1,21 +1,12 @@
+import { seededRandom } from '@grove/test-kit';
 import type { Acl, Identity, Operation, OperationResult, ReadPart, ReadPartSuccess, Stat, AddWatchOperation, WatcherType } from '../index';
 
 const kinds = ['persistent', 'ephemeral', 'container', 'ttl'] as const;
 
-/** A seeded generator (mulberry32), so that failures are reproducible. */
-function newRandom(seed: number): () => number {
-  let state = seed;
-  return () => {
-    state = (state + 0x6d2b79f5) | 0;
-    let mixed = Math.imul(state ^ (state >>> 15), 1 | state);
-    mixed = (mixed + Math.imul(mixed ^ (mixed >>> 7), 61 | mixed)) ^ mixed;
-    return ((mixed ^ (mixed >>> 14)) >>> 0) / 4294967296;
-  };
-}
 
 /** Generates one of each operation and result, using boundary values for their fields. */
 export function randomValues(seed: number) {
-  const random = newRandom(seed);
+  const random = seededRandom(seed);
   const below = (limit: number): number => Math.floor(random() * limit);
   const pick = <T>(values: readonly T[], fallback: T): T => values[below(values.length)] ?? fallback;
   const id = (): number => pick([0, 1, 127, 128, 2 ** 31, 2 ** 32, Number.MAX_SAFE_INTEGER, below(2 ** 40)], 0);

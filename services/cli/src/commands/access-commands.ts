@@ -1,8 +1,8 @@
 import { Argument, type Command } from 'commander';
 import type { Handler, ToAction } from './declaration';
-import { applyPolicy, closeAccess, initAccess, removePolicy, setAnonymous, showPolicy } from '../verbs/access-policy';
-import { addToRole, deny, grant, removeFromRole, revoke } from '../verbs/access-rules';
-import { addUser, removeUser, setPassword } from '../verbs/access-users';
+import { applyPolicy, closeAccess, initAccess, removePolicy, setAnonymous, showPolicy } from '../actions/access-policy';
+import { addToRole, deny, grant, removeFromRole, revoke } from '../actions/access-rules';
+import { addUser, removeUser, setPassword } from '../actions/access-users';
 
 /** Declares `grove access` and its subcommands. */
 

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { getAcl, setAcl, whoAmI } from '../verbs/acl';
+import { getAcl, setAcl, whoAmI } from '../actions/acl';
 import { parseInteger } from './declaration';
 import type { ToAction } from './declaration';
 

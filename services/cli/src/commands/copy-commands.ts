@@ -2,10 +2,10 @@ import type { Command, Option } from 'commander';
 import type { Context } from '../client/context';
 import { usageError } from '../errors/cli-error';
 import { DATA_FILE } from '../files/file-kind';
-import { exportDirectory } from '../verbs/export';
-import { importDirectory } from '../verbs/import';
-import { exportToZooKeeper, importFromZooKeeper } from '../verbs/mirror';
-import type { MirrorCommandOptions } from '../verbs/mirror';
+import { exportDirectory } from '../actions/export';
+import { importDirectory } from '../actions/import';
+import { exportToZooKeeper, importFromZooKeeper } from '../actions/mirror';
+import type { MirrorCommandOptions } from '../actions/mirror';
 import type { Environment, ToAction } from './declaration';
 import { credentialsOption } from './global-options';
 

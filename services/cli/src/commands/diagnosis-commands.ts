@@ -1,11 +1,11 @@
 import { InvalidArgumentError, type Command } from 'commander';
 import type { ToAction } from './declaration';
-import { check } from '../verbs/check';
-import { leader, transferLeader } from '../verbs/leader';
-import { FENCING_WARNING, closeSession } from '../verbs/session-close';
-import { sessions } from '../verbs/sessions';
-import { status } from '../verbs/status';
-import { top } from '../verbs/top';
+import { check } from '../actions/check';
+import { leader, transferLeader } from '../actions/leader';
+import { FENCING_WARNING, closeSession } from '../actions/session-close';
+import { sessions } from '../actions/sessions';
+import { status } from '../actions/status';
+import { top } from '../actions/top';
 
 /** Declares `grove status`, `check`, `sessions`, `session`, `leader` and `top`. */
 

@@ -2,8 +2,8 @@ import { InvalidArgumentError } from 'commander';
 import type { Command } from 'commander';
 import { parsePositiveInteger } from './declaration';
 import type { ToAction } from './declaration';
-import { holders } from '../verbs/holders';
-import { elect, lock } from '../verbs/lock';
+import { holders } from '../actions/holders';
+import { elect, lock } from '../actions/lock';
 
 /** Declares `grove lock`, `grove elect` and `grove holders`. */
 

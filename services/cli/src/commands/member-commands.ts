@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { addMembers, demoteMembers, showMembers, moveMembers, promoteMembers, raiseLevel, removeMembers } from '../verbs/member';
+import { addMembers, demoteMembers, showMembers, moveMembers, promoteMembers, raiseLevel, removeMembers } from '../actions/member';
 import { parseInteger } from './declaration';
 import type { ToAction } from './declaration';
 

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { listQuotas, removeQuota, setQuota } from '../verbs/quota';
+import { listQuotas, removeQuota, setQuota } from '../actions/quota';
 import { parsePositiveInteger } from './declaration';
 import type { ToAction } from './declaration';
 

@@ -1,9 +1,9 @@
 import type { Command } from 'commander';
 import { parsePositiveInteger } from './declaration';
 import type { ToAction } from './declaration';
-import { inspectBackup, verifyBackup } from '../verbs/snapshot-inspect';
-import { restoreBackup } from '../verbs/snapshot-restore';
-import { saveBackup } from '../verbs/snapshot-save';
+import { inspectBackup, verifyBackup } from '../actions/snapshot-inspect';
+import { restoreBackup } from '../actions/snapshot-restore';
+import { saveBackup } from '../actions/snapshot-save';
 
 /** Declares `grove snapshot` and its subcommands. */
 

@@ -1,10 +1,10 @@
 import type { Command } from 'commander';
 import type { Context } from '../client/context';
-import { list } from '../verbs/list';
-import { multi } from '../verbs/multi';
-import { deleteAll, getAllChildrenNumber, getEphemerals } from '../verbs/subtree';
-import { watch } from '../verbs/watch';
-import { create, exists, get, remove, set, stat, sync } from '../verbs/znode';
+import { list } from '../actions/list';
+import { multi } from '../actions/multi';
+import { deleteAll, getAllChildrenNumber, getEphemerals } from '../actions/subtree';
+import { watch } from '../actions/watch';
+import { create, exists, get, remove, set, stat, sync } from '../actions/znode';
 import { aclHelp } from './acl-commands';
 import { parseInteger, parsePositiveInteger } from './declaration';
 import type { ToAction } from './declaration';

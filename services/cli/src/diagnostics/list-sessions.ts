@@ -1,6 +1,6 @@
 import { ErrorCode, GroveError, listSessions } from '@grove/client';
 import type { SessionsFilter } from '@grove/client';
-import { mergedSessions, type ProbedReplica, type KnownSession } from '@grove/console';
+import { mergedSessions, type ProbedReplica, type KnownSession } from '@grove/diagnosis';
 import type { Context } from '../client/context';
 import { probeOptions } from './probe-replicas';
 

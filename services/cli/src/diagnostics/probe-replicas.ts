@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ErrorCode, GroveError, examine, status as askStatus } from '@grove/client';
 import type { MembershipOptions } from '@grove/client';
-import type { ProbedReplica, ProbeFailure } from '@grove/console';
+import type { ProbedReplica, ProbeFailure } from '@grove/diagnosis';
 import type { Context } from '../client/context';
 import { formatError } from '../errors/cli-error';
 

@@ -1,4 +1,4 @@
-import { parseMulti } from '../verbs/multi';
+import { parseMulti } from '../actions/multi';
 
 test.each<[Record<string, unknown>, string]>([
   [{ value: 'new' }, '"value"'],

@@ -1,3 +1,4 @@
+import { SeededRandom } from '@grove/test-kit';
 import { isReconciled, nextStep, type ObservedState, type ObservedMember } from './next-step';
 
 const pod = (replica: number, votes = true): ObservedMember => ({ replica, votes, isPod: true });
@@ -28,11 +29,8 @@ it.each<[string, Partial<ObservedState>, string]>([
 
 /** Returns a seeded random number generator. */
 function randomOf(seed: number): (below: number) => number {
-  let state = seed;
-  return (below) => {
-    state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
-    return Math.floor((state / 2 ** 32) * below);
-  };
+  const random = new SeededRandom(seed);
+  return (bound) => random.below(bound);
 }
 
 /**

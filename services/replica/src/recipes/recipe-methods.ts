@@ -1,5 +1,5 @@
 import type { Clock, EngineApi } from '@grove/engine';
-import { RecipeService } from '@grove/holding';
+import { RecipeService } from '@grove/recipe-service';
 import type { Metrics } from '@grove/telemetry';
 import { ErrorCode, decodeFollowHoldersRequest, decodeHoldRequest, encodeHoldResponse } from '@grove/wire';
 import { callFailure, retryAfterMs } from '../grpc/call-failure';

@@ -1,0 +1,77 @@
+/**
+ * Bundles the replica and its dependencies into `services/replica/dist/replica.js`, the file that runs. See services/replica/DESIGN.md.
+ *
+ * Run `node .config/scripts/bundle.mjs` after compiling. It also builds the console's page (page.mjs).
+ */
+import { existsSync, readFileSync, readdirSync, realpathSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { ensurePageBuilt } from './page.mjs';
+import { repositoryRoot } from './setup.mjs';
+
+const replica = join(repositoryRoot, 'services', 'replica');
+const bundle = join(replica, 'dist', 'replica.js');
+
+/** Rebuilds the bundle if an input is newer. */
+export async function ensureBundled() {
+  if (existsSync(bundle) && statSync(bundle).mtimeMs > newestInput()) return;
+  const { build } = await import('esbuild');
+  await build({ ...bundleOptions(), entryPoints: [join(replica, 'src', 'main.ts')], outfile: bundle });
+  await restoreConstants(bundle);
+}
+
+/** Turns top-level `var` declarations back into `const`. esbuild emits `var`, which V8 loads at each use instead of inlining the value. */
+export async function restoreConstants(file) {
+  /** The `let` variables of the current source file; null for a library, which is left unchanged. */
+  let variables = null;
+  const lines = readFileSync(file, 'utf8')
+    .split('\n')
+    .map((line) => {
+      const source = /^\/\/ (\S+\.\w+)$/.exec(line)?.[1];
+      if (source !== undefined) variables = /^(packages|services)\/.*\.ts$/.test(source) ? variablesOf(source) : null;
+      const name = /^var (\w+|\{.*?\}) = /.exec(line)?.[1];
+      // esbuild appends a number to a name that two modules use.
+      const isConstant = name !== undefined && variables?.every((variable) => !name.startsWith(variable));
+      return isConstant ? line.replace('var', 'const') : line;
+    });
+  const text = lines.join('\n');
+  // Fails the build if a restored constant is assigned to.
+  await (await import('esbuild')).transform(text, { logOverride: { 'assign-to-constant': 'error' } });
+  writeFileSync(file, text);
+}
+
+function variablesOf(source) {
+  return readFileSync(join(repositoryRoot, source), 'utf8').match(/(?<=^(?:export )?let )\w+/gm) ?? [];
+}
+
+/** Returns the esbuild options shared by all bundles. */
+export function bundleOptions() {
+  return {
+    bundle: true,
+    platform: 'node',
+    target: 'node20',
+    absWorkingDir: repositoryRoot,
+    // Bundle packages from source, so that calls between modules are direct and do not go through an exports object.
+    alias: Object.fromEntries(packages().map((name) => [`@grove/${name}`, join(repositoryRoot, 'packages', name, 'src', 'index.ts')])),
+    logLevel: 'warning',
+  };
+}
+
+/** Returns the newest modification time of the inputs. Compiler output represents the sources, because they are compiled first. */
+function newestInput() {
+  const folders = [...packages().map((name) => join(repositoryRoot, 'packages', name)), replica].map((folder) => join(folder, 'dist'));
+  const files = [join(repositoryRoot, 'package-lock.json'), fileURLToPath(import.meta.url)];
+  for (const folder of folders) {
+    for (const name of readdirSync(folder, { recursive: true })) if (name.endsWith('.js')) files.push(join(folder, name));
+  }
+  return Math.max(...files.filter((file) => file !== bundle).map((file) => statSync(file).mtimeMs));
+}
+
+function packages() {
+  return readdirSync(join(repositoryRoot, 'packages')).filter((name) => existsSync(join(repositoryRoot, 'packages', name, 'package.json')));
+}
+
+if (process.argv[1] !== undefined && realpathSync(process.argv[1]) === fileURLToPath(import.meta.url)) {
+  await ensurePageBuilt();
+  await ensureBundled();
+}

@@ -1,0 +1,145 @@
+/**
+ * Builds the installable packages: `dist/grove` (client, CLI and replica, packed with the root package.json) and `dist/client` (the client
+ * alone). npm runs this as `prepare`, so `npm pack`, `npm publish` and an install from a git URL give the same result.
+ *
+ * Workspace packages are bundled, because they are not published. @grpc/grpc-js remains a dependency, because callers pass in its
+ * credential objects.
+ */
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { dirname, join, relative } from 'node:path';
+import { bundleOptions, restoreConstants } from './bundle.mjs';
+import { buildPage } from './page.mjs';
+import { ensureCompiled, ensureInstalled, repositoryRoot as root } from './setup.mjs';
+import { writeNotices } from './notices.mjs';
+
+const rootPackage = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+const target = join(root, 'dist', 'grove');
+const clientTarget = join(root, 'dist', 'client');
+const external = Object.keys(rootPackage.dependencies);
+
+/** The export statements of the entry points, used for both the JavaScript and the type declarations. */
+const exportClient = (from) => `export * from '${from('client')}';\nexport * from '${from('recipes')}';\n`;
+const exportLocal = (from) =>
+  `export { startCluster, startReplica, StartError } from '${from('local-cluster')}';
+export type { ClusterOptions, LocalCluster, LocalReplica, ReplicaOptions } from '${from('local-cluster')}';
+`;
+
+async function main() {
+  await ensureInstalled();
+  const { build } = await import('esbuild');
+  await ensureCompiled('packages/recipes', 'packages/local-cluster');
+  for (const folder of [target, clientTarget]) rmSync(folder, { recursive: true, force: true });
+
+  const inputs = new Set();
+  const bundle = async (file, input) => {
+    const { metafile } = await build({ ...bundleOptions(), ...input, outfile: file, external, metafile: true });
+    for (const path of Object.keys(metafile.inputs)) inputs.add(path);
+  };
+  const exporting = (...statements) => ({
+    stdin: { contents: statements.map((statement) => statement((name) => `@grove/${name}`)).join(''), resolveDir: root, loader: 'ts' },
+  });
+  const from = (...path) => ({ entryPoints: [join(root, ...path)] });
+
+  await bundle(join(target, 'index.js'), exporting(exportClient, exportLocal));
+  await bundle(join(clientTarget, 'index.js'), exporting(exportClient));
+  await bundle(join(target, 'cli', 'dist', 'main.js'), from('services', 'cli', 'src', 'main.ts'));
+  await bundle(join(target, 'replica', 'dist', 'replica.js'), from('services', 'replica', 'src', 'main.ts'));
+  await restoreConstants(join(target, 'replica', 'dist', 'replica.js'));
+  for (const thread of ['reflection-worker', 'json-worker']) {
+    await bundle(join(target, 'replica', 'dist', `${thread}.js`), from('services', 'replica', 'src', `${thread}.ts`));
+  }
+  await bundle(join(target, 'replica', 'rocksdb', 'index.js'), from('node_modules', 'rocksdb', 'leveldown.js'));
+
+  for (const path of Object.keys((await buildPage(join(target, 'console'))).inputs)) inputs.add(path);
+
+  copyPrograms();
+  copyBinding();
+  copyTypes(target, ['client', 'recipes', 'lock-rules', 'local-cluster', 'wire'], exportClient, exportLocal);
+  copyTypes(clientTarget, ['client', 'recipes', 'lock-rules', 'wire'], exportClient);
+  writeClientPackage();
+  for (const folder of [target, clientTarget]) {
+    cpSync(join(root, 'proto', 'grove', 'v1'), join(folder, 'proto', 'grove', 'v1'), { recursive: true });
+    writeNotices(join(folder, 'NOTICES.txt'), inputs);
+  }
+}
+
+/** Copies the scripts that the replica loads at run time from its own directory. */
+function copyPrograms() {
+  const copy = (...path) => cpSync(join(root, 'services', ...path), join(target, ...path), { recursive: true });
+  copy('replica', 'check-native.cjs');
+  for (const name of readdirSync(join(root, 'services', 'replica', 'native'))) {
+    if (name.endsWith('.cjs') || name === 'notice.txt') copy('replica', 'native', name);
+  }
+  writeJson(join(target, 'replica', 'package.json'), { name: '@grove/replica', private: true });
+}
+
+/**
+ * Copies the RocksDB binding into the package. As a dependency, its install script would compile it on Node 22 and newer, although its
+ * prebuilt binaries work on every Node version.
+ */
+function copyBinding() {
+  const require = createRequire(import.meta.url);
+  const native = (name) => require(join(root, 'services', 'replica', 'native', name));
+  const binding = join(root, 'node_modules', 'rocksdb');
+  const to = join(target, 'replica', 'rocksdb');
+  cpSync(join(binding, 'prebuilds'), join(to, 'prebuilds'), { recursive: true });
+  cpSync(join(binding, 'LICENSE'), join(to, 'LICENSE'));
+  const { name, version, license } = JSON.parse(readFileSync(join(binding, 'package.json'), 'utf8'));
+  writeJson(join(to, 'package.json'), { name, version, license });
+  native('bundled-binary.cjs').unpackBinary(to, 'linux-arm64');
+  native('own-symbols.cjs').bindOwnSymbols(to);
+}
+
+/** Copies the compiled type declarations, and rewrites imports of workspace packages as relative paths. */
+function copyTypes(folder, packages, ...statements) {
+  for (const name of packages) {
+    const source = join(root, 'packages', name, 'dist');
+    for (const file of readdirSync(source, { recursive: true })) {
+      if (!file.endsWith('.d.ts') || file.startsWith('testing')) continue;
+      const to = join(folder, 'types', name, file);
+      const text = readFileSync(join(source, file), 'utf8')
+        .replace(/'@grove\/([\w-]+)'/g, (_, other) => `'${importPath(dirname(to), join(folder, 'types', other, 'index'))}'`)
+        .replace(/\n\/\/# sourceMappingURL=.*/, '');
+      mkdirSync(dirname(to), { recursive: true });
+      writeFileSync(to, text);
+    }
+  }
+  writeFileSync(join(folder, 'types', 'index.d.ts'), statements.map((statement) => statement((name) => `./${name}/index`)).join(''));
+}
+
+function importPath(from, to) {
+  const path = relative(from, to).replaceAll('\\', '/');
+  return path.startsWith('.') ? path : `./${path}`;
+}
+
+function writeClientPackage() {
+  const { name, version, license, engines, dependencies } = rootPackage;
+  writeJson(join(clientTarget, 'package.json'), {
+    name: `${name}-client`,
+    version,
+    description: 'The client of Grove, a distributed coordination service, without the server.',
+    license,
+    engines,
+    main: 'index.js',
+    types: 'types/index.d.ts',
+    exports: {
+      '.': { types: './types/index.d.ts', default: './index.js' },
+      './proto/*': './proto/*',
+      './package.json': './package.json',
+    },
+    dependencies,
+  });
+  cpSync(join(root, 'LICENSE'), join(clientTarget, 'LICENSE'));
+  writeFileSync(
+    join(clientTarget, 'README.md'),
+    `# ${name}-client\n\nThe TypeScript client for Grove. The package \`${name}\` contains the same client, the \`grove\` command, the server and the manual.\n`,
+  );
+}
+
+function writeJson(file, value) {
+  mkdirSync(dirname(file), { recursive: true });
+  writeFileSync(file, `${JSON.stringify(value, null, 2)}\n`);
+}
+
+await main();

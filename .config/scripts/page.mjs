@@ -1,0 +1,39 @@
+/** Bundles the console's page (packages/console/page) into an HTML file, a script and a style sheet. bundle.mjs calls this. */
+import { copyFileSync, existsSync, mkdirSync, readdirSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { repositoryRoot } from './setup.mjs';
+
+const sources = join(repositoryRoot, 'packages', 'console', 'page');
+/** Code that the page shares with the CLI. */
+const diagnosis = join(repositoryRoot, 'packages', 'diagnosis', 'src');
+const built = join(repositoryRoot, 'packages', 'console', 'dist', 'page');
+
+/** Rebuilds the page if an input is newer. */
+export async function ensurePageBuilt() {
+  const main = join(built, 'main.js');
+  const inputs = [sources, diagnosis].flatMap((folder) => readdirSync(folder, { recursive: true }).map((name) => join(folder, name)));
+  inputs.push(join(repositoryRoot, 'package-lock.json'), fileURLToPath(import.meta.url));
+  if (!existsSync(main) || inputs.some((file) => statSync(file).mtimeMs >= statSync(main).mtimeMs)) await buildPage(built);
+}
+
+/** Writes the page into `folder`, and returns esbuild's metafile. */
+export async function buildPage(folder) {
+  const { build } = await import('esbuild');
+  const { metafile } = await build({
+    entryPoints: [join(sources, 'main.tsx'), join(sources, 'style.css')],
+    outdir: folder,
+    absWorkingDir: repositoryRoot,
+    bundle: true,
+    minify: true,
+    format: 'esm',
+    target: ['chrome123', 'firefox120', 'safari17.5'],
+    jsx: 'automatic',
+    jsxImportSource: 'preact',
+    metafile: true,
+    logLevel: 'warning',
+  });
+  mkdirSync(folder, { recursive: true });
+  copyFileSync(join(sources, 'index.html'), join(folder, 'index.html'));
+  return metafile;
+}

@@ -1,0 +1,22 @@
+/** `node .config/scripts/run-built.mjs FILE [ARGUMENT…]`: installs and builds if necessary, then runs a compiled script. */
+import { spawn } from 'node:child_process';
+import { ensureAll, SetupError } from './setup.mjs';
+
+const [script, ...args] = process.argv.slice(2);
+if (script === undefined) {
+  console.error('Usage: node .config/scripts/run-built.mjs FILE [ARGUMENT…]');
+  process.exit(2);
+}
+try {
+  await ensureAll();
+} catch (error) {
+  if (!(error instanceof SetupError)) throw error;
+  console.error(error.message);
+  process.exit(1);
+}
+const child = spawn(process.execPath, [script, ...args], { stdio: 'inherit' });
+// Forward signals, and exit with the child's status after it has exited.
+for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => child.kill(signal));
+child.once('exit', (code, signal) => {
+  process.exitCode = code ?? (signal === 'SIGINT' ? 130 : 1);
+});

@@ -1,0 +1,128 @@
+/**
+ * Prepares a clone for `npm start` and `npm test`: installs packages, checks the native binding and builds. Every step is idempotent. This
+ * file has no dependencies, because it runs before they are installed.
+ *
+ * To run it directly: `node .config/scripts/setup.mjs`.
+ */
+import { spawn } from 'node:child_process';
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+export const repositoryRoot = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
+
+/** A setup step failed. The message is shown to the user. */
+export class SetupError extends Error {}
+
+/** The oldest Node.js that package.json's `engines` allows. */
+export function oldestNode() {
+  return readJson('package.json').engines.node.replace('>=', '');
+}
+
+/** Throws a clear error if Node.js is too old. */
+export function ensureNodeVersion() {
+  const wanted = oldestNode();
+  if (compareVersions(process.versions.node, wanted) < 0) {
+    throw new SetupError(`Grove needs Node.js ${wanted} or newer; this is ${process.versions.node}.`);
+  }
+}
+
+/** Runs `npm ci` if the installed packages differ from package-lock.json. */
+export async function ensureInstalled() {
+  const reason = whyInstallIsNeeded();
+  if (reason === null) return;
+  report(`installing packages (${reason})`);
+  // No package needs an install script; `ensureNative` checks the binding. Development packages are required even with NODE_ENV=production.
+  await run('npm', ['ci', '--ignore-scripts', '--include=dev', '--no-audit', '--no-fund', '--loglevel=error']);
+}
+
+/** Checks that the RocksDB binding loads, and builds it from source if the bundled binary does not. */
+export async function ensureNative() {
+  await run(process.execPath, [join(repositoryRoot, 'services', 'replica', 'check-native.cjs')]);
+}
+
+/** Incrementally compiles these projects and their dependencies. */
+export async function ensureCompiled(...folders) {
+  const compiler = join(repositoryRoot, 'node_modules', 'typescript', 'bin', 'tsc');
+  await run(process.execPath, [compiler, '-b', ...folders.map((folder) => join(repositoryRoot, folder))]);
+}
+
+/** Compiles everything and bundles the replica. */
+export async function ensureBuilt() {
+  if (!existsSync(join(repositoryRoot, 'services', 'replica', 'dist'))) report('building');
+  await ensureCompiled('.');
+  await run(process.execPath, [join(repositoryRoot, '.config', 'scripts', 'bundle.mjs')]);
+}
+
+export async function ensureAll() {
+  ensureNodeVersion();
+  await ensureInstalled();
+  await ensureNative();
+  await ensureBuilt();
+}
+
+/**
+ * Returns why an install is needed, or null. Compares versions with npm's record of the installed packages, because a checkout changes
+ * modification times.
+ */
+function whyInstallIsNeeded() {
+  const wanted = readJson('package-lock.json').packages;
+  const installedLock = join('node_modules', '.package-lock.json');
+  if (!existsSync(join(repositoryRoot, installedLock))) return 'first time';
+  const installed = readJson(installedLock).packages;
+  for (const [path, entry] of Object.entries(wanted)) {
+    if (!path.includes('node_modules/')) continue;
+    const have = installed[path];
+    if (have === undefined) {
+      // Optional binaries for other platforms are not installed.
+      if (entry.optional !== true && entry.devOptional !== true) return `${path} is missing`;
+    } else if (have.version !== entry.version) {
+      return `${path} is ${have.version} instead of ${entry.version}`;
+    }
+  }
+  return null;
+}
+
+function readJson(path) {
+  return JSON.parse(readFileSync(join(repositoryRoot, path), 'utf8'));
+}
+
+function compareVersions(left, right) {
+  const a = left.split('.').map(Number);
+  const b = right.split('.').map(Number);
+  for (let i = 0; i < Math.max(a.length, b.length); i += 1) {
+    const difference = (a[i] ?? 0) - (b[i] ?? 0);
+    if (difference !== 0) return difference;
+  }
+  return 0;
+}
+
+function report(message) {
+  process.stderr.write(`grove: ${message}\n`);
+}
+
+/** Runs a command and sends its output to stderr. */
+function run(command, args) {
+  return new Promise((resolve, reject) => {
+    const child = spawn(command, args, {
+      cwd: repositoryRoot,
+      stdio: ['ignore', 2, 2],
+      shell: process.platform === 'win32' && command === 'npm',
+    });
+    child.once('error', (error) => reject(new SetupError(`${command} could not be started: ${error.message}`)));
+    child.once('exit', (code, signal) => {
+      if (code === 0) resolve();
+      else reject(new SetupError(`\`${[command, ...args].join(' ')}\` failed with ${signal ?? `exit code ${code}`}.`));
+    });
+  });
+}
+
+if (process.argv[1] !== undefined && realpathSync(process.argv[1]) === fileURLToPath(import.meta.url)) {
+  try {
+    await ensureAll();
+  } catch (error) {
+    if (!(error instanceof SetupError)) throw error;
+    report(error.message);
+    process.exitCode = 1;
+  }
+}

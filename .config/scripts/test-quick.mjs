@@ -1,0 +1,54 @@
+/**
+ * `npm run test:quick`: runs the unit tests that directly or indirectly import a changed file. It uses the uncommitted changes or, if there
+ * are none, the last commit. Files can also be named: `npm run test:quick -- packages/raft/src/vote.ts`. No build is needed.
+ *
+ * Slow tests (thorough-tests.cjs) and tests that start replicas are omitted; `npm test` runs them.
+ */
+import { execFileSync, spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { availableParallelism } from 'node:os';
+import { join } from 'node:path';
+import { ensureInstalled, ensureNodeVersion, repositoryRoot, SetupError } from './setup.mjs';
+import { tool } from './tools.mjs';
+
+const thorough = createRequire(import.meta.url)('../thorough-tests.cjs');
+const source = /[.](ts|cjs|js|proto)$/;
+
+function git(...args) {
+  return execFileSync('git', args, { cwd: repositoryRoot, encoding: 'utf8' }).split('\n');
+}
+
+/** Returns paths relative to the repository. Deleted files are omitted, because the compiler reports their importers. */
+function changedFiles() {
+  const uncommitted = [...git('diff', '--name-only', 'HEAD'), ...git('ls-files', '--others', '--exclude-standard')];
+  const isTested = (file) => source.test(file) && existsSync(join(repositoryRoot, file));
+  const changed = uncommitted.filter(isTested);
+  return changed.length > 0 ? changed : git('show', '--name-only', '--format=', 'HEAD').filter(isTested);
+}
+
+try {
+  ensureNodeVersion();
+  await ensureInstalled();
+} catch (error) {
+  if (!(error instanceof SetupError)) throw error;
+  console.error(error.message);
+  process.exit(1);
+}
+const named = process.argv.slice(2);
+const files = named.length > 0 ? named : changedFiles();
+if (files.length === 0) {
+  console.log('No changed file is covered by a unit test. `npm test` runs everything.');
+  process.exit(0);
+}
+console.log(`Running the fast unit tests affected by ${files.length > 5 ? `${files.length} changed files` : files.join(', ')}:`);
+const { status } = spawnSync(
+  process.execPath,
+  [
+    tool('jest', 'bin/jest.js'),
+    ...['--config', '.config/jest.config.cjs', '--selectProjects', 'unit', '--maxWorkers', String(availableParallelism())],
+    ...['--passWithNoTests', '--testPathIgnorePatterns', '/node_modules/', ...thorough, '--findRelatedTests', ...files],
+  ],
+  { cwd: repositoryRoot, stdio: 'inherit' },
+);
+process.exitCode = status ?? 1;

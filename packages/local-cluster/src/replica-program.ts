@@ -1,0 +1,19 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { StartError } from './start-error';
+
+/**
+ * Candidate locations of the replica program, relative to this file. The first three apply to the installed package and the last to the
+ * repository.
+ */
+const candidates = ['replica', '../replica', '../../replica', '../../../services/replica'];
+
+/** Returns the path of the bundled replica program. */
+export function replicaProgram(): string {
+  const files = candidates.map((place) => join(__dirname, place, 'dist', 'replica.js'));
+  const found = files.find((file) => existsSync(file));
+  if (found !== undefined) return found;
+  throw new StartError(
+    `replica program not found at ${files.at(-1)}: reinstall Grove, or run \`node .config/scripts/setup.mjs\` in its repository`,
+  );
+}

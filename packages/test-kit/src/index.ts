@@ -1,0 +1,1 @@
+export { SeededRandom, seededRandom } from './seeded-random';

@@ -1,0 +1,90 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { laggingReplicas, highestCommitIndex, isResponding, diagnoseCluster, overviewOf } from '@grove/diagnosis';
+import type { ProbedReplica, ClusterFinding, Lag, ClusterOverview } from '@grove/diagnosis';
+import { unlessInterrupted } from '../client/context';
+import type { Context } from '../client/context';
+import { PROBE_TIMEOUT_MS, probeAllReplicas, probeReplica } from '../diagnostics/probe-replicas';
+import { CliError } from '../errors/cli-error';
+import { json } from '../output/format';
+import { colored } from '../output/piece';
+import type { Piece } from '../output/piece';
+
+const POLL_INTERVAL_MS = 100;
+
+/** Prints the cluster's health findings. Returns exit code 1 if any has the severity `problem`. */
+export async function check(context: Context): Promise<number> {
+  const cluster = await unlessInterrupted(context.terminal, pollCluster(context));
+  const findings = diagnoseCluster(cluster);
+  const isHealthy = findings.every(({ severity }) => severity !== 'problem');
+  if (context.output === 'json') context.terminal.out(json(asJson(cluster, findings, isHealthy)));
+  else context.terminal.out(...findings.flatMap(piecesOf), summaryLine(cluster, findings));
+  return isHealthy ? 0 : 1;
+}
+
+/** Throws if no replica returned diagnostics and at least one required the superuser. */
+export function requireSuperuser(asked: readonly ProbedReplica[]): void {
+  const refusals = asked.filter(({ silence }) => silence?.kind === 'refuses');
+  if (refusals.length === 0 || asked.some(({ examination }) => examination !== null)) return;
+  throw new CliError(`${refusals[0]?.silence?.reason ?? ''}; authenticate with --auth digest:USER:PASSWORD or GROVE_AUTH`);
+}
+
+/**
+ * Probes all replicas. If there is no leader or a replica lags, keeps polling for as long as an election or writes in flight can take in a
+ * healthy cluster.
+ */
+async function pollCluster(context: Context): Promise<ClusterOverview> {
+  let asked = await probeAllReplicas(context);
+  requireSuperuser(asked);
+  const committed = highestCommitIndex(asked);
+  const behind = (): readonly Lag[] => laggingReplicas(asked, committed);
+  const again = async (each: ProbedReplica): Promise<ProbedReplica> =>
+    isResponding(each) ? probeReplica(context, each.endpoint, each.replica) : each;
+  const untilMs = Date.now() + PROBE_TIMEOUT_MS;
+  // If a replica failed, always poll again: it may have been the leader, and the others may have elected a new one since.
+  let isNew = asked.every(({ silence }) => silence === null);
+  while (!isNew || ((overviewOf(asked).leader === 0 || behind().length > 0) && Date.now() < untilMs)) {
+    if (isNew) await sleep(POLL_INTERVAL_MS);
+    isNew = true;
+    asked = await Promise.all(asked.map(again));
+  }
+  return overviewOf(asked, behind());
+}
+
+function replicaPrefix(replicas: readonly number[]): string {
+  return replicas.length === 0 ? '' : `replica ${replicas.join(', ')}: `;
+}
+
+const SEVERITIES = { problem: colored('red', 'PROBLEM'), warning: colored('yellow', 'warning'), note: colored('cyan', 'note') } as const;
+
+function piecesOf({ severity, name, replicas, problem, remedy }: ClusterFinding): readonly Piece[] {
+  return [SEVERITIES[severity], ` ${name}\n  ${replicaPrefix(replicas)}${problem}\n  → ${remedy}\n\n`];
+}
+
+function summaryLine(cluster: ClusterOverview, findings: readonly ClusterFinding[]): string {
+  const { asked, members } = cluster;
+  const isCounted = (replica: number | null): boolean => members.length === 0 || members.some((member) => member.replica === replica);
+  const answering = asked.filter((each) => isResponding(each) && isCounted(each.replica));
+  const count = members.length || asked.length;
+  const leader = cluster.leader === 0 ? 'there is no leader' : `replica ${cluster.leader} is the leader`;
+  const verdict = findings.length === 0 ? 'healthy: ' : '';
+  return `${verdict}${answering.length} of ${count} replicas are up, ${leader}\n`;
+}
+
+function asJson(cluster: ClusterOverview, findings: readonly ClusterFinding[], isHealthy: boolean): unknown {
+  return {
+    ok: isHealthy,
+    leader: cluster.leader === 0 ? null : cluster.leader,
+    findings,
+    replicas: cluster.asked.map(({ replica, endpoint, status, examination, silence }) => ({
+      replica,
+      endpoint,
+      error: silence?.reason ?? null,
+      role: status?.role ?? null,
+      version: status?.version ?? null,
+      featureLevel: status?.featureLevel ?? null,
+      appliedIndex: status?.appliedIndex ?? null,
+      clock: examination === null ? null : new Date(examination.clockMs).toISOString(),
+      figures: examination?.figures ?? null,
+    })),
+  };
+}

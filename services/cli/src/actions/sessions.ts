@@ -1,0 +1,72 @@
+import type { KnownSession } from '@grove/diagnosis';
+import { checkPath, unlessInterrupted } from '../client/context';
+import type { Context } from '../client/context';
+import { probeAllReplicas } from '../diagnostics/probe-replicas';
+import { CliError } from '../errors/cli-error';
+import { json, table } from '../output/format';
+import { knownSessions } from '../diagnostics/list-sessions';
+import { requireSuperuser } from './check';
+
+/** Number of paths shown per row. JSON output has up to 100. */
+const PATHS_SHOWN = 3;
+
+/** Prints the sessions and their ephemeral znodes. With a path, prints only sessions that own an ephemeral znode at or below it. */
+export async function sessions(context: Context, path: string | undefined): Promise<void> {
+  const { terminal } = context;
+  if (path !== undefined) checkPath(path);
+  const { sessions: found, missing } = await unlessInterrupted(terminal, everySession(context, path));
+  if (context.output === 'json') terminal.out(json(found.map(asJson)));
+  else terminal.out(found.length === 0 ? 'no sessions\n' : table([HEAD, ...found.map(row)]));
+  for (const { endpoint, silence } of missing) {
+    terminal.note(`grove: ${endpoint}: ${silence?.reason ?? 'no response'}; for clients connected to this replica, only the host is shown`);
+  }
+}
+
+async function everySession(context: Context, path: string | undefined): ReturnType<typeof knownSessions> {
+  const asked = await probeAllReplicas(context);
+  requireSuperuser(asked);
+  const known = await knownSessions(context, asked, path === undefined ? {} : { owningBelow: path });
+  if (known.missing.length === asked.length) {
+    throw new CliError(
+      `could not list sessions from any replica: ${asked.map(({ endpoint, silence }) => `${endpoint} (${silence?.reason ?? 'no response'})`).join(', ')}`,
+    );
+  }
+  return known;
+}
+
+const HEAD = ['SESSION', 'ADDRESS', 'REPLICA', 'CLIENT', 'TIMEOUT', 'SILENT', 'WAITING', 'WATCHES', 'OWNS'];
+
+function row({
+  sessionId,
+  address,
+  replica,
+  protocol,
+  timeoutMs,
+  silentMs,
+  outstandingRequests,
+  watches,
+  ephemerals,
+  paths,
+}: KnownSession): string[] {
+  const shown = paths.slice(0, PATHS_SHOWN).join(' ');
+  const more = ephemerals > PATHS_SHOWN ? ` and ${ephemerals - PATHS_SHOWN} more` : '';
+  return [
+    String(sessionId),
+    address || '-',
+    String(replica ?? '-'),
+    protocol || '-',
+    secondsText(timeoutMs),
+    silentMs === null ? '-' : secondsText(silentMs),
+    String(outstandingRequests),
+    String(watches),
+    ephemerals === 0 ? '-' : `${shown}${more}`,
+  ];
+}
+
+function secondsText(ms: number): string {
+  return `${Number((ms / 1_000).toFixed(1))} s`;
+}
+
+function asJson({ sessionId, address, replica, protocol, ...rest }: KnownSession): unknown {
+  return { session: sessionId, address: address || null, replica, protocol: protocol || null, ...rest };
+}

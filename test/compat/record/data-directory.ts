@@ -1,0 +1,113 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type * as CommandPackage from '@grove/cli';
+import type * as ClientPackage from '@grove/client';
+import { GroveCluster } from '../../cluster/grove-cluster';
+import { Login, writeAccessPolicy } from '../data-directory/access-policy';
+import { populate } from '../data-directory/populate';
+import { BACKUP_FILE, describeSession, nextChanges, SUPERUSER, type RecordedState } from '../data-directory/recorded-state';
+import { listAll } from '../data-directory/listing';
+import { writeHolds, writeRecipeData } from '../data-directory/recipe-data';
+import { readDirectory, type Files } from '../pack';
+import { ReleasedFile, releasedLibrary, releasedProgram } from '../release';
+
+const DAY_MS = 86_400_000;
+/** Snapshot interval in entries, chosen so that several snapshots are taken and more entries follow the last one. */
+const SNAPSHOT_EVERY = 150;
+/** Small enough for the log to have several segments. */
+const SNAPSHOT_EVERY_BYTES = 65_536;
+const CHANGES = 330;
+
+/** Runs the released `grove snapshot save`, and returns the file. */
+async function saveBackup(commit: string, cluster: GroveCluster): Promise<Uint8Array> {
+  // eslint-disable-next-line @typescript-eslint/no-require-imports -- a program of its own, unpacked when it is needed
+  const { run } = require(releasedProgram(commit, ReleasedFile.command)) as typeof CommandPackage;
+  const file = join(cluster.folder, BACKUP_FILE);
+  const code = await run(
+    ['snapshot', 'save', file],
+    { GROVE_ENDPOINTS: cluster.endpoints().join(','), GROVE_AUTH: `digest:${SUPERUSER.user}:${SUPERUSER.password}` },
+    {
+      out: () => undefined,
+      note: (line) => console.error(line),
+      progress: () => undefined,
+      isInteractive: false,
+      readStdin: () => Promise.resolve(new Uint8Array(0)),
+      interrupted: new Promise(() => undefined),
+    },
+  );
+  if (code !== 0) throw new Error(`grove snapshot save exited with ${code}`);
+  return readFileSync(file);
+}
+
+/**
+ * Starts replicas of the released version, writes with the released client, reads back the full state, and kills the replicas.
+ *
+ * @returns The resulting data directories, and a backup of the same state. Both include `state.json`, a `RecordedState`.
+ */
+export async function recordDataDirectories(commit: string, replicas: number): Promise<{ readonly folders: Files; readonly backup: Files }> {
+  const library = releasedLibrary(commit);
+  const cluster = await GroveCluster.start({
+    name: `kept-${commit}`,
+    replicas,
+    program: releasedProgram(commit, ReleasedFile.replica),
+    flags: {
+      'superuser-digest': library.digestIdentity(SUPERUSER.user, SUPERUSER.password).id,
+      'session-timeout-max-ms': DAY_MS,
+      'reap-interval-ms': DAY_MS,
+      'snapshot-every-entries': SNAPSHOT_EVERY,
+      'snapshot-every-bytes': SNAPSHOT_EVERY_BYTES,
+      'log-keep-entries': 20,
+    },
+  });
+  try {
+    const endpoints = cluster.endpoints();
+    const open = (): Promise<ClientPackage.GroveClient> => library.connect({ endpoints, sessionTimeoutMs: DAY_MS });
+    const clients = [await open(), await open(), await open()] as const;
+    const [admin] = clients;
+    await admin.addAuth('digest', `${SUPERUSER.user}:${SUPERUSER.password}`);
+    await populate(library, endpoints, clients);
+    await writeRecipeData(await library.connectRecipes({ endpoints, sessionTimeoutMs: DAY_MS }));
+    await writeAccessPolicy(library, admin);
+    const alice = await library.connect({ endpoints, sessionTimeoutMs: DAY_MS, auth: [Login.alice] });
+    await alice.create('/billing/alice', 'logged in by password', { ephemeral: true });
+    // RocksDB flushes to SST files when it opens. Restart so that the recording contains both SST files and a write-ahead log.
+    await cluster.killAll();
+    cluster.startAll();
+    await cluster.waitReady();
+
+    const stream = admin.watchStream('/watched', { recursive: true });
+    await stream.live();
+    await admin.create('/watched', new Uint8Array(0));
+    await nextChanges(stream, 1);
+    const cursor = Buffer.from(stream.cursor).toString('base64');
+    // Write sequentially, which is how most log entries arise.
+    for (let n = 0; n < CHANGES / 3; n++) {
+      await admin.create(`/watched/${n}`, Buffer.from(`${n}`));
+      await admin.setData(`/watched/${n}`, Buffer.from(`${n} again`));
+      if (n % 2 === 0) await admin.delete(`/watched/${n}`);
+      else await admin.create(`/watched/${n}/child`, new Uint8Array(0));
+    }
+    const changes = await nextChanges(stream, CHANGES);
+    const holds = await writeHolds(cluster.endpoint(1), DAY_MS);
+    const backup = await saveBackup(commit, cluster);
+
+    const sessions = [];
+    for (const client of [...clients, alice]) sessions.push(await describeSession(client));
+    const listing = await listAll(admin);
+    await cluster.waitSameDigest();
+    const { appliedIndex, digest, sessions: sessionCount } = await cluster.status(1);
+    const peerAddresses = cluster.ids.map((id) => cluster.peerAddress(id));
+    const state: RecordedState = { peerAddresses, appliedIndex, digest, listing, sessions, sessionCount, holds, watched: { cursor, changes } };
+    await cluster.killAll();
+    const folders = cluster.ids.flatMap((id) =>
+      [...readDirectory(cluster.dataFolder(id))].map(([path, bytes]) => [`replica-${id}/${path}`, bytes] as const),
+    );
+    const stateFile = ['state.json', Buffer.from(JSON.stringify(state))] as const;
+    return {
+      folders: new Map<string, Uint8Array>([stateFile, ...folders]),
+      backup: new Map<string, Uint8Array>([stateFile, [BACKUP_FILE, backup]]),
+    };
+  } finally {
+    await cluster.close();
+  }
+}

@@ -1,0 +1,186 @@
+import { execFile } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { readdirSync, renameSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { connect } from '@grove/client';
+import { GroveCluster } from '../../cluster/grove-cluster';
+import { recover, type RecoverResult } from '../../cluster/recover-command';
+import { repositoryRoot } from '../../cluster/repository';
+import { until } from '../../cluster/until';
+
+jest.setTimeout(60_000);
+
+describe('permanent loss of two of three replicas', () => {
+  let cluster: GroveCluster;
+  const acknowledged: string[] = [];
+  let newestZxid = 0;
+
+  beforeAll(async () => {
+    cluster = await GroveCluster.start({ name: 'recovery' });
+    const client = await connect({ endpoints: cluster.endpoints() });
+    await Promise.all(
+      Array.from({ length: 2_000 }, async (_, n) => {
+        const path = `/acknowledged-${n}`;
+        const { stat } = await client.create(path, Buffer.from(`data ${n}`));
+        acknowledged.push(path);
+        newestZxid = Math.max(newestZxid, stat.czxid);
+      }),
+    );
+    await client.create('/mine', Buffer.from('x'), { ephemeral: true });
+    await client.close();
+  });
+
+  afterAll(() => cluster.close());
+
+  test('recover refuses to run while other replicas respond, and explains what to do', async () => {
+    await cluster.kill(1);
+    const ended = await recover(cluster, 1);
+    expect(ended).toMatchObject({ code: 1, out: '' });
+    expect(ended.said).toMatch(/replica [23] is running at .* and has data.*start this replica with an empty data directory/s);
+  });
+
+  test('recover rejects the data directory of a different replica ID', async () => {
+    await cluster.kill(2);
+    renameSync(cluster.dataFolder(2), `${cluster.dataFolder(1)}.other`);
+    renameSync(cluster.dataFolder(1), `${cluster.dataFolder(1)}.own`);
+    renameSync(`${cluster.dataFolder(1)}.other`, cluster.dataFolder(1));
+    await cluster.kill(3).catch(() => undefined);
+    const ended = await recover(cluster, 1);
+    expect(ended.code).toBe(1);
+    expect(ended.said).toContain('belongs to replica 2; recover and start it with --replica 2');
+    renameSync(cluster.dataFolder(1), cluster.dataFolder(2));
+    renameSync(`${cluster.dataFolder(1)}.own`, cluster.dataFolder(1));
+    for (const id of [1, 2, 3]) cluster.startReplica(id);
+    await cluster.waitReady();
+  });
+
+  test('recover does not touch a data directory that is in use', async () => {
+    const ended = await recover(cluster, 1, '--force');
+    expect(ended.code).toBe(1);
+    expect(ended.said).toContain('is in use; stop the replica that uses it');
+    expect(cluster.isRunning(1)).toBe(true);
+  });
+
+  test('the surviving replica can be read immediately', async () => {
+    await until('all replicas have applied the writes', 10_000, async () => {
+      const states = await Promise.all(cluster.ids.map((id) => cluster.status(id)));
+      return new Set(states.map(({ appliedIndex }) => appliedIndex)).size === 1;
+    });
+    // An idle cluster persists its progress within two seconds.
+    await new Promise((done) => setTimeout(done, 2_500));
+    await cluster.killAll();
+    cluster.startReplica(2);
+    await until(
+      'it has applied what it has',
+      10_000,
+      async () => (await cluster.status(2).catch(() => null))?.znodes === acknowledged.length + 4,
+    );
+    await expect(grove(['get', '/acknowledged-7', '--endpoints', cluster.endpoint(2)])).rejects.toThrow('no leader: ');
+    const client = await connect({ endpoints: cluster.endpoints([2]), allowReadOnly: true });
+    expect(Buffer.from((await client.getData('/acknowledged-7')).data).toString()).toBe('data 7');
+    await client.close();
+    await cluster.kill(2);
+  });
+
+  test('the survivor bootstraps a new cluster with all its writes, and the others join with empty data directories', async () => {
+    for (const id of [1, 3]) renameSync(cluster.dataFolder(id), `${cluster.dataFolder(id)}.lost`);
+    const ended = await recover(cluster, 2);
+    expect(ended.said).not.toContain('grove-replica recover:');
+    expect(ended.code).toBe(0);
+    expect(ended.out).toContain(`contains ${acknowledged.length + 4} znodes`);
+    expect(ended.out).toContain(
+      'Possibly lost: any later writes that replica 1 and replica 3 committed without this replica.',
+    );
+    cluster.startReplica(2);
+    await cluster.waitReady([2]);
+    cluster.startReplica(1);
+    cluster.startReplica(3);
+    await cluster.waitReady();
+    await until('all replicas are voters', 20_000, async () => (await cluster.status(1)).members.filter(({ voter }) => voter).length === 3);
+    const client = await connect({ endpoints: cluster.endpoints([3]) });
+    const found = await Promise.all(acknowledged.map((path) => client.exists(path)));
+    expect(found.filter((stat) => stat === null)).toEqual([]);
+    expect(await client.exists('/mine')).toBeNull();
+    const { stat } = await client.create('/after', Buffer.from(''));
+    expect(stat.czxid).toBeGreaterThan(newestZxid + 2 ** 40 - 1);
+    await client.close();
+  });
+
+  test('lost members that return with their old data directories are rejected and do not disrupt the cluster', async () => {
+    const { term } = await cluster.status(2);
+    for (const id of [1, 3]) {
+      await cluster.stopReplica(id);
+      renameSync(cluster.dataFolder(id), `${cluster.dataFolder(id)}.new`);
+      renameSync(`${cluster.dataFolder(id)}.lost`, cluster.dataFolder(id));
+    }
+    cluster.startReplica(1);
+    cluster.startReplica(3);
+    for (const id of [1, 3]) {
+      await until(`replica ${id} exits`, 15_000, () => Promise.resolve(!cluster.isRunning(id)));
+      expect(cluster.readLog(id)).toContain('this data directory predates a recovery of the cluster');
+      rmSync(cluster.dataFolder(id), { recursive: true });
+      renameSync(`${cluster.dataFolder(id)}.new`, cluster.dataFolder(id));
+    }
+    expect(cluster.isRunning(2)).toBe(true);
+    // With their new data directories, they rejoin as members.
+    cluster.startReplica(1);
+    cluster.startReplica(3);
+    await cluster.waitReady();
+    const client = await connect({ endpoints: cluster.endpoints() });
+    expect(await client.exists('/after')).not.toBeNull();
+    await client.close();
+    expect((await cluster.status(2)).term).toBeLessThan(term + 10);
+    const kept = readdirSync(cluster.dataFolder(2)).filter((name) => name.startsWith('before-recovery-'));
+    expect(kept).toHaveLength(1);
+    expect(readdirSync(join(cluster.dataFolder(2), kept[0] ?? ''))).toContain('log');
+  });
+});
+
+test('a backup bootstraps a new cluster without affecting the old cluster, which is still running', async () => {
+  const superuser = `super:${createHash('sha1').update('super:secret').digest('base64')}`;
+  const old = await GroveCluster.start({ name: 'recovery-old', flags: { 'superuser-digest': superuser } });
+  const fresh = await GroveCluster.make({ name: 'recovery-new' });
+  try {
+    const client = await connect({ endpoints: old.endpoints() });
+    await client.create('/kept', 'data');
+    await client.create('/mine', 'x', { ephemeral: true });
+    const backup = join(old.folder, 'saved.backup');
+    await grove(['snapshot', 'save', backup, '--endpoints', old.endpoints().join(','), '--auth', 'digest:super:secret']);
+    const { stat } = await client.create('/later', 'data');
+
+    rmSync(fresh.dataFolder(1), { recursive: true, force: true });
+    const first = await recover(fresh, 1, '--from', backup);
+    // Recover again from the same file. The zxids that the first attempt may have issued must not be reused.
+    const ended = await recover(fresh, 1, '--from', backup);
+    expect(ended).toMatchObject({ code: 0 });
+    expect(beginningOf(ended)).toBeGreaterThan(beginningOf(first));
+    expect(ended.out).toContain('znodes of cluster grove, up to zxid');
+    expect(ended.out).toContain('Closed 1 sessions and deleted their 1 ephemeral znodes.');
+    fresh.startAll();
+    await fresh.waitReady();
+    const reader = await connect({ endpoints: fresh.endpoints([2]) });
+    expect((await reader.getData('/kept')).data?.toString()).toBe('data');
+    expect(await reader.exists('/mine')).toBeNull();
+    expect(await reader.exists('/later')).toBeNull();
+    expect((await reader.create('/new', '')).stat.czxid).toBeGreaterThan(stat.czxid + 2 ** 39);
+    // The old cluster is unaffected: it still has the same session and ephemeral znode.
+    expect(await client.exists('/mine')).not.toBeNull();
+    expect(await client.exists('/new')).toBeNull();
+    await Promise.all([reader.close(), client.close()]);
+  } finally {
+    await Promise.all([old.close(), fresh.close()]);
+  }
+});
+
+function beginningOf({ out }: RecoverResult): number {
+  return Number(/starts at zxid (\d+)/.exec(out)?.[1]);
+}
+
+function grove(args: readonly string[]): Promise<void> {
+  return new Promise((done, fail) => {
+    execFile(process.execPath, [join(repositoryRoot, 'services', 'cli', 'bin', 'grove.cjs'), ...args], (error) => {
+      if (error === null) done();
+      else fail(new Error(error.message));
+    });
+  });
+}

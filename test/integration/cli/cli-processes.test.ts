@@ -1,0 +1,153 @@
+import { spawn } from 'node:child_process';
+import { createHash, randomBytes } from 'node:crypto';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { connect } from '@grove/client';
+import type { GroveClient } from '@grove/client';
+import { startReplica } from '@grove/local-cluster';
+import type { CommandResult } from '../../cluster/grove-command';
+import { groveCommand, runInTerminal } from '../../cluster/terminal-command';
+import { until } from '../../cluster/until';
+
+/** These tests need a real `grove` process: they cover output errors, signals and terminals. */
+
+const WAIT_MS = 20_000;
+const TEST_MS = 60_000;
+
+let replica: Awaited<ReturnType<typeof startReplica>>;
+let client: GroveClient;
+let folder: string;
+let environment: Record<string, string>;
+
+beforeAll(async () => {
+  const digest = createHash('sha1').update('super:secret').digest('base64');
+  replica = await startReplica({ settings: { 'superuser-digest': `super:${digest}` } });
+  client = await connect({ endpoints: replica.endpoints });
+  await client.create('/large', randomBytes(900_000));
+  await client.create('/small', 'x');
+}, TEST_MS);
+afterAll(async () => {
+  await client.close();
+  await replica.stop();
+});
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'grove-processes-'));
+  environment = { HOME: folder, GROVE_ENDPOINTS: replica.endpoints.join(','), GROVE_AUTH: 'digest:super:secret' };
+});
+afterEach(() => rmSync(folder, { recursive: true, force: true }));
+
+function bash(script: string): Promise<CommandResult> {
+  const child = spawn('bash', ['-o', 'pipefail', '-c', `grove() { ${groveCommand} "$@"; }; ${script}`], {
+    cwd: folder,
+    env: { ...process.env, ...environment },
+    stdio: ['ignore', 'pipe', 'pipe'],
+  });
+  let [out, err] = ['', ''];
+  child.stdout.on('data', (data) => (out += String(data)));
+  child.stderr.on('data', (data) => (err += String(data)));
+  return new Promise((resolve) => child.once('close', (code) => resolve({ code, out, err })));
+}
+
+const textOf = (name: string): string => (existsSync(join(folder, name)) ? readFileSync(join(folder, name), 'utf8') : '');
+
+test.each<[string, number, RegExp]>([
+  ['grove get /small > /dev/full', 1, /ENOSPC/],
+  ['grove --version > /dev/full', 1, /ENOSPC/],
+  ['grove lock /quiet -- true > /dev/full', 0, /^$/],
+  ['ulimit -f 8; grove get /large > file', 1, /EFBIG/],
+  ['grove get /large | head -c 1', 0, /^$/],
+  ['grove snapshot save - > /dev/full', 1, /ENOSPC/],
+  ['grove snapshot save - | head -c 1', 1, /incomplete/],
+  ['mkfifo fifo; head -c 1 fifo & grove snapshot save fifo', 1, /incomplete/],
+  ['grove snapshot save - | cat > file && grove snapshot verify file', 0, /^saved -: \d+ znodes/],
+  ['grove snapshot verify - < /dev/null', 2, /standard input/],
+  [String.raw`printf 'get /large\nget /small\n' | grove shell | head -c 1`, 1, /remaining commands/],
+])(
+  '%s exits with %d',
+  async (script, code, err) => {
+    expect(await bash(script)).toMatchObject({ code, err: expect.stringMatching(err) as string });
+  },
+  TEST_MS,
+);
+
+test(
+  'the shell joins continued lines and does not run a truncated command',
+  async () => {
+    writeFileSync(join(folder, 'script'), '\ufeffcreate /joined \\\r\n  "a\\\r\nb"\u00a0c\r\ndelete /joined \\\r\n');
+    expect((await bash('grove shell < script')).code).toBe(2);
+    expect(Buffer.from((await client.getData('/joined')).data).toString()).toBe('ab\u00a0c');
+  },
+  TEST_MS,
+);
+
+describe.each(['without a terminal', 'at a terminal'])('grove lock %s', (where) => {
+  /** Starts a shell job whose worker, once signalled, delays its exit until the file `go` exists. Returns the pid of `grove`. */
+  async function startJob(
+    path: string,
+    worker = 'sh worker',
+  ): Promise<{ readonly pid: number; readonly ended: Promise<unknown>; readonly notes: () => string }> {
+    const stop = 'echo stopping >> log; while [ -e worker ] && [ ! -e go ]; do sleep 0.05; done; echo stopped >> log; exit';
+    writeFileSync(join(folder, 'worker'), `trap '${stop}' TERM QUIT; echo started >> log; while [ -e worker ]; do sleep 0.05; done`);
+    // The outer shell keeps running, so that the terminal does not hang up when `grove` exits.
+    const job = `${groveCommand} lock ${path} -- sh -c 'echo $PPID > pid; ${worker}; echo done' 2> notes`;
+    writeFileSync(join(folder, 'job'), `cd ${folder}; ulimit -c 0; ${job}; while [ -e worker ] && [ ! -e go ]; do sleep 0.05; done`);
+    const command = `sh ${join(folder, 'job')}`;
+    const ended = where === 'at a terminal' ? runInTerminal(command, { environment }).ended : bash(command);
+    await until('the worker runs', WAIT_MS, () => textOf('log') === 'started\n');
+    return { pid: Number(textOf('pid')), ended, notes: () => textOf('notes') };
+  }
+
+  /** With job control, bash starts the worker in a process group of its own, as timeout(1) does. */
+  const IN_OWN_GROUP = 'bash -c "set -m; sh worker & wait"';
+
+  test.each([
+    ['SIGTERM', 'sh worker'],
+    ['SIGQUIT', 'sh worker'],
+    ['SIGTERM', IN_OWN_GROUP],
+  ] as const)(
+    'keeps the lock after %s until `%s` in a script has stopped',
+    async (signal, worker) => {
+      const path = `/${signal}-${where.length}-${worker.length}`;
+      const job = await startJob(path, worker);
+      process.kill(job.pid, signal);
+      await until('grove reports the wait', WAIT_MS, () => job.notes().includes('keeping the lock'));
+      expect(textOf('log')).toBe('started\nstopping\n');
+      expect((await client.exists(path))?.numChildren).toBe(1);
+      writeFileSync(join(folder, 'go'), '');
+      await job.ended;
+      expect(textOf('log')).toBe('started\nstopping\nstopped\n');
+      expect((await client.exists(path))?.numChildren ?? 0).toBe(0);
+    },
+    TEST_MS,
+  );
+
+  test(
+    'waits for an orphan that has cleared its environment',
+    async () => {
+      const path = `/orphan-${where.length}`;
+      const job = await startJob(path, '(env -i sh worker &)');
+      await until('grove reports the wait', WAIT_MS, () => job.notes().includes('keeping the lock'));
+      expect((await client.exists(path))?.numChildren).toBe(1);
+      writeFileSync(join(folder, 'go'), '');
+      process.kill(job.pid, 'SIGTERM');
+      await job.ended;
+      expect(textOf('log')).toBe('started\nstopping\nstopped\n');
+    },
+    TEST_MS,
+  );
+
+  test(
+    'terminates the job if grove is killed',
+    async () => {
+      const job = await startJob(`/killed-${where.length}`, IN_OWN_GROUP);
+      process.kill(job.pid, 'SIGTSTP');
+      await until('grove refuses to be suspended', WAIT_MS, () => job.notes().includes('ignoring SIGTSTP'));
+      process.kill(job.pid, 'SIGKILL');
+      await until('the worker gets SIGTERM', WAIT_MS, () => textOf('log').includes('stopping'));
+      writeFileSync(join(folder, 'go'), '');
+      await job.ended;
+    },
+    TEST_MS,
+  );
+});

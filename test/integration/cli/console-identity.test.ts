@@ -1,0 +1,46 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { RunningConsole } from '../../browser/running-console';
+import { withCluster } from '../../cluster/with-cluster';
+
+// eslint-disable-next-line @typescript-eslint/no-require-imports -- what only the replica's tests use is not built
+const { TestAuthority } = require('../../../services/replica/src/testing/certificates.testkit') as {
+  TestAuthority: new (subject: string) => {
+    readonly cert: Buffer;
+    issue(subject: string): { readonly cert: Buffer; readonly key: Buffer };
+  };
+};
+
+test('the console connects over TLS with the certificate and password from its command line', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'grove-console-'));
+  const authority = new TestAuthority('CN=Root');
+  const file = (name: string, content: Buffer): string => {
+    writeFileSync(join(folder, name), content);
+    return join(folder, name);
+  };
+  const ca = file('ca.crt', authority.cert);
+  const server = authority.issue('CN=server');
+  const alice = authority.issue('CN=alice');
+  const flags = {
+    'client-tls-cert': file('server.crt', server.cert),
+    'client-tls-key': file('server.key', server.key),
+    'client-tls-ca': ca,
+  };
+  const own = ['--tls-ca', ca, '--tls-cert', file('alice.crt', alice.cert), '--tls-key', file('alice.key', alice.key)];
+  await withCluster({ name: 'console-identity', replicas: 1, flags }, async (cluster) => {
+    const grove = await RunningConsole.start(cluster.endpoints(), ...own, '--auth', 'digest:bob:secret');
+    try {
+      const { origin, hash } = new URL(grove.url);
+      const headers = { origin, 'content-type': 'application/json', authorization: `Bearer ${hash.slice(1)}` };
+      for (const prefix of ['', '/replica/1']) {
+        const answer = await fetch(`${origin}${prefix}/grove.v1.CoordinationService/WhoAmI`, { method: 'POST', headers, body: '{}' });
+        const { identities } = (await answer.json()) as { readonly identities: readonly { readonly id: string }[] };
+        expect(identities.map(({ id }) => id)).toEqual(expect.arrayContaining(['CN=alice', 'bob']));
+      }
+    } finally {
+      expect(await grove.stop()).toBe(0);
+    }
+  });
+  rmSync(folder, { recursive: true });
+}, 60_000);

@@ -1,0 +1,92 @@
+import { spawn, spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { freePorts } from '../../cluster/ports';
+import { repositoryRoot } from '../../cluster/repository';
+import { until } from '../../cluster/until';
+
+/** A user's project outside the repository, into which the output of `npm pack` is installed. */
+const project = mkdtempSync(join(tmpdir(), 'grove-package-'));
+const minutes = 60_000;
+
+function run(command: string, args: readonly string[], cwd = project): string {
+  const { status, stdout, stderr } = spawnSync(command, args, { cwd, encoding: 'utf8', env: { ...process.env, NODE_OPTIONS: '' } });
+  if (status !== 0) throw new Error(`${[command, ...args].join(' ')} exited with ${status}: ${stdout}${stderr}`);
+  return stdout;
+}
+
+beforeAll(() => {
+  run(process.execPath, [join('.config', 'scripts', 'package.mjs')], repositoryRoot);
+  for (const folder of ['.', './dist/client'])
+    run('npm', ['pack', folder, '--ignore-scripts', '--pack-destination', project], repositoryRoot);
+  writeFileSync(join(project, 'package.json'), '{ "private": true }');
+  const packed = readdirSync(project).filter((name) => name.endsWith('.tgz'));
+  expect(packed).toHaveLength(2);
+  run('npm', ['install', '--ignore-scripts', '--prefer-offline', '--no-audit', '--no-fund', ...packed.map((name) => `./${name}`)]);
+}, 3 * minutes);
+afterAll(() => rmSync(project, { recursive: true, force: true }));
+
+const program = `
+import { connect, startReplica, type LocalCluster } from 'grovekeeper';
+import * as light from 'grovekeeper-client';
+
+async function main(): Promise<void> {
+  const grove: LocalCluster = await startReplica();
+  const client = await connect({ endpoints: grove.endpoints });
+  const other: light.GroveClient = await light.connect({ endpoints: grove.endpoints });
+  const seen = new Promise<string>((resolve) => void client.addWatch('/app', (event) => resolve(event.path)));
+  await client.create('/app', 'written');
+  const { data } = await other.getData('/app', { consistency: 'linearizable' });
+  console.log(data?.toString(), await seen, light.ErrorCode.NONODE);
+  await client.close();
+  await other.close();
+  await grove.stop();
+}
+void main();
+`;
+
+test.each(['mts', 'cts'])(
+  'a strict TypeScript program (.%s) can start a replica, write and watch',
+  (kind) => {
+    writeFileSync(join(project, `program.${kind}`), program);
+    const compiler = join(repositoryRoot, 'node_modules', 'typescript', 'bin', 'tsc');
+    const types = ['--ignoreConfig', '--types', 'node', '--typeRoots', join(repositoryRoot, 'node_modules', '@types')];
+    run(process.execPath, [compiler, '--strict', '--module', 'node16', '--target', 'es2022', ...types, `program.${kind}`]);
+    expect(run(process.execPath, [`program.${kind.replace('ts', 'js')}`])).toBe('written /app -101\n');
+  },
+  minutes,
+);
+
+test(
+  'the installed commands can start a cluster, write and read',
+  async () => {
+    const bin = (name: string): string => join(project, 'node_modules', '.bin', name);
+    expect(run(bin('grove-replica'), ['--version'])).toMatch(/^\d+\.\d+\.\d+/);
+    const [port = 0] = await freePorts(40);
+    const folder = join(project, 'data');
+    mkdirSync(folder);
+    const ports = ['--base-port', String(port - 11), '--console-port', String(port + 39)];
+    const args = ['start', '--replicas', '1', '--no-zookeeper', ...ports, '--data', folder];
+    const cluster = spawn(bin('grove'), args, { cwd: project, stdio: ['ignore', 'pipe', 'inherit'] });
+    let output = '';
+    cluster.stdout.on('data', (piece: Buffer) => (output += piece.toString()));
+    try {
+      await until('the ready line is printed', 30_000, () => output.includes('Grove is ready'));
+      const endpoint = ['--endpoints', `127.0.0.1:${port}`];
+      run(bin('grove'), [...endpoint, 'create', '/a', 'hello']);
+      expect(run(bin('grove'), [...endpoint, 'get', '/a'])).toContain('hello');
+      const url = `http://127.0.0.1:${port}/grove.v1.CoordinationService/GetData`;
+      const read = await fetch(url, { method: 'POST', headers: { 'content-type': 'application/json' }, body: '{"path": "/a"}' });
+      expect(await read.json()).toMatchObject({ data: Buffer.from('hello').toString('base64') });
+      const page = await fetch(`http://127.0.0.1:${port + 39}/main.js`);
+      expect([page.status, page.headers.get('content-type')]).toEqual([200, 'text/javascript; charset=utf-8']);
+    } finally {
+      cluster.kill('SIGINT');
+      await until('the cluster exits', 20_000, () => cluster.exitCode !== null);
+    }
+    expect(cluster.exitCode).toBe(0);
+    expect(existsSync(join(folder, 'replica-1'))).toBe(true);
+  },
+  minutes,
+);

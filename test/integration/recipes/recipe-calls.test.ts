@@ -1,0 +1,92 @@
+import { join } from 'node:path';
+import { credentials, loadPackageDefinition, status, type Client, type ClientReadableStream, type ServiceError } from '@grpc/grpc-js';
+import { loadSync } from '@grpc/proto-loader';
+import { repositoryRoot } from '../../cluster/repository';
+import { until } from '../../cluster/until';
+import { withCluster } from '../../cluster/with-cluster';
+
+const ID = '0123456789abcdef';
+
+interface Held {
+  readonly state: string;
+  readonly token: number;
+  readonly valid_ms: number;
+  readonly ahead: number;
+  readonly holder: Buffer;
+}
+
+interface Holders {
+  readonly holders: readonly { readonly holds: boolean; readonly data: Buffer }[];
+  readonly count: number;
+}
+
+type Stub = Client & {
+  Hold(request: object, options: { deadline: number }, done: (error: ServiceError | null, response: Held) => void): void;
+  FollowHolders(request: object): ClientReadableStream<Holders>;
+};
+
+/** Loaded as a third-party client would load them. */
+const definitions = loadSync('grove/v1/recipe.proto', {
+  includeDirs: [join(repositoryRoot, 'proto')],
+  keepCase: true,
+  longs: Number,
+  enums: String,
+  defaults: true,
+});
+const { grove } = loadPackageDefinition(definitions) as unknown as {
+  readonly grove: { readonly v1: { readonly RecipeService: new (...args: ConstructorParameters<typeof Client>) => Stub } };
+};
+
+function hold(stub: Stub, request: object, deadlineMs = 20_000): Promise<Held> {
+  return new Promise((resolve, reject) => {
+    stub.Hold({ path: '/lock', ...request }, { deadline: Date.now() + deadlineMs }, (error, held) =>
+      error === null ? resolve(held) : reject(error),
+    );
+  });
+}
+
+test('a lock over gRPC: acquiring, waiting, failover to another replica, and rejected requests', async () => {
+  await withCluster({ name: 'recipes' }, async (cluster) => {
+    const stubs = cluster.endpoints().map((endpoint) => new grove.v1.RecipeService(endpoint, credentials.createInsecure()));
+    const [one, two, three] = stubs as [Stub, Stub, Stub];
+    const lists: Holders[] = [];
+    const followed = three.FollowHolders({ path: '/lock' });
+    let ended: ServiceError | null = null;
+    followed.on('data', (list: Holders) => lists.push(list)).on('error', (error: ServiceError) => (ended = error));
+
+    const first = await hold(one, { id: `${ID}-a`, data: Buffer.from('a') });
+    expect(first).toMatchObject({ state: 'HOLD_STATE_HELD', ahead: 0 });
+    expect(first.valid_ms).toBeGreaterThan(6_000);
+    expect(await hold(two, { id: `${ID}-b` })).toMatchObject({ state: 'HOLD_STATE_QUEUED', ahead: 1, holder: Buffer.from('a') });
+    await until('the stream reports both contenders', 10_000, () => lists.at(-1)?.count === 2);
+    expect(lists.at(-1)?.holders.map(({ holds }) => holds)).toEqual([true, false]);
+    // A call that the caller abandons keeps its lock node.
+    await expect(hold(two, { id: `${ID}-b`, wait_ms: 4_000 }, 300)).rejects.toMatchObject({ code: status.DEADLINE_EXCEEDED });
+    const next = hold(three, { id: `${ID}-b`, wait_ms: 4_000 });
+    expect(await hold(two, { id: `${ID}-a`, token: first.token, release: true })).toMatchObject({ state: 'HOLD_STATE_LOST' });
+    const second = await next;
+    expect(second.state).toBe('HOLD_STATE_HELD');
+    expect(second.token).toBeGreaterThan(first.token);
+
+    for (const request of [
+      { id: 'short' },
+      { id: `${ID}-c`, kind: 'HOLD_KIND_SEMAPHORE' },
+      { id: `${ID}-c`, kind: 'HOLD_KIND_READ' },
+      { id: `${ID}-c`, path: 'x' },
+    ]) {
+      await expect(hold(one, request)).rejects.toMatchObject({
+        code: status.INVALID_ARGUMENT,
+        details: expect.stringContaining('BADARGUMENTS') as string,
+      });
+    }
+
+    // A waiter on a replica that shuts down immediately gets an error, so that it can retry on another replica.
+    const waits = hold(three, { id: `${ID}-c`, wait_ms: 4_000 });
+    await until('the waiter is queued', 10_000, () => lists.at(-1)?.count === 2);
+    const [stopped] = await Promise.all([cluster.stopReplica(3), expect(waits).rejects.toMatchObject({ code: status.UNAVAILABLE })]);
+    expect(stopped).toMatchObject({ code: 0 });
+    await until('the stream ends', 5_000, () => ended !== null);
+    expect(ended).toMatchObject({ code: status.UNAVAILABLE });
+    for (const stub of stubs) stub.close();
+  });
+}, 120_000);

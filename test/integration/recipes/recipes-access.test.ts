@@ -1,0 +1,128 @@
+import { createHash } from 'node:crypto';
+import { changePolicy, createPolicy, type Acl, type GroveClient } from '@grove/client';
+import { startReplica, type LocalCluster } from '@grove/local-cluster';
+import { connectRecipes, type Recipes } from '@grove/recipes';
+import { rightNames } from '@grove/wire';
+
+const digestOf = (credential: string): string => `${credential.split(':')[0]}:${createHash('sha1').update(credential).digest('base64')}`;
+const aclOf = (scheme: string, id: string): Acl[] => [{ rights: 31, identity: { scheme, id } }];
+const who = 'world:anyone';
+
+jest.setTimeout(30_000);
+
+let replica: LocalCluster;
+let admin: GroveClient;
+let other: Recipes;
+let grove: Recipes;
+
+beforeAll(async () => {
+  replica = await startReplica({ settings: { 'superuser-digest': digestOf('root:secret') } });
+  other = await connectRecipes({ endpoints: replica.endpoints, auth: [{ scheme: 'digest', credential: 'root:secret' }] });
+  admin = other.client;
+  await createPolicy(admin, {
+    anonymous: true,
+    users: [],
+    roles: [{ name: 'admin', members: ['oidc:boss'] }],
+    rules: [{ path: '/', who, allow: rightNames }],
+  });
+  grove = await connectRecipes({ endpoints: replica.endpoints });
+}, 60_000);
+
+afterAll(async () => {
+  await Promise.all([grove.close(), other.close()]);
+  await replica.stop();
+});
+
+async function eventually(check: () => boolean | Promise<boolean>): Promise<void> {
+  for (const endMs = Date.now() + 4_000; !(await check());) {
+    if (Date.now() > endMs) throw new Error(`still false: ${String(check)}`);
+    await new Promise((resolve) => setTimeout(resolve, 10));
+  }
+}
+
+const mechanisms = {
+  policy: {
+    revoke: (path: string) => changePolicy(admin, (policy) => ({ ...policy, rules: [...policy.rules, { path, who, deny: rightNames }] })),
+    grant: (path: string) => changePolicy(admin, (policy) => ({ ...policy, rules: policy.rules.filter((rule) => rule.path !== path) })),
+  },
+  acl: {
+    revoke: (path: string) => admin.setAcl(path, aclOf('digest', digestOf('bob:secret'))),
+    grant: (path: string) => admin.setAcl(path, aclOf('world', 'anyone')),
+  },
+};
+
+describe.each(['policy', 'acl'] as const)('access revoked by %s', (name) => {
+  const { revoke, grant } = mechanisms[name];
+
+  test('a cache stops being live without access, and catches up after a grant', async () => {
+    const path = `/${name}-cache`;
+    await admin.create(path, 'old');
+    await using cache = await grove.cache(path);
+    await revoke(path);
+    await admin.setData(path, 'new');
+    await grove.client.sync();
+    expect([cache.isLive, cache.get()?.text]).toEqual([false, 'old']);
+    await grant(path);
+    await eventually(() => cache.isLive);
+    expect(cache.get()?.text).toBe('new');
+  });
+
+  test('a cache drops a child while it is hidden, restores it afterwards, and reports later changes once', async () => {
+    const path = `/${name}-tree/child`;
+    await admin.create(path, 'old', { parents: true });
+    await using cache = await grove.cache(`/${name}-tree`);
+    await revoke(path);
+    await admin.setData(path, 'new');
+    await eventually(() => cache.isLive && cache.get(path) === undefined);
+    await grant(path);
+    await eventually(() => cache.isLive && cache.get(path)?.text === 'new');
+    const seen: unknown[] = [];
+    cache.onChange(({ znode }) => seen.push(znode?.text));
+    await grove.client.setData(path, 'last');
+    await cache.close();
+    expect(seen).toEqual(['last']);
+    expect(await grove.client.checkWatches(cache.path)).toBe(false);
+  });
+
+  test('a waiter passes a barrier that was removed while hidden', async () => {
+    const path = `/${name}-barrier`;
+    await admin.create(path, '');
+    const waiting = grove.barrier(path).wait({ timeoutMs: 4_000 });
+    await eventually(() => grove.client.checkWatches(path));
+    await revoke(path);
+    await admin.delete(path);
+    if (name === 'policy') await grant(path);
+    await expect(waiting).resolves.toBeUndefined();
+  });
+});
+
+test.each([1, 2])('a waiter acquires one of %i permits that was released while hidden', async (permits) => {
+  const path = `/permits-${permits}`;
+  const holds = await Promise.all(Array.from({ length: permits }, () => other.semaphore(path, permits)));
+  const waiting = grove.semaphore(path, permits, () => 'held', { timeoutMs: 4_000 });
+  await eventually(() => grove.client.checkWatches(permits === 1 ? (holds[0]?.znode ?? '') : path));
+  await mechanisms.policy.revoke(path);
+  for (const hold of holds) await hold.release();
+  await mechanisms.policy.grant(path);
+  expect(await waiting).toBe('held');
+});
+
+test('a holder that loses access loses its lock, and its lock node is deleted after a grant', async () => {
+  const hold = await grove.lock('/held');
+  await eventually(() => grove.client.checkWatches(hold.znode));
+  await mechanisms.policy.revoke('/held');
+  await eventually(() => !hold.isHeld);
+  await expect(hold.release()).rejects.toThrow('NOAUTH');
+  await mechanisms.policy.grant('/held');
+  await eventually(async () => (await admin.exists(hold.znode)) === null);
+});
+
+test('a cache shows znodes that addAuth makes readable', async () => {
+  await admin.create('/private', '');
+  await admin.create('/private/a', 'secret', { acl: aclOf('digest', digestOf('bob:secret')) });
+  await using bob = await connectRecipes({ endpoints: replica.endpoints });
+  const cache = await bob.cache('/private');
+  expect(cache.get('/private/a')).toBeUndefined();
+  await bob.client.addAuth('digest', 'bob:secret');
+  await eventually(() => cache.get('/private/a')?.text === 'secret');
+});

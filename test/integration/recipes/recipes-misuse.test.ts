@@ -1,0 +1,76 @@
+import { connect } from '@grove/client';
+import { startReplica, type LocalCluster } from '@grove/local-cluster';
+import { WaitTimeoutError, connectRecipes, type Recipes } from '@grove/recipes';
+
+let replica: LocalCluster;
+let grove: Recipes;
+
+beforeAll(async () => {
+  replica = await startReplica();
+  grove = await connectRecipes({ endpoints: replica.endpoints });
+}, 60_000);
+
+afterAll(async () => {
+  await grove.client.close(0);
+  await replica.stop();
+});
+
+test('lock rejects options before the work function', async () => {
+  await expect(grove.lock('/swapped', {} as never, (() => 1) as never)).rejects.toThrow('work function first');
+});
+
+const work = (): void => undefined;
+
+test.each<[string, () => unknown, string]>([
+  ['lock with a promise as work', () => grove.lock('/bad', Promise.resolve() as never), 'options must be an object'],
+  ['lock with a number as options', () => grove.lock('/bad', work, 5 as never), 'options must be an object'],
+  ['lock with a misspelled option', () => grove.lock('/bad', work, { timeout: 5 } as never), 'did you mean timeoutMs'],
+  ['lock with an AbortController', () => grove.lock('/bad', work, { signal: new AbortController() as never }), 'signal must be'],
+  ['elect with swapped arguments', () => grove.elect('/bad', {} as never, work as never), 'must be a function'],
+  ['once with swapped arguments', () => grove.once('/bad', {} as never, work as never), 'must be a function'],
+  ['doubleBarrier without work', () => grove.doubleBarrier('/bad', 1, undefined as never), 'must be a function'],
+  ['counter.add with null', () => grove.counter('/bad').add(null as never), 'difference must be'],
+  ['onEvent without a listener', () => grove.onEvent(undefined as never), 'must be a function'],
+  ['cache.onChange without a listener', async () => (await grove.cache('/bad')).onChange('x' as never), 'must be a function'],
+  ['atLeast without a count', async () => (await grove.discover('/bad')).atLeast(NaN, { timeoutMs: 1 }), 'count must be'],
+])('%s is rejected before anything is created', async (_name, call, message) => {
+  await expect(Promise.resolve().then(call)).rejects.toThrow(message);
+  expect(await grove.client.exists('/bad')).toBeNull();
+});
+
+test('queue directories are persistent', async () => {
+  await grove.queue('/q').put('a');
+  await grove.queue('/q').take(() => undefined);
+  for (const path of ['/q/entries', '/q/taken']) expect((await grove.client.exists(path))?.kind).toBe('persistent');
+});
+
+test('cache.until rejects after close', async () => {
+  const cache = await grove.cache('/c');
+  const waiting = cache.until(() => false, { timeoutMs: 500 }).catch(String);
+  await cache.close();
+  expect(await waiting).toContain('the cache was closed');
+});
+
+test('connectTimeoutMs covers authentication', async () => {
+  const auth = [{ scheme: 'bearer', credential: () => new Promise<string>(() => undefined) }] as const;
+  await expect(connect({ endpoints: replica.endpoints, auth, connectTimeoutMs: 1_000 })).rejects.toThrow('authentication timed out');
+});
+
+test.each([
+  ['the recipes', (recipes: Recipes) => recipes.close()],
+  ['their client', (recipes: Recipes) => recipes.client.close()],
+])('closing %s ends a hold before the next holder can be admitted', async (_name, close) => {
+  const recipes = await connectRecipes({ endpoints: replica.endpoints });
+  const hold = await recipes.lock('/closing');
+  const onAbort = jest.fn();
+  hold.signal.addEventListener('abort', onAbort);
+  const closed = close(recipes);
+  const callsBeforeResponse = onAbort.mock.calls.length;
+  await closed;
+  expect(callsBeforeResponse).toBe(1);
+});
+
+test('once honours timeoutMs while the cluster is down', async () => {
+  await replica.stop();
+  await expect(grove.once('/o', () => 1, { timeoutMs: 50 })).rejects.toThrow(WaitTimeoutError);
+});

@@ -1,0 +1,247 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Right, anyone, readOnlyAcl } from '@grove/client';
+import { startReplica, type LocalCluster } from '@grove/local-cluster';
+import { WaitTimeoutError, connectRecipes, type Queue, type Recipes, type TakenItem } from '@grove/recipes';
+import { until } from '../../cluster/until';
+
+let replica: LocalCluster;
+let grove: Recipes;
+const connectAnother = (): Promise<Recipes> => connectRecipes({ endpoints: replica.endpoints });
+
+beforeAll(async () => {
+  replica = await startReplica({ settings: { 'session-timeout-min-ms': 500 } });
+  grove = await connectAnother();
+}, 60_000);
+
+afterAll(async () => {
+  await grove.client.close(0);
+  await replica.stop();
+});
+
+const fail = (): never => {
+  throw new Error('planned failure');
+};
+const childrenOf = async (path: string) => (await grove.client.getChildren(path)).children;
+const kindOf = async (path: string) => (await grove.client.exists(path))?.kind;
+
+describe('retries', () => {
+  /** Takes `count` items without backoff and returns their texts. Items named `bad…` fail. */
+  async function takeInOrder(queue: Queue, count: number): Promise<string[]> {
+    const seen: string[] = [];
+    const work = ({ text }: TakenItem): void => {
+      seen.push(text);
+      if (text.startsWith('bad')) fail();
+    };
+    for (let n = 0; n < count; n++) await queue.take(work, { retryDelayMs: 0 }).catch(() => undefined);
+    return seen;
+  }
+
+  test('an urgent item that always fails alternates with the items behind it', async () => {
+    const queue = grove.queue('/retry/one');
+    await queue.put('bad', { priority: 0 });
+    for (const text of ['a', 'b']) await queue.put(text);
+    expect(await takeInOrder(queue, 5)).toEqual(['bad', 'a', 'bad', 'b', 'bad']);
+  });
+
+  test('failing items are retried round-robin', async () => {
+    const queue = grove.queue('/retry/several');
+    for (const text of ['bad1', 'bad2', 'bad3']) await queue.put(text);
+    expect((await takeInOrder(queue, 12)).slice(-3).sort()).toEqual(['bad1', 'bad2', 'bad3']);
+  });
+
+  test('an item that the worker may not read does not block the others', async () => {
+    const queue = grove.queue('/retry/unreadable');
+    const acl = [{ rights: Right.write, identity: anyone }];
+    await grove.client.create('/retry/unreadable/taken', null, { parents: true });
+    await grove.client.create('/retry/unreadable/entries', null);
+    await grove.client.create('/retry/unreadable/entries/entry-100-', 'secret', { sequential: true, acl });
+    await queue.put('a');
+    expect(await takeInOrder(queue, 2)).toEqual(['a']);
+  });
+
+  test('the backoff applies to all workers until it expires', async () => {
+    const queue = grove.queue('/retry/backoff');
+    await using other = await connectAnother();
+    await queue.put('bad');
+    await expect(queue.take(fail, { retryDelayMs: 400 })).rejects.toThrow('planned');
+    const beforeMs = performance.now();
+    await expect(queue.take(fail, { retryDelayMs: 400, timeoutMs: 0 })).rejects.toThrow('planned');
+    expect(await queue.size()).toBe(1);
+    expect(await other.queue(queue.path).take(({ attempt }) => attempt)).toBe(3);
+    expect(performance.now() - beforeMs).toBeGreaterThanOrEqual(395);
+    expect(await childrenOf('/retry/backoff/attempts')).toEqual([]);
+  });
+
+  test('an attempt counts if the session of its worker ends', async () => {
+    const queue = grove.queue('/retry/crash');
+    await queue.put('a');
+    const other = await connectAnother();
+    await expect(other.queue(queue.path).take(() => other.close())).rejects.toThrow('no longer held');
+    expect(await queue.take(({ attempt }) => attempt)).toBe(2);
+  });
+
+  test('removes the attempt record of an item that another client consumed', async () => {
+    const queue = grove.queue('/retry/orphan');
+    await queue.put('bad');
+    await expect(queue.take(fail)).rejects.toThrow('planned');
+    await grove.client.delete('/retry/orphan/entries/entry-100-0000000000');
+    await queue.put('a');
+    await queue.take(() => undefined);
+    expect(await childrenOf('/retry/orphan/attempts')).toEqual([]);
+  });
+
+  test('a new item does not inherit the attempt record of an earlier item with the same name', async () => {
+    const queue = grove.queue('/retry/reused');
+    await queue.put('bad');
+    await expect(queue.take(fail)).rejects.toThrow('planned');
+    await grove.client.delete('/retry/reused/entries', { subtree: true });
+    await queue.put('a');
+    expect(await queue.take(({ attempt }) => attempt, { timeoutMs: 0 })).toBe(1);
+  });
+
+  test('an item can be completed after its attempt record was deleted', async () => {
+    const queue = grove.queue('/retry/deleted');
+    await queue.put('a');
+    await queue.take(() => grove.client.delete('/retry/deleted/attempts', { subtree: true }));
+    expect(await queue.size()).toBe(0);
+  });
+
+  test('a worker that may not create attempts/ still takes items', async () => {
+    for (const name of ['entries', 'taken', 'line']) await grove.client.create(`/retry/closed/${name}`, null, { parents: true });
+    await grove.client.setAcl('/retry/closed', readOnlyAcl);
+    const queue = grove.queue('/retry/closed');
+    await queue.put('a');
+    expect(await queue.take(({ text }) => text)).toBe('a');
+  });
+});
+
+describe('directories', () => {
+  const acl = [{ rights: Right.read | Right.create | Right.delete, identity: anyone }];
+  async function createContainerQueue(path: string): Promise<Queue> {
+    await grove.client.create(path, null, { container: true });
+    for (const name of ['entries', 'taken']) await grove.client.create(`${path}/${name}`, 'note', { container: true, acl });
+    return grove.queue(path);
+  }
+
+  test('put replaces empty containers and keeps their data and ACL', async () => {
+    await (await createContainerQueue('/empty')).put('a');
+    for (const path of ['/empty/entries', '/empty/taken']) {
+      expect(await kindOf(path)).toBe('persistent');
+      expect((await grove.client.getAcl(path)).acl).toEqual(acl);
+      expect(Buffer.from((await grove.client.getData(path)).data).toString()).toBe('note');
+    }
+  });
+
+  test('take replaces a container after its last item', async () => {
+    const queue = await createContainerQueue('/filled');
+    for (const text of ['a', 'b']) await grove.client.create('/filled/entries/entry-100-', text, { sequential: true });
+    expect([await queue.take(({ text }) => text), await queue.take(({ text }) => text)]).toEqual(['a', 'b']);
+    expect([await kindOf('/filled/entries'), await kindOf('/filled/taken')]).toEqual(['persistent', 'persistent']);
+  });
+
+  test('concurrent puts on a new queue keep their order', async () => {
+    const texts = ['a', 'b', 'c', 'd'];
+    await Promise.all(texts.map((text) => grove.queue('/ordered').put(text)));
+    for (const expected of texts) expect(await grove.queue('/ordered').take(({ text }) => text)).toBe(expected);
+  });
+});
+
+describe('arguments', () => {
+  const work = (): void => undefined;
+  test.each<[string, (queue: Queue) => Promise<unknown>]>([
+    ['pass the work function first', (queue) => queue.take({} as never, work as never)],
+    ['pass the work function first', (queue) => queue.take(undefined as never)],
+    ['options must be an object', (queue) => queue.take(work, 500 as never)],
+    ['options must be an object', (queue) => queue.take(work, AbortSignal.abort() as never)],
+    ['options must be an object', (queue) => queue.put('b', 5 as never)],
+    ['did you mean timeoutMs', (queue) => queue.take(work, { timeout: 5 } as never)],
+    ['did you mean delayMs', (queue) => queue.put('b', { delay: 5 } as never)],
+    ['signal must be an AbortSignal', (queue) => queue.take(work, { signal: new AbortController() as never })],
+    ['delayMs must be', (queue) => queue.put('b', { delayMs: true as never })],
+    ['priority must be', (queue) => queue.put('b', { priority: 1.5 })],
+    ['retryDelayMs must be', (queue) => queue.take(work, { retryDelayMs: -1 })],
+    ['maxRetryDelayMs must be', (queue) => queue.take(work, { maxRetryDelayMs: NaN })],
+    ['pass a string', (queue) => queue.put({} as never)],
+  ])('%s (%#)', async (message, call) => {
+    const queue = grove.queue('/arguments');
+    await queue.put('a');
+    const size = await queue.size();
+    await expect(call(queue)).rejects.toThrow(message);
+    expect(await queue.size()).toBe(size);
+  });
+
+  test('numeric strings, as read from the environment, are accepted', async () => {
+    const queue = grove.queue('/numeric-strings');
+    await queue.put('a', { delayMs: '20' as never });
+    expect(await queue.take(({ text }) => text, { timeoutMs: '10000' as never })).toBe('a');
+  });
+});
+
+test('a take that is aborted during its claim leaves the item to the next worker', async () => {
+  const queue = grove.queue('/aborted');
+  await queue.put('a');
+  const controller = new AbortController();
+  const getData = grove.client.getData.bind(grove.client);
+  const spy = jest.spyOn(grove.client, 'getData').mockImplementation((path, options) => {
+    if (path.startsWith('/aborted/entries/')) controller.abort(new Error('aborted by the test'));
+    return getData(path, options);
+  });
+  await expect(queue.take(fail, { signal: controller.signal }).finally(() => spy.mockRestore())).rejects.toThrow('aborted by the test');
+  expect(await queue.take(({ text }) => text)).toBe('a');
+});
+
+describe('with the cluster down', () => {
+  let closing: Recipes;
+  let expiring: Recipes;
+  let idle: Promise<unknown>;
+  let busy: Promise<unknown>;
+  const shutdown = new AbortController();
+  const calls: [string, (queue: Queue, options: { signal?: AbortSignal; timeoutMs?: number }) => Promise<unknown>][] = [
+    ['put', (queue, options) => queue.put('a', options)],
+    ['size', (queue, options) => queue.size(options)],
+    ['take', (queue, options) => queue.take(fail, options)],
+  ];
+
+  beforeAll(async () => {
+    closing = await connectAnother();
+    expiring = await connectRecipes({ endpoints: replica.endpoints, sessionTimeoutMs: 2_000, giveUpAfterMs: 4_000 });
+    idle = closing.queue('/down/idle').take(fail).catch(String);
+    await expiring.queue('/down/busy').put('a');
+    let stopped: Promise<void> | undefined;
+    busy = expiring
+      .queue('/down/busy')
+      .take(() => (stopped = replica.stop()), { signal: shutdown.signal })
+      .catch(String);
+    await until('the worker has stopped the replica', 10_000, () => stopped !== undefined);
+    await stopped;
+  }, 30_000);
+
+  test.each(calls)('%s honours timeoutMs and signal', async (_, call) => {
+    await expect(call(grove.queue('/down/q'), { timeoutMs: 30 })).rejects.toThrow(WaitTimeoutError);
+    await expect(call(grove.queue('/down/q'), { signal: AbortSignal.timeout(30) })).rejects.toMatchObject({ name: 'TimeoutError' });
+  });
+
+  test('close() ends a waiting take at once', async () => {
+    void closing.close();
+    expect(await Promise.race([idle, sleep(1_000, 'still waiting')])).toContain('closed');
+    await closing.client.close(0);
+  });
+
+  test('timeoutMs 0 does not wait for the cluster to return', async () => {
+    await Promise.all(calls.map(([, call]) => expect(call(expiring.queue('/down/q'), { timeoutMs: 0 })).rejects.toThrow(WaitTimeoutError)));
+  });
+
+  test('a take whose work is done does not wait for the cluster to return', async () => {
+    shutdown.abort();
+    expect(await busy).toContain('HoldLostError');
+  });
+
+  test('close() ends calls that wait for a new session', async () => {
+    await until('the client has given up its session', 10_000, () => expiring.client.state === 'CLOSED');
+    const waiting = Promise.all(calls.map(([, call]) => call(expiring.queue('/down/q'), {}).catch(String)));
+    await expiring.close();
+    expect(await Promise.race([waiting, sleep(1_000, 'still waiting')])).toEqual(
+      calls.map(() => expect.stringContaining('closed') as string),
+    );
+  }, 15_000);
+});

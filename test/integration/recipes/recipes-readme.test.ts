@@ -1,0 +1,11 @@
+import { Recipes } from '@grove/recipes';
+import { readExamples } from '../../docs/examples';
+
+// test/docs/examples.test.ts runs these examples.
+test('the recipes guide has a runnable example for every recipe', () => {
+  const examples = readExamples('docs/guides/recipes.md').filter(({ skipReason }) => skipReason === null);
+  const code = examples.map((example) => example.code).join('');
+  const members = Object.getOwnPropertyNames(Recipes.prototype);
+  const recipes = members.filter((name) => !['constructor', 'client', 'hold', 'onEvent'].includes(name));
+  expect(recipes.filter((name) => !code.includes(`grove.${name}(`))).toEqual([]);
+});

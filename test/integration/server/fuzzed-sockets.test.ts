@@ -1,0 +1,16 @@
+import { withCluster } from '../../cluster/with-cluster';
+import { describeSocketFinding, SOCKET_FLAGS, SocketFuzz } from '../../fuzz/socket-fuzz';
+
+/** Kept small because this runs with every suite. Use `npm run fuzz -- --target sockets` for more. */
+const SEEDS = 2;
+const INPUTS_EACH = 16;
+
+test('a replica rejects malformed input on every port and malformed command lines, leaks nothing and keeps serving', async () => {
+  await withCluster({ name: 'fuzzed-sockets', flags: SOCKET_FLAGS }, async (cluster) => {
+    const fuzz = await SocketFuzz.make(cluster, await cluster.follower());
+    for (let seed = 1; seed <= SEEDS; seed++) {
+      const finding = await fuzz.seed(seed, INPUTS_EACH);
+      expect(finding === null ? null : describeSocketFinding(finding)).toBeNull();
+    }
+  });
+}, 120_000);

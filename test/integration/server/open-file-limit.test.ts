@@ -1,0 +1,45 @@
+import { readFileSync } from 'node:fs';
+import { connect as dial, type Socket } from 'node:net';
+import { connect } from '@grove/client';
+import { until } from '../../cluster/until';
+import { withCluster } from '../../cluster/with-cluster';
+
+const FILE_LIMIT = 256;
+const CONNECTIONS_PER_PORT = 300;
+const launcher = ['sh', '-c', `ulimit -n ${FILE_LIMIT} && exec "$@"`, 'sh'];
+const onLinux = process.platform === 'linux' ? test : test.skip;
+
+onLinux.each([0, 1])(
+  'a replica with %i workers keeps writing while clients open more connections than its open-file limit',
+  async (workers) => {
+    const flags = { 'client-workers': workers, 'snapshot-every-entries': 100 };
+    const options = { name: 'open-files', replicas: 1, zooKeeper: true, flags, hostOf: () => ({ address: '127.0.0.1', launcher }) };
+    await withCluster(options, async (cluster) => {
+      const client = await connect({ endpoints: cluster.endpoints() });
+      const addresses = [cluster.endpoint(1), ...cluster.zooKeeperEndpoints(), cluster.peerAddress(1), cluster.httpUrl(1, '')];
+      const sockets: Socket[] = addresses.flatMap((address) =>
+        Array.from({ length: CONNECTIONS_PER_PORT }, () =>
+          dial(Number(address.split(':').pop()), '127.0.0.1')
+            .on('error', () => undefined)
+            .resume(),
+        ),
+      );
+      try {
+        const open = (): number => sockets.filter(({ destroyed }) => !destroyed).length;
+        await until('the excess connections are closed', 10_000, () => open() < FILE_LIMIT);
+        // Write enough to create new log segments and snapshots, which need file descriptors.
+        for (let n = 0; n < 250; n++) await client.create(`/n${n}`, Buffer.alloc(100_000, n));
+        expect(open()).toBeGreaterThan(50);
+      } finally {
+        for (const socket of sockets) socket.destroy();
+        await client.close();
+      }
+      const later = await connect({ endpoints: cluster.endpoints() });
+      expect((await later.getData('/n249').finally(() => later.close())).data).toHaveLength(100_000);
+      const log = readFileSync(cluster.logFile(1), 'utf8');
+      expect(log).not.toMatch(/EMFILE|Too many open files|fatal/);
+      expect(log).toMatch(/"openFileLimit":256,"configured":\d+,"allowed":88/);
+    });
+  },
+  60_000,
+);

@@ -1,0 +1,85 @@
+import { missingWrites, WriteLoad } from '../../cluster/acknowledged-writes';
+import { GroveCluster, type ReplicaStatus } from '../../cluster/grove-cluster';
+import { SmallVolumes } from '../../cluster/small-volumes';
+import { UnaryClient } from '../../cluster/unary-client';
+import { until } from '../../cluster/until';
+
+const MIB = 1024 * 1024;
+const FILLED_MS = 40_000;
+const BACK_MS = 30_000;
+
+type Shortage = 'refusedForMemory' | 'refusedForDisk';
+
+async function isRefused(cluster: GroveCluster, why: Shortage): Promise<readonly boolean[]> {
+  return (await Promise.all(cluster.ids.map((id) => cluster.status(id)))).map((status: ReplicaStatus) => status[why]);
+}
+
+/**
+ * Writes until all replicas reject writes, then deletes and writes again. Verifies that no replica restarts and no acknowledged write is
+ * lost.
+ */
+async function expectFillAndRecovery(cluster: GroveCluster, why: Shortage, dataBytes: number): Promise<void> {
+  await cluster.waitReady();
+  const { pids } = cluster;
+  const clients = cluster.endpoints().map((endpoint) => new UnaryClient(endpoint));
+  const [client] = clients;
+  if (client === undefined) throw new Error('no replicas');
+  await client.create('/load');
+  const load = new WriteLoad({ endpoints: cluster.endpoints(), closed: cluster.closed, root: '/load', workers: 12, dataBytes });
+  await until('every replica rejects writes', FILLED_MS, async () => (await isRefused(cluster, why)).every((refused) => refused));
+  await load.stop();
+  for (const each of clients) await expect(each.create('/more')).rejects.toMatchObject({ reason: 'THROTTLEDOP' });
+  for (const id of cluster.ids) expect(await missingWrites(cluster.endpoint(id), load.acknowledged)).toEqual([]);
+
+  const paths = [...load.acknowledged.keys()];
+  await Promise.all(
+    clients.map(async (each) => {
+      for (let path = paths.pop(); path !== undefined; path = paths.pop()) await each.delete(path);
+    }),
+  );
+  await until('every replica accepts writes again', BACK_MS, async () => (await isRefused(cluster, why)).every((refused) => !refused));
+  for (const [at, each] of clients.entries()) await each.create(`/again-${at}`, Buffer.alloc(dataBytes));
+  for (const each of clients) each.close();
+  await cluster.waitSameDigest();
+  expect(cluster.pids).toEqual(pids);
+  expect([...load.failures.keys()].filter((what) => !/ (THROTTLEDOP|OUTCOMEUNKNOWN|CONNECTIONLOSS)$/.test(what))).toEqual([]);
+}
+
+test('S08 at the memory limit, all replicas reject growth and keep running, and writes resume after deletes', async () => {
+  const cluster = await GroveCluster.make({ name: 'full-memory', flags: { 'memory-max-bytes': 12 * MIB, 'value-history-max-bytes': 0 } });
+  try {
+    cluster.startAll();
+    await expectFillAndRecovery(cluster, 'refusedForMemory', 20_000);
+  } finally {
+    await cluster.close();
+  }
+}, 110_000);
+
+const way = SmallVolumes.detectMethod();
+
+(way === null ? test.skip : test)(
+  'S08 the data fills the volumes: growth is refused everywhere, no process ends, and deletions bring the space back (needs a mount namespace)',
+  async () => {
+    if (way === null) throw new Error('skipped: cannot create a mount namespace');
+    let launcher: readonly string[] = [];
+    const cluster = await GroveCluster.make({
+      name: 'full-disk',
+      flags: { 'disk-reserve-bytes': 32 * MIB },
+      hostOf: () => ({ address: '127.0.0.1', launcher }),
+    });
+    const volumes = await SmallVolumes.make(
+      way,
+      cluster.ids.map((id) => cluster.dataFolder(id)),
+      160 * MIB,
+    );
+    ({ launcher } = volumes);
+    try {
+      cluster.startAll();
+      await expectFillAndRecovery(cluster, 'refusedForDisk', 100_000);
+    } finally {
+      await cluster.close();
+      await volumes.close();
+    }
+  },
+  110_000,
+);

@@ -1,0 +1,207 @@
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { JOURNAL_PAGE_BYTES } from '@grove/storage';
+import { missingWrites, WriteLoad } from '../../cluster/acknowledged-writes';
+import type { GroveCluster } from '../../cluster/grove-cluster';
+import { buildShim, clearFault, losePower, setFault, shimEnvironment, shimFiles } from '../../cluster/power-loss';
+import { UnaryClient } from '../../cluster/unary-client';
+import { until } from '../../cluster/until';
+import { withCluster } from '../../cluster/with-cluster';
+
+const ROUNDS = 3;
+const WRITES_A_ROUND = 300;
+/** Writes per round by a single sequential writer. */
+const SEQUENTIAL_WRITES_PER_ROUND = 60;
+const READY_MS = 30_000;
+/** How long to wait before concluding that a cluster that lost its log will never start. */
+const REFUSED_MS = 6_000;
+
+const MANY = { workers: 24, writes: WRITES_A_ROUND };
+const LONE = { workers: 1, writes: SEQUENTIAL_WRITES_PER_ROUND };
+
+const SHORT_STRETCHES = { 'snapshot-every-bytes': 256 * 1024 };
+
+const library = buildShim();
+const onThisMachine = library === null ? describe.skip : describe;
+
+/** Killing a process leaves the page cache intact and so does not test fsync. These tests also truncate files to their last sync. */
+onThisMachine('power loss of all replicas at once', () => {
+  test(`every acknowledged write survives (${ROUNDS} rounds on the same data)`, async () => {
+    await withPreloadedCluster(
+      'power-loss',
+      async (cluster) => {
+        const acknowledged = new Map<string, string>();
+        for (let round = 1; round <= ROUNDS; round++) {
+          await writeAndLosePower(cluster, `/round${round}`, acknowledged);
+          await checkAfterRestart(cluster, acknowledged, READY_MS);
+        }
+        expect(acknowledged.size).toBeGreaterThanOrEqual(ROUNDS * WRITES_A_ROUND);
+        expect(readdirSync(join(cluster.dataFolder(1), 'log')).filter((name) => name.startsWith('stretch-')).length).toBeGreaterThan(1);
+      },
+      SHORT_STRETCHES,
+    );
+  }, 120_000);
+
+  test(`every acknowledged sequential write survives even if it was only in the journal (${ROUNDS} rounds)`, async () => {
+    await withPreloadedCluster('power-loss-lone', async (cluster) => {
+      const acknowledged = new Map<string, string>();
+      for (let round = 1; round <= ROUNDS; round++) {
+        await writeAndLosePower(cluster, `/round${round}`, acknowledged, LONE);
+        const newest = [...acknowledged.keys()].pop() ?? '';
+        const holders = cluster.ids.map((id) => storesContaining(newest, cluster.dataFolder(id)));
+        // The write is in the journal of a majority, and not in RocksDB, which has not synced it yet.
+        expect(holders.filter((places) => places.includes('journal')).length).toBeGreaterThan(cluster.ids.length / 2);
+        expect(holders.filter((places) => places.includes('log'))).toEqual([]);
+        await checkAfterRestart(cluster, acknowledged, READY_MS);
+      }
+      expect(acknowledged.size).toBeGreaterThanOrEqual(ROUNDS * SEQUENTIAL_WRITES_PER_ROUND);
+    });
+  }, 120_000);
+
+  test.each([
+    ['many writers', MANY],
+    ['a lone writer', LONE],
+  ] as const)(
+    'the durability check fails if syncs are skipped: %s',
+    async (_, amount) => {
+      await withPreloadedCluster('power-loss-unsynced', async (cluster) => {
+        const acknowledged = new Map<string, string>();
+        for (const id of cluster.ids) setFault(shimFiles(cluster.dataFolder(id)), 'skip');
+        await writeAndLosePower(cluster, '/unsynced', acknowledged, amount);
+        for (const id of cluster.ids) clearFault(shimFiles(cluster.dataFolder(id)));
+        await expect(checkAfterRestart(cluster, acknowledged, REFUSED_MS)).rejects.toThrow();
+      });
+    },
+    60_000,
+  );
+
+  test('the durability check fails if only the journals are lost', async () => {
+    await withPreloadedCluster('power-loss-no-journal', async (cluster) => {
+      const acknowledged = new Map<string, string>();
+      await writeAndLosePower(cluster, '/unsynced', acknowledged, LONE);
+      for (const id of cluster.ids) emptyJournal(cluster.dataFolder(id));
+      await expect(checkAfterRestart(cluster, acknowledged, REFUSED_MS)).rejects.toThrow();
+    });
+  }, 60_000);
+});
+
+onThisMachine('disk failure', () => {
+  test('S54 a replica exits on the first failed sync, the others keep serving, and it restarts with every write', async () => {
+    await withPreloadedCluster('failed-sync', async (cluster) => {
+      const client = new UnaryClient(cluster.endpoint(1));
+      await client.create('/load');
+      client.close();
+      const leader = await cluster.leader();
+      const load = new WriteLoad({ endpoints: cluster.endpoints(), closed: cluster.closed, root: '/load', workers: 8, dataBytes: 100 });
+      await until('writes are acknowledged', 10_000, () => load.acknowledged.size > 100);
+      const files = shimFiles(cluster.dataFolder(leader));
+      setFault(files, 'eio');
+      await until('the replica with the failed disk exits', 5_000, () => !cluster.isRunning(leader));
+      clearFault(files);
+      const before = load.acknowledged.size;
+      await until('writes continue', 10_000, () => load.acknowledged.size > before + 100);
+      cluster.startReplica(leader);
+      await cluster.waitReady();
+      await load.stop();
+      for (const id of cluster.ids) expect(await missingWrites(cluster.endpoint(id), load.acknowledged)).toEqual([]);
+      await cluster.waitSameDigest();
+    });
+  }, 60_000);
+
+  test('S54 a replica exits on the first failed journal write, and restarts with every write', async () => {
+    await withPreloadedCluster('failed-journal', async (cluster) => {
+      const client = new UnaryClient(cluster.endpoint(1));
+      await client.create('/load');
+      client.close();
+      const leader = await cluster.leader();
+      const load = new WriteLoad({ endpoints: cluster.endpoints(), closed: cluster.closed, root: '/load', workers: 1, dataBytes: 100 });
+      await until('writes are acknowledged', 10_000, () => load.acknowledged.size > 20);
+      const files = shimFiles(cluster.dataFolder(leader));
+      setFault(files, 'eio');
+      await until('the replica with the failed disk exits', 5_000, () => !cluster.isRunning(leader));
+      clearFault(files);
+      // The error names a write, not a sync of RocksDB or the tail marker. Only the journal is written with O_DSYNC, so it must be the
+      // source.
+      expect(readFileSync(cluster.logFile(leader), 'utf8')).toMatch(/EIO: i\/o error, write/);
+      const before = load.acknowledged.size;
+      await until('writes continue', 10_000, () => load.acknowledged.size > before + 20);
+      // Data that the failed write left in the page cache is not on disk, and recovery must not depend on it.
+      losePower(cluster.dataFolder(leader), files);
+      cluster.startReplica(leader);
+      await cluster.waitReady();
+      await load.stop();
+      for (const id of cluster.ids) expect(await missingWrites(cluster.endpoint(id), load.acknowledged)).toEqual([]);
+      await cluster.waitSameDigest();
+    });
+  }, 60_000);
+
+  test('S24 a leader whose disk hangs transfers leadership, and writes continue', async () => {
+    await withPreloadedCluster('hung-disk', async (cluster) => {
+      const client = new UnaryClient(cluster.endpoint(await cluster.follower()));
+      await client.create('/before');
+      const leader = await cluster.leader();
+      const files = shimFiles(cluster.dataFolder(leader));
+      setFault(files, 'hang');
+      const start = performance.now();
+      await until('a write is accepted', 10_000, async () =>
+        client.call('Create', { path: `/during-${Math.round(performance.now() * 1000)}` }, 500),
+      );
+      process.stderr.write(`leader's disk hung: next accepted write after ${(performance.now() - start).toFixed(0)} ms\n`);
+      await until('another replica is the leader', 10_000, async () => (await cluster.status(await cluster.follower())).leader !== leader);
+      clearFault(files);
+      await cluster.waitReady();
+      await cluster.waitSameDigest();
+      client.close();
+    });
+  }, 60_000);
+});
+
+function withPreloadedCluster(name: string, body: (cluster: GroveCluster) => Promise<void>, flags = {}): Promise<void> {
+  if (library === null) throw new Error('no library to preload');
+  return withCluster({ name, flags, envOf: (dataFolder) => shimEnvironment(library, shimFiles(dataFolder)) }, body);
+}
+
+async function writeAndLosePower(
+  cluster: GroveCluster,
+  root: string,
+  acknowledged: Map<string, string>,
+  { workers, writes } = MANY,
+): Promise<void> {
+  const client = new UnaryClient(cluster.endpoint(1));
+  await client.create(root);
+  client.close();
+  const load = new WriteLoad({ endpoints: cluster.endpoints(), closed: cluster.closed, root, workers, dataBytes: 300 });
+  await until('writes are acknowledged', 20_000, () => load.acknowledged.size >= writes);
+  await cluster.killAll();
+  await load.stop();
+  for (const [path, data] of load.acknowledged) acknowledged.set(path, data);
+  for (const id of cluster.ids) losePower(cluster.dataFolder(id), shimFiles(cluster.dataFolder(id)));
+}
+
+/** @throws If the cluster does not restart, or any replica is missing an acknowledged write. */
+async function checkAfterRestart(cluster: GroveCluster, acknowledged: ReadonlyMap<string, string>, readyMs: number): Promise<void> {
+  cluster.startAll();
+  await cluster.waitReady(cluster.ids, readyMs);
+  for (const id of cluster.ids) {
+    const missing = await missingWrites(cluster.endpoint(id), acknowledged);
+    if (missing.length > 0) throw new Error(`replica ${id} lost ${missing.length} acknowledged writes, ${missing[0]} among them`);
+  }
+  await cluster.waitSameDigest();
+}
+
+/** Returns which of the journal and the log store currently contain the text. */
+function storesContaining(text: string, dataFolder: string): readonly ('journal' | 'log')[] {
+  const log = join(dataFolder, 'log');
+  const isIn = (file: string): boolean => readFileSync(file).includes(text);
+  return [
+    ...(isIn(join(dataFolder, 'journal')) ? (['journal'] as const) : []),
+    ...(readdirSync(log).some((name) => isIn(join(log, name))) ? (['log'] as const) : []),
+  ];
+}
+
+/** Erases all journal records but keeps the header, as if no record had ever been written. */
+function emptyJournal(dataFolder: string): void {
+  const file = join(dataFolder, 'journal');
+  const bytes = readFileSync(file);
+  writeFileSync(file, bytes.fill(0, JOURNAL_PAGE_BYTES));
+}

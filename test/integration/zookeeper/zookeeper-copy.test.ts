@@ -1,0 +1,127 @@
+import { spawn } from 'node:child_process';
+import { join } from 'node:path';
+import { connect, digestIdentity, openAcl, type GroveClient } from '@grove/client';
+import { freePorts } from '../../cluster/ports';
+import { repositoryRoot } from '../../cluster/repository';
+import { until } from '../../cluster/until';
+import { withCluster } from '../../cluster/with-cluster';
+
+const GROVE = join(repositoryRoot, 'services', 'cli', 'bin', 'grove.cjs');
+const BOB = { scheme: 'digest', credential: 'bob:secret' };
+const BOBS = [{ rights: 31, identity: digestIdentity('bob', 'secret') }];
+const CHANGE_MS = 20_000;
+
+describe('grove import --from and grove export --to', () => {
+  test('copy a subtree and its ACLs over the ZooKeeper protocol, keep following it across a server crash, and copy it back', async () => {
+    const [port = 0, dead = 0] = await freePorts(2);
+    const env = { GROVE_ZOOKEEPER: 'true', GROVE_ZOOKEEPER_PORT: String(port) };
+    await withCluster({ name: 'zookeeper-copy', replicas: 1, env }, async (cluster) => {
+      const client = await connect({ endpoints: cluster.endpoints(), auth: [BOB] });
+      await fill(client);
+      const servers = `zookeeper://127.0.0.1:${dead},127.0.0.1:${port}`;
+      const endpoints = ['--endpoints', cluster.endpoint(1)];
+
+      const copy = grove([...endpoints, 'import', '--from', `${servers}/old`, '/new/place'], cluster.closed);
+      await until('the copy is in sync', CHANGE_MS, () => Promise.resolve(/^in sync at zxid 0x\w+, 205 znodes, /.test(copy.out())));
+      expect(copy.errors()).toBe('skipped 1 ephemeral znodes; their clients recreate them after migrating\n');
+      expect(await contents(client, '/new/place')).toEqual(await contents(client, '/old'));
+
+      // The next sequence number follows those of both deleted and existing children.
+      expect(await nextNames(client, '/new/place')).toEqual(await nextNames(client, '/old'));
+
+      await change(client, 'one');
+      await same(client);
+      await cluster.kill(1);
+      cluster.startReplica(1);
+      await change(client, 'two');
+      await same(client);
+      await until('the copy is in sync again', CHANGE_MS, () => Promise.resolve(copy.out().includes('in sync again')));
+
+      copy.interrupt();
+      expect(await copy.code).toBe(0);
+      expect(copy.out()).toContain('\nstopped in sync at zxid 0x');
+
+      // The export copies later writes back, and copies deletions if requested.
+      await client.setData('/new/place/folder-1/znode-1', Buffer.from('since'));
+      await client.delete('/new/place/folder-2', { subtree: true });
+      const back = grove([...endpoints, 'export', '--to', `${servers}/old`, '/new/place', '--once', '--delete'], cluster.closed);
+      expect([await back.code, back.errors()]).toEqual([0, '']);
+      expect(await contents(client, '/old')).toEqual(await contents(client, '/new/place'));
+      expect(Buffer.from((await client.getData('/old/folder-1/znode-1')).data).toString()).toBe('since');
+      expect(await nextNames(client, '/old')).toEqual(await nextNames(client, '/new/place'));
+
+      await client.create('/taken', Buffer.from(''));
+      await client.create('/taken/folder-0', Buffer.from(''), { ephemeral: true });
+      const partial = grove([...endpoints, 'import', '--from', `${servers}/old`, '/taken', '--once'], cluster.closed);
+      expect([await partial.code, partial.errors()]).toEqual([1, expect.stringContaining('copied path: /folder-0')]);
+      await client.close();
+    });
+  }, 60_000);
+});
+
+async function fill(client: GroveClient): Promise<void> {
+  await client.create('/old', Buffer.from('root'));
+  for (let f = 0; f < 4; f++) await client.create(`/old/folder-${f}`, Buffer.from(''), f === 3 ? { acl: BOBS } : {});
+  const made: Promise<unknown>[] = [client.create('/old/alive', Buffer.from(''), { ephemeral: true })];
+  for (let n = 0; n < 200; n++) {
+    made.push(client.create(`/old/folder-${n % 4}/znode-${n}`, Buffer.alloc(n, n), { acl: n % 3 === 0 ? BOBS : openAcl }));
+  }
+  await Promise.all(made);
+  // A queue from which most items have been consumed.
+  const taken = await Promise.all(Array.from({ length: 9_000 }, () => client.create('/old/folder-1/job-', '', { sequential: true })));
+  await Promise.all(taken.map(({ path }) => client.delete(path)));
+}
+
+async function change(client: GroveClient, text: string): Promise<void> {
+  await client.setData('/old/folder-1/znode-1', Buffer.from(text));
+  await client.create(`/old/folder-3/${text}/deep`, Buffer.from(text), { parents: true });
+  const children = (await client.getChildren('/old/folder-0')).children;
+  await client.delete(`/old/folder-0/${children[0] ?? ''}`);
+}
+
+async function same(client: GroveClient): Promise<void> {
+  const wanted = await contents(client, '/old');
+  await until('the copy matches the source', CHANGE_MS, async () => {
+    return JSON.stringify([...(await contents(client, '/new/place'))]) === JSON.stringify([...wanted]);
+  });
+}
+
+/** Returns the next sequence number of each parent znode, without creating anything. */
+async function nextNames(client: GroveClient, root: string): Promise<number[]> {
+  const stats = await Promise.all([0, 1].map((f) => client.exists(`${root}/folder-${f}`)));
+  return stats.map((stat) => (stat === null ? -1 : (stat.cversion + stat.numChildren) / 2));
+}
+
+/** Returns the data and ACL of every non-ephemeral znode, by relative path. */
+async function contents(client: GroveClient, root: string, path = root): Promise<Map<string, string>> {
+  const [{ data, stat }, { acl }, { children }] = await Promise.all([client.getData(path), client.getAcl(path), client.getChildren(path)]);
+  if (stat.kind === 'ephemeral') return new Map();
+  const found = new Map([[path.slice(root.length), `${Buffer.from(data).toString('hex')} ${JSON.stringify(acl)}`]]);
+  const below = await Promise.all([...children].sort().map((name) => contents(client, root, `${path}/${name}`)));
+  for (const each of below) for (const [inside, text] of each) found.set(inside, text);
+  return found;
+}
+
+/** Runs the compiled `grove` CLI, authenticated as bob to both the source and the destination. */
+function grove(args: readonly string[], signal: AbortSignal) {
+  const child = spawn(process.execPath, [GROVE, ...args], {
+    stdio: ['ignore', 'pipe', 'pipe'],
+    env: { ...process.env, GROVE_AUTH: 'digest:bob:secret', GROVE_FROM_AUTH: 'digest:bob:secret', GROVE_TO_AUTH: 'digest:bob:secret' },
+    signal,
+  });
+  let out = '';
+  let errors = '';
+  child.stdout.setEncoding('utf8').on('data', (piece: string) => (out += piece));
+  child.stderr.setEncoding('utf8').on('data', (piece: string) => (errors += piece));
+  const code = new Promise<number | null>((resolve) => {
+    child.once('error', () => resolve(null));
+    child.once('close', (status) => resolve(status));
+  });
+  return {
+    code,
+    out: () => out,
+    // Drop progress lines, which appear only in slow runs.
+    errors: () => errors.replace(/^raising sequence counters: .*\n/gm, ''),
+    interrupt: () => child.kill('SIGINT'),
+  };
+}

@@ -1,0 +1,153 @@
+import type { ConnectionEvents } from '@grove/client/dist/session';
+import { visitSessionResponse } from '@grove/wire';
+import type { SessionResponseVisitor, WatchEventType } from '@grove/wire';
+import { ClientLink } from '../environment/client-link';
+import type { EventQueue } from '../environment/event-queue';
+import type { History } from '../history';
+import type { SimulationPlan } from '../plan';
+import type { SeededRandom } from '@grove/test-kit';
+import { SimulatedClient } from './simulated-client';
+import type { ReplicaProcess, SimulatedReplica } from '../environment/simulated-replica';
+import { StreamWatcher } from './stream-watcher';
+import type { Trace } from '../trace';
+import { UnaryCaller } from './unary-caller';
+import type { Report } from '../violation';
+import { Workload } from './workload';
+
+/** Observes the traffic between clients and replicas. */
+export interface ClientListener {
+  /** Called when a replica sends a message that exposes the state at this zxid. */
+  onStateExposed(replica: SimulatedReplica, process: ReplicaProcess, zxid: number): void;
+  /** Called when a replica receives a request or ping from the session. */
+  onSessionActivity(replica: SimulatedReplica, sessionId: number): void;
+  onBacklog(replica: SimulatedReplica, backlogBytes: number, frameBytes: number): void;
+}
+
+const STREAM_FILTERS: readonly (readonly WatchEventType[])[] = [['created', 'deleted'], ['dataChanged'], ['deleted', 'childrenChanged']];
+
+const nothing = (): void => {};
+const IGNORED: SessionResponseVisitor = {
+  onStarted: nothing,
+  onAnswer: nothing,
+  onEvent: nothing,
+  onPong: nothing,
+  onBookmark: nothing,
+  onEnded: nothing,
+};
+
+/** All clients of the cluster: client package sessions, unary callers and Watch stream readers. */
+export class Clients {
+  readonly clients: SimulatedClient[] = [];
+  readonly callers: UnaryCaller[] = [];
+  readonly watchers: StreamWatcher[] = [];
+  private readonly links = new Set<ClientLink>();
+
+  constructor(
+    private readonly plan: SimulationPlan,
+    private readonly queue: EventQueue,
+    random: SeededRandom,
+    history: History,
+    replicas: readonly SimulatedReplica[],
+    private readonly listener: ClientListener,
+    report: Report,
+    trace: Trace,
+  ) {
+    const { delayMsMax } = plan.network;
+    const onAnswer = (replica: SimulatedReplica, process: ReplicaProcess, zxid: number): void => listener.onStateExposed(replica, process, zxid);
+    for (let number = 1; number <= plan.clients; number++) {
+      const linkRandom = random.fork();
+      const workload = new Workload(random.fork(), `c${number}`);
+      const connect = (replica: SimulatedReplica, client: SimulatedClient, events: ConnectionEvents): ClientLink =>
+        this.connect(replica, client, linkRandom, events);
+      this.clients.push(new SimulatedClient(number, queue, random.fork(), plan, workload, history, replicas, connect, report, trace));
+    }
+    for (let number = 1; number <= plan.callers; number++) {
+      const callerPlan = { callMs: plan.callMs, delayMsMax, sessionTimeoutMs: plan.sessionTimeoutMs };
+      const workload = new Workload(random.fork(), `u${number}`);
+      const onSessionActivity = (replica: SimulatedReplica, sessionId: number): void => listener.onSessionActivity(replica, sessionId);
+      this.callers.push(new UnaryCaller(number, queue, random.fork(), callerPlan, workload, history, replicas, onAnswer, onSessionActivity, trace));
+    }
+    for (let number = 1; number <= plan.watchers; number++) {
+      const own = random.fork();
+      const recursive = own.chance(0.7);
+      const path = recursive ? own.pick(['/w', '/w', '/q', '/e', '/a']) : own.pick(['/k', '/e', '/a']);
+      const watcherPlan = {
+        path,
+        recursive,
+        withData: own.chance(0.6),
+        withPreviousData: own.chance(0.4),
+        types: own.chance(0.3) ? own.pick(STREAM_FILTERS) : [],
+        delayMsMax,
+        stayMs: own.between(1_500, 10_000),
+      };
+      this.watchers.push(new StreamWatcher(number, queue, own, watcherPlan, history, replicas, onAnswer, report, trace));
+    }
+  }
+
+  start(): void {
+    for (const user of [...this.clients, ...this.callers, ...this.watchers]) user.start();
+  }
+
+  /** Closes the connections to a replica process that has exited, as its kernel would. */
+  onReplicaEnded(): void {
+    for (const link of [...this.links]) {
+      if (link.dead || link.isClosed) this.links.delete(link);
+      if (link.dead) link.serverGone();
+    }
+  }
+
+  private connect(replica: SimulatedReplica, client: SimulatedClient, random: SeededRandom, events: ConnectionEvents): ClientLink {
+    const { listener } = this;
+    let isStarted = false;
+    let isReadOnly = false;
+    const onFrame = (frame: Uint8Array): void => {
+      if (!isStarted) {
+        visitSessionResponse(frame, {
+          ...IGNORED,
+          onStarted: (started) => {
+            isStarted = true;
+            isReadOnly = started.readOnly;
+            client.onStarted(started);
+          },
+        });
+      }
+      events.onFrame(frame);
+    };
+    const link = new ClientLink(
+      this.queue,
+      random,
+      client,
+      replica,
+      this.plan.network.delayMsMax,
+      { identities: [client.address] },
+      { onFrame, onClosed: (reason) => events.onClosed(reason) },
+      {
+        onServerSends: (server, process, frame) => {
+          const told = highestZxid(frame);
+          if (told > 0) listener.onStateExposed(server, process, told);
+        },
+        // Two cases do not count as session activity: frames received by a replica without a leader, which cannot report them, and late
+        // frames on a connection that the client has already closed.
+        onServerReceives: (server) => listener.onSessionActivity(server, isStarted && !isReadOnly && !link.isClosed ? client.sessionId : 0),
+        onBacklog: (server, backlogBytes, frameBytes) => listener.onBacklog(server, backlogBytes, frameBytes),
+      },
+    );
+    this.links.add(link);
+    return link;
+  }
+}
+
+/** Returns the highest zxid among a frame's responses and events, or 0 if it has none. */
+function highestZxid(frame: Uint8Array): number {
+  let highest = 0;
+  visitSessionResponse(frame, {
+    ...IGNORED,
+    onAnswer: (_frame, { zxid }) => {
+      highest = Math.max(highest, zxid);
+    },
+    onEvent: (_type, _path, zxid) => {
+      highest = Math.max(highest, zxid);
+    },
+  });
+  return highest;
+}

@@ -1,0 +1,134 @@
+import type { ClientConnection, ConnectionEvents } from '@grove/client/dist/session';
+import type { Caller, ClientSink, SessionStream } from '@grove/engine';
+import { Phase, type EventOwner, type EventQueue } from './event-queue';
+import type { SeededRandom } from '@grove/test-kit';
+import type { ReplicaProcess, SimulatedReplica } from './simulated-replica';
+
+/** Observes each frame on a client connection when it is sent or received. */
+export interface LinkObserver {
+  onServerSends(replica: SimulatedReplica, process: ReplicaProcess, frame: Uint8Array): void;
+  onServerReceives(replica: SimulatedReplica, frame: Uint8Array): void;
+  /** `backlogBytes` is the amount that the replica has sent and the client has not yet read. */
+  onBacklog(replica: SimulatedReplica, backlogBytes: number, frameBytes: number): void;
+}
+
+/** A client's connection to one replica process. It preserves order in both directions until either side or the network closes it. */
+export class ClientLink implements ClientConnection {
+  private readonly process: ReplicaProcess | null;
+  private stream: SessionStream | null = null;
+  private closed = false;
+  private lastToServerMs = 0;
+  private lastToClientMs = 0;
+  private bytesOnTheWay = 0;
+  /** Frames sent before this time are delayed until this time. */
+  private toServerHeldUntilMs = 0;
+  private toClientHeldUntilMs = 0;
+
+  constructor(
+    private readonly queue: EventQueue,
+    private readonly random: SeededRandom,
+    private readonly client: EventOwner,
+    readonly replica: SimulatedReplica,
+    private readonly delayMsMax: number,
+    caller: Caller,
+    private readonly events: ConnectionEvents,
+    private readonly observer: LinkObserver,
+  ) {
+    const process = replica.process;
+    this.process = process;
+    if (process === null || process.engine === null) {
+      this.queue.after(this.delayMs(), this.client, Phase.io, () => this.closeAtClient('refused'));
+      return;
+    }
+    this.toServer(() => {
+      this.stream = process.engine?.openStream(this.sinkOf(process), caller) ?? null;
+    });
+  }
+
+  /** Whether the replica process has exited. */
+  get dead(): boolean {
+    return this.process === null || !this.process.alive;
+  }
+
+  get isClosed(): boolean {
+    return this.closed;
+  }
+
+  send(frame: Uint8Array): void {
+    this.toServer(() => {
+      this.observer.onServerReceives(this.replica, frame);
+      this.stream?.receive(frame);
+    });
+  }
+
+  /** Closes the connection from the client side. The server notices after a delay. */
+  close(): void {
+    if (this.closed) return;
+    this.closed = true;
+    this.toServer(() => this.stream?.disconnected(), true);
+  }
+
+  /** Resets the connection. The client notices immediately, the server after a delay. */
+  cut(): void {
+    if (this.closed) return;
+    this.close();
+    this.events.onClosed('reset');
+  }
+
+  /** Silently stalls the connection for `durationMs`. Frames sent in the meantime arrive afterwards, in order. */
+  hold(toServer: boolean, toClient: boolean, durationMs: number): void {
+    const untilMs = this.queue.nowMs + durationMs;
+    if (toServer) this.toServerHeldUntilMs = Math.max(this.toServerHeldUntilMs, untilMs);
+    if (toClient) this.toClientHeldUntilMs = Math.max(this.toClientHeldUntilMs, untilMs);
+  }
+
+  get isHeld(): boolean {
+    return Math.max(this.toServerHeldUntilMs, this.toClientHeldUntilMs) > this.queue.nowMs;
+  }
+
+  /** Notifies the client that the replica process has exited, as the kernel would. */
+  serverGone(): void {
+    this.toClient(() => this.closeAtClient('the replica exited'));
+  }
+
+  private closeAtClient(reason: string): void {
+    if (this.closed) return;
+    this.closed = true;
+    this.events.onClosed(reason);
+  }
+
+  private toServer(action: () => void, evenIfClosed = false): void {
+    if (this.process === null || (this.closed && !evenIfClosed)) return;
+    this.lastToServerMs = Math.max(this.lastToServerMs, this.toServerHeldUntilMs, this.queue.nowMs + this.delayMs());
+    this.queue.at(this.lastToServerMs, this.process, Phase.io, action);
+  }
+
+  private toClient(action: () => void): void {
+    this.lastToClientMs = Math.max(this.lastToClientMs, this.toClientHeldUntilMs, this.queue.nowMs + this.delayMs());
+    this.queue.at(this.lastToClientMs, this.client, Phase.io, action);
+  }
+
+  private sinkOf(process: ReplicaProcess): ClientSink {
+    return {
+      send: (frame) => {
+        process.effect();
+        this.observer.onServerSends(this.replica, process, frame);
+        this.bytesOnTheWay += frame.length;
+        this.observer.onBacklog(this.replica, this.bytesOnTheWay, frame.length);
+        this.toClient(() => {
+          this.bytesOnTheWay -= frame.length;
+          if (!this.closed) this.events.onFrame(frame);
+        });
+      },
+      backlogBytes: () => this.bytesOnTheWay,
+      end: () => {
+        process.effect();
+        this.toClient(() => this.closeAtClient('closed by the replica'));
+      },
+    };
+  }
+
+  private delayMs(): number {
+    return this.random.between(0.05, this.delayMsMax);
+  }
+}

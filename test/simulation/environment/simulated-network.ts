@@ -1,0 +1,441 @@
+import type { PeerChannel, PeerEvents, PeerIdentity, PeerStatus, PeerTransport } from '@grove/engine';
+import { Phase, type EventOwner, type EventQueue, type SimulatedEvent } from './event-queue';
+import type { SeededRandom } from '@grove/test-kit';
+
+/** Network behaviour, chosen by the seed. Times are in milliseconds. */
+export interface NetworkPlan {
+  readonly delayMsMin: number;
+  readonly delayMsMax: number;
+  /** Probability that a message, and all later ones on its channel, is delayed by an extra `lateMs`. */
+  readonly lateChance: number;
+  readonly lateMs: number;
+  /** Keepalive timeout: a connection that delivers nothing for this long is reset. */
+  readonly keepaliveMs: number;
+  readonly redialBackoffMs: number;
+}
+
+/** A process on the network. Each restart creates a new object. */
+export interface NetworkProcess extends EventOwner {
+  readonly id: number;
+  /** The identity that the process presents to peers, if any. */
+  readonly identity?: PeerIdentity;
+  /** The listen address. If omitted, the process is reachable at any address. */
+  readonly address?: string;
+  /** Whether the process accepts connections. Defaults to true. */
+  readonly isListening?: boolean;
+  /** Whether the process runs on a separate machine, unaffected by partitions of the replica with the same ID. */
+  readonly isOnSeparateMachine?: boolean;
+  readonly peerEvents: PeerEvents | null;
+}
+
+export interface NetworkObserver {
+  /** Called when a process sends a message. */
+  onSend(from: number, to: number, channel: PeerChannel, bytes: Uint8Array): void;
+}
+
+const UNNAMED: PeerIdentity = { incarnation: '', process: '', volumeAge: null };
+/**
+ * Timeouts matching `services/replica`: for identifying a peer, for a refused connection, and for closing an unverified peer's connection.
+ */
+const IDENTIFY_MS = 1_000;
+const REFUSED_MS = 100;
+const UNCOUNTED_MS = 1_000;
+
+const CHANNELS: readonly PeerChannel[] = ['control', 'append', 'snapshot'];
+
+interface MessageInFlight {
+  readonly bytes: Uint8Array;
+  event: SimulatedEvent | null;
+}
+
+/** A connection from one replica to another for one channel. Messages flow only from the dialer to the listener. */
+interface Connection {
+  readonly from: NetworkProcess;
+  readonly to: number;
+  readonly channel: PeerChannel;
+  /** The address being dialed. */
+  readonly address: string;
+  state: 'closed' | 'dialling' | 'open';
+  /** The remote process, while the connection is open or the dialer is being verified. */
+  peer: NetworkProcess | null;
+  /** The dialer's verification status at the remote process. */
+  standing: PeerStatus;
+  /** Number of dial attempts. Results of earlier attempts are ignored. */
+  dials: number;
+  lastArrivalMs: number;
+  /** Messages sent but not yet delivered, in order. Those held by a partition have no scheduled event. */
+  inFlight: MessageInFlight[];
+  /** The time since which a partition has held messages, or null if none are held. */
+  heldSinceMs: number | null;
+  dial: SimulatedEvent | null;
+  keepalive: SimulatedEvent | null;
+}
+
+/**
+ * The network between replicas. As the port guarantees, messages on one connection arrive in order or not at all, and are never duplicated.
+ * Different channels can overtake each other. A partition holds messages back in each direction independently, as TCP does. When it heals,
+ * they arrive late, or the connection is reset and they are lost.
+ */
+export class SimulatedNetwork {
+  /** Several processes can share a replica ID if one was started by mistake. Each has its own address. */
+  private readonly processes = new Set<NetworkProcess>();
+  private readonly connections = new Map<string, Connection>();
+  /** Blocked directions (`from>to`), with the number of faults that block each. */
+  private readonly blocked = new Map<string, number>();
+  /** The blocked directions that are black holes, which keepalives do not detect. */
+  private readonly blackHoled = new Map<string, number>();
+
+  constructor(
+    readonly queue: EventQueue,
+    private readonly random: SeededRandom,
+    private readonly plan: NetworkPlan,
+    private readonly observer: NetworkObserver,
+  ) {}
+
+  /** Registers a process that has started listening. */
+  join(process: NetworkProcess): void {
+    this.processes.add(process);
+  }
+
+  /** Removes a process that has exited. All of its connections are reset, and its last messages may be lost. */
+  leave(process: NetworkProcess): void {
+    this.processes.delete(process);
+    for (const connection of this.connections.values()) {
+      if (connection.from === process) {
+        const peer = connection.peer;
+        this.loseTail(connection, this.random.below(connection.inFlight.length + 1));
+        this.forget(connection);
+        this.connections.delete(connectionKey(process, connection.to, connection.channel));
+        if (peer !== null && !this.isCut(process, connection.to)) this.notifyReset(peer, process.id, connection.lastArrivalMs, process);
+      } else if (connection.peer === process) {
+        this.loseTail(connection, 0);
+        connection.state = 'closed';
+        connection.peer = null;
+        const from = connection.from;
+        if (!this.isCut(from, process.id, true) && connection.standing === 'counts') this.notifyReset(from, process.id);
+        this.dialLater(connection, this.random.between(0.5, 1) * this.plan.redialBackoffMs);
+      }
+    }
+  }
+
+  /** Blocks all traffic from `from` to `to`. */
+  block(from: number, to: number): void {
+    const key = `${from}>${to}`;
+    this.blocked.set(key, (this.blocked.get(key) ?? 0) + 1);
+    for (const connection of this.connections.values()) {
+      if (connection.from.id !== from || connection.to !== to || connection.state !== 'open' || connection.from.isOnSeparateMachine === true) continue;
+      for (const message of connection.inFlight) {
+        if (message.event !== null) message.event.cancelled = true;
+        message.event = null;
+      }
+      if (connection.inFlight.length > 0) this.hold(connection);
+    }
+  }
+
+  unblock(from: number, to: number, everythingIsLost = false): void {
+    const key = `${from}>${to}`;
+    const left = (this.blocked.get(key) ?? 0) - 1;
+    if (left > 0) {
+      this.blocked.set(key, left);
+      return;
+    }
+    this.blocked.delete(key);
+    for (const connection of this.connections.values()) {
+      if (connection.from.id !== from || connection.to !== to || connection.state !== 'open') continue;
+      if (connection.heldSinceMs === null) continue;
+      connection.heldSinceMs = null;
+      if (connection.keepalive !== null) connection.keepalive.cancelled = true;
+      connection.keepalive = null;
+      if (everythingIsLost || this.random.chance(0.5)) this.reset(connection);
+      else for (const message of connection.inFlight) this.deliverLater(connection, message);
+    }
+  }
+
+  /** Creates a black hole between two replicas: messages are lost in both directions, and keepalives do not detect it. */
+  swallow(a: number, b: number): void {
+    for (const key of [`${a}>${b}`, `${b}>${a}`]) this.blackHoled.set(key, (this.blackHoled.get(key) ?? 0) + 1);
+    this.block(a, b);
+    this.block(b, a);
+  }
+
+  endSwallow(a: number, b: number): void {
+    for (const key of [`${a}>${b}`, `${b}>${a}`]) {
+      const count = (this.blackHoled.get(key) ?? 0) - 1;
+      if (count > 0) this.blackHoled.set(key, count);
+      else this.blackHoled.delete(key);
+    }
+    this.unblock(a, b, true);
+    this.unblock(b, a, true);
+  }
+
+  isBlocked(from: number, to: number): boolean {
+    return this.blocked.has(`${from}>${to}`);
+  }
+
+  /** Whether traffic from this process to replica `to` is blocked, or the reverse direction if `back` is set. */
+  private isCut(from: NetworkProcess, to: number, back = false): boolean {
+    return from.isOnSeparateMachine !== true && (back ? this.isBlocked(to, from.id) : this.isBlocked(from.id, to));
+  }
+
+  /** Resets a channel's connections between two replicas in both directions. A random suffix of the messages in flight is lost. */
+  resetBetween(a: number, b: number, channel: PeerChannel): void {
+    for (const [from, to] of [
+      [a, b],
+      [b, a],
+    ] as const) {
+      for (const connection of this.connections.values()) {
+        const isBetween = connection.from.id === from && connection.to === to && connection.channel === channel;
+        if (isBetween && connection.state === 'open') this.reset(connection);
+      }
+    }
+  }
+
+  portOf(process: NetworkProcess, effect: () => void): PeerTransport {
+    return {
+      setPeers: (peers) => {
+        effect();
+        this.setPeers(process, new Map(peers.map((peer) => [peer.id, peer.address])));
+      },
+      send: (to, channel, bytes) => {
+        effect();
+        this.send(process, to, channel, bytes);
+      },
+      redial: (to) => {
+        effect();
+        for (const channel of CHANNELS) {
+          const connection = this.connections.get(connectionKey(process, to, channel));
+          if (connection !== undefined && connection.state !== 'open') this.dialLater(connection, 0);
+        }
+      },
+      identify: (peer, done) => {
+        effect();
+        this.identify(process, peer, done);
+      },
+      leave: (to, there) => {
+        effect();
+        for (const connection of this.connections.values()) {
+          const isThere = (connection.peer?.identity ?? UNNAMED).process === there;
+          if (connection.from === process && connection.to === to && connection.state === 'open' && !isThere) this.hangUp(connection);
+        }
+      },
+    };
+  }
+
+  private identify(asker: NetworkProcess, id: number, done: (there: PeerIdentity | null) => void): void {
+    let isDone = false;
+    const finishAfter = (delayMs: number, there: PeerIdentity | null): void => {
+      this.queue.after(delayMs, asker, Phase.io, () => {
+        if (isDone) return;
+        isDone = true;
+        done(there);
+      });
+    };
+    const address = this.connections.get(connectionKey(asker, id, 'control'))?.address;
+    if (address === undefined) {
+      finishAfter(0, null);
+      return;
+    }
+    finishAfter(IDENTIFY_MS, null);
+    if (this.isCut(asker, id) || this.isCut(asker, id, true)) return;
+    const ask = (leftMs: number): void => {
+      const there = this.listeningAt(id, address);
+      if (there !== undefined) this.queue.after(0, there, Phase.io, () => finishAfter(this.delayMs(), there.identity ?? UNNAMED));
+      else if (leftMs > 0) this.queue.after(leftMs, null, Phase.io, () => ask(0));
+      else finishAfter(this.delayMs(), null);
+    };
+    this.queue.after(3 * this.delayMs(), null, Phase.io, () => ask(REFUSED_MS));
+  }
+
+  /** Closes the connection from the listener's side and redials, without reporting a reset to either process. */
+  private hangUp(connection: Connection): void {
+    this.loseTail(connection, 0);
+    connection.peer = null;
+    connection.heldSinceMs = null;
+    if (connection.keepalive !== null) connection.keepalive.cancelled = true;
+    connection.keepalive = null;
+    this.dialLater(connection, 0);
+  }
+
+  private setPeers(process: NetworkProcess, peers: ReadonlyMap<number, string>): void {
+    for (const [key, connection] of this.connections) {
+      if (connection.from !== process || peers.get(connection.to) === connection.address) continue;
+      this.loseTail(connection, 0);
+      this.forget(connection);
+      this.connections.delete(key);
+    }
+    for (const [to, address] of peers) {
+      if (to === process.id) continue;
+      for (const channel of CHANNELS) {
+        const key = connectionKey(process, to, channel);
+        if (this.connections.has(key)) continue;
+        const connection: Connection = {
+          from: process,
+          to,
+          channel,
+          address,
+          state: 'closed',
+          peer: null,
+          standing: 'counts',
+          dials: 0,
+          lastArrivalMs: 0,
+          inFlight: [],
+          heldSinceMs: null,
+          dial: null,
+          keepalive: null,
+        };
+        this.connections.set(key, connection);
+        this.dialLater(connection, 0);
+      }
+    }
+  }
+
+  private dialLater(connection: Connection, delayMs: number): void {
+    if (connection.dial !== null) connection.dial.cancelled = true;
+    connection.state = 'dialling';
+    connection.dials++;
+    const roundTripMs = this.delayMs() + this.delayMs();
+    connection.dial = this.queue.after(delayMs + roundTripMs, null, Phase.io, () => {
+      connection.dial = null;
+      const { from, to } = connection;
+      if (!from.alive) return;
+      if (this.isCut(from, to) || this.isCut(from, to, true)) {
+        // The connection attempt times out.
+        this.dialLater(connection, this.plan.redialBackoffMs);
+        return;
+      }
+      const peer = this.listeningAt(to, connection.address);
+      if (peer === undefined) {
+        this.notifyReset(from, to);
+        this.dialLater(connection, this.plan.redialBackoffMs * this.random.between(0.5, 1.5));
+        return;
+      }
+      connection.peer = peer;
+      const { dials } = connection;
+      this.queue.after(0, peer, Phase.io, () => {
+        // An incoming connection triggers an immediate redial in the opposite direction.
+        for (const back of this.connections.values()) {
+          if (back.from === peer && back.to === from.id && back.state !== 'open' && back.peer === null) this.dialLater(back, 0);
+        }
+        peer.peerEvents?.onPeerHello(from.id, from.identity ?? UNNAMED, (standing) => {
+          if (connection.dials === dials && connection.peer === peer && from.alive) this.judged(connection, peer, standing);
+        });
+      });
+    });
+  }
+
+  private judged(connection: Connection, peer: NetworkProcess, standing: PeerStatus): void {
+    const { from, to, channel, dials } = connection;
+    connection.standing = standing;
+    if (standing === 'counts') {
+      for (const other of this.connections.values()) {
+        if (other.from.id === from.id && other.from !== from && other.peer === peer && other.state === 'open') this.hangUp(other);
+      }
+    } else {
+      this.queue.after(UNCOUNTED_MS, null, Phase.io, () => {
+        if (connection.dials === dials && connection.peer === peer && from.alive) this.hangUp(connection);
+      });
+      // An unverified dialer gets only the control channel.
+      if (channel !== 'control') return;
+    }
+    connection.state = 'open';
+    this.queue.after(0, from, Phase.io, () => {
+      if (connection.peer !== peer || connection.dials !== dials) return;
+      // A peer that could not be verified because it was unreachable can now be verified.
+      for (const other of this.connections.values()) {
+        if (other.from === peer && other.peer === from && other.standing === 'unreached') this.hangUp(other);
+      }
+      from.peerEvents?.onPeerConnected(to, channel, standing);
+    });
+  }
+
+  private listeningAt(id: number, address: string): NetworkProcess | undefined {
+    for (const process of this.processes) {
+      if (process.id === id && process.alive && process.isListening !== false && (process.address ?? address) === address) return process;
+    }
+    return undefined;
+  }
+
+  private send(from: NetworkProcess, to: number, channel: PeerChannel, bytes: Uint8Array): void {
+    const connection = this.connections.get(connectionKey(from, to, channel));
+    if (connection === undefined || connection.from !== from || connection.state !== 'open') return;
+    // Messages from a cloned replica are not attributed to the replica with the same ID.
+    if (from.isOnSeparateMachine !== true) this.observer.onSend(from.id, to, channel, bytes);
+    const message: MessageInFlight = { bytes, event: null };
+    connection.inFlight.push(message);
+    if (this.isCut(from, to)) this.hold(connection);
+    else this.deliverLater(connection, message);
+  }
+
+  private deliverLater(connection: Connection, message: MessageInFlight): void {
+    const { peer } = connection;
+    const lateMs = this.random.chance(this.plan.lateChance) ? this.random.next() * this.plan.lateMs : 0;
+    connection.lastArrivalMs = Math.max(connection.lastArrivalMs, this.queue.nowMs + this.delayMs() + lateMs);
+    const { inFlight } = connection;
+    message.event = this.queue.at(connection.lastArrivalMs, peer, Phase.io, () => {
+      inFlight.shift();
+      const { incarnation, process } = connection.from.identity ?? UNNAMED;
+      peer?.peerEvents?.onPeerMessage(connection.from.id, connection.channel, message.bytes, incarnation, process);
+    });
+  }
+
+  private hold(connection: Connection): void {
+    if (connection.heldSinceMs !== null) return;
+    connection.heldSinceMs = this.queue.nowMs;
+    connection.keepalive = this.queue.after(this.plan.keepaliveMs, null, Phase.io, () => {
+      connection.keepalive = null;
+      if (connection.heldSinceMs === null || connection.state !== 'open') return;
+      if (this.blackHoled.has(`${connection.from.id}>${connection.to}`)) {
+        connection.heldSinceMs = null;
+        this.hold(connection);
+      } else {
+        this.reset(connection);
+      }
+    });
+  }
+
+  private reset(connection: Connection): void {
+    const { from, to, peer } = connection;
+    this.loseTail(connection, this.random.below(connection.inFlight.length + 1));
+    connection.state = 'closed';
+    connection.peer = null;
+    connection.heldSinceMs = null;
+    if (connection.keepalive !== null) connection.keepalive.cancelled = true;
+    connection.keepalive = null;
+    if (connection.standing === 'counts') this.notifyReset(from, to);
+    if (peer !== null && !this.isCut(from, to)) this.notifyReset(peer, from.id, connection.lastArrivalMs, from);
+    this.dialLater(connection, this.random.between(0.5, 1) * this.plan.redialBackoffMs);
+  }
+
+  /** Drops all but the first `kept` messages in flight. Messages held by a partition are always dropped. */
+  private loseTail(connection: Connection, kept: number): void {
+    for (const [position, message] of connection.inFlight.entries()) {
+      if (position >= kept && message.event !== null) message.event.cancelled = true;
+    }
+    connection.inFlight = [];
+  }
+
+  private forget(connection: Connection): void {
+    connection.state = 'closed';
+    connection.peer = null;
+    if (connection.dial !== null) connection.dial.cancelled = true;
+    if (connection.keepalive !== null) connection.keepalive.cancelled = true;
+  }
+
+  /**
+   * Notifies a process of a connection reset. `notBeforeMs` ensures that delivered messages are read first. `of` is the process that dialed
+   * the connection.
+   */
+  private notifyReset(process: NetworkProcess, peer: number, notBeforeMs = 0, of?: NetworkProcess): void {
+    const atMs = Math.max(notBeforeMs, this.queue.nowMs + this.delayMs());
+    const identity = of === undefined ? undefined : (of.identity ?? UNNAMED);
+    this.queue.at(atMs, process, Phase.io, () => process.peerEvents?.onPeerReset(peer, identity?.process));
+  }
+
+  private delayMs(): number {
+    return this.random.between(this.plan.delayMsMin, this.plan.delayMsMax);
+  }
+}
+
+function connectionKey(from: NetworkProcess, to: number, channel: PeerChannel): string {
+  return `${from.id}@${from.address ?? ''}>${to}/${channel}`;
+}

@@ -1,0 +1,275 @@
+import type { Clock, EngineApi, EngineOptions, EnginePorts, EngineStatus, Host, PeerEvents, PeerIdentity } from '@grove/engine';
+import { Phase, isSimulatedEvent, type EventQueue } from './event-queue';
+import type { ReplicaClockPlan } from '../plan';
+import type { SeededRandom } from '@grove/test-kit';
+import { StorePort, WitnessPort, type SimulatedDisk } from './simulated-disk';
+import { JournalPort } from './simulated-journal';
+import type { NetworkProcess, SimulatedNetwork } from './simulated-network';
+
+/** Thrown through the engine to crash its process in the middle of an event loop iteration. None of the process's code runs afterwards. */
+const PROCESS_ENDED = new Error('the simulated process has ended');
+
+/** The wall clock time at the start of a run. */
+export const WALL_START_MS = 1_700_000_000_000;
+
+export type EngineFactory = (options: EngineOptions, ports: EnginePorts) => EngineApi;
+
+/** Observes a replica's lifecycle and status. */
+export interface ReplicaListener {
+  onStarted(replica: SimulatedReplica): void;
+  onEnded(replica: SimulatedReplica, reason: string): void;
+  /** Called after an event loop iteration that changed the applied index, the commit index or the role. */
+  onStatus(replica: SimulatedReplica, status: EngineStatus): void;
+  /** Called when the engine exits with a fatal error. */
+  onFatal(replica: SimulatedReplica, reason: string, error: Error | null): void;
+  /** Called when the engine throws, which is always a bug. */
+  onThrown(replica: SimulatedReplica, error: unknown): void;
+  onLog(replica: SimulatedReplica, level: string, message: string, fields: string): void;
+}
+
+/** One process lifetime of a replica, with its event loop, clock and engine. */
+export class ReplicaProcess implements NetworkProcess {
+  alive = true;
+  pausedUntilMs = 0;
+  engine: EngineApi | null = null;
+  /** Number of further effects before the process crashes, or null if no crash is scheduled. */
+  endsAfterEffects: number | null = null;
+  effectsThisTurn = 0;
+  /** The value that the invariants last saw. */
+  appliedIndex = 0;
+  /** Whether the invariants must be checked after this event loop iteration. */
+  dirty = false;
+  isListening = false;
+
+  constructor(
+    readonly id: number,
+    readonly address: string,
+    /** Unique name of this process. */
+    private readonly name: string,
+    private readonly replica: SimulatedReplica,
+  ) {}
+
+  get peerEvents(): PeerEvents | null {
+    return this.engine;
+  }
+
+  get incarnation(): string {
+    return this.engine?.incarnation ?? '';
+  }
+
+  get identity(): PeerIdentity {
+    const lineage = this.engine?.lineage ?? null;
+    return { incarnation: this.incarnation, process: this.name, volumeAge: this.engine?.volumeAge ?? null, lineage };
+  }
+
+  get isOnSeparateMachine(): boolean {
+    return this.replica.isOnSeparateMachine;
+  }
+
+  run(action: () => void): void {
+    this.effectsThisTurn = 0;
+    try {
+      action();
+    } catch (error) {
+      if (error === PROCESS_ENDED) this.replica.onTurnBroken(this);
+      else this.replica.onThrown(this, error);
+    }
+    if (this.alive && this.dirty) {
+      this.dirty = false;
+      this.replica.onTurnEnded(this);
+    }
+  }
+
+  /** Called by every port before it performs an operation. Throws if the process has crashed or is due to crash. */
+  readonly effect = (): void => {
+    if (!this.alive) throw PROCESS_ENDED;
+    if (this.endsAfterEffects !== null) {
+      if (this.endsAfterEffects === 0) throw PROCESS_ENDED;
+      this.endsAfterEffects--;
+    }
+    this.effectsThisTurn++;
+  };
+
+  end(): never {
+    this.alive = false;
+    throw PROCESS_ENDED;
+  }
+}
+
+/** A replica across restarts: one disk, used by a succession of processes. */
+export class SimulatedReplica {
+  process: ReplicaProcess | null = null;
+  crashesBetweenEffects = 0;
+  starts = 0;
+  /** The peer address on which the next process will listen. */
+  peerAddress: string;
+  /** Whether the replica runs on a separate machine that partitions do not affect. */
+  isOnSeparateMachine = false;
+  /** Added to the planned wall clock; survives restarts. */
+  clockErrorMs = 0;
+  private readonly random: SeededRandom;
+
+  constructor(
+    readonly id: number,
+    readonly disk: SimulatedDisk,
+    private readonly queue: EventQueue,
+    private readonly network: SimulatedNetwork,
+    random: SeededRandom,
+    private readonly clockPlan: ReplicaClockPlan,
+    /** Evaluated at each start, because peer addresses may have changed. */
+    private readonly options: () => EngineOptions,
+    private readonly makeEngine: EngineFactory,
+    private readonly listener: ReplicaListener,
+  ) {
+    this.random = random;
+    this.peerAddress = `r${id}:7420`;
+  }
+
+  get alive(): boolean {
+    return this.process !== null;
+  }
+
+  get status(): EngineStatus | null {
+    return this.process?.engine?.status() ?? null;
+  }
+
+  start(): void {
+    if (this.process !== null) return;
+    this.starts++;
+    const process = new ReplicaProcess(this.id, this.peerAddress, `${this.peerAddress} ${this.starts}`, this);
+    this.process = process;
+    this.network.join(process);
+    this.listener.onStarted(this);
+    const engine = this.makeEngine(this.options(), this.portsOf(process));
+    this.queue.after(0, process, Phase.io, () => {
+      process.engine = engine;
+      engine.start((error) => {
+        process.dirty = true;
+        process.isListening = true;
+        if (error !== null) {
+          this.listener.onFatal(this, 'start failed', error);
+          process.end();
+        }
+      });
+    });
+  }
+
+  /** Starts a process that accesses the disk without an engine. Call `crash` to end it. */
+  work(run: (ports: EnginePorts) => void): void {
+    this.starts++;
+    const process = new ReplicaProcess(this.id, this.peerAddress, `${this.peerAddress} ${this.starts}`, this);
+    this.process = process;
+    this.queue.after(0, process, Phase.io, () => run(this.portsOf(process)));
+  }
+
+  /** Crashes the process between two event loop iterations. */
+  crash(reason: string, powerLoss: boolean): void {
+    const { process } = this;
+    if (process === null) return;
+    process.alive = false;
+    this.process = null;
+    this.network.leave(process);
+    this.disk.crash(powerLoss);
+    this.listener.onEnded(this, reason);
+  }
+
+  pause(durationMs: number): void {
+    if (this.process !== null) this.process.pausedUntilMs = Math.max(this.process.pausedUntilMs, this.queue.nowMs + durationMs);
+  }
+
+  /** Starts a graceful shutdown, as on SIGTERM. Calls `done` after the process has exited. */
+  stopGracefully(done: () => void): void {
+    const { process } = this;
+    this.queue.after(0, process, Phase.io, () => {
+      process?.engine?.stop(() => {
+        this.queue.after(0, null, Phase.io, () => {
+          if (this.process !== process) return;
+          this.crash('stopped', false);
+          done();
+        });
+      });
+    });
+  }
+
+  onTurnBroken(process: ReplicaProcess): void {
+    if (this.process !== process) return;
+    if (process.alive && process.effectsThisTurn > 0) this.crashesBetweenEffects++;
+    this.crash(
+      process.alive ? `crash after ${process.effectsThisTurn} effects in one event loop iteration` : 'exited',
+      process.alive && this.random.chance(0.5),
+    );
+  }
+
+  onThrown(process: ReplicaProcess, error: unknown): void {
+    if (this.process !== process) return;
+    this.crash('uncaught exception in the engine', false);
+    this.listener.onThrown(this, error);
+  }
+
+  onTurnEnded(process: ReplicaProcess): void {
+    if (this.process === process && process.engine !== null) this.listener.onStatus(this, process.engine.status());
+  }
+
+  private portsOf(process: ReplicaProcess): EnginePorts {
+    const { disk } = this;
+    return {
+      clock: this.clockOf(process),
+      random: { next: () => this.random.next(), bytes: (length) => this.random.bytes(length) },
+      transport: this.network.portOf(process, process.effect),
+      log: new StorePort(disk.log, process, process.effect),
+      snapshots: new StorePort(disk.snapshots, process, process.effect),
+      witness: new WitnessPort(disk.witness, process, process.effect),
+      ...(disk.journal === null ? {} : { journal: new JournalPort(disk.journal, process, process.effect) }),
+      host: this.hostOf(process),
+    };
+  }
+
+  private clockOf(process: ReplicaProcess): Clock {
+    const { queue, clockPlan } = this;
+    // A monotonic clock has an arbitrary origin, which changes on each restart.
+    const startMs = queue.nowMs;
+    const baseMs = this.random.between(0, 1e6);
+    return {
+      nowMs: () => baseMs + (queue.nowMs - startMs) * clockPlan.rate,
+      wallMs: () => Math.floor(WALL_START_MS + clockPlan.wallOffsetMs + this.clockErrorMs + queue.nowMs * clockPlan.rate),
+      setTimer: (delayMs, fire) => queue.after(delayMs / clockPlan.rate, process, Phase.timer, fire),
+      clearTimer: (timer) => {
+        if (isSimulatedEvent(timer)) timer.cancelled = true;
+      },
+      defer: (fire) => void queue.after(0, process, Phase.check, fire),
+    };
+  }
+
+  private hostOf(process: ReplicaProcess): Host {
+    const dirty = (): void => {
+      process.dirty = true;
+    };
+    const nothing = (): void => {};
+    return {
+      fatal: (reason, error) => {
+        // The engine caught the simulated crash and reported it as a fatal error.
+        if (error === PROCESS_ENDED) throw PROCESS_ENDED;
+        this.listener.onFatal(this, reason, error);
+        process.end();
+      },
+      log: (level, message, fields) => {
+        process.dirty = true;
+        this.listener.onLog(this, level, message, fields === undefined ? '' : JSON.stringify(fields));
+      },
+      observe: {
+        reads: nothing,
+        writesReceived: nothing,
+        writesAnswered: nothing,
+        proposed: nothing,
+        fsync: nothing,
+        watchEvents: nothing,
+        applied: dirty,
+        leaderChanged: dirty,
+        snapshot: dirty,
+        sessionsExpired: dirty,
+        digestDiffered: dirty,
+        slowRequest: () => undefined,
+      },
+    };
+  }
+}

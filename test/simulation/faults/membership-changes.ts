@@ -1,0 +1,334 @@
+import { Phase, type EventQueue } from '../environment/event-queue';
+import { stepTowards, type Member } from '@grove/raft';
+import { Feature } from '@grove/tree';
+import type { Membership, MembershipChange } from '@grove/wire';
+import { internalsOf, type EngineInternals } from '../environment/engine-internals';
+import type { MembershipRequests } from './membership-requests';
+import type { SeededRandom } from '@grove/test-kit';
+import type { SimulatedReplica } from '../environment/simulated-replica';
+import type { Trace } from '../trace';
+
+/** Interval at which the operator polls the cluster. */
+const POLL_INTERVAL_MS = 50;
+const WATCH_EVERY_MS = 200;
+/** Short enough to hit the window between a follower's first response and the first commit, which lasts one disk write. */
+const EARLY_CHANGE_INTERVAL_MS = 0.5;
+/** Time that a replica's clients may need to notice that it was added or removed. */
+const UNSETTLED_MS = 1_500;
+/** Maximum time that a request can remain in flight after the replica that received it has crashed. */
+const LATE_MS = 2_000;
+
+/** An operator task. It is complete when the replica is a member at its target address. */
+interface OperatorTask {
+  readonly replica: SimulatedReplica;
+  /** The replica stays removed until this time. */
+  readonly backAtMs: number;
+  /** Whether to wipe the data directory once the cluster no longer depends on it. */
+  wipes: boolean;
+  /** The replica's target peer address. */
+  readonly address: string;
+  /** Whether the replica moves before its address is changed in the membership. */
+  readonly movesFirst: boolean;
+}
+
+/** Minimum number of voters that tolerates the loss of one. */
+const VOTERS_MIN = 3;
+
+/**
+ * Simulates an operator who changes the membership. The operator removes one or two members, sometimes wiping their data, and adds them
+ * again; adds a new replica, sometimes replacing another that later rejoins; and moves a replica to a new address. A task starts only when
+ * all replicas are intact.
+ *
+ * Two changes are made directly in the leader: demoting voters to learners, which the leader promotes again, and swapping an observer with
+ * a voter in one step. A second operator sends small requests to any replica at any time.
+ */
+export class MembershipChanges {
+  changes = 0;
+  grown = 0;
+  moved = 0;
+  /** The lowest number of voters seen. */
+  votersMin = Infinity;
+  private task: OperatorTask | null = null;
+  /** Tasks queued after the current one. */
+  private readonly next: OperatorTask[] = [];
+  /** The replica that was made an observer and will replace a voter. */
+  private swapped: SimulatedReplica | null = null;
+  /** The replica to remove once the new one is a voter. */
+  private replaced: SimulatedReplica | null = null;
+  /** A request may be in flight until this time. */
+  private askedUntilMs = -Infinity;
+  /** The last membership returned to the second operator. */
+  private seen: Membership | null = null;
+
+  constructor(
+    private readonly queue: EventQueue,
+    private readonly random: SeededRandom,
+    /** The cluster's replicas. Added replicas are appended. */
+    private readonly replicas: SimulatedReplica[],
+    /** Spare replicas that can be added. */
+    private readonly spares: SimulatedReplica[],
+    private readonly requests: MembershipRequests,
+    private readonly trace: Trace,
+    /** Reports that a replica is impaired until `untilMs`. */
+    private readonly disturbed: (replica: number, untilMs: number) => void,
+  ) {}
+
+  /** Whether a membership task is in progress. */
+  get isBusy(): boolean {
+    return this.task !== null || this.swapped !== null;
+  }
+
+  demote(replica: SimulatedReplica): boolean {
+    if (this.isBusy) return false;
+    const ids = this.pickForRemoval(replica).map(({ id }) => id);
+    for (const id of ids) this.disturbed(id, this.queue.nowMs + UNSETTLED_MS);
+    return this.propose((members) => members.map((member) => (ids.includes(member.id) ? { ...member, voter: false } : member)));
+  }
+
+  remove(replica: SimulatedReplica, awayMs: number, wipes: boolean): boolean {
+    const leaving = this.pickForRemoval(replica);
+    if (this.isBusy || !this.ask({ leaving: leaving.map(({ id }) => id) }, null)) return false;
+    this.votersMin = Math.min(this.votersMin, this.replicas.length - leaving.length);
+    const backAtMs = this.queue.nowMs + awayMs;
+    for (const each of leaving.slice(1))
+      this.next.push({ replica: each, backAtMs, wipes: false, address: each.peerAddress, movesFirst: false });
+    this.begin({ replica, backAtMs, wipes, address: replica.peerAddress, movesFirst: false });
+    return true;
+  }
+
+  /** Makes the replica an observer, then promotes it again in the same step that demotes another voter. */
+  swap(replica: SimulatedReplica): boolean {
+    if (this.isBusy || !this.hasJoint) return false;
+    this.swapped = replica;
+    this.drive(replica, this.random.pick(this.replicas.filter((other) => other !== replica)));
+    return true;
+  }
+
+  private drive(replica: SimulatedReplica, other: SimulatedReplica, isObserver = false): void {
+    const { queue } = this;
+    for (const { id } of [replica, other]) this.disturbed(id, queue.nowMs + UNSETTLED_MS);
+    const raft = this.leader()?.live?.consensus.raft ?? null;
+    const member = raft?.config.members.find(({ id }) => id === replica.id);
+    const isCommitted = raft !== null && raft.config.joint === undefined && raft.configIndex <= raft.commitIndex;
+    if (isCommitted && isObserver && member?.voter === true) {
+      this.swapped = null;
+      return;
+    }
+    if (isCommitted && member !== undefined) {
+      const isBack = member.observer === true;
+      this.propose((members) =>
+        members.map(({ observer: _, ...each }) => {
+          if (each.id === replica.id) return isBack ? { ...each, voter: true } : { ...each, voter: false, observer: true };
+          return isBack && each.id === other.id ? { ...each, voter: false } : each;
+        }),
+      );
+    }
+    queue.after(this.random.between(POLL_INTERVAL_MS, 4 * POLL_INTERVAL_MS), null, Phase.io, () =>
+      this.drive(replica, other, isObserver || member?.observer === true),
+    );
+  }
+
+  /** Repeatedly requests a change from a newly elected leader, which must refuse until it has committed an entry of its term. */
+  requestEarlyChanges(replica: SimulatedReplica): void {
+    this.queue.after(EARLY_CHANGE_INTERVAL_MS, replica.process, Phase.io, () => {
+      const consensus = internalsOf(replica)?.live?.consensus;
+      if (consensus?.raft.role !== 'leader' || consensus.raft.ready) return;
+      consensus.step({ type: 'proposeConfig', config: { members: [...consensus.raft.config.members] } });
+      this.requestEarlyChanges(replica);
+    });
+  }
+
+  /**
+   * Whether joint consensus is enabled. If an initial member restarted before the first write, the cluster may have bootstrapped at the
+   * previous feature level.
+   */
+  private get hasJoint(): boolean {
+    return (this.leading()?.status?.featureLevel ?? 0) >= Feature.jointMembership;
+  }
+
+  /** Returns this replica, and sometimes a second one if enough voters would remain. */
+  private pickForRemoval(replica: SimulatedReplica): SimulatedReplica[] {
+    if (!this.hasJoint || this.replicas.length < VOTERS_MIN + 2 || this.random.chance(0.3)) return [replica];
+    return [replica, this.random.pick(this.replicas.filter((other) => other !== replica))];
+  }
+
+  /** Adds a new replica, whose process starts either before or after the request. */
+  grow(): boolean {
+    const replica = this.isBusy ? undefined : this.spares.shift();
+    if (replica === undefined) return false;
+    const replaced = this.random.chance(0.5) ? this.random.pick(this.replicas) : null;
+    this.replicas.push(replica);
+    this.grown++;
+    if (this.trace.enabled) this.trace.add('operator', `adds new replica ${replica.id}`);
+    this.queue.after(this.random.below(500), null, Phase.io, () => replica.start());
+    this.replaced = replaced;
+    if (replaced !== null) {
+      this.next.push({ replica: replaced, backAtMs: this.queue.nowMs, wipes: false, address: replaced.peerAddress, movesFirst: false });
+    }
+    this.begin({ replica, backAtMs: this.queue.nowMs, wipes: false, address: replica.peerAddress, movesFirst: true });
+    return true;
+  }
+
+  move(replica: SimulatedReplica): boolean {
+    if (this.isBusy) return false;
+    this.moved++;
+    const address = `r${replica.id}:${8_000 + this.moved}`;
+    this.begin({ replica, backAtMs: this.queue.nowMs, wipes: false, address, movesFirst: this.random.chance(0.5) });
+    return true;
+  }
+
+  /** The second operator: asks a random replica, of any version, to change a client address or to list the members. */
+  sendConcurrentRequest(): boolean {
+    const { random, seen } = this;
+    const asked = random.pick(this.replicas);
+    const isQuestion = seen === null || random.chance(0.3);
+    if (isQuestion) {
+      return this.requests.send(asked, null, null, (result) => {
+        if (result.ok) this.seen = result.value;
+      });
+    }
+    const member = random.pick(seen.members);
+    const mark = this.requests.mark(member.replica);
+    const joining = [{ replica: member.replica, peerAddress: member.peerAddress, clientAddress: mark }];
+    const members = seen.members.map((each) => (each === member ? { ...each, clientAddress: mark } : each));
+    const named = random.chance(0.6) ? { version: seen.version } : {};
+    const of = random.chance(0.3) ? { version: seen.version, members } : { ...named, joining };
+    this.changes++;
+    return this.requests.send(asked, changeOf(of), mark, (result) => {
+      if (result.ok) this.seen = result.value;
+    });
+  }
+
+  /** Restores any member address that a delayed request has reverted. */
+  watchAddresses(): void {
+    const live = this.isBusy ? null : (this.leader()?.live ?? null);
+    for (const { id, peerAddress } of live?.committedConfig.members ?? []) {
+      const replica = this.replicas[id - 1];
+      if (replica === undefined || replica.peerAddress === peerAddress || this.isBusy) continue;
+      this.begin({ replica, backAtMs: this.queue.nowMs, wipes: false, address: replica.peerAddress, movesFirst: true });
+    }
+    this.queue.after(WATCH_EVERY_MS, null, Phase.io, () => this.watchAddresses());
+  }
+
+  private begin(task: OperatorTask): void {
+    this.task = task;
+    this.look();
+  }
+
+  private look(): void {
+    const { task: undertaking, queue } = this;
+    if (undertaking === null) return;
+    const { replica, address } = undertaking;
+    this.disturbed(replica.id, queue.nowMs + UNSETTLED_MS);
+    const live = this.leader()?.live ?? null;
+    if (live !== null) {
+      const inForce = live.consensus.raft.config.members.find(({ id }) => id === replica.id);
+      const committed = live.committedConfig.members.find(({ id }) => id === replica.id);
+      const isThere = inForce !== undefined && inForce.incarnation !== '' && committed?.incarnation === inForce.incarnation;
+      const isAt = inForce?.peerAddress === address && committed?.peerAddress === address;
+      const isFound = isThere && isAt && inForce.replaced !== true && live.consensus.raft.config.joint === undefined;
+      const isIdle = queue.nowMs >= Math.max(undertaking.backAtMs, this.askedUntilMs);
+      if (undertaking.movesFirst || isFound) this.moveReplica(undertaking);
+      if (isFound && isIdle) {
+        // The replica was readmitted, was found at its new address, or was never removed because the request was rejected.
+        this.task = this.next.shift() ?? null;
+        this.replaced = null;
+        if (this.task !== null) queue.after(POLL_INTERVAL_MS, null, Phase.io, () => this.look());
+        return;
+      }
+      if (inForce === undefined && committed === undefined) this.goOn(undertaking);
+      else if (isIdle && inForce !== undefined && inForce.peerAddress !== address) this.join(undertaking);
+    }
+    queue.after(POLL_INTERVAL_MS, null, Phase.io, () => this.look());
+  }
+
+  /** Moves the replica to its new address, keeping its data directory. */
+  private moveReplica({ replica, address }: OperatorTask): void {
+    if (replica.peerAddress === address) return;
+    if (this.trace.enabled) this.trace.add(`r${replica.id}`, `moves to ${address}`);
+    replica.peerAddress = address;
+    replica.crash('stopped to change its address', false);
+  }
+
+  private goOn(task: OperatorTask): void {
+    const { replica } = task;
+    if (task.wipes) {
+      task.wipes = false;
+      if (this.trace.enabled) this.trace.add(`r${replica.id}`, 'data directory wiped after removal');
+      replica.crash('crash before data loss', true);
+      replica.disk.wipe();
+      return;
+    }
+    if (this.queue.nowMs >= Math.max(task.backAtMs, this.askedUntilMs)) this.join(task, this.replaced);
+  }
+
+  private join({ replica, address }: OperatorTask, replaced: SimulatedReplica | null = null): void {
+    const mark = this.requests.mark(replica.id);
+    const replacing = replaced === null || !this.hasJoint ? {} : { replacing: [replaced.id] };
+    this.ask({ joining: [{ replica: replica.id, peerAddress: address, clientAddress: mark }], ...replacing }, mark);
+  }
+
+  /** Sends the request to a random replica, which may be the leader or the subject of the change. */
+  private ask(of: Partial<MembershipChange>, mark: string | null): boolean {
+    const { queue } = this;
+    const asked = this.random.pick(this.replicas);
+    const { process } = asked;
+    const isAsked = this.requests.send(asked, changeOf(of), mark, () => {
+      this.askedUntilMs = queue.nowMs;
+    });
+    if (!isAsked) return false;
+    this.changes++;
+    this.askedUntilMs = Infinity;
+    const watch = (): void => {
+      if (this.askedUntilMs !== Infinity) return;
+      if (asked.process !== process) this.askedUntilMs = queue.nowMs + LATE_MS;
+      else queue.after(POLL_INTERVAL_MS, null, Phase.io, watch);
+    };
+    watch();
+    return true;
+  }
+
+  private propose(edit: (members: readonly Member[]) => readonly Member[]): boolean {
+    const { queue } = this;
+    const leads = this.leading();
+    const process = leads?.process ?? null;
+    if (leads === null || process === null) return false;
+    this.changes++;
+    queue.after(0, process, Phase.io, () => {
+      const live = internalsOf(leads)?.live ?? null;
+      if (live === null) return;
+      const members = edit(live.consensus.raft.config.members);
+      if (this.trace.enabled) {
+        this.trace.add('operator', `members: ${members.map(({ id, voter }) => `${id}${voter ? '' : ' (learner)'}`).join(', ')}`);
+      }
+      const config = stepTowards(live.consensus.raft.config, { members });
+      live.consensus.step({ type: 'proposeConfig', config });
+      if (live.consensus.raft.config !== config) return;
+      this.votersMin = Math.min(this.votersMin, members.filter(({ voter }) => voter).length);
+    });
+    return true;
+  }
+
+  private leader(): EngineInternals | null {
+    const leads = this.leading();
+    return leads === null ? null : internalsOf(leads);
+  }
+
+  private leading(): SimulatedReplica | null {
+    let found: SimulatedReplica | null = null;
+    let term = -1;
+    for (const replica of this.replicas) {
+      const { status } = replica;
+      if (status === null || status.term < term) continue;
+      // Ignore a deposed leader that has not yet seen the newer term, because it does not know the outcome of the change.
+      if (status.term > term) found = null;
+      if (status.role === 'leader') found = replica;
+      term = status.term;
+    }
+    return found;
+  }
+}
+
+function changeOf(of: Partial<MembershipChange>): MembershipChange {
+  return { version: null, joining: [], leaving: [], members: null, ...of };
+}

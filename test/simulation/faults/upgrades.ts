@@ -1,0 +1,132 @@
+import { FEATURE_LEVEL_NEWEST } from '@grove/tree';
+import { Phase, type EventQueue } from '../environment/event-queue';
+import { AS_SUPERUSER } from './membership-requests';
+import type { SeededRandom } from '@grove/test-kit';
+import type { SimulatedReplica } from '../environment/simulated-replica';
+import type { Trace } from '../trace';
+
+/** The highest feature level that the previous version supports. */
+const PREVIOUS_FEATURE_LEVEL = 1;
+const RETRY_MS = 700;
+
+/**
+ * Simulates a rolling upgrade. Replicas are upgraded and downgraded until an operator raises the feature level. After that, the previous
+ * version is still occasionally started by mistake. It must refuse to open the data directory, or stop applying entries.
+ */
+export class Upgrades {
+  /** Number of restarts in a different version. */
+  changes = 0;
+  /** Number of times that the previous version refused to start because the feature level had been raised. */
+  refused = 0;
+  isRaised = false;
+  private isRaiseRequested = false;
+  private stopped = false;
+  private readonly supported = new Map<number, number>();
+  private readonly mistaken = new Set<number>();
+  /** The feature level that each replica's running process supports. */
+  private readonly running = new Map<number, number>();
+
+  /** @param everyMs Mean interval between version changes, or null if the cluster runs one version throughout. */
+  constructor(
+    private readonly everyMs: number | null,
+    private readonly queue: EventQueue,
+    private readonly random: SeededRandom,
+    private readonly replicas: readonly SimulatedReplica[],
+    private readonly trace: Trace,
+    private readonly disturbed: (replica: number, untilMs: number) => void,
+  ) {}
+
+  /** Returns the feature level that this replica's next process supports. */
+  levelAtStart(replica: number): number {
+    const level = this.mistaken.delete(replica) ? PREVIOUS_FEATURE_LEVEL : (this.supported.get(replica) ?? FEATURE_LEVEL_NEWEST);
+    this.running.set(replica, level);
+    return level;
+  }
+
+  /** Starts the upgrade scenario, with all replicas on the previous version. */
+  begin(firstAfterMs: number): void {
+    if (this.everyMs === null) {
+      this.isRaised = true;
+      return;
+    }
+    for (const { id } of this.replicas) this.supported.set(id, PREVIOUS_FEATURE_LEVEL);
+    this.later(firstAfterMs);
+  }
+
+  /** Upgrades all replicas and raises the feature level. */
+  finish(): void {
+    this.stopped = true;
+    if (this.everyMs === null) return;
+    this.mistaken.clear();
+    for (const replica of this.replicas) {
+      this.bring(replica, FEATURE_LEVEL_NEWEST);
+      if (this.running.get(replica.id) === PREVIOUS_FEATURE_LEVEL) this.restart(replica);
+    }
+    this.raise();
+  }
+
+  /** Whether a fatal error is the previous version's expected refusal to open an upgraded data directory. */
+  isRefusal(reason: string, error: Error | null): boolean {
+    const isExpectedRefusal = this.isRaiseRequested && reason === 'start failed' && error?.message.includes('feature level') === true;
+    if (isExpectedRefusal) this.refused++;
+    return isExpectedRefusal;
+  }
+
+  private later(delayMs: number): void {
+    this.queue.after(delayMs, null, Phase.io, () => {
+      if (this.stopped) return;
+      this.step();
+      this.later(this.random.exponential(this.everyMs ?? 0));
+    });
+  }
+
+  private step(): void {
+    const { random } = this;
+    const replica = random.pick(this.replicas);
+    if (this.isRaiseRequested) {
+      if (!random.chance(0.3) || replica.process === null) return;
+      if (this.trace.enabled) this.trace.add('operator', `starts replica ${replica.id} in the previous version by mistake`);
+      this.mistaken.add(replica.id);
+      this.restart(replica);
+      // If its data directory does not contain the raised level yet, the replica starts but cannot apply it. Restart it later.
+      this.queue.after(random.between(500, 2_000), null, Phase.io, () => {
+        if (!this.stopped) this.restart(replica);
+      });
+      return;
+    }
+    const areAllNew = this.replicas.every(({ id }) => this.supported.get(id) !== PREVIOUS_FEATURE_LEVEL);
+    if (areAllNew && random.chance(0.5)) this.raise();
+    else this.bring(replica, random.chance(0.75) ? FEATURE_LEVEL_NEWEST : PREVIOUS_FEATURE_LEVEL);
+  }
+
+  private bring(replica: SimulatedReplica, level: number): void {
+    if (this.supported.get(replica.id) === level) return;
+    this.changes++;
+    this.supported.set(replica.id, level);
+    if (this.trace.enabled) this.trace.add('operator', `starts replica ${replica.id} in the version that supports feature level ${level}`);
+    this.restart(replica);
+  }
+
+  private restart(replica: SimulatedReplica): void {
+    if (replica.process === null) return;
+    this.disturbed(replica.id, this.queue.nowMs);
+    replica.crash('stopped to change its version', false);
+  }
+
+  private raise(): void {
+    this.isRaiseRequested = true;
+    if (this.isRaised) return;
+    const { process } = this.random.pick(this.replicas);
+    this.queue.after(0, process, Phase.io, () => {
+      process?.engine?.changeMembers(
+        AS_SUPERUSER,
+        { version: null, joining: [], leaving: [], members: null, featureLevel: FEATURE_LEVEL_NEWEST },
+        (result) => {
+          if (this.trace.enabled) this.trace.add('operator', `raise the feature level: ${result.ok ? 'raised' : result.message}`);
+          if (result.ok) this.isRaised = true;
+        },
+      );
+    });
+    this.queue.after(RETRY_MS, null, Phase.io, () => this.raise());
+  }
+}

@@ -1,0 +1,32 @@
+import { spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+import type { HoldRunStats } from './hold-run';
+
+const SEEDS = 10;
+/** First seed. The range includes a seed in which a lock holder is paused for longer than its timeout. */
+const FROM = 1;
+
+/** Runs in a separate process, which is several times faster than Jest's sandbox. */
+function run(from: number, count: number, validityFactor: number) {
+  const program = join(__dirname, '..', '..', 'dist', 'simulation', 'scenarios', 'holdings.js');
+  return spawnSync(process.execPath, [program, String(from), String(count), String(validityFactor)], { encoding: 'utf8' });
+}
+
+test('Hold provides mutual exclusion and increasing fencing tokens, and leaves no state behind', () => {
+  const { status, stdout, stderr } = run(FROM, SEEDS, 1);
+  expect({ status, stderr }).toEqual({ status: 0, stderr: '' });
+  const seen = stdout
+    .trimEnd()
+    .split('\n')
+    .map((line) => JSON.parse(line) as HoldRunStats);
+  expect(seen).toHaveLength(SEEDS);
+  expect(new Set(seen.map(({ kind }) => kind)).size).toBe(3);
+  expect(seen.every(({ turns, steps }) => turns > 30 && steps > 300)).toBe(true);
+  expect(seen.reduce((sum, { lost }) => sum + lost, 0)).toBeGreaterThan(0);
+}, 300_000);
+
+test('detects callers that use a lock beyond its validity', () => {
+  const { status, stderr } = run(1, SEEDS, 4);
+  expect(status).toBe(1);
+  expect(stderr).toMatch(/conflicting holders|is not greater than the previous token/);
+}, 300_000);

@@ -1,0 +1,181 @@
+import type { Clock, EngineApi, Verifier } from '@grove/engine';
+import { ROOT, address, requestChange } from '@grove/engine/dist/testing/member-commands';
+import { TestCluster, type TestReplica } from '@grove/engine/dist/testing/test-cluster';
+import { RecipeService } from '@grove/recipe-service';
+import { GroveError } from '@grove/client';
+import { ErrorCode, type HoldRequest, type HoldResponse, type MembershipChange } from '@grove/wire';
+import { LOCK_TIMEOUT_MS, type LockEnvironment } from '../../locks/lock-environment';
+import { LockWorkload, type LockCounts } from '../../locks/lock-workload';
+import { ProcessHost, SimulatedProcess } from '../environment/simulated-process';
+
+const REPLICAS = 3;
+const FAULTS_MS = 10_000;
+const CALL_TIMEOUT_MS = 1_800;
+const STEP_TIMEOUT_MS = 60_000;
+const PASSWORD_HASH = `$scrypt$ln=10,r=8,p=1$${'A'.repeat(22)}$${'A'.repeat(43)}`;
+
+const verifier: Verifier = {
+  takesTokens: false,
+  password: (_password, hash, _address, done) =>
+    done(hash === null ? { type: 'refused', reason: 'no such user' } : { type: 'valid', proved: null }),
+  token: (_token, _address, done) => done({ type: 'refused', reason: 'no issuer' }),
+};
+
+export interface LockRunResult extends LockCounts {
+  readonly membershipChanges: number;
+  readonly violations: readonly string[];
+}
+
+/** Runs the lock workload in virtual time while replicas are killed, paused, partitioned, removed and added. */
+export class LockRun {
+  private readonly cluster: TestCluster;
+  private readonly host: ProcessHost;
+  private readonly holdings = new WeakMap<EngineApi, RecipeService>();
+  /** Runs the Hold clients and the operator. */
+  private readonly main: SimulatedProcess;
+  private membershipChanges = 0;
+
+  constructor(seed: number) {
+    this.cluster = new TestCluster(REPLICAS, { superuserX509: ROOT, sessionTimeoutMsMin: LOCK_TIMEOUT_MS }, seed);
+    this.host = new ProcessHost(this.cluster);
+    this.main = new SimulatedProcess(this.host, 'operator', 40_000, { identities: [`x509:${ROOT}`] });
+  }
+
+  async run(): Promise<LockRunResult> {
+    const { cluster } = this;
+    for (const replica of cluster.replicas) replica.access = { verifier };
+    cluster.start();
+    cluster.untilReady();
+    const workload = new LockWorkload(await this.finish(this.environment()));
+    await this.finish(workload.start());
+    for (const endMs = cluster.clock.nowMs + FAULTS_MS; cluster.clock.nowMs < endMs;) await this.injectFault();
+    await this.finish(workload.awaitProgress(30_000));
+    await this.finish(workload.stop());
+    return { ...workload.counts, membershipChanges: this.membershipChanges, violations: workload.monitor.violations };
+  }
+
+  private async environment(): Promise<LockEnvironment> {
+    const { cluster, host, main } = this;
+    return {
+      nowMs: () => cluster.clock.nowMs,
+      sleep: (ms) => new Promise((resolve) => void main.after(ms, resolve)),
+      random: () => cluster.random(),
+      hold: (replica, request) => this.hold(cluster.replica(replica + 1), request),
+      replicaCount: REPLICAS,
+      recipeClients: await Promise.all([1, 2].map((at) => new SimulatedProcess(host, `p${at}`, LOCK_TIMEOUT_MS).start())),
+      operator: await main.start(),
+      terminateSession: async (sessionId) => {
+        const result = await this.call<{ readonly ok: boolean }>(this.anyReplica(), (engine, done) =>
+          engine.terminateSession(sessionId, done),
+        );
+        if (result?.ok !== true) throw new GroveError(ErrorCode.OUTCOMEUNKNOWN, '', 'the session may still exist');
+      },
+      users: ['ann', 'bob', 'cy'].map((name, at) => ({ name, id: String(at).repeat(16), password: PASSWORD_HASH })),
+    };
+  }
+
+  private hold(replica: TestReplica, request: HoldRequest): Promise<HoldResponse | null> {
+    return this.call<HoldResponse | null>(replica, (engine, done) => {
+      const holding = this.holdings.get(engine) ?? new RecipeService({ engine, clock: this.clockOf(replica) });
+      this.holdings.set(engine, holding);
+      holding.hold(request, { credentials: request.credentials }, (result) => done(result.ok ? result.value : null));
+    });
+  }
+
+  /** Makes a unary call over the simulated network. Resolves to null if no response arrives in time. */
+  private call<T>(replica: TestReplica, serve: (engine: EngineApi, done: (response: T) => void) => void): Promise<T | null> {
+    const { main } = this;
+    const { engine, generation: life } = replica;
+    return new Promise((resolve) => {
+      main.after(engine === null ? 1 : CALL_TIMEOUT_MS, () => resolve(null));
+      main.overNetwork(() => {
+        if (engine === null || replica.generation !== life) return;
+        replica.whenAwake('messages', () => serve(engine, (response) => void main.after(0.2, () => resolve(response))));
+      });
+    });
+  }
+
+  /** Returns a clock whose timers are suspended while the replica is paused and cancelled when its process exits. */
+  private clockOf(replica: TestReplica): Clock {
+    const { clock } = this.cluster;
+    const { engine } = replica;
+    const setTimer = (delayMs: number, fire: () => void): ReturnType<typeof clock.after> =>
+      clock.after(delayMs, () => {
+        if (replica.engine === engine) replica.whenAwake('timers', fire);
+      });
+    return {
+      nowMs: () => clock.nowMs,
+      wallMs: () => clock.nowMs,
+      setTimer,
+      clearTimer: (timer) => clock.cancel(timer as ReturnType<typeof clock.after>),
+      defer: (fire) => void setTimer(0, fire),
+    };
+  }
+
+  private async injectFault(): Promise<void> {
+    const { cluster, host } = this;
+    const replica = this.anyReplica();
+    const last = (): Promise<void> => host.advance(200 + cluster.random() * 2_500);
+    const kind = Math.floor(cluster.random() * 4);
+    if (kind === 0) {
+      host.kill(replica);
+      await last();
+      replica.start();
+    } else if (kind === 1) {
+      replica.pause();
+      await last();
+      replica.resume();
+    } else if (kind === 2) {
+      for (const { id } of cluster.replicas) if (id !== replica.id) cluster.partition(replica.id, id);
+      await last();
+      cluster.heal();
+    } else await this.replaceMember(replica, last);
+    await host.advance(500 + cluster.random() * 1_500);
+  }
+
+  /** Removes a member, leaves it running for a while, and adds it again with an empty disk. */
+  private async replaceMember(replica: TestReplica, last: () => Promise<void>): Promise<void> {
+    const { cluster, host } = this;
+    const { id } = replica;
+    const other = cluster.replica((id % REPLICAS) + 1);
+    const member = (): { readonly voter: boolean } | undefined => other.engine?.status().config.members.find((each) => each.id === id);
+    await this.changeMembers(other, { leaving: [id] }, () => member() === undefined);
+    await last();
+    host.kill(replica);
+    const replacement = cluster.replaced(replica);
+    replacement.access = { verifier };
+    replacement.overrides = { joinsOnly: true };
+    replacement.start();
+    await this.changeMembers(other, { joining: [address(id)] }, () => member() !== undefined);
+    await this.advanceUntil(`replica ${id} votes again`, () => member()?.voter === true);
+  }
+
+  /** Retries a membership change, which is rejected while there is no leader or another change is pending. */
+  private async changeMembers(via: TestReplica, change: Partial<MembershipChange>, isDone: () => boolean): Promise<void> {
+    let request = requestChange(via, change);
+    await this.advanceUntil(`the membership change ${JSON.stringify(change)}`, () => {
+      if (request.result !== null && !request.result.ok && !isDone()) request = requestChange(via, change);
+      return isDone() && request.result !== null;
+    });
+    this.membershipChanges += 1;
+  }
+
+  private anyReplica(): TestReplica {
+    return this.cluster.replica(1 + Math.floor(this.cluster.random() * REPLICAS));
+  }
+
+  /** Advances time until the promise settles. */
+  private async finish<T>(promise: Promise<T>): Promise<T> {
+    let isSettled = false;
+    const settle = (): void => void (isSettled = true);
+    promise.then(settle, settle);
+    await this.advanceUntil('a step of the workload', () => isSettled);
+    return promise;
+  }
+
+  private async advanceUntil(what: string, isDone: () => boolean): Promise<void> {
+    for (const endMs = this.cluster.clock.nowMs + STEP_TIMEOUT_MS; !isDone(); await this.host.advance(50)) {
+      if (this.cluster.clock.nowMs > endMs) throw new Error(`timed out waiting for ${what}`);
+    }
+  }
+}
