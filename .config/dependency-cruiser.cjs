@@ -129,8 +129,7 @@ module.exports = {
     },
     {
       name: 'local-imports',
-      comment:
-        'The local cluster runs replicas as child processes. It may import only the console, and no library.',
+      comment: 'The local cluster runs replicas as child processes. It may import only the console, and no library.',
       severity: 'error',
       from: { path: sourceOf(['local-cluster']), pathNot: notTests },
       to: { path: [sourceOf(everyPackage.filter((name) => !['local-cluster', 'console'].includes(name))), 'node_modules/'] },

@@ -29,7 +29,10 @@ const runs = [
 const long = [{ title: 'long tests', args: ['--selectProjects', 'long', '--runInBand'] }];
 const sample = [
   runs[0],
-  { title: 'a cluster', args: ['--selectProjects', 'cluster', '--runInBand', '--testPathPatterns', 'test/integration/packaging/npm-start'] },
+  {
+    title: 'a cluster',
+    args: ['--selectProjects', 'cluster', '--runInBand', '--testPathPatterns', 'test/integration/packaging/npm-start'],
+  },
 ];
 
 /** Runs jest. Resolves with its results (null if it wrote none) and whether it hung and was killed. */

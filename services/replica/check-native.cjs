@@ -77,7 +77,8 @@ function probeIn(folder, modulePath) {
   const lines = (child.stderr || '').trim().split('\n').filter(Boolean);
   const said = lines.find((line) => /^(\w*Error|Corruption|IO error)/.test(line)) || lines[0];
   // A shell reports a signal as exit code 128 plus the signal number.
-  const died = child.status > 128 ? `the process that loaded it was terminated by signal ${child.status - 128}` : `exit code ${child.status}`;
+  const died =
+    child.status > 128 ? `the process that loaded it was terminated by signal ${child.status - 128}` : `exit code ${child.status}`;
   return said ? `${died}: ${said}` : died;
 }
 
@@ -146,7 +147,9 @@ async function main(force) {
   say(`the prebuilt RocksDB binding does not work on Node ${process.version}: ${reason}`);
   if (folder === undefined) return 1;
   if (!fs.existsSync(path.join(folder, 'binding.gyp'))) {
-    say('this installation does not include the sources; build the binding in a Grove checkout with `node services/replica/check-native.cjs`.');
+    say(
+      'this installation does not include the sources; build the binding in a Grove checkout with `node services/replica/check-native.cjs`.',
+    );
     return 1;
   }
   const missing = missingTools();

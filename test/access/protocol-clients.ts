@@ -70,7 +70,11 @@ export function authorizationHeader(proof?: TestCredential): string | undefined 
   return proof.scheme === 'bearer' ? `Bearer ${proof.credential}` : `Basic ${btoa(proof.credential)}`;
 }
 
-function unaryAdapter(send: (method: string, request: object) => Promise<unknown>, close: () => void, proof?: TestCredential): ProtocolClient {
+function unaryAdapter(
+  send: (method: string, request: object) => Promise<unknown>,
+  close: () => void,
+  proof?: TestCredential,
+): ProtocolClient {
   const call = { credentials: proof?.scheme === 'digest' ? [{ scheme: 'digest', credential: btoa(proof.credential) }] : [] };
   return {
     do: (verb, path) => {

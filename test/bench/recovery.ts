@@ -134,7 +134,8 @@ async function faultsInTurn(
     let able = running.filter((target) => fault !== DISK || target.hangDisk !== null);
     for (const target of running) {
       if (able.includes(target)) continue;
-      const why = target.name === 'etcd' ? 'Go makes system calls directly, bypassing the preloaded library' : 'the library could not be built';
+      const why =
+        target.name === 'etcd' ? 'Go makes system calls directly, bypassing the preloaded library' : 'the library could not be built';
       context.say(`${fault.name}  ${target.name}: SKIPPED: ${why}`);
     }
     for (let round = 1; round <= Math.max(0, ...able.map(roundsOf)); round++) {

@@ -11,7 +11,9 @@ export function describeInBrowser(name: string, tests: () => void): void {
     describe(name, tests);
   } else if (process.env['GROVE_BROWSER_REQUIRED'] === '1') {
     test(name, () => {
-      throw new Error('GROVE_BROWSER_REQUIRED is set, but Chromium was not found; run apt-get install chromium or set GROVE_BROWSER to its path');
+      throw new Error(
+        'GROVE_BROWSER_REQUIRED is set, but Chromium was not found; run apt-get install chromium or set GROVE_BROWSER to its path',
+      );
     });
   } else {
     describe.skip(`${name} (needs Chromium: apt-get install chromium)`, tests);

@@ -137,9 +137,7 @@ describeInBrowser('the Locks, Sessions and Cluster views in a browser', () => {
       await client?.create('/load', '');
       while (!isSeen) await client?.setData('/load', 'x');
       await seen;
-      await page
-        .getByRole('img', { name: /^Write latency in the last minute: now p50 [\d.]+ m?s, p99 [\d.]+ m?s/ })
-        .waitFor();
+      await page.getByRole('img', { name: /^Write latency in the last minute: now p50 [\d.]+ m?s, p99 [\d.]+ m?s/ }).waitFor();
     },
     minutes,
   );

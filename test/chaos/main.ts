@@ -79,7 +79,8 @@ function parse(args: readonly string[]): Options | { readonly help: true } | { r
   const seed = values.seed === undefined ? Date.now() % 1_000_000 : Number(values.seed);
   if (!Number.isSafeInteger(seed) || seed < 0) throw new Error(`--seed must be a non-negative integer, not '${values.seed}'`);
   const lockRoundEvery = Number(values.locks ?? (values.workload === undefined ? 3 : 0));
-  if (!Number.isInteger(lockRoundEvery) || lockRoundEvery < 0) throw new Error(`--locks must be a non-negative integer, not '${values.locks}'`);
+  if (!Number.isInteger(lockRoundEvery) || lockRoundEvery < 0)
+    throw new Error(`--locks must be a non-negative integer, not '${values.locks}'`);
   return {
     lockRoundEvery,
     minutes: positive('minutes', values.minutes, 5),

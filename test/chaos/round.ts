@@ -116,7 +116,15 @@ export async function runRound(options: RoundOptions): Promise<RoundResult> {
   }
   const smallDisk = mountSmallDisk(cluster);
   for (const id of cluster.ids) if (clock !== null) moveClock(cluster.dataFolder(id), 0);
-  const world: NemesisContext = { cluster, random, network, hasShim: shim !== null, hasClock: clock !== null, smallDisk, damaged: new Set() };
+  const world: NemesisContext = {
+    cluster,
+    random,
+    network,
+    hasShim: shim !== null,
+    hasClock: clock !== null,
+    smallDisk,
+    damaged: new Set(),
+  };
   const violations: string[] = [];
   const faults = new Map<string, { times: number; ms: number }>();
   const missing = new Map<string, string>();

@@ -25,7 +25,12 @@ export function cachedBuild(
 }
 
 /** Runs a command. Returns null on success, or an error message with its output. */
-export function runBuildCommand(file: string, args: readonly string[], cwd?: string, env: Readonly<Record<string, string>> = {}): string | null {
+export function runBuildCommand(
+  file: string,
+  args: readonly string[],
+  cwd?: string,
+  env: Readonly<Record<string, string>> = {},
+): string | null {
   const done = spawnSync(file, args, { encoding: 'utf8', env: { ...process.env, ...env }, ...(cwd === undefined ? {} : { cwd }) });
   return done.status === 0 ? null : `"${file} ${args.join(' ')}" failed: ${outputOf(done)}`;
 }

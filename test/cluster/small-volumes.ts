@@ -32,7 +32,10 @@ export class SmallVolumes {
    */
   static detectMethod(): NamespaceMethod | null {
     const probe = 'mount -t tmpfs -o size=1m none /tmp && command -v nsenter';
-    return NAMESPACE_METHODS.find(({ unshare }) => spawnSync('unshare', [...unshare, 'sh', '-c', probe], { stdio: 'ignore' }).status === 0) ?? null;
+    return (
+      NAMESPACE_METHODS.find(({ unshare }) => spawnSync('unshare', [...unshare, 'sh', '-c', probe], { stdio: 'ignore' }).status === 0) ??
+      null
+    );
   }
 
   static async make(detectMethod: NamespaceMethod, folders: readonly string[], bytes: number): Promise<SmallVolumes> {

@@ -20,7 +20,8 @@ export async function until<T>(what: string, timeoutMs: number, probe: () => T |
       if (error instanceof FatalProbeError) throw error;
       lastResult = error instanceof Error ? error.message : String(error);
     }
-    if (performance.now() > deadline) throw new Error(`timed out after ${timeoutMs} ms waiting until: ${what} (last result: ${lastResult})`);
+    if (performance.now() > deadline)
+      throw new Error(`timed out after ${timeoutMs} ms waiting until: ${what} (last result: ${lastResult})`);
     await pause(POLL_MS);
   }
 }

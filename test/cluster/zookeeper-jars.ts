@@ -16,7 +16,8 @@ const INSTALLED_CLASS_PATH = process.env['GROVE_BENCH_ZOOKEEPER_JAR'] ?? '/usr/s
 /** Returns the class path of the locally installed ZooKeeper (server and CLI only). */
 export function installedZooKeeper(): ClassPath {
   const [jar = ''] = INSTALLED_CLASS_PATH.split(':');
-  if (!jar.includes('*') && !existsSync(jar)) return { missing: `${jar} not found: run apt-get install zookeeper, or set GROVE_BENCH_ZOOKEEPER_JAR` };
+  if (!jar.includes('*') && !existsSync(jar))
+    return { missing: `${jar} not found: run apt-get install zookeeper, or set GROVE_BENCH_ZOOKEEPER_JAR` };
   return javaRuns() ? { classPath: INSTALLED_CLASS_PATH } : { missing: 'java not found on PATH: run apt-get install default-jre-headless' };
 }
 

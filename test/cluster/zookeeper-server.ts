@@ -44,7 +44,9 @@ export class ZooKeeperServer {
     });
     const endpoint = `127.0.0.1:${port}`;
     try {
-      await until(`ZooKeeper is serving at ${endpoint}`, START_MS, async () => (await sendFourLetterWord(endpoint, 'srvr')).includes('Mode:'));
+      await until(`ZooKeeper is serving at ${endpoint}`, START_MS, async () =>
+        (await sendFourLetterWord(endpoint, 'srvr')).includes('Mode:'),
+      );
     } catch (error) {
       await server.stop('SIGKILL', STOP_MS);
       throw error;

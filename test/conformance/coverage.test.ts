@@ -120,12 +120,7 @@ const unreachable: Partial<Record<Code, readonly (readonly [why: string, of: App
     ['a unary call has no sequence number', (_, way) => way === 'unary'],
     ['a read has no sequence number', (operation) => !isWrite(operation)],
   ],
-  THROTTLEDOP: [
-    [
-      'unary reads are not queued behind writes',
-      (operation, way) => way === 'unary' && !isWrite(operation),
-    ],
-  ],
+  THROTTLEDOP: [['unary reads are not queued behind writes', (operation, way) => way === 'unary' && !isWrite(operation)]],
   AUTHFAILED: [['on a stream addAuth alone proves anything', (operation, way) => way === 'stream' && operation !== 'addAuth']],
   MARSHALLINGERROR: [
     ['sync ignores its path', oneOf('sync')],

@@ -44,7 +44,11 @@ export const extensionCases: readonly Case[] = [
     line(multi(create('/none/x', { acl: list })), 'INVALIDACL', `ACL of a sub-operation: ${what}`, { before: ['NONODE'] }),
   ]),
   line(create('none/x', { acl: [acl('none', '')] }), 'BADARGUMENTS', 'path before ACL', { before: ['INVALIDACL'] }),
-  line(create('/$list', { acl: [acl('digest', UNUSED_DIGEST_IDENTITY.slice(7)), acl('ip', 'fe80::/10'), acl('x509', 'CN=x')] }), 'OK', 'a list'),
+  line(
+    create('/$list', { acl: [acl('digest', UNUSED_DIGEST_IDENTITY.slice(7)), acl('ip', 'fe80::/10'), acl('x509', 'CN=x')] }),
+    'OK',
+    'a list',
+  ),
   line(create('/$sealed', { acl: [acl('world', 'anyone', 0)] }), 'OK', 'an ACL that grants nothing'),
 
   // With parents.
@@ -75,7 +79,11 @@ export const extensionCases: readonly Case[] = [
   line(multi({ type: 'getData', path: '/none' }), 'NONODE', 'a getData’s znode'),
   line(multi({ type: 'getChildren', path: '/none' }), 'NONODE', 'a getChildren’s znode'),
   line(multi({ type: 'exists', path: '/none' }), 'NONODE', 'exists on a missing znode'),
-  line(multi(create('/$parts/a/b', { parents: true }), { ...remove('/$parts'), subtree: true }), 'OK', 'create with parents, then delete the subtree'),
+  line(
+    multi(create('/$parts/a/b', { parents: true }), { ...remove('/$parts'), subtree: true }),
+    'OK',
+    'create with parents, then delete the subtree',
+  ),
   line(multi(create('/lost/a/b', { parents: true }), check('/p', 0)), 'BADVERSION', 'created parents are rolled back'),
 
   // setACL and getACL.
@@ -126,7 +134,11 @@ export const extensionCases: readonly Case[] = [
     'OK',
     'sub-operations fail independently',
   ),
-  line({ type: 'multiRead', parts: Array.from({ length: 100_001 }, () => read('exists', '/none')) }, 'BADARGUMENTS', 'too many sub-operations'),
+  line(
+    { type: 'multiRead', parts: Array.from({ length: 100_001 }, () => read('exists', '/none')) },
+    'BADARGUMENTS',
+    'too many sub-operations',
+  ),
 
   // Watches of the stream.
   line({ type: 'addWatch', path: '/$w', mode: 'persistent' }, 'OK', 'missing znode', { unary: 'UNIMPLEMENTED' }),

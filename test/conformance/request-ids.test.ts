@@ -31,16 +31,13 @@ test.each(written)('unary: %s with the request ID of another write returns BADAR
   expect(world.unary(encodeOperation(other), { requestId }).code).toBe('BADARGUMENTS');
 });
 
-test.each(written)(
-  'unary: %s with the request ID of another session returns BADARGUMENTS',
-  (_, operation) => {
-    const requestId = newId();
-    const bytes = encodeOperation(operation);
-    world.unary(bytes, { requestId, session: world.session() });
-    expect(world.unary(bytes, { requestId, session: world.session() }).code).toBe('BADARGUMENTS');
-    expect(world.unary(bytes, { requestId }).code).toBe('BADARGUMENTS');
-  },
-);
+test.each(written)('unary: %s with the request ID of another session returns BADARGUMENTS', (_, operation) => {
+  const requestId = newId();
+  const bytes = encodeOperation(operation);
+  world.unary(bytes, { requestId, session: world.session() });
+  expect(world.unary(bytes, { requestId, session: world.session() }).code).toBe('BADARGUMENTS');
+  expect(world.unary(bytes, { requestId }).code).toBe('BADARGUMENTS');
+});
 
 test.each(written)('unary: %s with the request ID of another certificate or password identity returns BADARGUMENTS', (_, operation) => {
   const requestId = newId();

@@ -81,7 +81,10 @@ const calls = [
   ['CloseSession', close],
   [
     'Watch',
-    (world: ConformanceHarness, session: { sessionId: number; sessionSecret: Uint8Array }) => ({ code: watch(world, session), retryAfterMs: 0 }),
+    (world: ConformanceHarness, session: { sessionId: number; sessionSecret: Uint8Array }) => ({
+      code: watch(world, session),
+      retryAfterMs: 0,
+    }),
   ],
 ] as const;
 

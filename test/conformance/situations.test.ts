@@ -254,15 +254,12 @@ describe('NOTREADONLY', () => {
     return session;
   }
 
-  test.each(operations)(
-    'stream: %s on a read-only connection is rejected only if it requires a quorum',
-    (type, operation) => {
-      const { code, ended } = readOnly(type).do(encoded(operation, 's'));
-      expect(ended).toBe(false);
-      if (needsQuorum(type)) expect(code).toBe('NOTREADONLY');
-      else expect(code).not.toBe('NOTREADONLY');
-    },
-  );
+  test.each(operations)('stream: %s on a read-only connection is rejected only if it requires a quorum', (type, operation) => {
+    const { code, ended } = readOnly(type).do(encoded(operation, 's'));
+    expect(ended).toBe(false);
+    if (needsQuorum(type)) expect(code).toBe('NOTREADONLY');
+    else expect(code).not.toBe('NOTREADONLY');
+  });
 
   test.each(operations.filter(([type]) => !isWrite(type)))(
     'stream: %s that is linearizable or requires a newer zxid',

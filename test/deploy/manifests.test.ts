@@ -10,9 +10,12 @@ import { manifest, podsOf, readManifests, withOptions, type Manifest } from './m
 describe('the manifests', () => {
   const manifests = readManifests();
 
-  it.each(manifests.map((one) => [`${one.object.kind} ${one.object.metadata.name}`, one] as const))('%s matches its schema', (_name, one) => {
-    expect(schemaViolation(one)).toBeNull();
-  });
+  it.each(manifests.map((one) => [`${one.object.kind} ${one.object.metadata.name}`, one] as const))(
+    '%s matches its schema',
+    (_name, one) => {
+      expect(schemaViolation(one)).toBeNull();
+    },
+  );
 
   it('contain no unknown fields', () => {
     expect(unknownFields(manifests)).toEqual([]);

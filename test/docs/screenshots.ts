@@ -22,7 +22,8 @@ const configuration = {
 
 /** Creates configuration, a service with one instance per worker, and a lock that the first worker holds and the others wait for. */
 async function populate(workers: readonly Recipes[]): Promise<void> {
-  for (const [path, value] of Object.entries(configuration)) await workers[0]?.client.create(path, JSON.stringify(value), { parents: true });
+  for (const [path, value] of Object.entries(configuration))
+    await workers[0]?.client.create(path, JSON.stringify(value), { parents: true });
   for (const [index, worker] of workers.entries()) {
     const name = `worker-${index + 1}`;
     await worker.register('/services/billing', JSON.stringify({ host: name, port: 8080 }));

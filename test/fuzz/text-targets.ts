@@ -35,7 +35,8 @@ export const textTargets: readonly Target[] = [
         const flag = FLAGS[random.below(FLAGS.length)] ?? 'replica';
         const environment = READS_FILES.test(flag) ? {} : { [environmentName(flag)]: textOf(input.subarray(0, 200)) };
         for (const result of [readConfiguration(args, {}, 'host-1', '0'), readConfiguration(GOOD, environment, 'host-1', '0')]) {
-          if (result.type === 'mistake') expectThat(result.message !== '' && !result.message.includes('\n'), 'an error message must be a single line');
+          if (result.type === 'mistake')
+            expectThat(result.message !== '' && !result.message.includes('\n'), 'an error message must be a single line');
         }
       },
     }),

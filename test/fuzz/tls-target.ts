@@ -48,13 +48,17 @@ export const tlsTarget: Target = {
         } catch (error) {
           if (!(error instanceof ConfigurationError)) throw error;
           const { message } = error;
-          expectThat(message.startsWith('--client-tls-') && !message.includes('\n'), `the error is not a single line that names a flag: ${message}`);
+          expectThat(
+            message.startsWith('--client-tls-') && !message.includes('\n'),
+            `the error is not a single line that names a flag: ${message}`,
+          );
           expectThat(
             !message.includes('-----') && !message.includes(good.key.toString().slice(40, 60)),
             `the error reveals file contents: ${message}`,
           );
           // The certificate and CA bundle were accepted; only the key does not match.
-          if (message.includes('does not match the certificate')) createSecureContext({ ca: spoilt === 'ca' ? Buffer.from(input) : good.ca });
+          if (message.includes('does not match the certificate'))
+            createSecureContext({ ca: spoilt === 'ca' ? Buffer.from(input) : good.ca });
         }
       },
       finish: () => rmSync(folder, { recursive: true }),

@@ -186,7 +186,9 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
       const known = [...members, { id, peerAddress: `r${id}:7420`, clientAddress: `r${id}:7410` }];
       return replicaOf(id, apart, { ...engineOptionsOf(plan, id, known), joinsOnly: apart.chance(0.5) });
     });
-    this.membershipAsks = new MembershipRequests(this.queue, this.trace, (replica, process, zxid) => this.onStateExposed(replica, process, zxid));
+    this.membershipAsks = new MembershipRequests(this.queue, this.trace, (replica, process, zxid) =>
+      this.onStateExposed(replica, process, zxid),
+    );
     this.membership = new MembershipChanges(
       this.queue,
       apart,
@@ -276,7 +278,8 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
       'liveness',
       DRAIN_MS_MAX,
       () => this.users.watchers.every((watcher) => watcher.receivedZxid >= lastZxid),
-      () => `Watch streams have not reached zxid ${lastZxid}: ${this.users.watchers.map(({ name, receivedZxid: toldZxid }) => `${name} ${toldZxid}`).join(', ')}`,
+      () =>
+        `Watch streams have not reached zxid ${lastZxid}: ${this.users.watchers.map(({ name, receivedZxid: toldZxid }) => `${name} ${toldZxid}`).join(', ')}`,
     );
     this.await(
       'bounded memory',
@@ -323,7 +326,8 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
   onStarted(replica: SimulatedReplica): void {
     const inJournal = this.journals.get(replica.id)?.liveRecords ?? 0;
     if (inJournal > 0) this.journalsReplayed++;
-    if (this.trace.enabled) this.trace.add(`r${replica.id}`, `starts (start ${replica.starts}) with ${inJournal} records only in the journal`);
+    if (this.trace.enabled)
+      this.trace.add(`r${replica.id}`, `starts (start ${replica.starts}) with ${inJournal} records only in the journal`);
     this.committed.forget(replica.id);
     this.commitRule.forget(replica.id);
     this.sessionLife.onDisturbed(replica.id, this.queue.nowMs);

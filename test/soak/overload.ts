@@ -96,7 +96,12 @@ export async function runOverload({ sessions, say }: OverloadOptions): Promise<F
     let began = Date.now();
     await cluster.kill(victim);
     await until('the sessions detect the disconnect', TIMEOUT_MS, () => crowd.connected < sessions / 2);
-    note(`S59 time for ${sessions} sessions to reconnect after a replica crash`, await crowd.allConnected(3 * TIMEOUT_MS), TIMEOUT_MS, 'ms');
+    note(
+      `S59 time for ${sessions} sessions to reconnect after a replica crash`,
+      await crowd.allConnected(3 * TIMEOUT_MS),
+      TIMEOUT_MS,
+      'ms',
+    );
     note('S59 sessions that expired', crowd.expired, 0, '');
     note('S59 longest event loop stall on a surviving replica', longestStall(began), STALL_MS_MAX, 'ms');
     note('S59 highest bystander write latency', await small.take(), SMALL_WRITE_MS_MAX, 'ms');
@@ -142,12 +147,7 @@ export async function runOverload({ sessions, say }: OverloadOptions): Promise<F
       if (n % 100 === 99) await pause(5);
     }
     await pause(2_000);
-    note(
-      `replica memory growth with ${SILENT_CONNECTIONS} idle or invalid connections`,
-      growth(before),
-      GROWTH_MIB_MAX,
-      'MiB',
-    );
+    note(`replica memory growth with ${SILENT_CONNECTIONS} idle or invalid connections`, growth(before), GROWTH_MIB_MAX, 'MiB');
     note('longest event loop stall', longestStall(began), STALL_MS_MAX, 'ms');
     note('highest bystander write latency', await small.take(), SMALL_WRITE_MS_MAX, 'ms');
     for (const socket of silent) socket.destroy();

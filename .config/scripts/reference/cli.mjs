@@ -12,7 +12,9 @@ function* sectionsOf(command, parents) {
 
 export function cliPage(load) {
   const { describeProgram } = load('services/cli/dist/program.js');
-  return page('Command line', 'This page is the `--help` of every `grove` subcommand. For an introduction, see the [guide](../guides/cli.md).', [
-    ...sectionsOf(describeProgram(), []),
-  ]);
+  return page(
+    'Command line',
+    'This page is the `--help` of every `grove` subcommand. For an introduction, see the [guide](../guides/cli.md).',
+    [...sectionsOf(describeProgram(), [])],
+  );
 }

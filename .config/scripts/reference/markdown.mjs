@@ -10,7 +10,14 @@ export function prose(text) {
 }
 
 export function table(header, rows) {
-  const line = (cells) => `| ${cells.map((cell) => prose(cell).replaceAll('|', '\\|').replace(/\s*\n\s*/g, ' ')).join(' | ')} |`;
+  const line = (cells) =>
+    `| ${cells
+      .map((cell) =>
+        prose(cell)
+          .replaceAll('|', '\\|')
+          .replace(/\s*\n\s*/g, ' '),
+      )
+      .join(' | ')} |`;
   return [line(header), line(header.map(() => '---')), ...rows.map(line)].join('\n');
 }
 

@@ -32,7 +32,12 @@ export function typescriptApiPage(load) {
       .replace(/^(export )?(declare )?|readonly (?=\w+\??:)|import\("[^"]*"\)\.|;$/g, '');
   const commentOf = (node) => {
     const text = ts.getJSDocCommentsAndTags(node).at(-1)?.getText() ?? '';
-    return prose(text.replace(/^\/\*\*|\*\/$|^ *\* ?/gm, '').replace(/\{@link ([^}]+)\}/g, '`$1`').replace(/@(\w)(\w+)/g, labelOfTag)).trim();
+    return prose(
+      text
+        .replace(/^\/\*\*|\*\/$|^ *\* ?/gm, '')
+        .replace(/\{@link ([^}]+)\}/g, '`$1`')
+        .replace(/@(\w)(\w+)/g, labelOfTag),
+    ).trim();
   };
   const memberOf = (node) => {
     const comment = commentOf(node).replace(/\s*\n\s*/g, ' ');

@@ -36,7 +36,8 @@ export class SavedState {
       try {
         return work();
       } catch (error) {
-        if (error instanceof UnsupportedSnapshotFormatError) throw new BackupError(file, `was written by Grove ${header.version}: ${error.message}`);
+        if (error instanceof UnsupportedSnapshotFormatError)
+          throw new BackupError(file, `was written by Grove ${header.version}: ${error.message}`);
         throw new BackupError(file, `contains an invalid snapshot: ${error instanceof Error ? error.message : String(error)}`);
       }
     };

@@ -63,7 +63,11 @@ export async function newUser(name: string, password: string, { sasl = false } =
     throw new GroveError(ErrorCode.BADARGUMENTS, '', `the password must be 1 to ${PASSWORD_BYTES_MAX} bytes long`);
   }
   if (sasl && !/^[ -~]+$/.test(password)) {
-    throw new GroveError(ErrorCode.BADARGUMENTS, '', 'a SASL password must be printable ASCII, because clients encode other characters inconsistently');
+    throw new GroveError(
+      ErrorCode.BADARGUMENTS,
+      '',
+      'a SASL password must be printable ASCII, because clients encode other characters inconsistently',
+    );
   }
   const { ln, p } = PASSWORD_COST;
   const salt = randomBytes(16);

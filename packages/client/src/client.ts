@@ -459,7 +459,11 @@ export class GroveClient {
     checkOptions(options, addWatchTypes);
     const isRecursive = options.recursive ?? false;
     const { types = [], withData = false, withPreviousData = false } = options;
-    const eventOptions = { ...(types.length > 0 && { types }), ...(withData && { withData }), ...(withPreviousData && { withPreviousData }) };
+    const eventOptions = {
+      ...(types.length > 0 && { types }),
+      ...(withData && { withData }),
+      ...(withPreviousData && { withPreviousData }),
+    };
     const persistent: PersistentListener = {
       options: eventOptions,
       onEvent: listener,

@@ -28,11 +28,11 @@ export type TlsSettings = Pick<ConnectionOptions, 'ca' | 'cert' | 'key' | 'check
  * @throws TypeError if only one of `cert` and `key` is set, or an OpenSSL error if they do not match.
  */
 export function tlsCredentials(options: TlsOptions): ChannelCredentials {
-  if ((options.cert === undefined) !== (options.key === undefined))
-    throw new TypeError('cert and key must be set together');
+  if ((options.cert === undefined) !== (options.key === undefined)) throw new TypeError('cert and key must be set together');
   const { serverName } = options;
   const [ca, cert, key] = [pem(options.ca), pem(options.cert), pem(options.key)];
-  const check: TlsSettings['checkServerIdentity'] = (host, certificate) => checkServerIdentity(serverName ?? decodeSniName(host), certificate);
+  const check: TlsSettings['checkServerIdentity'] = (host, certificate) =>
+    checkServerIdentity(serverName ?? decodeSniName(host), certificate);
   const made = grpcCredentials.createSsl(ca, key, cert, { checkServerIdentity: check });
   settingsByCredentials.set(made, {
     ...(ca !== null && { ca }),

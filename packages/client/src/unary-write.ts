@@ -38,7 +38,12 @@ export interface WriteOnceOptions extends UnaryOptions {
 }
 
 /** Errors that are safe to retry with the same request ID. */
-const retryableCodes = new Set<number>([ErrorCode.CONNECTIONLOSS, ErrorCode.OUTCOMEUNKNOWN, ErrorCode.OPERATIONTIMEOUT, ErrorCode.THROTTLEDOP]);
+const retryableCodes = new Set<number>([
+  ErrorCode.CONNECTIONLOSS,
+  ErrorCode.OUTCOMEUNKNOWN,
+  ErrorCode.OPERATIONTIMEOUT,
+  ErrorCode.THROTTLEDOP,
+]);
 
 const PAUSE_MS_MIN = 20;
 const PAUSE_MS_MAX = 1_000;
@@ -81,7 +86,11 @@ export async function writeOnce(
         const pauseMs = Math.max(error.retryAfterMs, Math.min(PAUSE_MS_MAX, PAUSE_MS_MIN * 2 ** Math.min(round, 10)));
         if (Date.now() + pauseMs >= untilMs) {
           throw isUnknown
-            ? new GroveError(ErrorCode.OUTCOMEUNKNOWN, path, `timed out before any replica reported the outcome (last error: ${error.message})`)
+            ? new GroveError(
+                ErrorCode.OUTCOMEUNKNOWN,
+                path,
+                `timed out before any replica reported the outcome (last error: ${error.message})`,
+              )
             : error;
         }
         await delay(pauseMs);

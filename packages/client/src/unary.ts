@@ -42,7 +42,8 @@ export function unaryCall<T>(
       (error, response) => {
         const value = response === undefined ? null : decode(response);
         if (error !== null) reject(toGroveError(error, ''));
-        else if (value === null) reject(new GroveError(ErrorCode.MARSHALLINGERROR, '', `${endpoint} sent a response that could not be decoded`));
+        else if (value === null)
+          reject(new GroveError(ErrorCode.MARSHALLINGERROR, '', `${endpoint} sent a response that could not be decoded`));
         else resolve(value);
       },
     );

@@ -80,7 +80,8 @@ function Locked() {
     <main class="locked">
       <h1>Grove</h1>
       <p>
-        Open the URL that <code>npm start</code>, <code>grove start</code> or <code>grove console</code> printed at startup. The URL contains an access token that changes with every start.
+        Open the URL that <code>npm start</code>, <code>grove start</code> or <code>grove console</code> printed at startup. The URL
+        contains an access token that changes with every start.
       </p>
     </main>
   );

@@ -88,5 +88,7 @@ function addressOf(endpoint: string): { readonly host: string; readonly port: st
 
 function describeError(error: NodeJS.ErrnoException): string {
   // An HTTP/2-only server replies to HTTP/1.1 with a binary frame, which causes a parse error.
-  return error.code?.startsWith('HPE_') === true ? 'the replica does not support HTTP/1.1; upgrade it to the version of this console' : error.message;
+  return error.code?.startsWith('HPE_') === true
+    ? 'the replica does not support HTTP/1.1; upgrade it to the version of this console'
+    : error.message;
 }

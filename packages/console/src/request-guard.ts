@@ -39,7 +39,11 @@ export class RequestGuard {
       return { status: 415, code: 'invalid_argument', message: 'the content type must be application/json' };
     }
     if (!timingSafeEqual(hashOf(authorization), this.tokenHash)) {
-      return { status: 401, code: 'unauthenticated', message: `${noToken}: missing or invalid access token; open the URL that the console printed at startup` };
+      return {
+        status: 401,
+        code: 'unauthenticated',
+        message: `${noToken}: missing or invalid access token; open the URL that the console printed at startup`,
+      };
     }
     return null;
   }

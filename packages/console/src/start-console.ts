@@ -40,7 +40,9 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
   await new Promise<void>((resolve, reject) => {
     server.once('error', (error: NodeJS.ErrnoException) => {
       const isTaken = error.code === 'EADDRINUSE';
-      reject(new ConsoleError(isTaken ? `port ${options.port} is already in use; check whether another console is running` : error.message));
+      reject(
+        new ConsoleError(isTaken ? `port ${options.port} is already in use; check whether another console is running` : error.message),
+      );
     });
     server.listen(options.port, host, resolve);
   });

@@ -83,7 +83,11 @@ test.each<[string, readonly ProbedReplica[], readonly string[]]>([
   ['a replica is unreachable from the client', [answers(1), answers(2), silent(3, 'hangs')], ['warning not-reached 3']],
   ['an endpoint is dead', [answers(1), answers(2), answers(3), silent(null)], ['warning endpoint-dead']],
   ['the leader is unreachable from the client', [silent(1), answers(2), answers(3)], ['problem replica-down 1', 'warning no-spare']],
-  ['no replica responds', [silent(null), silent(null, 'hangs')], ['problem nobody-answers', 'problem replica-down', 'problem replica-hangs']],
+  [
+    'no replica responds',
+    [silent(null), silent(null, 'hangs')],
+    ['problem nobody-answers', 'problem replica-down', 'problem replica-hangs'],
+  ],
   [
     'no quorum',
     [answers(1, { role: 'candidate', leader: 0, examination: { inStep: [] } }), silent(2), silent(3, 'hangs')],
@@ -94,7 +98,11 @@ test.each<[string, readonly ProbedReplica[], readonly string[]]>([
   ['clock skew', [answers(1), answers(2, { aheadMs: 5_000 }), answers(3)], ['warning clocks-apart 1 2']],
   ['mixed versions', [answers(1), answers(2, { version: '2.0.0' }), answers(3)], ['note versions-mixed']],
   ['a replica has no health checks', [answers(1), answers(2), silent(3, 'old', { ...status, replica: 3 })], ['note not-examined 3']],
-  ['a replica has a different superuser', [answers(1), answers(2), silent(3, 'refuses', { ...status, replica: 3 })], ['warning superuser-differs 3']],
+  [
+    'a replica has a different superuser',
+    [answers(1), answers(2), silent(3, 'refuses', { ...status, replica: 3 })],
+    ['warning superuser-differs 3'],
+  ],
 ])('%s', (_, asked, expected) => {
   expect(found(asked)).toEqual(expected);
 });

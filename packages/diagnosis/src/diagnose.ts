@@ -103,7 +103,8 @@ function* unreachableReplicas({ asked, members, leader, heard }: ClusterOverview
         severity: 'warning',
         name: 'not-reached',
         problem: `${where} is unreachable from here, although the leader is in contact with the replica: ${silence.reason}`,
-        remedy: 'check the firewall, DNS name and TLS settings for that port, or pass an address that is reachable from here in --endpoints',
+        remedy:
+          'check the firewall, DNS name and TLS settings for that port, or pass an address that is reachable from here in --endpoints',
         replicas,
       };
     } else if (replica === null && leader !== 0 && members.length > 0) {
@@ -111,7 +112,8 @@ function* unreachableReplicas({ asked, members, leader, heard }: ClusterOverview
         severity: 'warning',
         name: 'endpoint-dead',
         problem: `no replica responds at endpoint ${endpoint}: ${silence.reason}`,
-        remedy: 'all members were found at other addresses; remove this endpoint from --endpoints (GROVE_ENDPOINTS) and from client configurations',
+        remedy:
+          'all members were found at other addresses; remove this endpoint from --endpoints (GROVE_ENDPOINTS) and from client configurations',
         replicas,
       };
     } else if (silence.kind === 'hangs') {
@@ -125,7 +127,9 @@ function* unreachableReplicas({ asked, members, leader, heard }: ClusterOverview
       };
     } else {
       const moveHint =
-        replica === null || leader === 0 ? '' : `. If its machine is lost, move it to another with \`grove member move ${replica}=HOST:PEERPORT\``;
+        replica === null || leader === 0
+          ? ''
+          : `. If its machine is lost, move it to another with \`grove member move ${replica}=HOST:PEERPORT\``;
       yield {
         severity: 'problem',
         name: 'replica-down',

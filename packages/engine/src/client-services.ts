@@ -307,7 +307,8 @@ export class ClientServices implements ConnectionHost, UnaryServices {
   hosts(connection: SessionConnection): void {
     this.sessions.hosts(connection);
     // The session was still starting when the divergence was detected. A diverged replica must serve no clients.
-    if (this.rest.isDiverged()) connection.end(ErrorCode.CONNECTIONLOSS, 'this replica is rebuilding its state: connect to another replica');
+    if (this.rest.isDiverged())
+      connection.end(ErrorCode.CONNECTIONLOSS, 'this replica is rebuilding its state: connect to another replica');
   }
 
   dropped(connection: SessionConnection): void {

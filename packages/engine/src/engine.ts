@@ -15,7 +15,23 @@ import { EMPTY_INSPECTION, inspect } from './inspection';
 import type { Inspection } from './inspection';
 import { transferLeadership } from './leader-transfer';
 import { LiveReplica } from './live-replica';
-import type { AnswerBytes, Caller, ClientSink, Credential, EngineApi, EngineStatus, MembershipCall, PartSink, SessionCredentials, SessionResult, SessionStream, StreamOptions, UnaryCall, WatchCall, WatchSink } from './api';
+import type {
+  AnswerBytes,
+  Caller,
+  ClientSink,
+  Credential,
+  EngineApi,
+  EngineStatus,
+  MembershipCall,
+  PartSink,
+  SessionCredentials,
+  SessionResult,
+  SessionStream,
+  StreamOptions,
+  UnaryCall,
+  WatchCall,
+  WatchSink,
+} from './api';
 import type { EngineOptions } from './options';
 import type { EnginePorts, PeerChannel, PeerIdentity, PeerStatus, DataDirProgress } from './ports';
 import { RETRY_AFTER_MS } from './reads/freshness';
@@ -92,7 +108,10 @@ export class Engine implements EngineApi {
       if (mayFormAlone && recovered.config !== null)
         this.ports.host.log('warn', `${FORM_IGNORED}the data directory already belongs to a cluster. Remove the option`);
       else if (mayFormAlone && initialMembers.length > 1) {
-        this.ports.host.log('warn', `${FORM_IGNORED}the replicas listed in --members bootstrap a cluster together once all of them are running with empty data directories`);
+        this.ports.host.log(
+          'warn',
+          `${FORM_IGNORED}the replicas listed in --members bootstrap a cluster together once all of them are running with empty data directories`,
+        );
       }
       if (recovered.config !== null) this.join(recovered, recovered.config);
       else this.bootstrapOrJoin(recovered);

@@ -24,7 +24,10 @@ export function transferLeadership(
   };
   if (live?.leaderKnown !== replica) {
     const leader = live?.leaderKnown ?? null;
-    refuse(ErrorCode.BADARGUMENTS, leader === null ? 'there is no leader' : `this replica is not the leader; send the request to replica ${leader}`);
+    refuse(
+      ErrorCode.BADARGUMENTS,
+      leader === null ? 'there is no leader' : `this replica is not the leader; send the request to replica ${leader}`,
+    );
     return;
   }
   const others = votersOf(live.consensus.raft.config).filter((voter) => voter !== replica);
@@ -33,7 +36,10 @@ export function transferLeadership(
     return;
   }
   if (to === null ? others.length === 0 : !others.includes(to)) {
-    refuse(ErrorCode.BADARGUMENTS, `cannot transfer leadership: ${to === null ? 'there is no other voter' : `replica ${to} is not a voter`}`);
+    refuse(
+      ErrorCode.BADARGUMENTS,
+      `cannot transfer leadership: ${to === null ? 'there is no other voter' : `replica ${to} is not a voter`}`,
+    );
     return;
   }
   const deadlineMs = clock.nowMs() + DEADLINE_ELECTION_TIMEOUTS * electionTimeoutMsMax;

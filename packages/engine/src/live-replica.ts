@@ -417,7 +417,11 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     this.leader.evaluate(nowMs, clients.sessions);
     if (isLeader ? ready : leader !== null) clients.freshness.touch(nowMs);
     if (leaderChanged) {
-      ports.host.log('info', leader === null ? 'no leader' : isLeader ? 'this replica is now the leader' : `replica ${leader} is now the leader`, { term });
+      ports.host.log(
+        'info',
+        leader === null ? 'no leader' : isLeader ? 'this replica is now the leader' : `replica ${leader} is now the leader`,
+        { term },
+      );
       clients.reports.onLeaderChanged();
       if (leader !== null) {
         if (this.leader.hasSeenLeader) ports.host.observe.leaderChanged();

@@ -359,7 +359,11 @@ describe('handcrafted frames', () => {
   test.each<[string, Buffer, string]>([
     ['no preface', Buffer.from('GET / HTTP/1.1\r\nHost: somebody\r\n\r\n'), 'invalid HTTP/2 connection preface'],
     ['a 16 MiB control frame', Buffer.concat([PREFACE, Buffer.of(0xff, 0xff, 0xff, 6, 0, 0, 0, 0, 0)]), 'frame is too large: 16777215'],
-    ['DATA on an idle stream', Buffer.concat([PREFACE, smallFrame(frameType.data, 0, 5, message)]), 'DATA frame on a stream that was never opened'],
+    [
+      'DATA on an idle stream',
+      Buffer.concat([PREFACE, smallFrame(frameType.data, 0, 5, message)]),
+      'DATA frame on a stream that was never opened',
+    ],
     ['an even stream ID', Buffer.concat([PREFACE, call(2)]), 'may not open stream 2'],
     ['PUSH_PROMISE', Buffer.concat([PREFACE, smallFrame(frameType.pushPromise, 4, 1, Buffer.alloc(4))]), 'unexpected PUSH_PROMISE'],
     [
@@ -367,7 +371,11 @@ describe('handcrafted frames', () => {
       Buffer.concat([PREFACE, call(1, 0), smallFrame(frameType.ping, 0, 0, Buffer.alloc(8))]),
       'header block interrupted',
     ],
-    ['CONTINUATION without HEADERS', Buffer.concat([PREFACE, smallFrame(frameType.continuation, 4, 1, request)]), 'unexpected CONTINUATION'],
+    [
+      'CONTINUATION without HEADERS',
+      Buffer.concat([PREFACE, smallFrame(frameType.continuation, 4, 1, request)]),
+      'unexpected CONTINUATION',
+    ],
     [
       'an endless header block',
       Buffer.concat([PREFACE, call(1, 0), ...Array<Buffer>(53).fill(smallFrame(frameType.continuation, 0, 1, long))]),
@@ -385,7 +393,11 @@ describe('handcrafted frames', () => {
     ],
     ['a zero WINDOW_UPDATE', Buffer.concat([PREFACE, numberFrame(frameType.windowUpdate, 0, 0)]), 'increment of 0'],
     ['a connection window overflow', Buffer.concat([PREFACE, numberFrame(frameType.windowUpdate, 0, 2 ** 31 - 1)]), 'window overflow'],
-    ['a truncated SETTINGS frame', Buffer.concat([PREFACE, smallFrame(frameType.settings, 0, 0, Buffer.alloc(5))]), 'invalid SETTINGS frame length'],
+    [
+      'a truncated SETTINGS frame',
+      Buffer.concat([PREFACE, smallFrame(frameType.settings, 0, 0, Buffer.alloc(5))]),
+      'invalid SETTINGS frame length',
+    ],
     [
       'a maximum frame size of 1',
       Buffer.concat([PREFACE, smallFrame(frameType.settings, 0, 0, Buffer.of(0, 5, 0, 0, 0, 1))]),
@@ -398,10 +410,26 @@ describe('handcrafted frames', () => {
       'padding exceeds',
     ],
     ['an oversized frame', Buffer.concat([PREFACE, Buffer.of(1, 0, 1, 0, 0, 0, 0, 0, 0)]), 'frame is too large: 65537'],
-    ['SETTINGS on a stream', Buffer.concat([PREFACE, smallFrame(frameType.settings, 0, 1, Buffer.alloc(0))]), 'SETTINGS frame with a non-zero stream ID'],
-    ['PING on a stream', Buffer.concat([PREFACE, smallFrame(frameType.ping, 0, 1, Buffer.alloc(8))]), 'PING frame with a non-zero stream ID'],
-    ['WINDOW_UPDATE on an idle stream', Buffer.concat([PREFACE, numberFrame(frameType.windowUpdate, 7, 1)]), 'WINDOW_UPDATE frame on a stream that was never opened'],
-    ['RST_STREAM on an idle stream', Buffer.concat([PREFACE, numberFrame(frameType.rstStream, 7, 8)]), 'RST_STREAM frame on a stream that was never opened'],
+    [
+      'SETTINGS on a stream',
+      Buffer.concat([PREFACE, smallFrame(frameType.settings, 0, 1, Buffer.alloc(0))]),
+      'SETTINGS frame with a non-zero stream ID',
+    ],
+    [
+      'PING on a stream',
+      Buffer.concat([PREFACE, smallFrame(frameType.ping, 0, 1, Buffer.alloc(8))]),
+      'PING frame with a non-zero stream ID',
+    ],
+    [
+      'WINDOW_UPDATE on an idle stream',
+      Buffer.concat([PREFACE, numberFrame(frameType.windowUpdate, 7, 1)]),
+      'WINDOW_UPDATE frame on a stream that was never opened',
+    ],
+    [
+      'RST_STREAM on an idle stream',
+      Buffer.concat([PREFACE, numberFrame(frameType.rstStream, 7, 8)]),
+      'RST_STREAM frame on a stream that was never opened',
+    ],
     ['reusing a skipped stream ID', Buffer.concat([PREFACE, call(5), call(3)]), 'HEADERS frame on closed stream 3'],
   ])('%s closes the connection with a reason', async (_what, bytes, reason) => {
     const echo = new Echo({ frameBytesMax: 65_536 });
@@ -425,11 +453,7 @@ describe('handcrafted frames', () => {
     ['a compressed message without a handler', Buffer.concat([call(3), data(Buffer.of(1, 0, 0, 0, 1, 7))]), errorCode.protocolError],
     ['a message that is too long', Buffer.concat([call(3), data(Buffer.of(0, 255, 0, 0, 0))]), errorCode.enhanceYourCalm],
     ['a zero WINDOW_UPDATE', Buffer.concat([call(3), numberFrame(frameType.windowUpdate, 3, 0)]), errorCode.protocolError],
-    [
-      'a stream window overflow',
-      Buffer.concat([call(3), numberFrame(frameType.windowUpdate, 3, 2 ** 31 - 1)]),
-      errorCode.flowControlError,
-    ],
+    ['a stream window overflow', Buffer.concat([call(3), numberFrame(frameType.windowUpdate, 3, 2 ** 31 - 1)]), errorCode.flowControlError],
     ['a priority of four bytes', Buffer.concat([call(3), smallFrame(frameType.priority, 0, 3, Buffer.alloc(4))]), errorCode.frameSizeError],
     ['HEADERS between messages', Buffer.concat([call(3), headers(fields())]), errorCode.protocolError],
     [':path in the trailers', Buffer.concat([call(3), headers(fields(), flag.endHeaders | flag.endStream)]), errorCode.protocolError],

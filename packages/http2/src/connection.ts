@@ -335,7 +335,8 @@ export class Connection implements FrameEvents, Reader, CallOwner {
 
   private takePreface(chunk: Buffer): Buffer {
     const length = Math.min(chunk.length, this.prefaceLeft.length);
-    if (chunk.compare(this.prefaceLeft, 0, length, 0, length) !== 0) throw new ProtocolError(errorCode.protocolError, 'invalid HTTP/2 connection preface');
+    if (chunk.compare(this.prefaceLeft, 0, length, 0, length) !== 0)
+      throw new ProtocolError(errorCode.protocolError, 'invalid HTTP/2 connection preface');
     this.prefaceLeft = this.prefaceLeft.subarray(length);
     return chunk.subarray(length);
   }
@@ -426,7 +427,8 @@ export class Connection implements FrameEvents, Reader, CallOwner {
 
   /** Rejects a frame on stream 0 or on an idle stream. Only HEADERS can open a stream. */
   private refuseIdle(stream: number, what: string): void {
-    if (stream === 0 || stream > this.lastCall) throw new ProtocolError(errorCode.protocolError, `${what} frame on a stream that was never opened`);
+    if (stream === 0 || stream > this.lastCall)
+      throw new ProtocolError(errorCode.protocolError, `${what} frame on a stream that was never opened`);
   }
 
   private refuseWithinBlock(): void {
@@ -476,7 +478,8 @@ export class Connection implements FrameEvents, Reader, CallOwner {
       if (this.role === 'client' || this.resetStreams.has(stream)) return;
       throw new ProtocolError(errorCode.streamClosed, `HEADERS frame on closed stream ${stream}`);
     }
-    if (this.role === 'client' || stream % 2 === 0) throw new ProtocolError(errorCode.protocolError, `the peer may not open stream ${stream}`);
+    if (this.role === 'client' || stream % 2 === 0)
+      throw new ProtocolError(errorCode.protocolError, `the peer may not open stream ${stream}`);
     this.lastCall = stream;
     if (this.drainState === 'heard' || this.calls.size >= this.options.callsMax || this.unsentBytes > WAITING_BYTES_MAX) {
       this.outbox.push(numberFrame(frameType.rstStream, stream, errorCode.refusedStream));

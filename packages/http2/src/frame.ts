@@ -179,6 +179,7 @@ function lengthOf(head: Buffer): number {
  */
 export function withoutPadding(payload: Buffer): Buffer {
   const padding = payload[0];
-  if (padding === undefined || padding >= payload.length) throw new ProtocolError(errorCode.protocolError, 'padding exceeds the frame payload');
+  if (padding === undefined || padding >= payload.length)
+    throw new ProtocolError(errorCode.protocolError, 'padding exceeds the frame payload');
   return payload.subarray(1, payload.length - padding);
 }

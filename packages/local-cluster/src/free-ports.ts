@@ -22,9 +22,7 @@ export async function claimFreePorts(replicas: number): Promise<ClaimedPorts> {
     const claim = await claimPorts({ basePort, replicas }, true);
     if (claim !== null) return claim;
   }
-  throw new StartError(
-    `no free ports between ${basePortMin} and ${basePortMax} on ${host}; stop any clusters that are no longer needed`,
-  );
+  throw new StartError(`no free ports between ${basePortMin} and ${basePortMax} on ${host}; stop any clusters that are no longer needed`);
 }
 
 /** Reserves a range by listening on its base port, which no replica uses. Returns null if any of its ports is in use. */

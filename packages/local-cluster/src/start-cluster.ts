@@ -26,12 +26,16 @@ export async function startCluster(options: ClusterOptions = {}): Promise<LocalC
     throw new StartError(`replicas must be an integer from 1 to 9, got ${String(replicas)}`);
   }
   if (existing !== null && existing.replicas !== replicas) {
-    throw new StartError(`${dataDir} contains a ${existing.replicas}-replica cluster, but ${replicas} replicas were requested: use another dataDir, or delete this one`);
+    throw new StartError(
+      `${dataDir} contains a ${existing.replicas}-replica cluster, but ${replicas} replicas were requested: use another dataDir, or delete this one`,
+    );
   }
   for (let attempt = 1; ; attempt++) {
     const ports = existing === null ? await claimFreePorts(replicas) : await claimPorts(existing, options.zooKeeper === true);
     if (ports === null) {
-      throw new StartError(`a port of the cluster in ${dataDir} is in use (base port ${existing?.basePort}): check whether the cluster is already running`);
+      throw new StartError(
+        `a port of the cluster in ${dataDir} is in use (base port ${existing?.basePort}): check whether the cluster is already running`,
+      );
     }
     const cluster = new RunningCluster(options, replicas, dataDir, ports);
     try {

@@ -105,7 +105,9 @@ function supervise(options: StartOptions, terminal: StartTerminal): Promise<numb
       environment: process.env,
       lifeline: null,
     };
-    const replicas = replicaNumbers(options).map((number) => new SupervisedReplica(number, setup, print, terminal.isInteractive, () => stop(2)));
+    const replicas = replicaNumbers(options).map(
+      (number) => new SupervisedReplica(number, setup, print, terminal.isInteractive, () => stop(2)),
+    );
     for (const signal of stopSignals) process.on(signal, () => stop(0));
     for (const replica of replicas) replica.start();
     void Promise.all(replicas.map(({ ready }) => ready)).then(async () => {

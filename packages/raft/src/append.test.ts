@@ -386,7 +386,7 @@ describe('append on the leader', () => {
     expect(cluster.at(1).raft.matchIndexOf(3)).toBe(6);
   });
 
-  it("S11 fences an old leader by rejecting its writes with a newer term (ZK-4712)", () => {
+  it('S11 fences an old leader by rejecting its writes with a newer term (ZK-4712)', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     cluster.lose = (message) => message.from === 1 || message.to === 1;

@@ -75,7 +75,9 @@ function mismatchAt(core: Core, from: ReplicaId, prev: LogPosition): LogPosition
   const own = core.log.positionAt(prev.index);
   if (own !== null && own.term === prev.term) {
     if (own.chain === prev.chain) return null;
-    core.note(`log corrupt: the chain checksum at index ${prev.index}, term ${prev.term} is ${own.chain}, but leader ${from} has ${prev.chain}`);
+    core.note(
+      `log corrupt: the chain checksum at index ${prev.index}, term ${prev.term} is ${own.chain}, but leader ${from} has ${prev.chain}`,
+    );
     return hintBefore(core, prev.index - 1, prev.term);
   }
   return hintBefore(core, own === null ? prev.index : prev.index - 1, prev.term);
@@ -105,10 +107,13 @@ function store(core: Core, from: ReplicaId, blocks: readonly Block[]): void {
     const block = blocks[at];
     if (block === undefined || block.firstIndex > log.lastIndex) break;
     const own =
-      log.blockEndFrom(block.firstIndex) ?? fail(`no block starts at index ${block.firstIndex}, although the previous position matches the leader`);
+      log.blockEndFrom(block.firstIndex) ??
+      fail(`no block starts at index ${block.firstIndex}, although the previous position matches the leader`);
     if (own.term === block.term && own.index === block.lastIndex && own.chain === block.chain) continue;
     if (own.term === block.term) {
-      core.note(`log corrupt: block ${block.firstIndex} of term ${block.term} has chain checksum ${own.chain}, but leader ${from} has ${block.chain}`);
+      core.note(
+        `log corrupt: block ${block.firstIndex} of term ${block.term} has chain checksum ${own.chain}, but leader ${from} has ${block.chain}`,
+      );
     }
     truncateFrom = block.firstIndex;
     break;

@@ -138,7 +138,9 @@ export class BlockLog {
     if (to.index <= this.origin.index) return;
     const own = this.positionAt(to.index);
     if (own === null || own.term !== to.term || own.chain !== to.chain) {
-      fail(`cannot compact to index ${to.index} of term ${to.term}: the log has ${own === null ? 'no block end' : `term ${own.term}`} at that index`);
+      fail(
+        `cannot compact to index ${to.index} of term ${to.term}: the log has ${own === null ? 'no block end' : `term ${own.term}`} at that index`,
+      );
     }
     const place = this.slotOf(to.index) + 1;
     for (let at = this.cachedFrom; at < place; at++) this.cachedBytes -= this.held[at]?.byteLength ?? 0;

@@ -340,7 +340,9 @@ export class Core {
     const prev = this.log.last;
     const sealed = this.sealer.seal(prev, this.term, type, count, body);
     if (sealed.firstIndex !== prev.index + 1 || sealed.lastIndex !== prev.index + count || sealed.term !== this.term) {
-      fail(`sealed block ${sealed.firstIndex}..${sealed.lastIndex} of term ${sealed.term} does not match the proposal after index ${prev.index} in term ${this.term}`);
+      fail(
+        `sealed block ${sealed.firstIndex}..${sealed.lastIndex} of term ${sealed.term} does not match the proposal after index ${prev.index} in term ${this.term}`,
+      );
     }
     if (!Number.isSafeInteger(sealed.lastIndex)) fail(`index ${sealed.lastIndex} is not a safe integer`);
     const block: Block = config === undefined ? sealed : { ...sealed, config };
@@ -352,7 +354,13 @@ export class Core {
   reportRole(): void {
     const ready = this.ready;
     const reportedRole = this.reportedRole;
-    if (reportedRole.role === this.role && reportedRole.term === this.term && reportedRole.leader === this.leader && reportedRole.ready === ready) return;
+    if (
+      reportedRole.role === this.role &&
+      reportedRole.term === this.term &&
+      reportedRole.leader === this.leader &&
+      reportedRole.ready === ready
+    )
+      return;
     this.reportedRole = { role: this.role, term: this.term, leader: this.leader, ready };
     this.effects.push({ type: 'roleChanged', ...this.reportedRole });
   }

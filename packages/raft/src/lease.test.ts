@@ -27,25 +27,22 @@ describe('check-quorum', () => {
     [3, ['1>3']],
     // Five replicas: 4 and 5 are cut off from 1 and 2, but can reach 3.
     [5, ['1>4', '4>1', '1>5', '5>1', '2>4', '4>2', '2>5', '5>2']],
-  ])(
-    'S25 keeps a leader that reaches a majority despite partial and one-way partitions (Cloudflare 2020): %i, %j',
-    (size, links) => {
-      const cluster = new TestCluster({ voters: [1, 2, 3, 4, 5].slice(0, size) });
-      cluster.elect(1);
-      const cut = new Set(links);
-      cluster.lose = (message) => cut.has(`${message.from}>${message.to}`);
-      cluster.advance(5000);
-      expect(cluster.leaders.map((leader) => [leader.id, leader.raft.term])).toEqual([[1, 1]]);
-      cluster.propose('x', 1);
-      cluster.settle();
-      expect(cluster.at(2).appliedBodies).toEqual(['x']);
-      // Healing the partition does not depose the leader either.
-      cluster.lose = () => false;
-      cluster.advance(2000);
-      expect(cluster.leaders.map((leader) => [leader.id, leader.raft.term])).toEqual([[1, 1]]);
-      for (const replica of cluster.replicas.values()) expect(replica.appliedBodies).toEqual(['x']);
-    },
-  );
+  ])('S25 keeps a leader that reaches a majority despite partial and one-way partitions (Cloudflare 2020): %i, %j', (size, links) => {
+    const cluster = new TestCluster({ voters: [1, 2, 3, 4, 5].slice(0, size) });
+    cluster.elect(1);
+    const cut = new Set(links);
+    cluster.lose = (message) => cut.has(`${message.from}>${message.to}`);
+    cluster.advance(5000);
+    expect(cluster.leaders.map((leader) => [leader.id, leader.raft.term])).toEqual([[1, 1]]);
+    cluster.propose('x', 1);
+    cluster.settle();
+    expect(cluster.at(2).appliedBodies).toEqual(['x']);
+    // Healing the partition does not depose the leader either.
+    cluster.lose = () => false;
+    cluster.advance(2000);
+    expect(cluster.leaders.map((leader) => [leader.id, leader.raft.term])).toEqual([[1, 1]]);
+    for (const replica of cluster.replicas.values()) expect(replica.appliedBodies).toEqual(['x']);
+  });
 
   it('S25 moves leadership to the only replica that reaches a majority and keeps it there', () => {
     const cluster = new TestCluster({ voters: [1, 2, 3, 4, 5] });

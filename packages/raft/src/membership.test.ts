@@ -269,7 +269,9 @@ describe('membership', () => {
     const cluster = new TestCluster();
     cluster.lose = ({ message }) => message.type === 'append';
     cluster.elect(1);
-    expect(notes(cluster.input(1, { type: 'proposeConfig', config: configOfIds([1, 2]) }))).toContain('not yet committed an entry in its term');
+    expect(notes(cluster.input(1, { type: 'proposeConfig', config: configOfIds([1, 2]) }))).toContain(
+      'not yet committed an entry in its term',
+    );
     cluster.lose = () => false;
     cluster.advance(200);
     expect(notes(cluster.input(1, { type: 'proposeConfig', config: configOfIds([1, 2]) }))).toBe('');
@@ -354,7 +356,8 @@ describe('leadership transfer', () => {
     const cluster = new TestCluster({ learners: [4] });
     cluster.elect(1);
     cluster.advance(100);
-    for (const to of [1, 4, 9]) expect(notes(cluster.input(1, { type: 'transferLeadership', to }))).toContain('is the current leader or not a voter');
+    for (const to of [1, 4, 9])
+      expect(notes(cluster.input(1, { type: 'transferLeadership', to }))).toContain('is the current leader or not a voter');
     expect(cluster.at(1).raft.canPropose).toBe(true);
   });
 });

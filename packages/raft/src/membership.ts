@@ -58,7 +58,8 @@ export function checkConfigChange(core: Core, config: ClusterConfig): ConfigReje
   if (core.configs.currentIndex > core.commitIndex) {
     return { kind: 'inProgress', text: `the configuration change at index ${core.configs.currentIndex} is not committed yet` };
   }
-  if (core.config.joint !== undefined) return { kind: 'inProgress', text: `the configuration change at index ${core.configs.currentIndex} is not complete yet` };
+  if (core.config.joint !== undefined)
+    return { kind: 'inProgress', text: `the configuration change at index ${core.configs.currentIndex} is not complete yet` };
   if (leading.transfer !== null) return { kind: 'handingOver', text: 'a leadership transfer is in progress' };
   const text = findRuleViolation(core, leading, config);
   return text === null ? checkQuorumReachable(core, config) : { kind: 'notAllowed', text };
@@ -98,7 +99,8 @@ function checkQuorumReachable(core: Core, config: ClusterConfig): ConfigRejectio
   const voters = votersOf(config);
   const isSole = voters.length === 1 && voters[0] === core.options.id;
   const answers = (id: ReplicaId): boolean => id === core.options.id || core.leading?.peers.get(id)?.hasResponded === true;
-  const isReached = (id: ReplicaId): boolean => (isSole || (!isMoved(core.config, config, id) && answers(id))) && isActiveSince(core, id, since);
+  const isReached = (id: ReplicaId): boolean =>
+    (isSole || (!isMoved(core.config, config, id) && answers(id))) && isActiveSince(core, id, since);
   if (isQuorum(electorateOf(config), isReached)) {
     const isSettled = (id: ReplicaId): boolean => isSole || core.moved.isSettled(id, core.options.electionTimeoutMsMax, core.nowMs);
     if (isQuorum(electorateOf(config), (id) => isReached(id) && isSettled(id))) return null;
@@ -106,7 +108,10 @@ function checkQuorumReachable(core: Core, config: ClusterConfig): ConfigRejectio
   }
   const later = config.members.filter(({ voter }) => voter);
   const heard = later.filter(({ id }) => isReached(id)).length;
-  return { kind: 'noQuorum', text: `the new configuration would have no quorum: of its ${later.length} voters, only ${heard} are known to be reachable at their configured addresses` };
+  return {
+    kind: 'noQuorum',
+    text: `the new configuration would have no quorum: of its ${later.length} voters, only ${heard} are known to be reachable at their configured addresses`,
+  };
 }
 
 function isMoved(before: ClusterConfig, after: ClusterConfig, id: ReplicaId): boolean {

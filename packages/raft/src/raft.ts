@@ -297,7 +297,9 @@ export class Raft {
       if (other !== null && other !== from) {
         // Two members leading the same term violates the protocol. A sender outside the configuration is only ignored.
         if (core.config.members.some(({ id }) => id === from)) fail(`replicas ${from} and ${other} are both leaders of term ${core.term}`);
-        core.note(`ignoring replica ${from}, which is not a member but claims to be the leader of term ${core.term}; the leader is replica ${other}`);
+        core.note(
+          `ignoring replica ${from}, which is not a member but claims to be the leader of term ${core.term}; the leader is replica ${other}`,
+        );
         return false;
       }
     }

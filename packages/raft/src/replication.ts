@@ -108,7 +108,9 @@ export function onAppendReply(core: Core, from: ReplicaId, reply: AppendReply): 
   const equal = at !== null && at.term === reply.hintTerm && at.chain === reply.hintChain;
   // Entries before the retained log are committed and therefore match.
   if (!equal && reply.index >= core.log.start.index) {
-    core.note(`replica ${from} acknowledged index ${reply.index}, term ${reply.hintTerm}, chain checksum ${reply.hintChain}, which does not match the leader's log`);
+    core.note(
+      `replica ${from} acknowledged index ${reply.index}, term ${reply.hintTerm}, chain checksum ${reply.hintChain}, which does not match the leader's log`,
+    );
     return;
   }
   // During a snapshot transfer, an acknowledgement counts only if it makes the snapshot unnecessary.

@@ -10,7 +10,9 @@ export function transferLeadership(core: Core, to: ReplicaId | null): void {
   if (leading === null) return;
   const target = to ?? mostCaughtUp(core, leading, core.nowMs - core.options.electionTimeoutMsMax);
   if (target === null || !core.isOtherVoter(target)) {
-    core.note(`cannot transfer leadership: ${target === null ? 'no other voter is reachable' : `replica ${target} is the current leader or not a voter`}`);
+    core.note(
+      `cannot transfer leadership: ${target === null ? 'no other voter is reachable' : `replica ${target} is the current leader or not a voter`}`,
+    );
     return;
   }
   leading.transfer = { to: target, deadlineMs: core.nowMs + core.options.electionTimeoutMsMax, sent: false };

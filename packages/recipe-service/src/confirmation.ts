@@ -38,7 +38,11 @@ export function confirmSession(
     if (isWanted()) done(result);
   };
   const limit = clock.setTimer(CONFIRMATION_TIMEOUT_MS, () =>
-    settle({ ok: false, code: ErrorCode.CONNECTIONLOSS, message: 'the leader did not confirm the session in time; retry on another replica' }),
+    settle({
+      ok: false,
+      code: ErrorCode.CONNECTIONLOSS,
+      message: 'the leader did not confirm the session in time; retry on another replica',
+    }),
   );
   const poll = (): void => {
     if (isDone) return;

@@ -90,7 +90,9 @@ export class HoldCall implements QueueListener {
     if (name !== null) this.readLockNode(name);
     else if (request.token !== 0) this.lose(NODE_GONE);
     else if (request.release) {
-      const spent = this.onSuccess((taken: IdAlreadyUsed | null) => (taken === null ? this.lose(RELEASED) : this.findExistingNode(taken, RELEASED)));
+      const spent = this.onSuccess((taken: IdAlreadyUsed | null) =>
+        taken === null ? this.lose(RELEASED) : this.findExistingNode(taken, RELEASED),
+      );
       parts.nodeCreator.consumeId(request, keys, this.who, spent);
     } else this.createNode(order);
   }
@@ -104,7 +106,9 @@ export class HoldCall implements QueueListener {
       this.fail({ ok: false, code: ErrorCode.BADARGUMENTS, message });
       return;
     }
-    const done = this.onSuccess((made: CreatedLockNode | IdAlreadyUsed) => ('place' in made ? this.onCreated(made) : this.findExistingNode(made, ID_ALREADY_USED)));
+    const done = this.onSuccess((made: CreatedLockNode | IdAlreadyUsed) =>
+      'place' in made ? this.onCreated(made) : this.findExistingNode(made, ID_ALREADY_USED),
+    );
     parts.nodeCreator.make({ request, keys, who, exists: order.exists, isWanted: () => !this.isDone, done });
   }
 

@@ -72,7 +72,12 @@ export class LockNodeCreator {
   }
 
   /** Consumes the ID, so that a delayed first call cannot create a lock node. The result is null if the ID was unused. */
-  consumeId({ path }: HoldRequest, { requestId }: LockNodeKeys, who: CallerAuth, done: (result: Result<IdAlreadyUsed | null>) => void): void {
+  consumeId(
+    { path }: HoldRequest,
+    { requestId }: LockNodeKeys,
+    who: CallerAuth,
+    done: (result: Result<IdAlreadyUsed | null>) => void,
+  ): void {
     this.calls.do(
       // The result of the check is irrelevant. The write only records the request ID.
       { type: 'multi', parts: [{ type: 'check', path, version: null }] },
@@ -106,7 +111,12 @@ export class LockNodeCreator {
     engine.openSession(request.timeoutMs, (result) => clock.defer(() => opened(result)), who.caller, keys.secret, who.credentials);
   }
 
-  private create({ request, keys, who }: LockNodeRequest, session: SessionKey, confirmation: Confirmation, done: LockNodeRequest['done']): void {
+  private create(
+    { request, keys, who }: LockNodeRequest,
+    session: SessionKey,
+    confirmation: Confirmation,
+    done: LockNodeRequest['done'],
+  ): void {
     const path = childOf(request.path, `${keys.prefix}${nameTag(request.kind ?? 'exclusive', request.permits)}`);
     this.calls.do(
       { type: 'create', path, data: request.data ?? NO_BYTES, kind: 'ephemeral', sequential: true },

@@ -180,7 +180,11 @@ function follow(world: RecipeTestCluster, replica: number, limit = 0) {
     backlogBytes: () => reader.backlogBytes,
     end: (code: number) => (reader.ended = code),
   };
-  return { lists, reader, stream: world.holding(replica).follow({ path: '/lock', limit, minZxid: 0, credentials: [] }, ANONYMOUS_CALLER, sink) };
+  return {
+    lists,
+    reader,
+    stream: world.holding(replica).follow({ path: '/lock', limit, minZxid: 0, credentials: [] }, ANONYMOUS_CALLER, sink),
+  };
 }
 
 describe('FollowHolders', () => {

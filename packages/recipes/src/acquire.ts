@@ -59,7 +59,10 @@ class AcquireAttempt {
   async run(data: DataInput | null): Promise<Hold | null> {
     const { sessions, client, path, rule } = this;
     // The client already creates the node exactly once. The UUID in the name is only for Curator compatibility.
-    const created = createWithParents(sessions, client, `${path}/_c_${randomUUID()}-${rule.tag}`, data, { ephemeral: true, sequential: true });
+    const created = createWithParents(sessions, client, `${path}/_c_${randomUUID()}-${rule.tag}`, data, {
+      ephemeral: true,
+      sequential: true,
+    });
     try {
       const { path: znode, stat } = await this.guarded(created);
       for (;;) {

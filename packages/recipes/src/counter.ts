@@ -63,7 +63,8 @@ export class Counter {
       const { data, stat } = await client.getData(this.path, { consistency });
       const text = textOf(data);
       const value = Number(text);
-      if (!Number.isSafeInteger(value)) throw new TypeError(`${this.path} contains ${JSON.stringify(text.slice(0, 40))}, which is not an integer`);
+      if (!Number.isSafeInteger(value))
+        throw new TypeError(`${this.path} contains ${JSON.stringify(text.slice(0, 40))}, which is not an integer`);
       return { value, version: stat.version };
     } catch (error) {
       if (!hasCode(error, ErrorCode.NONODE)) throw error;

@@ -66,7 +66,13 @@ interface Group {
 }
 
 /** Waits until this participant is in a group. Returns null if its znode was deleted. */
-async function joinGroup(sessions: Sessions, client: GroveClient, path: string, members: number, deadline: Deadline): Promise<Group | null> {
+async function joinGroup(
+  sessions: Sessions,
+  client: GroveClient,
+  path: string,
+  members: number,
+  deadline: Deadline,
+): Promise<Group | null> {
   const until = <T>(promise: Promise<T>): Promise<T> => whileAlive(client, deadline.signal, promise);
   const created = createWithParents(sessions, client, `${path}/_c_${randomUUID()}-member-`, null, { ephemeral: true, sequential: true });
   try {

@@ -178,7 +178,12 @@ export class Recipes implements AsyncDisposable {
     return once(this.sessions, path, work, options);
   }
 
-  private hold<T>(path: string, rule: LockType, work: Work<T> | HoldOptions | undefined, options: HoldOptions | undefined): Promise<T | Hold> {
+  private hold<T>(
+    path: string,
+    rule: LockType,
+    work: Work<T> | HoldOptions | undefined,
+    options: HoldOptions | undefined,
+  ): Promise<T | Hold> {
     if (typeof work !== 'function' && (options !== undefined || (work !== undefined && typeof work !== 'object'))) {
       return Promise.reject(new TypeError(`invalid arguments for ${path}: pass the work function first, then the options`));
     }

@@ -49,7 +49,8 @@ export class SetupLoop {
           return;
         }
         this.sessions.tell({ type: 'failed', path: this.path, error });
-        if (!this.isRerunRequested) await Promise.race([this.sessions.sleep(RETRY_MS), new Promise<void>((resolve) => (this.wake = resolve))]);
+        if (!this.isRerunRequested)
+          await Promise.race([this.sessions.sleep(RETRY_MS), new Promise<void>((resolve) => (this.wake = resolve))]);
       }
     }
   }

@@ -67,7 +67,8 @@ export function whileAlive<T>(client: GroveClient, signal: AbortSignal, promise:
   let stop = (): void => undefined;
   const end = new Promise<never>((_, reject) => {
     const check = (): void => {
-      if (isSessionEnded(client.state)) reject(new GroveError(ErrorCode.SESSIONEXPIRED, '', 'the session ended while the call was waiting'));
+      if (isSessionEnded(client.state))
+        reject(new GroveError(ErrorCode.SESSIONEXPIRED, '', 'the session ended while the call was waiting'));
     };
     stop = client.onState(check);
     check();

@@ -117,7 +117,9 @@ export function nameOf(path: string): string {
 /** Validates a recipe path and returns it. Throws a TypeError if it is invalid. */
 export function checkedPath(path: string): string {
   if (typeof path !== 'string' || !/^(\/[^/]+)+$/.test(path)) {
-    throw new TypeError(`${JSON.stringify(path)} is not a valid recipe path: it must start with / and not end with /, for example /locks/report`);
+    throw new TypeError(
+      `${JSON.stringify(path)} is not a valid recipe path: it must start with / and not end with /, for example /locks/report`,
+    );
   }
   return path;
 }

@@ -54,7 +54,8 @@ function seal(prev: LogPosition, term: number, type: BlockType, count: number, b
   const firstIndex = prev.index + 1;
   const lastIndex = prev.index + count;
   if (!Number.isInteger(count) || count < 1 || count > 0xffffffff) throw new RangeError(`invalid block entry count: ${count}`);
-  if (!countFits(type, count, body.length)) throw new RangeError(`a block of type ${type} cannot hold ${count} entries in ${body.length} bytes`);
+  if (!countFits(type, count, body.length))
+    throw new RangeError(`a block of type ${type} cannot hold ${count} entries in ${body.length} bytes`);
   if (!Number.isSafeInteger(lastIndex)) throw new RangeError(`log index ${lastIndex} exceeds 2^53 - 1`);
   if (term < prev.term) throw new RangeError(`term ${term} is lower than the previous term ${prev.term}`);
   const bytes = new Uint8Array(BLOCK_HEADER_BYTES + body.length);
@@ -121,7 +122,8 @@ export function openBlock(bytes: Uint8Array, prev: LogPosition | null): OpenedBl
   const lastIndex = firstIndex + count - 1;
   // The checksum matches, so an invalid field below indicates an incompatible writer, not corruption.
   if (type === null || view.getUint16(6, true) !== 0) return invalidBlock(`unknown block type ${String(bytes[5])}`);
-  if (term < 0 || firstIndex < 1 || count < 1 || !Number.isSafeInteger(lastIndex)) return invalidBlock('block term, index or entry count is out of range');
+  if (term < 0 || firstIndex < 1 || count < 1 || !Number.isSafeInteger(lastIndex))
+    return invalidBlock('block term, index or entry count is out of range');
   if (!countFits(type, count, bodyLength)) return invalidBlock(`${count} entries do not fit in a block body of ${bodyLength} bytes`);
   if (prev !== null) {
     if (firstIndex !== prev.index + 1) return invalidBlock(`first index ${firstIndex} does not follow index ${prev.index}`);

@@ -19,13 +19,10 @@ test('an incremental checksum equals the checksum of the entire input', () => {
   for (const cut of [0, 1, 63, 64, 500, 999, 1000]) expect(crc32c(all, cut, 1000, crc32c(all, 0, cut))).toBe(crc32c(all));
 });
 
-test.each([12_280, 16_384 + 1_664, 100_000, 1_048_576])(
-  'matches the reference library for folded inputs of about %i bytes',
-  (length) => {
-    const all = bytes(length + 40).map((byte, i) => byte ^ (Math.imul(i, 0x9e3779b1) >>> 24));
-    for (let n = 0; n < 20; n++) {
-      const seed = Math.imul(n, 0x85ebca77);
-      expect(crc32c(all, n, length + 2 * n, seed >>> 0)).toBe(libraryCrc32c(all.subarray(n, length + 2 * n), seed) >>> 0);
-    }
-  },
-);
+test.each([12_280, 16_384 + 1_664, 100_000, 1_048_576])('matches the reference library for folded inputs of about %i bytes', (length) => {
+  const all = bytes(length + 40).map((byte, i) => byte ^ (Math.imul(i, 0x9e3779b1) >>> 24));
+  for (let n = 0; n < 20; n++) {
+    const seed = Math.imul(n, 0x85ebca77);
+    expect(crc32c(all, n, length + 2 * n, seed >>> 0)).toBe(libraryCrc32c(all.subarray(n, length + 2 * n), seed) >>> 0);
+  }
+});

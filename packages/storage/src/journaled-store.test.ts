@@ -315,7 +315,11 @@ test('S23 corrupting any journal byte keeps the data or reports the loss, except
 test.each<[string, (disk: Disk) => void, RegExp]>([
   ['a lost journal', ({ journal }) => journal.lose(), /the journal is missing or corrupted/],
   ['the journal of another data directory', ({ journal }) => journal.content.set(volume().journal.content), /does not belong to this log/],
-  ['a lost mark', ({ store }) => void store.dropRange(LogKey.journal, Uint8Array.of(...LogKey.journal, 0)), /journal checkpoint is missing/],
+  [
+    'a lost mark',
+    ({ store }) => void store.dropRange(LogKey.journal, Uint8Array.of(...LogKey.journal, 0)),
+    /journal checkpoint is missing/,
+  ],
   ['a damaged mark', ({ store }) => void store.flipByte(LogKey.journal, 3), /journal checkpoint is corrupted/],
 ])('S23 %s is reported at every startup until the store has been synced', (_, damage, expectedLoss) => {
   const disk = volume();

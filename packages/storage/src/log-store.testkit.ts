@@ -128,4 +128,3 @@ export function blocksAfter(prev: LogPosition, term: number, count: number, salt
   }
   return blocks;
 }
-

@@ -238,7 +238,8 @@ export class LogStore {
     const cut = removed.length > 0;
     if (cut) this.cuts += 1;
     if (cut) ops.push(this.basePut());
-    const changed = hardState !== null && (hardState.term !== this.currentHardState.term || hardState.votedFor !== this.currentHardState.votedFor);
+    const changed =
+      hardState !== null && (hardState.term !== this.currentHardState.term || hardState.votedFor !== this.currentHardState.votedFor);
     if (hardState !== null) {
       this.currentHardState = hardState;
       ops.push(put(LogKey.hardState, encodeHardState(hardState)));
@@ -534,7 +535,9 @@ export class LogStore {
     if (next === null) return;
     const now = this.currentHardState;
     if (next.term < now.term || (next.term === now.term && now.votedFor !== null && next.votedFor !== now.votedFor)) {
-      throw new Error(`invalid hard state: term ${next.term} vote ${String(next.votedFor)} cannot follow term ${now.term} vote ${String(now.votedFor)}`);
+      throw new Error(
+        `invalid hard state: term ${next.term} vote ${String(next.votedFor)} cannot follow term ${now.term} vote ${String(now.votedFor)}`,
+      );
     }
   }
 

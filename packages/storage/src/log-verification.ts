@@ -133,7 +133,8 @@ function verifyEmpty(
       done(null, rows.length > 0 ? { kind: 'termLost', reason } : { kind: 'termLost', reason, survivor: tailMarker });
     });
   }
-  if (tailMarker?.replaced === true) return done(null, { kind: 'termLost', reason: 'reinitializing the data directory after its term was lost was interrupted' });
+  if (tailMarker?.replaced === true)
+    return done(null, { kind: 'termLost', reason: 'reinitializing the data directory after its term was lost was interrupted' });
   kv.scan({ gte: BLOCKS_START, lt: BLOCKS_END, limit: 1 }, (error, rows) => {
     if (error !== null) return done(error, null);
     done(null, rows.length > 0 ? { kind: 'termLost', reason: 'the log has blocks but no identity record' } : { kind: 'empty' });
@@ -205,7 +206,8 @@ function evaluateLog(
   const recorded = read(LogKey.hardState, decodeHardState);
   if (recorded === null && tailMarker === null)
     return { kind: 'termLost', reason: 'the term and vote are missing from both the log and the tail marker file' };
-  const hardState = recorded === null ? tailMarker?.hardState : tailMarker === null ? recorded : newerHardState(recorded, tailMarker.hardState);
+  const hardState =
+    recorded === null ? tailMarker?.hardState : tailMarker === null ? recorded : newerHardState(recorded, tailMarker.hardState);
   const lastTerm = walk.blocks[walk.blocks.length - 1]?.term ?? 0;
   // A term is always persisted before its blocks, so the record of a later term, and possibly a vote, has been lost.
   if (hardState === undefined || lastTerm > hardState.term) {
@@ -218,7 +220,9 @@ function evaluateLog(
   const base = knownBase ?? { start: LOG_ORIGIN, cuts: tailMarker?.cuts ?? 0 };
   const found =
     walk.broken ??
-    (tailMarker === null ? 'the tail marker file is missing or corrupted, so the end of the log cannot be verified' : missingTail(tailMarker, base, walk.blocks)) ??
+    (tailMarker === null
+      ? 'the tail marker file is missing or corrupted, so the end of the log cannot be verified'
+      : missingTail(tailMarker, base, walk.blocks)) ??
     lost;
   const remembered =
     find(records, LogKey.damage) !== null || tailMarker?.damaged === true
@@ -259,7 +263,8 @@ function missingTail(tailMarker: TailMarker, base: LogBase, blocks: readonly Blo
   if (tailMarker.cuts < base.cuts) return null;
   const last = blocks[blocks.length - 1];
   const end = last === undefined ? base.start : endOf(last);
-  if (end.index < tailMarker.lastIndex) return `the log ends at index ${end.index}, but the tail marker shows that index ${tailMarker.lastIndex} was synced`;
+  if (end.index < tailMarker.lastIndex)
+    return `the log ends at index ${end.index}, but the tail marker shows that index ${tailMarker.lastIndex} was synced`;
   // The recorded position has since been compacted away.
   if (tailMarker.lastIndex < base.start.index) return null;
   const chain =

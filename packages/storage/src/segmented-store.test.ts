@@ -151,19 +151,22 @@ test.each([false, true])(
   },
 );
 
-test.each([false, true])('reads blocks across segments, and compaction deletes segments without further writes (journal: %s)', (journaled) => {
-  const volume = new SegmentedLogFixture(undefined, { journaled });
-  const { store } = volume.restart();
-  const blocks = volume.append(store, 40);
-  expect(volume.segments.size).toBeGreaterThan(5);
-  const loaded = jest.fn();
-  store.loadBlocks(1, Infinity, loaded);
-  volume.machine.queue.runAll();
-  expect(loaded).toHaveBeenCalledWith(null, blocks);
-  finish(volume.machine, (done) => store.compactTo(store.logEnd, done));
-  expect(volume.segments.size).toBeLessThanOrEqual(2);
-  expect(volume.machine.kv.dump().filter(({ key }) => firstIndexOf(key) !== null)).toEqual([]);
-});
+test.each([false, true])(
+  'reads blocks across segments, and compaction deletes segments without further writes (journal: %s)',
+  (journaled) => {
+    const volume = new SegmentedLogFixture(undefined, { journaled });
+    const { store } = volume.restart();
+    const blocks = volume.append(store, 40);
+    expect(volume.segments.size).toBeGreaterThan(5);
+    const loaded = jest.fn();
+    store.loadBlocks(1, Infinity, loaded);
+    volume.machine.queue.runAll();
+    expect(loaded).toHaveBeenCalledWith(null, blocks);
+    finish(volume.machine, (done) => store.compactTo(store.logEnd, done));
+    expect(volume.segments.size).toBeLessThanOrEqual(2);
+    expect(volume.machine.kv.dump().filter(({ key }) => firstIndexOf(key) !== null)).toEqual([]);
+  },
+);
 
 test.each([
   ['one in the middle', (number: number) => number === 3],

@@ -92,7 +92,10 @@ export function openChunk(stored: Uint8Array, lastIndex: number, chunk: number):
   const view = viewOf(record);
   const found = { lastIndex: readUint64(view, 0), chunk: view.getUint32(8, true) };
   if (found.lastIndex !== lastIndex || found.chunk !== chunk) {
-    return { ok: false, reason: `found chunk ${found.chunk} of snapshot ${found.lastIndex}, expected chunk ${chunk} of snapshot ${lastIndex}` };
+    return {
+      ok: false,
+      reason: `found chunk ${found.chunk} of snapshot ${found.lastIndex}, expected chunk ${chunk} of snapshot ${lastIndex}`,
+    };
   }
   const end = CHUNK_HEAD_BYTES + (record[12] ?? 0);
   const digest = end <= record.length ? decodeUtf8(record.subarray(CHUNK_HEAD_BYTES, end)) : null;

@@ -106,7 +106,9 @@ test('S05 power loss at any step of taking a snapshot leaves a complete snapshot
       const again = open(machine);
       expect(answered ? [[20, 10]] : [[10], [20, 10]]).toContainEqual(indexes(again));
       for (const index of indexes(again))
-        finish(machine, (done) => again.verify(index, (error, valid) => done(valid ? error : new Error(`snapshot ${index} failed verification`))));
+        finish(machine, (done) =>
+          again.verify(index, (error, valid) => done(valid ? error : new Error(`snapshot ${index} failed verification`))),
+        );
       expect(machine.kv.size).toBe(indexes(again).length * 4);
     }
     if (answered) return;

@@ -41,7 +41,11 @@ export function encodeTailMarker(tailMarker: TailMarker): Uint8Array {
   view.setUint32(0, MAGIC, true);
   view.setUint16(4, TAIL_MARKER_FORMAT_VERSION, true);
   const voters = tailMarker.soleVoter === undefined ? 0 : tailMarker.soleVoter ? SOLE_VOTER : NOT_SOLE_VOTER;
-  view.setUint16(6, voters | (tailMarker.formed ? FORMED : 0) | (tailMarker.replaced ? REPLACED : 0) | (tailMarker.damaged ? DAMAGED : 0), true);
+  view.setUint16(
+    6,
+    voters | (tailMarker.formed ? FORMED : 0) | (tailMarker.replaced ? REPLACED : 0) | (tailMarker.damaged ? DAMAGED : 0),
+    true,
+  );
   writeUint64(view, 8, tailMarker.hardState.term);
   view.setUint32(16, tailMarker.hardState.votedFor ?? 0, true);
   view.setUint32(20, tailMarker.lastChain, true);

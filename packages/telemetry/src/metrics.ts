@@ -81,7 +81,8 @@ export function createMetrics(gauges: () => ReplicaGauges | null) {
     }
   }
   const counter = (name: string, help: string): SumCounter => new SumCounter({ name, help, registers });
-  const histogram = (name: string, help: string, buckets: number[]): BatchObserver => new WeightedHistogram({ name, help, buckets, registers });
+  const histogram = (name: string, help: string, buckets: number[]): BatchObserver =>
+    new WeightedHistogram({ name, help, buckets, registers });
 
   declareGauges(() => shown, registers);
   const lag = new EventLoopLagMonitor();
@@ -106,7 +107,10 @@ export function createMetrics(gauges: () => ReplicaGauges | null) {
 
     proposalsTotal: counter('grove_proposals_total', 'Number of blocks (batches of log entries) that this replica proposed as leader.'),
     proposedEntriesTotal: counter('grove_proposed_entries_total', 'Number of log entries that this replica proposed as leader.'),
-    proposedBytesTotal: counter('grove_proposed_bytes_total', 'Total size of the log entry batches that this replica proposed as leader, in bytes.'),
+    proposedBytesTotal: counter(
+      'grove_proposed_bytes_total',
+      'Total size of the log entry batches that this replica proposed as leader, in bytes.',
+    ),
     leaderChangesTotal: counter(
       'grove_leader_changes_total',
       'Number of leader changes seen by this replica, excluding the first leader after startup.',
@@ -123,7 +127,11 @@ export function createMetrics(gauges: () => ReplicaGauges | null) {
 
     snapshotsTotal: counter('grove_snapshots_total', 'Number of snapshots taken by this replica.'),
     snapshotSeconds: histogram('grove_snapshot_seconds', 'Time to take a snapshot in the background, in seconds.', snapshotSeconds),
-    snapshotBytes: new Gauge({ name: 'grove_snapshot_bytes', help: 'Size of the latest snapshot taken by this replica, in bytes.', registers }),
+    snapshotBytes: new Gauge({
+      name: 'grove_snapshot_bytes',
+      help: 'Size of the latest snapshot taken by this replica, in bytes.',
+      registers,
+    }),
 
     watchEventsTotal: counter('grove_watch_events_total', "Number of watch events sent to this replica's clients."),
     sessionsExpiredTotal: counter('grove_sessions_expired_total', 'Number of sessions that this replica expired as leader.'),
@@ -134,7 +142,10 @@ export function createMetrics(gauges: () => ReplicaGauges | null) {
 
     framesReceivedTotal: counter('grove_frames_received_total', 'Number of frames received on Session RPC streams.'),
     framesSentTotal: counter('grove_frames_sent_total', 'Number of frames sent on Session RPC streams.'),
-    frameReceivedBytesTotal: counter('grove_frame_received_bytes_total', 'Total size of the frames received on Session RPC streams, in bytes.'),
+    frameReceivedBytesTotal: counter(
+      'grove_frame_received_bytes_total',
+      'Total size of the frames received on Session RPC streams, in bytes.',
+    ),
     frameSentBytesTotal: counter('grove_frame_sent_bytes_total', 'Total size of the frames sent on Session RPC streams, in bytes.'),
 
     unaryCallsTotal: new Counter({
@@ -149,16 +160,36 @@ export function createMetrics(gauges: () => ReplicaGauges | null) {
 
     zooKeeperConnectionsRefusedTotal: refusals(registers),
 
-    peerMessagesSentTotal: peerCounter('grove_peer_messages_sent_total', 'Number of messages sent to other replicas, by `channel` (control, append or snapshot).', registers),
-    peerSentBytesTotal: peerCounter('grove_peer_sent_bytes_total', 'Bytes sent to other replicas, by `channel` (control, append or snapshot).', registers),
-    peerMessagesReceivedTotal: peerCounter('grove_peer_messages_received_total', 'Number of messages received from other replicas, by `channel` (control, append or snapshot).', registers),
-    peerReceivedBytesTotal: peerCounter('grove_peer_received_bytes_total', 'Bytes received from other replicas, by `channel` (control, append or snapshot).', registers),
+    peerMessagesSentTotal: peerCounter(
+      'grove_peer_messages_sent_total',
+      'Number of messages sent to other replicas, by `channel` (control, append or snapshot).',
+      registers,
+    ),
+    peerSentBytesTotal: peerCounter(
+      'grove_peer_sent_bytes_total',
+      'Bytes sent to other replicas, by `channel` (control, append or snapshot).',
+      registers,
+    ),
+    peerMessagesReceivedTotal: peerCounter(
+      'grove_peer_messages_received_total',
+      'Number of messages received from other replicas, by `channel` (control, append or snapshot).',
+      registers,
+    ),
+    peerReceivedBytesTotal: peerCounter(
+      'grove_peer_received_bytes_total',
+      'Bytes received from other replicas, by `channel` (control, append or snapshot).',
+      registers,
+    ),
     peerMessagesDroppedTotal: peerCounter(
       'grove_peer_messages_dropped_total',
       'Number of messages to other replicas dropped because the peer was disconnected or not reading, by `channel` (control, append or snapshot).',
       registers,
     ),
-    peerResetsTotal: peerCounter('grove_peer_resets_total', 'Number of peer connections that failed or were refused, by `channel` (control, append or snapshot).', registers),
+    peerResetsTotal: peerCounter(
+      'grove_peer_resets_total',
+      'Number of peer connections that failed or were refused, by `channel` (control, append or snapshot).',
+      registers,
+    ),
     peerConnections: new Gauge({
       name: 'grove_peer_connections',
       help: 'Number of open connections to other replicas, by `channel` (control, append or snapshot).',
@@ -225,9 +256,15 @@ function declareGauges(read: () => ReplicaGauges | null, registers: Registry[]):
   );
   declare('grove_disk_low', "1 if this replica's free disk space has fallen to the reserve, otherwise 0.", (g) => Number(g.diskLow));
   declare('grove_memory_bytes', 'Accounted memory used by data, caches, watches and pending requests, in bytes.', (g) => g.memoryBytes);
-  declare('grove_memory_max_bytes', 'Accounted memory at which writes that grow the data are refused, in bytes. 0 means no limit.', (g) => g.memoryMaxBytes);
-  declare('grove_watch_limit_reached', '1 if this replica refused a watch in the last five minutes because of `--watches-max-bytes`, otherwise 0.', (g) =>
-    Number(g.watchLimitReached === true),
+  declare(
+    'grove_memory_max_bytes',
+    'Accounted memory at which writes that grow the data are refused, in bytes. 0 means no limit.',
+    (g) => g.memoryMaxBytes,
+  );
+  declare(
+    'grove_watch_limit_reached',
+    '1 if this replica refused a watch in the last five minutes because of `--watches-max-bytes`, otherwise 0.',
+    (g) => Number(g.watchLimitReached === true),
   );
   declare(
     'grove_refused_for_memory',

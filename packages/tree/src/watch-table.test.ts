@@ -189,7 +189,7 @@ describe('adding and removing', () => {
     expect(table.size).toBe(1);
   });
 
-  it("S41 holds 100,000 watches of one watcher and removes them without affecting other watchers", () => {
+  it('S41 holds 100,000 watches of one watcher and removes them without affecting other watchers', () => {
     const table = new WatchTable<number>();
     for (let n = 0; n < 100_000; n += 1) table.add(n % 2 === 0 ? 'data' : 'persistent', `/n${n}`, 1);
     table.add('data', '/n7', 2);

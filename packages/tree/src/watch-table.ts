@@ -1,4 +1,12 @@
-import { EventType, RequestedValues, type ChangeRecord, type EventTypeNumber, type WatchKind, type WatchOptions, type WatchTableApi } from './types';
+import {
+  EventType,
+  RequestedValues,
+  type ChangeRecord,
+  type EventTypeNumber,
+  type WatchKind,
+  type WatchOptions,
+  type WatchTableApi,
+} from './types';
 
 type Emit<W> = (watcher: W, type: EventTypeNumber, path: string, wanted: number) => void;
 
@@ -336,7 +344,8 @@ function withOptions(bits: number, kind: 'persistent' | 'persistentRecursive', o
   const shift = Shift[kind];
   const before = (bits >> shift) & OPTION_MASK;
   const isNew = (bits & KindBit[kind]) === 0;
-  const wanted = (options?.withData === true ? RequestedValues.data : 0) | (options?.withPreviousData === true ? RequestedValues.previousData : 0);
+  const wanted =
+    (options?.withData === true ? RequestedValues.data : 0) | (options?.withPreviousData === true ? RequestedValues.previousData : 0);
   let types = ((options?.types ?? 0) >> 1) & ALL_TYPES;
   if (!isNew && types !== 0) types = (before & ALL_TYPES) === 0 ? 0 : types | (before & ALL_TYPES);
   const after = types | (((before >> WANTED_SHIFT) | wanted) << WANTED_SHIFT);

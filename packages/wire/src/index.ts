@@ -17,7 +17,14 @@ export type { EntryFields, EntryKindNumber, EntryView, GroupHeader, Origin } fro
 export { decodeFeatureLevelRaised, decodeSessionAttached, decodeSessionOpened, decodeSessionsExpired } from './peer/log-payload';
 export { encodeFeatureLevelRaised, encodeSessionAttached, encodeSessionOpened, encodeSessionsExpired } from './peer/log-payload';
 export { decodeSessionAuthenticated, decodeZnodesReaped, encodeSessionAuthenticated, encodeZnodesReaped } from './peer/log-payload';
-export type { FeatureLevelRaised, ReapedZnode, SessionAttached, SessionAuthenticated, SessionOpened, SessionsExpired } from './peer/log-payload';
+export type {
+  FeatureLevelRaised,
+  ReapedZnode,
+  SessionAttached,
+  SessionAuthenticated,
+  SessionOpened,
+  SessionsExpired,
+} from './peer/log-payload';
 export * from './maintenance/membership';
 export * from './client/operation';
 export { decodeOperation } from './client/operation-reader';
@@ -33,7 +40,15 @@ export * from './maintenance/saved-snapshot';
 export * from './client/session-frame';
 export * from './client/stat';
 export * from './client/status-details';
-export { answerToUnaryResponse, decodeUnaryResponse, encodeUnaryRequest, failingPart, pathOfPart, splitUnary, unaryKinds } from './client/unary';
+export {
+  answerToUnaryResponse,
+  decodeUnaryResponse,
+  encodeUnaryRequest,
+  failingPart,
+  pathOfPart,
+  splitUnary,
+  unaryKinds,
+} from './client/unary';
 export type { CallOptions, UnaryKind, SplitUnaryRequest } from './client/unary';
 export { decodeUnaryAnswer } from './client/unary-answer';
 export type { UnaryAnswer } from './client/unary-answer';

@@ -141,16 +141,13 @@ describe.each(streams)('messages of the $name stream', ({ messages, encode, deco
     expect(decode(encode(message as never))).toEqual(message);
   });
 
-  test.each(messages.map((message) => [message.type, message] as const))(
-    '%s is compatible with the generated code',
-    (type, message) => {
-      const read: unknown = generated.decode(encode(message as never));
-      const member = (read as Record<string, unknown>)[type];
-      expect(member).toBeDefined();
-      // The generated code's field order decodes to the same message.
-      expect(decode(generated.encode(read as never).finish())).toEqual(message);
-    },
-  );
+  test.each(messages.map((message) => [message.type, message] as const))('%s is compatible with the generated code', (type, message) => {
+    const read: unknown = generated.decode(encode(message as never));
+    const member = (read as Record<string, unknown>)[type];
+    expect(member).toBeDefined();
+    // The generated code's field order decodes to the same message.
+    expect(decode(generated.encode(read as never).finish())).toEqual(message);
+  });
 
   test('a truncated message is rejected or decodes to another message, and never throws', () => {
     for (const message of messages) {

@@ -78,7 +78,9 @@ export class PacketStream {
       return true;
     }
     if (left > 0) {
-      this.partial = new Uint8Array(left < LENGTH_BYTES ? LENGTH_BYTES : Math.max(left, Math.min(LENGTH_BYTES + length, INITIAL_BUFFER_BYTES)));
+      this.partial = new Uint8Array(
+        left < LENGTH_BYTES ? LENGTH_BYTES : Math.max(left, Math.min(LENGTH_BYTES + length, INITIAL_BUFFER_BYTES)),
+      );
       this.fill(left);
     }
     return false;

@@ -49,7 +49,9 @@ const zooKeeperCodes: Readonly<Record<ErrorName, number>> = {
   COMPACTED: SYSTEM_ERROR,
 };
 
-const zooKeeperCodeByGroveCode: ReadonlyMap<number, number> = new Map((Object.keys(zooKeeperCodes) as ErrorName[]).map((name) => [ErrorCode[name], zooKeeperCodes[name]]));
+const zooKeeperCodeByGroveCode: ReadonlyMap<number, number> = new Map(
+  (Object.keys(zooKeeperCodes) as ErrorName[]).map((name) => [ErrorCode[name], zooKeeperCodes[name]]),
+);
 
 /**
  * Returns the code to send to a ZooKeeper client for a Grove error code. If `enforcesQuota` is true, clients are assumed to know

@@ -67,9 +67,7 @@ describe('grove snapshot save', () => {
   test("writes a verifiable file that only its owner can read, using the caller's credentials", async () => {
     const ran = await made.run(['--auth', 'digest:super:secret', 'snapshot', 'save', file]);
     expect(ran).toEqual(
-      ok(
-        expect.stringMatching(/saved: 13 znodes and 1 sessions of cluster grove at zxid 17, \d+ bytes, in [\d.]+ s from 127/) as string,
-      ),
+      ok(expect.stringMatching(/saved: 13 znodes and 1 sessions of cluster grove at zxid 17, \d+ bytes, in [\d.]+ s from 127/) as string),
     );
     expect(made.server.snapshotUsers).toEqual(['super:secret']);
     expect(statSync(file).mode & 0o777).toBe(0o600);
@@ -79,7 +77,11 @@ describe('grove snapshot save', () => {
 
   test('refuses to overwrite without --force', async () => {
     writeFileSync(file, 'mine');
-    expect(await snapshot(['save', file])).toEqual({ code: 1, out: '', err: `grove: ${file} already exists (use --force to overwrite it)\n` });
+    expect(await snapshot(['save', file])).toEqual({
+      code: 1,
+      out: '',
+      err: `grove: ${file} already exists (use --force to overwrite it)\n`,
+    });
     expect(readFileSync(file, 'utf8')).toBe('mine');
     expect((await snapshot(['save', '--force', file])).code).toBe(0);
   });

@@ -13,7 +13,8 @@ export function findProtoDirectory(start: string = __dirname): string {
   for (let folder = start; ; folder = dirname(folder)) {
     const candidate = join(folder, 'proto');
     if (clientFiles.every((file) => existsSync(join(candidate, file)))) return candidate;
-    if (folder === dirname(folder)) throw new Error(`cannot find a 'proto' directory with ${clientFiles.join(' and ')} in or above ${start}`);
+    if (folder === dirname(folder))
+      throw new Error(`cannot find a 'proto' directory with ${clientFiles.join(' and ')} in or above ${start}`);
   }
 }
 

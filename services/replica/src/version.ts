@@ -7,7 +7,10 @@ export const version: string = readVersion();
 function readVersion(): string {
   for (let directory = __dirname; directory !== dirname(directory); directory = dirname(directory)) {
     const file = join(directory, 'package.json');
-    const manifest = (existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : {}) as { readonly name?: string; readonly version?: string };
+    const manifest = (existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : {}) as {
+      readonly name?: string;
+      readonly version?: string;
+    };
     if (manifest.name?.startsWith('@grove/') !== true && manifest.version !== undefined) return manifest.version;
   }
   return 'unknown';

@@ -10,7 +10,11 @@ const FLOWS_MS_MAX = 60_000;
 const IN_FLIGHT_MAX = 20_000;
 
 /** Writes to every endpoint at a constant rate (open loop). Lost connections are reopened immediately. */
-export async function probe(job: ProbeJob, report: (news: JobReport) => void, heard: (word: GeneratorCommand) => Promise<void>): Promise<JobReport> {
+export async function probe(
+  job: ProbeJob,
+  report: (news: JobReport) => void,
+  heard: (word: GeneratorCommand) => Promise<void>,
+): Promise<JobReport> {
   const accepted = new Accepted(report);
   const probes = job.endpoints.map((endpoint) => new EndpointProbe({ ...job, endpoints: [endpoint] }, accepted));
   for (const one of probes) await one.connect();

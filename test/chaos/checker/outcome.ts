@@ -53,7 +53,8 @@ export function difference(expected: Outcome, recorded: Outcome): string | null 
 function differenceOf(key: string, wanted: unknown, value: unknown): string | null {
   if (TIMES.has(key.slice(key.lastIndexOf('.') + 1)) || value === undefined) return null;
   if (Array.isArray(value)) {
-    if (!Array.isArray(wanted) || wanted.length !== value.length) return `${key}: got ${JSON.stringify(value)}, expected ${JSON.stringify(wanted)}`;
+    if (!Array.isArray(wanted) || wanted.length !== value.length)
+      return `${key}: got ${JSON.stringify(value)}, expected ${JSON.stringify(wanted)}`;
     const isOrdered = ORDERED.has(key.slice(key.lastIndexOf('.') + 1));
     const left = isOrdered ? (value as unknown[]) : sorted(value);
     const right = isOrdered ? (wanted as unknown[]) : sorted(wanted);

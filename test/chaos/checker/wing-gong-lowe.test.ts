@@ -27,7 +27,11 @@ describe('the Wing-Gong-Lowe linearizability check', () => {
     ],
     ['a write without a response takes effect', true, [lostWrite(1, 0), read(1, 5, 6)]],
     ['a write without a response has no effect', true, [lostWrite(1, 0), read(0, 5, 6)]],
-    ['a write without a response takes effect twice', false, [lostWrite(1, 0), write(2, 1, 2), read(1, 3, 4), write(3, 5, 6), read(1, 7, 8)]],
+    [
+      'a write without a response takes effect twice',
+      false,
+      [lostWrite(1, 0), write(2, 1, 2), read(1, 3, 4), write(3, 5, 6), read(1, 7, 8)],
+    ],
     ['a write without a response takes effect before it was sent', false, [read(1, 0, 1), lostWrite(1, 2)]],
     ['a read returns a value that was never written', false, [write(1, 0, 1), read(7, 2, 3)]],
   ];

@@ -42,7 +42,8 @@ export async function handledFullDisk(cluster: ClusterView, id: number): Promise
 
 export const fullDisk: Nemesis = {
   name: 'full',
-  description: "fill one replica's file system nearly or completely; it must reject writes and give up leadership, or exit, and recover once space is freed",
+  description:
+    "fill one replica's file system nearly or completely; it must reject writes and give up leadership, or exit, and recover once space is freed",
   unavailableReason: ({ smallDisk }) => (smallDisk === null ? 'could not mount a small file system' : null),
   inject({ cluster, smallDisk, random }) {
     const id = smallDisk ?? 0;
@@ -54,7 +55,9 @@ export const fullDisk: Nemesis = {
       what: `filled the disk of replica ${id}, leaving ${leftBytes} bytes free`,
       heal: async () => {
         try {
-          await until(`replica ${id} with a full disk exits, or rejects writes and is not the leader`, DETECTION_TIMEOUT_MS, () => handledFullDisk(cluster, id));
+          await until(`replica ${id} with a full disk exits, or rejects writes and is not the leader`, DETECTION_TIMEOUT_MS, () =>
+            handledFullDisk(cluster, id),
+          );
         } finally {
           rmSync(filler, { force: true });
         }

@@ -13,7 +13,8 @@ export function wipeDataDirectory({ cluster, hasShim }: NemesisContext, id: numb
 export const wiped: Nemesis = {
   name: 'wiped',
   description: "wipe a stopped follower's data directory; it must be readmitted as a new replica",
-  unavailableReason: ({ cluster }) => (cluster.ids.length < 3 ? 'requires at least three replicas, so that another copy of the data remains' : null),
+  unavailableReason: ({ cluster }) =>
+    cluster.ids.length < 3 ? 'requires at least three replicas, so that another copy of the data remains' : null,
   async inject(world) {
     const { cluster } = world;
     const id = await follower(world);

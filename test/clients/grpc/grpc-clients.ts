@@ -60,7 +60,8 @@ function h2spec(): Prepared {
       await cluster.close();
       const failed = results.filter(({ hasFailed }) => hasFailed).map(({ title }) => title);
       const unknown = failed.filter((title) => !refused.has(title));
-      if (results.length < 100 || unknown.length > 0) throw new Error(`failures not listed in ${list}:\n${unknown.join('\n')}\n${said.slice(-2_000)}`);
+      if (results.length < 100 || unknown.length > 0)
+        throw new Error(`failures not listed in ${list}:\n${unknown.join('\n')}\n${said.slice(-2_000)}`);
       const passed = [...refused.keys()].filter((title) => !failed.includes(title));
       if (passed.length > 0) throw new Error(`cases listed in ${list} now pass:\n${passed.join('\n')}`);
       return [`ok ${results.length - failed.length} cases`, ...failed.map((title) => `refused ${title}: ${refused.get(title) ?? ''}`)];
@@ -81,7 +82,9 @@ function resultsOf(report: string): { readonly title: string; readonly hasFailed
 function goProgram(name: string): ReturnType<typeof cachedBuild> {
   const source = join(HERE, 'go');
   const files = [join(source, 'go.mod'), ...readdirSync(join(source, name)).map((file) => join(source, name, file))];
-  const kept = cachedBuild(`grpc-go-${name}`, files, (folder) => runBuildCommand('go', ['build', '-o', join(folder, name), `./${name}`], source));
+  const kept = cachedBuild(`grpc-go-${name}`, files, (folder) =>
+    runBuildCommand('go', ['build', '-o', join(folder, name), `./${name}`], source),
+  );
   return 'missing' in kept ? { missing: `${kept.missing} (apt-get install golang)` } : kept;
 }
 

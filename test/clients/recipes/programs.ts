@@ -25,7 +25,15 @@ function pythonPrograms(): Programs | { readonly missing: string } {
   const found = pythonWith(join(HERE, '..', 'python', 'requirements.txt'));
   if ('missing' in found) return found;
   const kept = cachedBuild('recipe-stubs-python', protoFiles(), (folder) =>
-    runBuildCommand(found.python, ['-m', 'grpc_tools.protoc', '-I', PROTO, `--python_out=${folder}`, `--grpc_python_out=${folder}`, ...PROTO_FILES]),
+    runBuildCommand(found.python, [
+      '-m',
+      'grpc_tools.protoc',
+      '-I',
+      PROTO,
+      `--python_out=${folder}`,
+      `--grpc_python_out=${folder}`,
+      ...PROTO_FILES,
+    ]),
   );
   if ('missing' in kept) return kept;
   const program = (name: string): Runnable => ({

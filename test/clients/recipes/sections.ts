@@ -84,7 +84,8 @@ export class CriticalSections {
     else if (word === 'works') {
       if (token < this.newestWritten) this.refused += 1;
       this.newestWritten = Math.max(this.newestWritten, token);
-      if (this.isStrict && token !== this.newestToken) this.faults.push(`write with token ${token} while token ${this.newestToken} holds the lock`);
+      if (this.isStrict && token !== this.newestToken)
+        this.faults.push(`write with token ${token} while token ${this.newestToken} holds the lock`);
     }
   }
 
@@ -97,7 +98,8 @@ export class CriticalSections {
     if (token <= this.newestToken) this.faults.push(`token ${token} entered after token ${this.newestToken}`);
     this.newestToken = token;
     const inside = this.workers.filter((each) => each.token !== null);
-    if (this.isStrict && inside.length > 0) this.faults.push(`token ${token} entered while ${inside.map((each) => each.token).join()} held the lock`);
+    if (this.isStrict && inside.length > 0)
+      this.faults.push(`token ${token} entered while ${inside.map((each) => each.token).join()} held the lock`);
     worker.token = token;
   }
 }

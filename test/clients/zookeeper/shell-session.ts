@@ -87,7 +87,6 @@ export async function shellSession(classPath: string, endpoint: string): Promise
       from = found + 1;
     }
   }
-  if (JSON.stringify(events) !== JSON.stringify(EVENTS.map(named)))
-    throw new Error(`events: ${events.join(', ')}; full output:\n${said}`);
+  if (JSON.stringify(events) !== JSON.stringify(EVENTS.map(named))) throw new Error(`events: ${events.join(', ')}; full output:\n${said}`);
   return [`ok ${COMMANDS.length} commands, ${EVENTS.length} events`];
 }

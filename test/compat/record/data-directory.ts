@@ -44,7 +44,10 @@ async function saveBackup(commit: string, cluster: GroveCluster): Promise<Uint8A
  *
  * @returns The resulting data directories, and a backup of the same state. Both include `state.json`, a `RecordedState`.
  */
-export async function recordDataDirectories(commit: string, replicas: number): Promise<{ readonly folders: Files; readonly backup: Files }> {
+export async function recordDataDirectories(
+  commit: string,
+  replicas: number,
+): Promise<{ readonly folders: Files; readonly backup: Files }> {
   const library = releasedLibrary(commit);
   const cluster = await GroveCluster.start({
     name: `kept-${commit}`,
@@ -97,7 +100,16 @@ export async function recordDataDirectories(commit: string, replicas: number): P
     await cluster.waitSameDigest();
     const { appliedIndex, digest, sessions: sessionCount } = await cluster.status(1);
     const peerAddresses = cluster.ids.map((id) => cluster.peerAddress(id));
-    const state: RecordedState = { peerAddresses, appliedIndex, digest, listing, sessions, sessionCount, holds, watched: { cursor, changes } };
+    const state: RecordedState = {
+      peerAddresses,
+      appliedIndex,
+      digest,
+      listing,
+      sessions,
+      sessionCount,
+      holds,
+      watched: { cursor, changes },
+    };
     await cluster.killAll();
     const folders = cluster.ids.flatMap((id) =>
       [...readDirectory(cluster.dataFolder(id))].map(([path, bytes]) => [`replica-${id}/${path}`, bytes] as const),

@@ -23,7 +23,11 @@ export interface RequestContext {
  */
 export function expectedOf({ requests, closes }: RequestContext, reference: readonly Item[], subject: readonly Item[]): Item[] {
   const items =
-    requests.at(-1)?.op === 'setWatches' ? expectedAfterSetWatches(requests, reference, subject) : closes ? expectedAfterSessionClose(reference, subject) : reference;
+    requests.at(-1)?.op === 'setWatches'
+      ? expectedAfterSetWatches(requests, reference, subject)
+      : closes
+        ? expectedAfterSessionClose(reference, subject)
+        : reference;
   let answered = 0;
   return items.map((item) => {
     if (item.kind !== 'answer') return item;

@@ -88,9 +88,7 @@ describe('permanent loss of two of three replicas', () => {
     expect(ended.said).not.toContain('grove-replica recover:');
     expect(ended.code).toBe(0);
     expect(ended.out).toContain(`contains ${acknowledged.length + 4} znodes`);
-    expect(ended.out).toContain(
-      'Possibly lost: any later writes that replica 1 and replica 3 committed without this replica.',
-    );
+    expect(ended.out).toContain('Possibly lost: any later writes that replica 1 and replica 3 committed without this replica.');
     cluster.startReplica(2);
     await cluster.waitReady([2]);
     cluster.startReplica(1);

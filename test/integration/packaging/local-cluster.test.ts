@@ -75,7 +75,9 @@ describe('startReplica', () => {
     await client.create('/kept', 'value');
     await client.close();
     await grove.stop();
-    await expect(startCluster({ dataDir: folder, replicas: 3 })).rejects.toThrow(`${folder} contains a 1-replica cluster, but 3 replicas were requested`);
+    await expect(startCluster({ dataDir: folder, replicas: 3 })).rejects.toThrow(
+      `${folder} contains a 1-replica cluster, but 3 replicas were requested`,
+    );
     grove = await startCluster({ dataDir: folder });
     expect(grove.replicas).toHaveLength(1);
     await expect(startReplica({ dataDir: folder })).rejects.toThrow('check whether the cluster is already running');
@@ -97,7 +99,9 @@ describe('startReplica', () => {
     await expect(startReplica({ settings: { 'data-max-byte': 10 } })).rejects.toThrow(
       /^replica 1 rejected its settings; run `node .*replica\.js --help` to list the valid ones\. Last log lines:\n.*unknown option '--data-max-byte'/,
     );
-    await expect(startReplica({ settings: { 'client-port': 7411 } })).rejects.toThrow("settings: 'client-port' is managed by the local cluster");
+    await expect(startReplica({ settings: { 'client-port': 7411 } })).rejects.toThrow(
+      "settings: 'client-port' is managed by the local cluster",
+    );
     await expect(startReplica({ startTimeoutMs: 1 })).rejects.toThrow('replica 1 did not become ready within 1 ms (startTimeoutMs)');
     await expect(startCluster({ replicas: 10 })).rejects.toThrow('replicas must be an integer from 1 to 9, got 10');
   }, 30_000);

@@ -108,7 +108,11 @@ test('no write on the remaining replica fails while one command replaces two of 
 
     await grove(at, ...command);
     for (const id of [4, 5]) cluster.startReplica(id);
-    await until('the new replicas have replaced the old voters', 30_000, async () => (await votersSeenBy(cluster, stays)) === [stays, 4, 5].join());
+    await until(
+      'the new replicas have replaced the old voters',
+      30_000,
+      async () => (await votersSeenBy(cluster, stays)) === [stays, 4, 5].join(),
+    );
     await until('both removed replicas are no longer ready', 10_000, async () => {
       const states = await Promise.all([leader, other].map((id) => cluster.status(id)));
       return states.every(({ ready }) => !ready);

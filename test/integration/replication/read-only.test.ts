@@ -40,7 +40,8 @@ describe('a replica without a quorum', () => {
 
       for (const id of others) cluster.startReplica(id);
       await cluster.waitReady();
-      for (const each of [client, strict, fresh]) await until('the client is fully connected again', 15_000, () => each.state === 'CONNECTED');
+      for (const each of [client, strict, fresh])
+        await until('the client is fully connected again', 15_000, () => each.state === 'CONNECTED');
       expect(client.sessionId).toBe(sessionId);
       await client.setData('/kept', Buffer.from('after'));
       await fresh.create('/from-fresh', Buffer.alloc(0), { ephemeral: true });

@@ -85,7 +85,7 @@ const transports = {
   'gRPC-Web, HTTP/1.1': (baseUrl: string) => createGrpcWebTransport({ httpVersion: '1.1', baseUrl }),
 };
 
-test("the Connect client can call, watch and receive errors over every transport", async () => {
+test('the Connect client can call, watch and receive errors over every transport', async () => {
   await withCluster({ name: 'json-connect', replicas: 1 }, async (cluster) => {
     for (const [name, transport] of Object.entries(transports)) {
       const client = createClient(coordination, transport(`http://${cluster.endpoint(1)}`)) as unknown as Calls & Streams;

@@ -55,7 +55,9 @@ onThisMachine('RocksDB table write failures', () => {
         const files = shimFiles(cluster.dataFolder(victim));
         setFault(files, 'tables');
         const load = await startLoad(cluster);
-        await expectExitAndRecovery(cluster, victim, load, /^IO error: .*\.sst: Input\/output error \(in a flush\)$/, () => clearFault(files));
+        await expectExitAndRecovery(cluster, victim, load, /^IO error: .*\.sst: Input\/output error \(in a flush\)$/, () =>
+          clearFault(files),
+        );
       });
     },
     60_000,

@@ -48,7 +48,9 @@ test('S61: replicas started from copies of live data directories log the cause a
       const other = await copied([stopped]);
       other.startReplica(stopped);
       await writes('/without-one');
-      await until('the copy logs why it is waiting', WAIT_MS, () => readFileSync(other.logFile(stopped), 'utf8').includes('grove member move'));
+      await until('the copy logs why it is waiting', WAIT_MS, () =>
+        readFileSync(other.logFile(stopped), 'utf8').includes('grove member move'),
+      );
       cluster.startReplica(stopped);
       await until('the copy exits', WAIT_MS, () => !other.isRunning(stopped));
       await cluster.waitReady();
@@ -84,7 +86,9 @@ test('S61: a voter restored from an older copy of its data directory detects the
     rmSync(cluster.dataFolder(voter), { recursive: true });
     cluster.startReplica(voter);
     await cluster.waitReady();
-    await until('the replica is a voter again', WAIT_MS, async () => (await cluster.status(leader)).members.every((member) => member.voter));
+    await until('the replica is a voter again', WAIT_MS, async () =>
+      (await cluster.status(leader)).members.every((member) => member.voter),
+    );
     await client.create('/last');
     client.close();
     await cluster.waitSameDigest();

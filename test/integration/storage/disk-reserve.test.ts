@@ -89,7 +89,8 @@ onThisMachine('full disks (needs a mount namespace: root or user namespaces, wit
 
   test('S08 if all disks are below the reserve, replicas reject writes, serve reads, accept deletes and keep running', async () => {
     fill(cluster.ids);
-    for (const id of cluster.ids) await until(`replica ${id} rejects writes`, NOTICED_MS, async () => (await cluster.status(id)).refusedForDisk);
+    for (const id of cluster.ids)
+      await until(`replica ${id} rejects writes`, NOTICED_MS, async () => (await cluster.status(id)).refusedForDisk);
     const leader = await cluster.leader();
     for (const id of cluster.ids) {
       const client = new UnaryClient(cluster.endpoint(id));
@@ -108,7 +109,11 @@ onThisMachine('full disks (needs a mount namespace: root or user namespaces, wit
   test('S08 writes resume automatically once space is freed, and no replica is missing an acknowledged write', async () => {
     for (const id of cluster.ids) volumes.empty(folder(id));
     for (const id of cluster.ids) {
-      await until(`replica ${id} accepts writes`, NOTICED_MS, async () => !(await diskLow(id)) && !(await cluster.status(id)).refusedForDisk);
+      await until(
+        `replica ${id} accepts writes`,
+        NOTICED_MS,
+        async () => !(await diskLow(id)) && !(await cluster.status(id)).refusedForDisk,
+      );
     }
     await waitForMoreWrites(100);
     await load.stop();

@@ -53,7 +53,8 @@ export class Clients {
     trace: Trace,
   ) {
     const { delayMsMax } = plan.network;
-    const onAnswer = (replica: SimulatedReplica, process: ReplicaProcess, zxid: number): void => listener.onStateExposed(replica, process, zxid);
+    const onAnswer = (replica: SimulatedReplica, process: ReplicaProcess, zxid: number): void =>
+      listener.onStateExposed(replica, process, zxid);
     for (let number = 1; number <= plan.clients; number++) {
       const linkRandom = random.fork();
       const workload = new Workload(random.fork(), `c${number}`);
@@ -65,7 +66,9 @@ export class Clients {
       const callerPlan = { callMs: plan.callMs, delayMsMax, sessionTimeoutMs: plan.sessionTimeoutMs };
       const workload = new Workload(random.fork(), `u${number}`);
       const onSessionActivity = (replica: SimulatedReplica, sessionId: number): void => listener.onSessionActivity(replica, sessionId);
-      this.callers.push(new UnaryCaller(number, queue, random.fork(), callerPlan, workload, history, replicas, onAnswer, onSessionActivity, trace));
+      this.callers.push(
+        new UnaryCaller(number, queue, random.fork(), callerPlan, workload, history, replicas, onAnswer, onSessionActivity, trace),
+      );
     }
     for (let number = 1; number <= plan.watchers; number++) {
       const own = random.fork();

@@ -75,16 +75,20 @@ export class CoordinationWorkload {
   async checkFinalState(recipes: Recipes, processes: readonly string[]): Promise<void> {
     const value = await recipes.counter('/count').value();
     if (value < this.counts.size || value > this.counts.size + this.uncertainCounts) {
-      this.deps.fail(`the counter is ${value} after ${this.counts.size} confirmed increments and ${this.uncertainCounts} with unknown outcome`);
+      this.deps.fail(
+        `the counter is ${value} after ${this.counts.size} confirmed increments and ${this.uncertainCounts} with unknown outcome`,
+      );
     }
     while ((await recipes.queue('/queue').size()) > 0) await this.take('p1', recipes);
     const left = [...this.items].filter((item) => !this.done.has(item));
     if (left.length > 0) this.deps.fail(`queue items ${left.join(', ')} were never processed`);
     for (const [name, { instances }] of this.known) {
       const found = instances.map(({ text }) => text).sort();
-      if (found.join() !== [...processes].sort().join()) this.deps.fail(`${name} discovered the wrong instances: ${found.join() || 'none'}`);
+      if (found.join() !== [...processes].sort().join())
+        this.deps.fail(`${name} discovered the wrong instances: ${found.join() || 'none'}`);
     }
-    if (this.groups < 20 || this.waits < 20) this.deps.fail(`insufficient coverage: only ${this.groups} double barrier entries and ${this.waits} barrier waits`);
+    if (this.groups < 20 || this.waits < 20)
+      this.deps.fail(`insufficient coverage: only ${this.groups} double barrier entries and ${this.waits} barrier waits`);
   }
 
   private async count(recipes: Recipes): Promise<void> {

@@ -123,7 +123,13 @@ export class SimulatedNetwork {
     const key = `${from}>${to}`;
     this.blocked.set(key, (this.blocked.get(key) ?? 0) + 1);
     for (const connection of this.connections.values()) {
-      if (connection.from.id !== from || connection.to !== to || connection.state !== 'open' || connection.from.isOnSeparateMachine === true) continue;
+      if (
+        connection.from.id !== from ||
+        connection.to !== to ||
+        connection.state !== 'open' ||
+        connection.from.isOnSeparateMachine === true
+      )
+        continue;
       for (const message of connection.inFlight) {
         if (message.event !== null) message.event.cancelled = true;
         message.event = null;

@@ -80,7 +80,8 @@ export class ClonedReplicas implements ReplicaListener {
   }
 
   onStatus(copy: SimulatedReplica, status: EngineStatus): void {
-    if (status.ready || status.role === 'leader') this.report('copies', `${nameOf(copy)} is serving as ${status.role} in term ${status.term}`);
+    if (status.ready || status.role === 'leader')
+      this.report('copies', `${nameOf(copy)} is serving as ${status.role} in term ${status.term}`);
   }
 
   onFatal(copy: SimulatedReplica, reason: string, error: Error | null): void {

@@ -392,7 +392,10 @@ export class FaultSchedule {
   private swallow(replica: SimulatedReplica, others: readonly SimulatedReplica[]): boolean {
     const far = others.filter((other) => other !== replica);
     const durationMs = this.random.between(300, 6_000);
-    this.note(replica, `traffic to and from ${far.map(({ id }) => `r${id}`).join(', ')} is silently dropped for ${durationMs.toFixed(0)} ms`);
+    this.note(
+      replica,
+      `traffic to and from ${far.map(({ id }) => `r${id}`).join(', ')} is silently dropped for ${durationMs.toFixed(0)} ms`,
+    );
     this.disturbed([replica.id, ...far.map(({ id }) => id)], this.queue.nowMs + durationMs);
     for (const { id } of far) this.network.swallow(replica.id, id);
     const heal = (): void => {

@@ -75,7 +75,8 @@ export class MembershipRequests {
           const { members, version } = result.value;
           this.versionTold = Math.max(this.versionTold, version);
           // A removed replica learns the new version from a peer without applying it.
-          if (members.some((member) => member.replica === replica.id && member.incarnation !== '')) this.onStateExposed(replica, process, version);
+          if (members.some((member) => member.replica === replica.id && member.incarnation !== ''))
+            this.onStateExposed(replica, process, version);
         }
         if (this.trace.enabled) {
           const outcome = result.ok ? `version ${result.value.version}` : `${result.code} ${result.message}`;
@@ -83,8 +84,7 @@ export class MembershipRequests {
         }
         done(result);
       };
-      if (this.trace.enabled)
-        this.trace.add('operator', `replica ${replica.id} receives ${JSON.stringify(change ?? 'list members')}`);
+      if (this.trace.enabled) this.trace.add('operator', `replica ${replica.id} receives ${JSON.stringify(change ?? 'list members')}`);
       if (change === null) process.engine?.listMembers(AS_SUPERUSER, answered);
       else process.engine?.changeMembers(AS_SUPERUSER, change, answered);
     });

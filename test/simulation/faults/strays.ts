@@ -106,7 +106,17 @@ export class Strays implements ReplicaListener {
     const options = { ...engineOptionsOf(plan, id, members), joinsOnly: random.chance(0.5) };
     const disk = new SimulatedDisk(queue, random.fork(), plan.disk, UNOBSERVED);
     const clock = { rate: 1, wallOffsetMs: 0 };
-    const createStray = new SimulatedReplica(id, disk, queue, network, random.fork(), clock, () => options, engineFactory(plan.planted), this);
+    const createStray = new SimulatedReplica(
+      id,
+      disk,
+      queue,
+      network,
+      random.fork(),
+      clock,
+      () => options,
+      engineFactory(plan.planted),
+      this,
+    );
     createStray.peerAddress = address;
     return createStray;
   }

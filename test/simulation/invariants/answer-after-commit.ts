@@ -34,7 +34,10 @@ export class AnswerAfterCommit {
     // State from a snapshot is served as soon as it is loaded. Raft's commit index catches up slightly later.
     const cameByLog = (this.logs.get(replica.id)?.lastIndex ?? 0) >= replica.appliedIndex;
     if (cameByLog && replica.appliedIndex > replica.commitIndex) {
-      this.report('answer after commit', `replica ${replica.id} has applied ${replica.appliedIndex} but committed only ${replica.commitIndex}`);
+      this.report(
+        'answer after commit',
+        `replica ${replica.id} has applied ${replica.appliedIndex} but committed only ${replica.commitIndex}`,
+      );
     }
     if (zxid <= this.durableUpTo) return;
     const own = this.logs.get(replica.id)?.blockAt(zxid);

@@ -19,6 +19,7 @@ export class ClusterTime {
     const { timeMs, clockOffsetMs } = new BlockBodyReader(bodyOfBlock(block), 0);
     this.offsetMs = clockOffsetMs ?? this.offsetMs;
     const aheadMs = (timeMs ?? 0) + Math.max(0, this.offsetMs) - this.trueTimeMs();
-    if (aheadMs > AHEAD_MS_MAX) this.report('cluster time', `the timestamp of the block at index ${block.firstIndex} is ${aheadMs.toFixed(0)} ms ahead`);
+    if (aheadMs > AHEAD_MS_MAX)
+      this.report('cluster time', `the timestamp of the block at index ${block.firstIndex} is ${aheadMs.toFixed(0)} ms ahead`);
   }
 }

@@ -19,7 +19,12 @@ export function checkEventValues(received: ObservedEvent, wanted: RequestedValue
   );
 }
 
-function checkValue(what: string, received: string | null | undefined, isExpected: boolean, expected: string | null | undefined): string | null {
+function checkValue(
+  what: string,
+  received: string | null | undefined,
+  isExpected: boolean,
+  expected: string | null | undefined,
+): string | null {
   if (!isExpected) return received === undefined ? null : `includes ${what} that was not requested`;
   if (received === undefined) return `neither includes its ${what} nor marks it as absent`;
   return received === null || received === expected ? null : `has ${what} ${received.slice(0, 40)}, expected ${expected?.slice(0, 40)}`;

@@ -16,7 +16,10 @@ export class LogMatching {
       const known = this.chains.get(key);
       if (known === undefined) this.chains.set(key, block.chain);
       else if (known !== block.chain) {
-        this.report('log matching', `two different blocks of term ${block.term} at index ${block.firstIndex}; one is on replica ${replica}`);
+        this.report(
+          'log matching',
+          `two different blocks of term ${block.term} at index ${block.firstIndex}; one is on replica ${replica}`,
+        );
       }
     }
     this.checkLinked(replica, log, added[0]);

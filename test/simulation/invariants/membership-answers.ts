@@ -17,7 +17,12 @@ const INVARIANT = 'membership answers';
  * request. A rejected change never appears, and a change with an unknown outcome appears at most once. A member list matches its version,
  * which is not older than any version returned earlier.
  */
-export function checkMembershipAnswers(requests: readonly MembershipRequestRecord[], blocks: readonly DurableBlock[], initialMemberCount: number, report: Report): void {
+export function checkMembershipAnswers(
+  requests: readonly MembershipRequestRecord[],
+  blocks: readonly DurableBlock[],
+  initialMemberCount: number,
+  report: Report,
+): void {
   const versions = versionsIn(blocks);
   for (const asked of requests) {
     const text = `replica ${asked.by} received ${JSON.stringify(asked.change ?? 'a member list request')} and returned ${JSON.stringify(asked.result)}`;
@@ -30,7 +35,8 @@ export function checkMembershipAnswers(requests: readonly MembershipRequestRecor
         report(INVARIANT, `${text}: the log has ${JSON.stringify(found?.config ?? null)} for that version`);
       }
       if (version < asked.versionTold) report(INVARIANT, `${text}: the newer version ${asked.versionTold} had already been returned`);
-      if (change !== null && !reflectsChange(members, change)) report(INVARIANT, `${text}: the members do not reflect the requested change`);
+      if (change !== null && !reflectsChange(members, change))
+        report(INVARIANT, `${text}: the members do not reflect the requested change`);
       if (change !== null && change.version !== null && change.version !== version) {
         const next = versions.find((known) => known.version > (change.version ?? 0));
         if (next === undefined || !reflectsChange(membersOf(completed(next.config)), change))
@@ -49,7 +55,12 @@ export function checkMembershipAnswers(requests: readonly MembershipRequestRecor
  * Removals cannot be identified individually, so this checks that a replica was not removed more often than there were unrejected requests
  * to remove it.
  */
-function checkRemovals(requests: readonly MembershipRequestRecord[], versions: readonly Version[], initialMemberCount: number, report: Report): void {
+function checkRemovals(
+  requests: readonly MembershipRequestRecord[],
+  versions: readonly Version[],
+  initialMemberCount: number,
+  report: Report,
+): void {
   for (let id = 1; id <= 9; id++) {
     const times = countTransitions(versions, ({ members }) => members.every((member) => member.id !== id), id > initialMemberCount);
     const allowed = requests.filter(
@@ -60,7 +71,8 @@ function checkRemovals(requests: readonly MembershipRequestRecord[], versions: r
           (change.members !== null && change.members.every(({ replica }) => replica !== id))) &&
         (result === null || result.ok || result.code === ErrorCode.OUTCOMEUNKNOWN),
     ).length;
-    if (times > allowed) report(INVARIANT, `replica ${id} was removed ${times} times, but only ${allowed} removal requests could have succeeded`);
+    if (times > allowed)
+      report(INVARIANT, `replica ${id} was removed ${times} times, but only ${allowed} removal requests could have succeeded`);
   }
 }
 

@@ -36,7 +36,10 @@ export class MembershipRules {
     const inherited = this.inherited.get(term) ?? configIndex;
     this.inherited.set(term, inherited);
     if (!raft.ready && configIndex !== inherited) {
-      this.report(INVARIANT, `replica ${replica} changed the membership at index ${configIndex} before committing an entry of its term ${term}`);
+      this.report(
+        INVARIANT,
+        `replica ${replica} changed the membership at index ${configIndex} before committing an entry of its term ${term}`,
+      );
     }
     for (const [chain, { block, config }] of this.joint) {
       if (block.lastIndex > commitIndex || this.logs.get(replica)?.blockAt(block.lastIndex)?.chain !== chain) continue;

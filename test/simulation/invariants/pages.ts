@@ -46,7 +46,8 @@ export function checkListing(
     const text = textOrNone(data, noData);
     if (text !== wantedData) return `has data ${text.slice(0, 40)} for ${name}; expected ${wantedData.slice(0, 40)}`;
   }
-  if ((result.entries !== undefined) !== ((withData || withStat) && page.length > 0)) return 'does not have the requested fields for each child';
+  if ((result.entries !== undefined) !== ((withData || withStat) && page.length > 0))
+    return 'does not have the requested fields for each child';
   return null;
 }
 

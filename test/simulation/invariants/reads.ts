@@ -19,7 +19,9 @@ export function checkReads(history: History, replayed: ReplayResult, report: Rep
     const name = `the read of ${request.client} in session ${request.sessionId} (${describe(request)}), sent at ${request.sentMs} ms,`;
     const fresh = request.linearizable || operation.type === 'sync';
     const problem =
-      answer.zxid > replayed.lastZxid ? `is beyond the end of the committed log (${replayed.lastZxid})` : checkResponse(request, answer, replayed);
+      answer.zxid > replayed.lastZxid
+        ? `is beyond the end of the committed log (${replayed.lastZxid})`
+        : checkResponse(request, answer, replayed);
     if (problem !== null) {
       report('reads', `${name} got a response at zxid ${answer.zxid} that ${problem}`);
     } else if (fresh && answer.zxid < request.floorZxid) {

@@ -22,7 +22,8 @@ export class SilentDivergence {
 
   corrupt(process: ReplicaProcess): void {
     const live = process.engine === null ? null : (process.engine as EngineApi & Partial<EngineState>).live;
-    if (live === null || live === undefined) throw new Error('cannot corrupt the state: the engine has no private field `live`; update this invariant');
+    if (live === null || live === undefined)
+      throw new Error('cannot corrupt the state: the engine has no private field `live`; update this invariant');
     live.tree().state.featureLevel += 1;
     this.process = process;
   }

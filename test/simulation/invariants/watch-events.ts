@@ -158,7 +158,11 @@ function checkOneShot(session: SessionRecord, changes: readonly ReferenceChange[
   return null;
 }
 
-function arm(entry: Extract<SessionEntry, { type: 'answer' }>, armed: Map<string, OneShotWatch>, changes: readonly ReferenceChange[]): void {
+function arm(
+  entry: Extract<SessionEntry, { type: 'answer' }>,
+  armed: Map<string, OneShotWatch>,
+  changes: readonly ReferenceChange[],
+): void {
   const { operation } = entry.request;
   const { code, zxid } = entry.answer;
   if (!('watch' in operation) || !operation.watch) return;

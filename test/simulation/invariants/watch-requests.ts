@@ -41,7 +41,8 @@ function checkSession(session: SessionRecord): string | null {
       const { type, path, watcherType = 'any' } = operation;
       const found = KINDS_OF[watcherType].map((kind) => `${kind} ${path}`).filter((key) => watches.has(key));
       const expectedCode = found.length > 0 ? 0 : ErrorCode.NOWATCHER;
-      if (code !== expectedCode) return `${type} of ${watcherType} on ${path} returned code ${code} at zxid ${zxid}; expected ${expectedCode}`;
+      if (code !== expectedCode)
+        return `${type} of ${watcherType} on ${path} returned code ${code} at zxid ${zxid}; expected ${expectedCode}`;
       if (type === 'removeWatches') for (const key of found) watches.delete(key);
     } else if ('watch' in operation && operation.watch) {
       const kind = oneShotOf(operation.type, code);

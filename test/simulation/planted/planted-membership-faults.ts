@@ -11,7 +11,8 @@ import type { ClusterConfig } from '@grove/raft';
 export function raftModuleExporting<Name extends string>(file: string, name: Name): Record<Name, unknown> {
   const require = createRequire(__filename);
   const found: unknown = require(join(dirname(require.resolve('@grove/raft')), file));
-  if (typeof found !== 'object' || found === null || !(name in found)) throw new Error(`${file} no longer exports ${name}; update this planted fault`);
+  if (typeof found !== 'object' || found === null || !(name in found))
+    throw new Error(`${file} no longer exports ${name}; update this planted fault`);
   return found as Record<Name, unknown>;
 }
 

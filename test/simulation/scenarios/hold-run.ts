@@ -76,7 +76,8 @@ export class HoldRun implements ReplicaListener, LockChecker {
     // After the faults have healed, every live caller must acquire the lock twice more.
     const before = new Map(this.callers.map((caller) => [caller, caller.turns]));
     this.advance(HEALED_MS);
-    for (const [caller, turns] of before) if (caller.alive && caller.turns < turns + 2) this.fail(`${caller.name} is still waiting for the lock`);
+    for (const [caller, turns] of before)
+      if (caller.alive && caller.turns < turns + 2) this.fail(`${caller.name} is still waiting for the lock`);
     for (const caller of this.callers) caller.finish();
     this.await('all callers are idle', () => this.callers.every(({ isIdle }) => isIdle));
     this.await('no sessions remain', () => this.replicas.every(({ status }) => status?.sessions === 0));
@@ -103,7 +104,8 @@ export class HoldRun implements ReplicaListener, LockChecker {
     if (!this.beliefs.has(belief)) {
       this.beliefs.add(belief);
       if (caller.spec.kind === 'exclusive') {
-        if (token <= this.newestToken) this.fail(`fencing token ${token} of ${caller.name} is not greater than the previous token ${this.newestToken}`);
+        if (token <= this.newestToken)
+          this.fail(`fencing token ${token} of ${caller.name} is not greater than the previous token ${this.newestToken}`);
         this.newestToken = token;
       }
     }
@@ -124,7 +126,9 @@ export class HoldRun implements ReplicaListener, LockChecker {
     const isFine =
       kind === 'semaphore' ? holding.length <= permits : holding.length === 1 || holding.every(({ caller }) => caller.spec.kind === 'read');
     if (isFine) return;
-    const all = holding.map(({ caller, token, untilMs }) => `${caller.name} (${caller.spec.kind}) with token ${token} until ${untilMs.toFixed(1)}`);
+    const all = holding.map(
+      ({ caller, token, untilMs }) => `${caller.name} (${caller.spec.kind}) with token ${token} until ${untilMs.toFixed(1)}`,
+    );
     this.fail(`conflicting holders: ${all.join(', ')}`);
   }
 

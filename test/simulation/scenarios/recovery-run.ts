@@ -78,7 +78,8 @@ export class RecoveryRun implements ReplicaListener {
 
     const lost = IDS.filter((id) => id !== left).map((id) => this.replicas.get(id) as SimulatedReplica);
     const begun = this.begin(left, rescued);
-    if (begun < Math.max(0, ...before.values()) + ZXID_GAP - this.writes) this.fail(`the recovered cluster starts at zxid ${begun}, which is too low`);
+    if (begun < Math.max(0, ...before.values()) + ZXID_GAP - this.writes)
+      this.fail(`the recovered cluster starts at zxid ${begun}, which is too low`);
     for (const [path] of missing) this.acknowledged.delete(path);
     this.replicas.get(left)?.start();
     this.isWriting = true;

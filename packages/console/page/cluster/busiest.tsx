@@ -12,11 +12,7 @@ const LEAST_SHARE = 0.005;
 export function Busiest({ rates }: { readonly rates: TrafficRates | null }): JSX.Element {
   if (rates === null) return <p class="faint">Waiting for traffic statistics…</p>;
   if (rates.clients.length === 0 && rates.paths.length === 0) {
-    return (
-      <p class="faint">
-        No reads or writes in the last minute.
-      </p>
-    );
+    return <p class="faint">No reads or writes in the last minute.</p>;
   }
   return (
     <div class="busiest">

@@ -53,7 +53,8 @@ function Unreachable({ error }: { readonly error: unknown }): JSX.Element {
       </h1>
       <ErrorNote error={error} />
       <p>
-        Check that the replicas are running and that the console was started with their addresses (see <code>grove console --help</code>). This page retries every few seconds.
+        Check that the replicas are running and that the console was started with their addresses (see <code>grove console --help</code>).
+        This page retries every few seconds.
       </p>
     </>
   );

@@ -47,7 +47,9 @@ async function queryOnce<T>(replica: number, method: string, request: object, se
   try {
     return { replica, sentMs, answer: await call<T>(method, request, { service, replica, signal: late.signal }), silence: null };
   } catch (error) {
-    const silence: ProbeFailure = late.signal.aborted ? { kind: 'hangs', reason: `no response within ${RESPONSE_TIMEOUT_MS / 1_000} s` } : failureOf(error);
+    const silence: ProbeFailure = late.signal.aborted
+      ? { kind: 'hangs', reason: `no response within ${RESPONSE_TIMEOUT_MS / 1_000} s` }
+      : failureOf(error);
     return { replica, sentMs, answer: null, silence };
   } finally {
     clearTimeout(timer);

@@ -9,12 +9,7 @@ export const LOW_DUTY_CYCLE = 4;
  * Runs `work` immediately and then every `everyMs`, without overlap, while the component is mounted and the tab is visible. `signal` is
  * aborted on unmount or when one of `inputs` changes. The pause after a run is at least `restShare` times the run's duration.
  */
-export function usePolling(
-  everyMs: number,
-  work: (signal: AbortSignal) => Promise<void>,
-  inputs: readonly unknown[],
-  restShare = 0,
-): void {
+export function usePolling(everyMs: number, work: (signal: AbortSignal) => Promise<void>, inputs: readonly unknown[], restShare = 0): void {
   useEffect(() => {
     const ending = new AbortController();
     void repeat(everyMs, restShare, work, ending.signal);

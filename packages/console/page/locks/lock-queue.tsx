@@ -61,7 +61,8 @@ export function LockQueue({ path }: { readonly path: string }): JSX.Element {
       {count > holders.length && <p class="faint">{`${formatCount(count - holders.length)} more waiters are not shown.`}</p>}
       {holders.length > 0 && (
         <p class="faint">
-          To release a stuck lock, stop the client that holds it. If you delete its lock node or close its session instead, the next waiter acquires the lock immediately, and only fencing tokens protect the resource from the previous holder.
+          To release a stuck lock, stop the client that holds it. If you delete its lock node or close its session instead, the next waiter
+          acquires the lock immediately, and only fencing tokens protect the resource from the previous holder.
         </p>
       )}
     </>

@@ -37,7 +37,11 @@ export function SessionDetails({ sessionId }: { readonly sessionId: number }): J
       try {
         const tell = (read: SessionsRead): void =>
           // Keep the last known state while no replica responds.
-          setState((before) => ({ session: read.hasResponse ? (read.sessions.get(sessionId) ?? null) : before.session, read, error: null }));
+          setState((before) => ({
+            session: read.hasResponse ? (read.sessions.get(sessionId) ?? null) : before.session,
+            read,
+            error: null,
+          }));
         await readSessions({ sessionId: String(sessionId) }, signal, tell, PATHS_MAX);
       } catch (error) {
         if (!signal.aborted) setState((before) => ({ ...before, error }));
@@ -55,7 +59,9 @@ export function SessionDetails({ sessionId }: { readonly sessionId: number }): J
       {error !== null && <ErrorNote error={error} />}
       {session !== null && <SessionFields session={session} />}
       {read?.hasResponse === false && <StateUnavailable missing={read.missing} />}
-      {read?.hasResponse === true && session === null && <p>This session has ended. Its ephemeral znodes, including locks and service registrations, were deleted.</p>}
+      {read?.hasResponse === true && session === null && (
+        <p>This session has ended. Its ephemeral znodes, including locks and service registrations, were deleted.</p>
+      )}
     </aside>
   );
 }

@@ -94,9 +94,9 @@ function Missing({ missing }: Pick<SessionsRead, 'missing'>): JSX.Element | null
 
 function NoSessions({ search, hasAll }: { readonly search: string; readonly hasAll: boolean }): JSX.Element {
   if (!hasAll) return <p class="faint">No sessions found, but the list is incomplete because the replicas stopped responding.</p>;
-  if (search === '')
-    return <p class="faint">There are no open sessions.</p>;
-  if (pathIn(search) !== '') return <p class="faint">No session owns an ephemeral znode at or below this path. Persistent znodes have no owner.</p>;
+  if (search === '') return <p class="faint">There are no open sessions.</p>;
+  if (pathIn(search) !== '')
+    return <p class="faint">No session owns an ephemeral znode at or below this path. Persistent znodes have no owner.</p>;
   return (
     <p class="faint">
       {`No match in any session's address, ID or first ${PATHS_SHOWN} ephemeral znodes. Start the search with / to search all ephemeral znodes by path.`}

@@ -69,7 +69,8 @@ export function Editor({ path, current, onClose }: { readonly path: string; read
     return (
       <div class="editor">
         <p class="warning" role="alert">
-          Another client modified this znode <Ago ms={other.stat?.mtimeMs ?? 0} />, while you were editing. Your changes have not been saved.
+          Another client modified this znode <Ago ms={other.stat?.mtimeMs ?? 0} />, while you were editing. Your changes have not been
+          saved.
         </p>
         <div class="versions">
           <section aria-label="Their version">
@@ -130,7 +131,9 @@ export function Editor({ path, current, onClose }: { readonly path: string; read
         ref={focusOnce}
         onInput={({ currentTarget }) => change({ ...edited, text: currentTarget.value })}
       />
-      {wasJson && edited.form === 'text' && !isJson(edited.text) && <p class="warning">The original data was JSON, but this is not valid JSON.</p>}
+      {wasJson && edited.form === 'text' && !isJson(edited.text) && (
+        <p class="warning">The original data was JSON, but this is not valid JSON.</p>
+      )}
       <ErrorNote error={error} />
       <div class="actions">
         <button type="submit" class="main" disabled={isSaving}>

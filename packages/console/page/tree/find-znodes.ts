@@ -65,7 +65,9 @@ async function* pagesOf(parents: readonly Parent[], signal: AbortSignal): AsyncG
   while (open.length > 0) {
     const answers = await Promise.all(
       open.map(async (each) => {
-        const page = await nullIfUnreadable(callInOrder<ChildrenPage>('GetChildren', { ...each.request, pageToken: each.pageToken }, signal));
+        const page = await nullIfUnreadable(
+          callInOrder<ChildrenPage>('GetChildren', { ...each.request, pageToken: each.pageToken }, signal),
+        );
         return { ...each, page: page ?? {}, pageToken: page?.nextPageToken ?? '' };
       }),
     );

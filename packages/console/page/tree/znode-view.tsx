@@ -71,7 +71,11 @@ export function ZnodeView({ path }: { readonly path: string }) {
           Delete
         </button>
       </div>
-      {isGone && znode !== null ? <p class="warning">This znode was deleted. Showing its last known state.</p> : <ErrorNote error={error} />}
+      {isGone && znode !== null ? (
+        <p class="warning">This znode was deleted. Showing its last known state.</p>
+      ) : (
+        <ErrorNote error={error} />
+      )}
       {isGone && znode === null && <LostEdit path={path} />}
       {znode !== null && (
         <>

@@ -10,7 +10,11 @@ export const ANONYMOUS = 'anonymous access is disabled; provide a password, a to
 const EXPIRED = 'the token has expired; authenticate with a new token';
 const WRONG_PASSWORD = 'invalid user name or password';
 /** Clients do not retry AUTHFAILED, so a replica with possibly stale state returns this instead. */
-const BEHIND: CallerResult = { ok: false, code: ErrorCode.CONNECTIONLOSS, message: 'this replica is behind the leader and cannot verify the credential; retry' };
+const BEHIND: CallerResult = {
+  ok: false,
+  code: ErrorCode.CONNECTIONLOSS,
+  message: 'this replica is behind the leader and cannot verify the credential; retry',
+};
 const PASSWORD_BYTES_MAX = 1024;
 const COLON = 0x3a;
 const NO_IDENTITIES: readonly string[] = [];
@@ -46,7 +50,8 @@ export class Authenticator {
     if (caller?.authenticated !== undefined) done({ ok: true, identities: caller.authenticated });
     else if (credentials !== undefined && credentials.length > fixedLimits.maxIdentities) {
       done({ ok: false, code: ErrorCode.BADARGUMENTS, message: `a call can carry at most ${fixedLimits.maxIdentities} credentials` });
-    } else if (this.dependsOnNewerState(caller) && !this.state.isFresh()) this.state.catchUp(() => this.authenticate(caller, credentials, done));
+    } else if (this.dependsOnNewerState(caller) && !this.state.isFresh())
+      this.state.catchUp(() => this.authenticate(caller, credentials, done));
     else this.authenticate(caller, credentials, done);
   }
 
@@ -150,8 +155,10 @@ export class Authenticator {
 
   private ofToken(token: Uint8Array, address: string, done: Done): void {
     const { verifier, clock } = this.ports;
-    if (verifier?.takesTokens !== true) done(authFailure('token authentication is not configured on this replica; set --token-issuer or --token-kubernetes'));
-    else if (!this.isSupported) done(this.refusedByState(`token authentication requires feature level ${Feature.accessPolicy}; run grove member raise`));
+    if (verifier?.takesTokens !== true)
+      done(authFailure('token authentication is not configured on this replica; set --token-issuer or --token-kubernetes'));
+    else if (!this.isSupported)
+      done(this.refusedByState(`token authentication requires feature level ${Feature.accessPolicy}; run grove member raise`));
     else {
       verifier.token(token, address, (verdict) => {
         if (verdict.type !== 'valid') {

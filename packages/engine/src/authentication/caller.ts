@@ -61,7 +61,8 @@ export class CallerIdentities {
    */
   ofCredential(credential: Credential, takesAnyDigest = false): CallerResult {
     if (credential.scheme !== 'digest') return authFailure(`unsupported authentication scheme '${credential.scheme.slice(0, 32)}'`);
-    if (credential.credential.length > CREDENTIAL_BYTES_MAX) return authFailure(`the credential is longer than ${CREDENTIAL_BYTES_MAX} bytes`);
+    if (credential.credential.length > CREDENTIAL_BYTES_MAX)
+      return authFailure(`the credential is longer than ${CREDENTIAL_BYTES_MAX} bytes`);
     const user = userOf(credential.credential, takesAnyDigest);
     if (user === null) return authFailure('a digest credential must be `user:password` in UTF-8');
     const identity = `digest:${user}:${base64(sha1(credential.credential))}`;

@@ -491,7 +491,10 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   onSessionEnded(expired: boolean): void {
     // If this connection requested the close, the response to that request ends the stream.
     if (this.closeRequestId !== NO_REQUEST && !expired) return;
-    this.end(ErrorCode.SESSIONEXPIRED, expired ? 'the session expired: no heartbeat was received within its timeout' : 'the session was closed');
+    this.end(
+      ErrorCode.SESSIONEXPIRED,
+      expired ? 'the session expired: no heartbeat was received within its timeout' : 'the session was closed',
+    );
   }
 
   /** Called at the end of a tick in which this connection was marked dirty. */

@@ -59,7 +59,8 @@ export class SessionManager {
 
   /** Ends read-only connections once there is a leader, so that their clients attach normally. */
   endReadOnly(): void {
-    for (const connection of [...this.readOnly]) connection.end(ErrorCode.CONNECTIONLOSS, 'a leader is available again: reconnect to leave read-only mode');
+    for (const connection of [...this.readOnly])
+      connection.end(ErrorCode.CONNECTIONLOSS, 'a leader is available again: reconnect to leave read-only mode');
   }
 
   /** Live connections by session ID. */

@@ -231,37 +231,40 @@ describe('session lifecycle', () => {
     made.assertHealthy();
   });
 
-  test.each([1, 2, 3, 4, 5])('a deposed leader never confirms a session after another client could have taken its lock (seed %d)', (seed) => {
-    const timeoutMs = 4000;
-    const made = cluster(3, {}, seed);
-    const old = leaderOf(made);
-    const [other = 0] = followersOf(made);
-    const holder = new TestClient(made).open(old, timeoutMs);
-    expect(holder.do(create('/lock', '', 'ephemeral')).code).toBe(0);
-    pinging(made, 1000 + 37 * seed, [holder]);
-    const rival = new TestClient(made).open(other, 40_000);
-    expect(rival.do({ type: 'exists', path: '/lock', watch: true }).code).toBe(0);
-    cutOff(made, old);
-    // The client's view: its last confirmation, dated to when it sent the ping.
-    let confirmedAtMs = -Infinity;
-    let freeAtMs = Infinity;
-    for (let passedMs = 0; passedMs < 20_000 && freeAtMs === Infinity; passedMs += 20) {
-      if (holder.ended === null) {
-        holder.confirmedMsAgo = -1;
-        const askedMs = made.clock.nowMs;
-        holder.ping();
-        made.clock.run(1);
-        if (holder.confirmedMsAgo >= 0) confirmedAtMs = Math.max(confirmedAtMs, askedMs - holder.confirmedMsAgo);
+  test.each([1, 2, 3, 4, 5])(
+    'a deposed leader never confirms a session after another client could have taken its lock (seed %d)',
+    (seed) => {
+      const timeoutMs = 4000;
+      const made = cluster(3, {}, seed);
+      const old = leaderOf(made);
+      const [other = 0] = followersOf(made);
+      const holder = new TestClient(made).open(old, timeoutMs);
+      expect(holder.do(create('/lock', '', 'ephemeral')).code).toBe(0);
+      pinging(made, 1000 + 37 * seed, [holder]);
+      const rival = new TestClient(made).open(other, 40_000);
+      expect(rival.do({ type: 'exists', path: '/lock', watch: true }).code).toBe(0);
+      cutOff(made, old);
+      // The client's view: its last confirmation, dated to when it sent the ping.
+      let confirmedAtMs = -Infinity;
+      let freeAtMs = Infinity;
+      for (let passedMs = 0; passedMs < 20_000 && freeAtMs === Infinity; passedMs += 20) {
+        if (holder.ended === null) {
+          holder.confirmedMsAgo = -1;
+          const askedMs = made.clock.nowMs;
+          holder.ping();
+          made.clock.run(1);
+          if (holder.confirmedMsAgo >= 0) confirmedAtMs = Math.max(confirmedAtMs, askedMs - holder.confirmedMsAgo);
+        }
+        if (passedMs % 500 === 0) rival.ping();
+        made.clock.run(19);
+        if (rival.events.length > 0) freeAtMs = made.clock.nowMs;
       }
-      if (passedMs % 500 === 0) rival.ping();
-      made.clock.run(19);
-      if (rival.events.length > 0) freeAtMs = made.clock.nowMs;
-    }
-    expect(freeAtMs).toBeLessThan(Infinity);
-    expect(confirmedAtMs + (timeoutMs * 2) / 3).toBeLessThan(freeAtMs);
-    expect(holder.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
-    made.assertHealthy();
-  });
+      expect(freeAtMs).toBeLessThan(Infinity);
+      expect(confirmedAtMs + (timeoutMs * 2) / 3).toBeLessThan(freeAtMs);
+      expect(holder.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
+      made.assertHealthy();
+    },
+  );
 
   test('a learner treats a silent leader as lost', () => {
     const made = cluster();

@@ -70,7 +70,10 @@ export class Bootstrap {
     });
     for (const { id, peerAddress } of this.options.initialMembers) if (id !== this.options.replica) this.probeTargets.set(id, peerAddress);
     if (this.mayBootstrap && this.isSole && !this.options.mayFormAlone) {
-      this.host.log('info', `bootstrapping a single-replica cluster unless an existing cluster contacts this replica within ${SOLE_MEMBER_WAIT_MS} ms`);
+      this.host.log(
+        'info',
+        `bootstrapping a single-replica cluster unless an existing cluster contacts this replica within ${SOLE_MEMBER_WAIT_MS} ms`,
+      );
     }
     this.connect();
     if (!this.finished) this.sendProbes();

@@ -18,7 +18,8 @@ const warnings: { readonly [Standing in PeerStatus]?: string } = {
     'a peer cannot reach this replica at its registered address and ignores it; run the replica at that address, or update the address with grove member move',
   superseded:
     'a peer has started a recovered cluster while this cluster still has a quorum; stop that peer and restart it with an empty data directory',
-  foreign: 'a different cluster with the same name is running at the registered address of a replica; check the peer addresses of both clusters',
+  foreign:
+    'a different cluster with the same name is running at the registered address of a replica; check the peer addresses of both clusters',
 };
 
 /**
@@ -61,10 +62,14 @@ export class OwnStatusMonitor {
       );
     } else if (address !== null && !report.isLogged && nowMs - report.sinceMs >= WARN_AFTER_MS) {
       report.isLogged = true;
-      this.host.log('warn', warnings[standing] ?? 'a peer has accepted another process with a copy of this data directory instead of this process', {
-        peer,
-        address,
-      });
+      this.host.log(
+        'warn',
+        warnings[standing] ?? 'a peer has accepted another process with a copy of this data directory instead of this process',
+        {
+          peer,
+          address,
+        },
+      );
     }
   }
 }

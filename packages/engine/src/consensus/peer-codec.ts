@@ -163,7 +163,8 @@ export function decodeAppendMessage(bytes: Uint8Array, levelMax: number): Decode
     const opened = openBlock(raw, prev);
     if (!opened.ok) return { kind: 'malformed', reason: opened.reason };
     const { level = 0 } = opened.block;
-    if (level > levelMax) return { kind: 'malformed', reason: `the cluster is at feature level ${level}, but this version supports only up to ${levelMax}` };
+    if (level > levelMax)
+      return { kind: 'malformed', reason: `the cluster is at feature level ${level}, but this version supports only up to ${levelMax}` };
     blocks.push(opened.block);
     prev = { index: opened.block.lastIndex, term: opened.block.term, chain: opened.block.chain };
   }

@@ -75,7 +75,8 @@ export class SpareFollowers {
     const index = this.raft.lastIndex;
     if (index !== this.newest.index) {
       const atMs = this.clock.nowMs();
-      const isBackToBack = index === this.newest.index + 1 && atMs - this.newest.atMs < NOTICE_DELAY_MS_MAX && atMs - this.race.atMs < RACE_EVERY_MS;
+      const isBackToBack =
+        index === this.newest.index + 1 && atMs - this.newest.atMs < NOTICE_DELAY_MS_MAX && atMs - this.race.atMs < RACE_EVERY_MS;
       this.newest = { index, atMs, quorum: isBackToBack ? this.quorum(atMs) : null };
       if (this.newest.quorum === null) this.race = { index, atMs, order: [] };
     }

@@ -55,33 +55,36 @@ test('writes succeed when a replica ID moves to another data directory and back'
   made.assertHealthy();
 });
 
-test.each([0, -HOUR_MS])('writes succeed when a replica ID returns to a process that kept running (clock offset of the other: %i ms)', (wallOffsetMs) => {
-  const { testCluster: made, leader, follower } = cluster();
-  writes(made, follower, '/first');
-  awaitSuccess(made, requestChange(leader, { leaving: [follower.id] }));
-  made.clock.run(2_000);
-  const second = made.duplicate(follower, 'second:7420');
-  second.wallOffsetMs = wallOffsetMs;
-  second.overrides = { joinsOnly: true };
-  second.start();
-  awaitSuccess(made, requestChange(leader, { joining: [address(second.id, 'second')] }));
-  made.clock.until(() => seenBy(leader).includes(second.id), 20_000);
-  made.clock.until(() => second.engine?.status().ready === true);
-  const client = new TestClient(made);
-  const seen: number[] = [];
-  const asked = second.engine;
-  asked?.openSession(5_000, (result) => seen.push(result.ok ? 0 : result.code));
-  made.clock.until(() => seen.length > 0);
-  expect(seen).toEqual([0]);
-  awaitSuccess(made, requestChange(leader, { leaving: [second.id] }));
-  made.clock.run(2_000);
-  second.crash();
-  awaitSuccess(made, requestChange(leader, { joining: [address(follower.id)] }));
-  untilTakenIn(made, follower);
-  expect(client.open(follower.id).do(create('/third')).code).toBe(0);
-  made.untilConverged();
-  made.assertHealthy();
-});
+test.each([0, -HOUR_MS])(
+  'writes succeed when a replica ID returns to a process that kept running (clock offset of the other: %i ms)',
+  (wallOffsetMs) => {
+    const { testCluster: made, leader, follower } = cluster();
+    writes(made, follower, '/first');
+    awaitSuccess(made, requestChange(leader, { leaving: [follower.id] }));
+    made.clock.run(2_000);
+    const second = made.duplicate(follower, 'second:7420');
+    second.wallOffsetMs = wallOffsetMs;
+    second.overrides = { joinsOnly: true };
+    second.start();
+    awaitSuccess(made, requestChange(leader, { joining: [address(second.id, 'second')] }));
+    made.clock.until(() => seenBy(leader).includes(second.id), 20_000);
+    made.clock.until(() => second.engine?.status().ready === true);
+    const client = new TestClient(made);
+    const seen: number[] = [];
+    const asked = second.engine;
+    asked?.openSession(5_000, (result) => seen.push(result.ok ? 0 : result.code));
+    made.clock.until(() => seen.length > 0);
+    expect(seen).toEqual([0]);
+    awaitSuccess(made, requestChange(leader, { leaving: [second.id] }));
+    made.clock.run(2_000);
+    second.crash();
+    awaitSuccess(made, requestChange(leader, { joining: [address(follower.id)] }));
+    untilTakenIn(made, follower);
+    expect(client.open(follower.id).do(create('/third')).code).toBe(0);
+    made.untilConverged();
+    made.assertHealthy();
+  },
+);
 
 test('writes forwarded by a removed replica are not logged, even before it learns of its removal', () => {
   const { testCluster: made, leader, follower } = cluster();

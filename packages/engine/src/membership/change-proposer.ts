@@ -95,7 +95,8 @@ export class ChangeProposer {
       // A leader does not remove itself. It transfers leadership and the next leader handles the request, so clients keep a leader
       // throughout.
       const to = this.successor(raft, wanted);
-      if (to === null) return answer(ErrorCode.NEWCONFIGNOQUORUM, 'the change affects the leader, and no other voter has taken over leadership');
+      if (to === null)
+        return answer(ErrorCode.NEWCONFIGNOQUORUM, 'the change affects the leader, and no other voter has taken over leadership');
       host.step({ type: 'transferLeadership', to });
       return null;
     }

@@ -115,7 +115,8 @@ export class ChangeRequests {
     const nowMs = this.host.nowMs();
     for (const request of [...this.requests]) {
       if (request.deadlineMs > nowMs) this.advance(request);
-      else if (request.term === 0) this.failed(request, ErrorCode.OPERATIONTIMEOUT, 'timed out waiting for a leader; the membership was not changed');
+      else if (request.term === 0)
+        this.failed(request, ErrorCode.OPERATIONTIMEOUT, 'timed out waiting for a leader; the membership was not changed');
       else this.failed(request, ErrorCode.OUTCOMEUNKNOWN, 'timed out waiting for the outcome; the membership change may still be applied');
     }
   }
@@ -210,7 +211,12 @@ export class ChangeRequests {
     }
     if (request.change.dryRun === true) {
       const found = reply.dryRun === undefined ? null : decodeMembership(reply.dryRun);
-      if (found === null) this.failed(request, ErrorCode.UNIMPLEMENTED, 'the leader runs a version that does not support dry runs; the membership was not changed');
+      if (found === null)
+        this.failed(
+          request,
+          ErrorCode.UNIMPLEMENTED,
+          'the leader runs a version that does not support dry runs; the membership was not changed',
+        );
       else if (this.requests.delete(request)) request.done(found);
       return;
     }
@@ -235,7 +241,11 @@ export class ChangeRequests {
         if (version === request.versionBefore || request.change.dryRun === true) this.retry(request);
         else if (request.change.version === null && isInEffect(config, request.change)) this.succeeded(request, config, version);
         else {
-          this.failed(request, ErrorCode.OUTCOMEUNKNOWN, 'the leader and the membership both changed, so the outcome is unknown; check with grove member list');
+          this.failed(
+            request,
+            ErrorCode.OUTCOMEUNKNOWN,
+            'the leader and the membership both changed, so the outcome is unknown; check with grove member list',
+          );
         }
       },
       isGone: () => !this.requests.has(request),
@@ -266,18 +276,19 @@ export class ChangeRequests {
       const end = this.applied.find(({ index, config }) => index >= found.index && config.joint === undefined);
       if (end !== undefined) this.succeeded(request, end.config, end.version);
     } else if (placed.index > this.knownAfter || versionOf(this.host.tree()) < placed.index) this.retry(request);
-    else this.failed(request, ErrorCode.OUTCOMEUNKNOWN, 'the replica installed a snapshot, so the outcome is unknown; check with grove member list');
+    else
+      this.failed(
+        request,
+        ErrorCode.OUTCOMEUNKNOWN,
+        'the replica installed a snapshot, so the outcome is unknown; check with grove member list',
+      );
   }
 
   private succeeded(request: Request, config: ClusterConfig, version: number): void {
     const { featureLevel } = this.host.tree();
     const wanted = request.change.featureLevel ?? 0;
     if (featureLevel < wanted) {
-      this.failed(
-        request,
-        ErrorCode.BADARGUMENTS,
-        `the leader does not support feature level ${wanted}; upgrade it first`,
-      );
+      this.failed(request, ErrorCode.BADARGUMENTS, `the leader does not support feature level ${wanted}; upgrade it first`);
     } else if (this.requests.delete(request)) request.done({ members: clusterMembers(config), version, featureLevel });
   }
 

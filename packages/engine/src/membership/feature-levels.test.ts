@@ -114,5 +114,8 @@ test('the level is not raised while a member is unreachable', () => {
   away.kill();
   made.clock.run(3_000);
   const asker = made.replicas.find((replica) => replica !== away) as TestReplica;
-  expect(outcome(made, requestChange(asker, raise()))).toMatchObject({ ok: false, message: expect.stringContaining('is unreachable') as string });
+  expect(outcome(made, requestChange(asker, raise()))).toMatchObject({
+    ok: false,
+    message: expect.stringContaining('is unreachable') as string,
+  });
 });

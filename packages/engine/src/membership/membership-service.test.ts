@@ -20,31 +20,28 @@ import type { PendingChange } from '../testing/member-commands';
 import { TestClient, create } from '../testing/test-cluster';
 import type { TestCluster, TestReplica } from '../testing/test-cluster';
 
-test.each(['leader', 'follower'] as const)(
-  'a replica added through a %s joins as a learner and is promoted after catching up',
-  (by) => {
-    const roles = cluster();
-    const { testCluster: made } = roles;
-    const client = new TestClient(made).open(roles.follower.id);
-    for (let n = 0; n < 20; n += 1) expect(client.do(create(`/n${n}`)).code).toBe(0);
-    const added = made.add();
-    added.start();
-    // The replica is not a member until it is added.
-    made.clock.run(500);
-    expect(added.engine?.status().config.members).toEqual([]);
-    expect(list(made, roles.follower)).toMatchObject({ version: 0, members: [{ replica: 1 }, { replica: 2 }, { replica: 3 }] });
+test.each(['leader', 'follower'] as const)('a replica added through a %s joins as a learner and is promoted after catching up', (by) => {
+  const roles = cluster();
+  const { testCluster: made } = roles;
+  const client = new TestClient(made).open(roles.follower.id);
+  for (let n = 0; n < 20; n += 1) expect(client.do(create(`/n${n}`)).code).toBe(0);
+  const added = made.add();
+  added.start();
+  // The replica is not a member until it is added.
+  made.clock.run(500);
+  expect(added.engine?.status().config.members).toEqual([]);
+  expect(list(made, roles.follower)).toMatchObject({ version: 0, members: [{ replica: 1 }, { replica: 2 }, { replica: 3 }] });
 
-    const made1 = awaitSuccess(made, requestChange(roles[by], { joining: [address(4)], version: 0 }));
-    expect(membersOf(made1)).toEqual([1, 2, 3, -4]);
-    expect(made1.version).toBeGreaterThan(0);
-    made.clock.until(() => made.replicas.every((replica) => seenBy(replica).join() === '1,2,3,4'));
-    made.untilReady();
-    expect(new TestClient(made).open(4).do({ type: 'getData', path: '/n19', watch: false }).code).toBe(0);
-    expect(list(made, added).version).toBeGreaterThan(made1.version);
-    made.untilConverged();
-    made.assertHealthy();
-  },
-);
+  const made1 = awaitSuccess(made, requestChange(roles[by], { joining: [address(4)], version: 0 }));
+  expect(membersOf(made1)).toEqual([1, 2, 3, -4]);
+  expect(made1.version).toBeGreaterThan(0);
+  made.clock.until(() => made.replicas.every((replica) => seenBy(replica).join() === '1,2,3,4'));
+  made.untilReady();
+  expect(new TestClient(made).open(4).do({ type: 'getData', path: '/n19', watch: false }).code).toBe(0);
+  expect(list(made, added).version).toBeGreaterThan(made1.version);
+  made.untilConverged();
+  made.assertHealthy();
+});
 
 test('only an authenticated superuser, or its session, can change the membership', () => {
   const { testCluster: made, follower } = cluster();
@@ -615,7 +612,9 @@ test('a moved voter is reached at its new address and keeps its vote', () => {
 
 test('S29 rejects moving a voter if the other voters are not a quorum', () => {
   const two = cluster(2);
-  expect(codeOf(two.testCluster, requestChange(two.leader, { joining: [address(two.follower.id, 'elsewhere')] }))).toBe(ErrorCode.NEWCONFIGNOQUORUM);
+  expect(codeOf(two.testCluster, requestChange(two.leader, { joining: [address(two.follower.id, 'elsewhere')] }))).toBe(
+    ErrorCode.NEWCONFIGNOQUORUM,
+  );
   expect(list(two.testCluster, two.leader).version).toBe(0);
   const sole = cluster(1);
   expect(awaitSuccess(sole.testCluster, requestChange(sole.leader, { joining: [address(1, 'elsewhere')] })).members).toMatchObject([

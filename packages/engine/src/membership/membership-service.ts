@@ -230,7 +230,10 @@ export class MembershipService {
       this.host.defer(() => {
         if (this.wasRemoved) this.host.onRemoved();
       });
-      log('warn', 'this replica was removed from the cluster and can be stopped; it can be added again with its current or an empty data directory');
+      log(
+        'warn',
+        'this replica was removed from the cluster and can be stopped; it can be added again with its current or an empty data directory',
+      );
     }
     this.requests.onRemoved(config, version);
     this.failIfLeaderless();
@@ -295,7 +298,8 @@ export class MembershipService {
     const nowMs = this.host.nowMs();
     if (!this.host.isReadyLeader() || nowMs - this.lastAnnouncedMs < ANNOUNCE_INTERVAL_MS) return;
     this.lastAnnouncedMs = nowMs;
-    for (const { id } of raft.config.members) if (id !== replica && !raft.isPeerActive(id)) transport.send(id, 'control', this.encodeAnnouncement(id));
+    for (const { id } of raft.config.members)
+      if (id !== replica && !raft.isPeerActive(id)) transport.send(id, 'control', this.encodeAnnouncement(id));
   }
 
   /** Encodes the newest committed configuration as a probe reply for replica `to`. */

@@ -58,7 +58,10 @@ test('removes two of five voters at once, including the leader that receives the
 
 test('S29 an observer serves clients and is promoted only on request, not after a move or a wipe', () => {
   const { testCluster: made, follower } = cluster();
-  expect(awaitSuccess(made, requestChange(follower, { observing: [address(4)] })).members[3]).toMatchObject({ voter: false, observer: true });
+  expect(awaitSuccess(made, requestChange(follower, { observing: [address(4)] })).members[3]).toMatchObject({
+    voter: false,
+    observer: true,
+  });
   const [observer] = come(made, 1);
   made.clock.until(() => observer?.engine?.status().ready === true);
   const client = new TestClient(made).open(4);

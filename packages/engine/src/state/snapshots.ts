@@ -281,7 +281,8 @@ export class Snapshots {
       arrived.delete(added);
       const opened = raw === null ? null : openChunk(raw, stored.meta.index, added);
       if (opened === null || !opened.ok || opened.digest !== stored.digest) {
-        const reason = opened === null ? `chunk ${added} is missing` : opened.ok ? `chunk ${added} belongs to a different snapshot` : opened.reason;
+        const reason =
+          opened === null ? `chunk ${added} is missing` : opened.ok ? `chunk ${added} belongs to a different snapshot` : opened.reason;
         end(null, null, corrupted(reason));
         return;
       }
@@ -294,7 +295,11 @@ export class Snapshots {
         do next = loader.addPart(payload, next, LOADED_BYTES);
         while (next < payload.length && this.clock.nowMs() - beganMs < LOADING_MS);
       } catch (flaw) {
-        end(null, null, flaw instanceof UnsupportedSnapshotFormatError ? { kind: 'otherFormat', reason: flaw.message } : corrupted(String(flaw)));
+        end(
+          null,
+          null,
+          flaw instanceof UnsupportedSnapshotFormatError ? { kind: 'otherFormat', reason: flaw.message } : corrupted(String(flaw)),
+        );
         return;
       }
       const isChunkDone = next >= payload.length;

@@ -148,7 +148,14 @@ export function* rearm<W>(
 }
 
 function emptyMissed(): MissedChanges {
-  return { first: new Map(), last: new Map(), lastBelow: new Map(), replayedOwn: new Set(), replayedBelow: new Set(), accessChanged: false };
+  return {
+    first: new Map(),
+    last: new Map(),
+    lastBelow: new Map(),
+    replayedOwn: new Set(),
+    replayedBelow: new Set(),
+    accessChanged: false,
+  };
 }
 
 /**

@@ -118,7 +118,8 @@ export class WatchStreams {
 
   private add(call: WatchCall, sink: WatchSink, authResult: CallerResult): Stream {
     const nowMs = this.host.nowMs();
-    const wanted = (call.withData === true ? RequestedValues.data : 0) | (call.withPreviousData === true ? RequestedValues.previousData : 0);
+    const wanted =
+      (call.withData === true ? RequestedValues.data : 0) | (call.withPreviousData === true ? RequestedValues.previousData : 0);
     const stream: Stream = {
       bytes: STREAM_BYTES + textBytes(call.path) + call.startCursor.length + (call.sessionSecret?.length ?? 0),
       call,
@@ -147,8 +148,7 @@ export class WatchStreams {
     const knowsSession = sessionId === 0 || this.host.tree().session(sessionId) !== undefined;
     const cursor = call.startCursor.length === 0 ? null : decodeCursor(call.startCursor);
     if (!this.host.tree().isValidPath(call.path)) this.fail(stream, ErrorCode.BADARGUMENTS, `${call.path} is not a valid path`);
-    else if (call.startCursor.length > 0 && cursor === null)
-      this.fail(stream, ErrorCode.BADARGUMENTS, 'the cursor is not valid');
+    else if (call.startCursor.length > 0 && cursor === null) this.fail(stream, ErrorCode.BADARGUMENTS, 'the cursor is not valid');
     else {
       const wantedZxid = zxidWanted(call);
       // Without a zxid or cursor, the session may have seen newer state on another replica (P4).

@@ -26,4 +26,3 @@ export function textBytes(text: string): Uint8Array {
 export function bodyText(block: Block): string {
   return String.fromCharCode(...block.bytes.subarray(16));
 }
-

@@ -24,7 +24,8 @@ export class MemoryJournalFile implements JournalFile {
   }
 
   write(pages: Uint8Array, offset: number, done: (error: Error | null) => void): void {
-    if (offset % JOURNAL_PAGE_BYTES !== 0 || pages.length % JOURNAL_PAGE_BYTES !== 0) throw new Error('journal writes must be page-aligned');
+    if (offset % JOURNAL_PAGE_BYTES !== 0 || pages.length % JOURNAL_PAGE_BYTES !== 0)
+      throw new Error('journal writes must be page-aligned');
     if (offset + pages.length > this.byteLength) throw new Error('write extends past the end of the journal');
     if (this.inFlight !== null) throw new Error('a journal write is already in flight');
     this.inFlight = { pages, offset };

@@ -228,7 +228,7 @@ describe('ACLs', () => {
     expect(driver.entry(0, encoded).code).toBe(ErrorCode.INVALIDACL);
   });
 
-  it("auth expands to the distinct authenticated identities of the session and the call", () => {
+  it('auth expands to the distinct authenticated identities of the session and the call', () => {
     const driver = new TreeDriver();
     const sessionId = driver.open(1, 10_000, ['ip:10.0.0.1', CERTIFICATE]);
     driver.authenticate(sessionId, BOB);

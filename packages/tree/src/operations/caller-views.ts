@@ -42,7 +42,8 @@ export class CallerViews implements CallersApi {
     }
     const bits = grants.at(this.pathBytes, 0, this.pathLength);
     if ((bits & Permission.read) === 0) return (bits & SubtreeFlag.readableBelow) === 0 ? Visibility.none : Visibility.name;
-    const hidesChildren = (bits & SubtreeFlag.hiddenBelow) !== 0 && grants.exceptionsBelow(this.pathBytes, 0, this.pathLength, false).length > 0;
+    const hidesChildren =
+      (bits & SubtreeFlag.hiddenBelow) !== 0 && grants.exceptionsBelow(this.pathBytes, 0, this.pathLength, false).length > 0;
     return hidesChildren ? Visibility.someChildren : Visibility.whole;
   }
 

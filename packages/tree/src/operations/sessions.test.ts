@@ -114,27 +114,33 @@ describe('exactly-once writes', () => {
     expect(driver.tree.session(sessionId)?.lastSequence).toBe(0);
   });
 
-  it.each([false, true])('S60 a write sent through the old replica and then the new one is applied once (snapshot in between: %s)', (between) => {
-    let driver = new TreeDriver();
-    const sessionId = driver.open();
-    const old = driver.create('/s', { sequential: true }, { sessionId, generation: 1, sequence: 1 });
-    driver.attach(sessionId);
-    if (between) driver = new TreeDriver(loadSnapshot(driver.tree.beginSnapshot()));
-    const again = driver.create('/s', { sequential: true }, { sessionId, generation: 2, sequence: 1 });
-    expect(again).toMatchObject({ repeated: true, bytes: old.bytes });
-    expect(driver.tree.znodeCount).toBe(5);
-  });
+  it.each([false, true])(
+    'S60 a write sent through the old replica and then the new one is applied once (snapshot in between: %s)',
+    (between) => {
+      let driver = new TreeDriver();
+      const sessionId = driver.open();
+      const old = driver.create('/s', { sequential: true }, { sessionId, generation: 1, sequence: 1 });
+      driver.attach(sessionId);
+      if (between) driver = new TreeDriver(loadSnapshot(driver.tree.beginSnapshot()));
+      const again = driver.create('/s', { sequential: true }, { sessionId, generation: 2, sequence: 1 });
+      expect(again).toMatchObject({ repeated: true, bytes: old.bytes });
+      expect(driver.tree.znodeCount).toBe(5);
+    },
+  );
 
-  it.each([false, true])('S60 a write sent through the new replica and then the old one is applied once (snapshot in between: %s)', (between) => {
-    let driver = new TreeDriver();
-    const sessionId = driver.open();
-    driver.attach(sessionId);
-    const first = driver.create('/s', { sequential: true }, { sessionId, generation: 2, sequence: 1 });
-    if (between) driver = new TreeDriver(loadSnapshot(driver.tree.beginSnapshot()));
-    expect(driver.create('/s', { sequential: true }, { sessionId, generation: 1, sequence: 1 }).code).toBe(ErrorCode.SESSIONMOVED);
-    expect(driver.create('/s', { sequential: true }, { sessionId, generation: 2, sequence: 1 }).bytes).toEqual(first.bytes);
-    expect(driver.tree.znodeCount).toBe(5);
-  });
+  it.each([false, true])(
+    'S60 a write sent through the new replica and then the old one is applied once (snapshot in between: %s)',
+    (between) => {
+      let driver = new TreeDriver();
+      const sessionId = driver.open();
+      driver.attach(sessionId);
+      const first = driver.create('/s', { sequential: true }, { sessionId, generation: 2, sequence: 1 });
+      if (between) driver = new TreeDriver(loadSnapshot(driver.tree.beginSnapshot()));
+      expect(driver.create('/s', { sequential: true }, { sessionId, generation: 1, sequence: 1 }).code).toBe(ErrorCode.SESSIONMOVED);
+      expect(driver.create('/s', { sequential: true }, { sessionId, generation: 2, sequence: 1 }).bytes).toEqual(first.bytes);
+      expect(driver.tree.znodeCount).toBe(5);
+    },
+  );
 
   it.each([
     [1, 0, 3],

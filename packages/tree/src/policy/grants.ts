@@ -47,7 +47,8 @@ export class Grants {
       const own = bits[pathIndex] ?? 0;
       const parent = places[pathIndex]?.parent ?? 0;
       const marks =
-        (own & Right.read ? SubtreeFlag.readableBelow : SubtreeFlag.hiddenBelow) | ((denied[pathIndex] ?? 0) & (Right.read | Right.delete) ? SubtreeFlag.protectedBelow : 0);
+        (own & Right.read ? SubtreeFlag.readableBelow : SubtreeFlag.hiddenBelow) |
+        ((denied[pathIndex] ?? 0) & (Right.read | Right.delete) ? SubtreeFlag.protectedBelow : 0);
       bits[parent] = (bits[parent] ?? 0) | marks | (own & ~Right.all);
     }
     this.bits = bits;

@@ -18,7 +18,10 @@ const CACHE_KEY_LENGTH_MAX = 1024 * 1024;
 /** Resolves identities to principals under one policy, or none. The caches are discarded with that policy. */
 export class Principals {
   /** Cache keyed by array identity. Sessions and streams reuse their identity arrays, so a lookup need not read them. */
-  private readonly byList = new WeakMap<readonly string[], { readonly session: readonly string[]; readonly principal: ResolvedPrincipal }>();
+  private readonly byList = new WeakMap<
+    readonly string[],
+    { readonly session: readonly string[]; readonly principal: ResolvedPrincipal }
+  >();
   private readonly byText = new Map<string, ResolvedPrincipal>();
   private keyLength = 0;
   private lastSession = NO_IDENTITIES;
@@ -75,7 +78,8 @@ function principalOf(credentials: readonly string[], policy: Policy | null): Res
     if (!isLogin(credential)) {
       identities.add(credential);
       // Any password produces a digest, so a digest authenticates the caller only if the policy gives it a role or a grant.
-      if (/^(x509|spiffe|super):/.test(credential) || (credential.startsWith('digest:') && policy?.admits(credential) === true)) isAnonymous = false;
+      if (/^(x509|spiffe|super):/.test(credential) || (credential.startsWith('digest:') && policy?.admits(credential) === true))
+        isAnonymous = false;
       continue;
     }
     const login = decodeLogin(credential);

@@ -34,7 +34,9 @@ export function isKnownFormat(format: number): boolean {
  */
 export class UnsupportedSnapshotFormatError extends Error {
   constructor(readonly format: number) {
-    super(`the snapshot has format ${format}, but this version of Grove reads only formats ${SnapshotFormat.first} to ${SnapshotFormat.clockOffset}`);
+    super(
+      `the snapshot has format ${format}, but this version of Grove reads only formats ${SnapshotFormat.first} to ${SnapshotFormat.clockOffset}`,
+    );
   }
 }
 

@@ -171,34 +171,31 @@ describe('snapshots', () => {
     expect(loader.finish(zxid, digest).recomputeDigest()).toBe(digest);
   });
 
-  it.each([1, 2, 3, 4, 5, 6])(
-    'S50 load with records in any order within a chunk, with correct descendant counts: order %d',
-    (seed) => {
-      const options = { ...TEST_LIMITS, historyMaxBytes: 0 };
-      const driver = new TreeDriver(new Tree(options));
-      for (const path of ['/a', '/a/b', '/a/b/c', '/a-', '/a/bc']) {
-        driver.create(path, { data: utf8Bytes(path) });
-        for (let n = 0; n < 5; n += 1) driver.create(`${path}/${n}`, { data: new Uint8Array(n) });
-      }
-      const { chunks, zxid, digest } = takeAll(driver.tree, 1);
-      const [header = new Uint8Array(0), ...records] = chunks;
-      const end = records.pop() ?? new Uint8Array(0);
-      let random = seed;
-      for (let last = records.length - 1; last > 0; last -= 1) {
-        random = (Math.imul(random, 1_103_515_245) + 12_345) >>> 0;
-        const other = (random >>> 8) % (last + 1);
-        [records[last], records[other]] = [records[other] ?? end, records[last] ?? end];
-      }
-      const loader = new SnapshotLoader(options);
-      loader.add(header);
-      loader.add(Uint8Array.from(Buffer.concat(records)));
-      loader.add(end);
-      const loaded = new TreeDriver(loader.finish(zxid, digest));
-      expect(loaded.tree.recomputeDigest()).toBe(digest);
-      loaded.create('/a/b/c/d');
-      expect(loaded.tree.recomputeDigest()).toBe(loaded.tree.digest());
-    },
-  );
+  it.each([1, 2, 3, 4, 5, 6])('S50 load with records in any order within a chunk, with correct descendant counts: order %d', (seed) => {
+    const options = { ...TEST_LIMITS, historyMaxBytes: 0 };
+    const driver = new TreeDriver(new Tree(options));
+    for (const path of ['/a', '/a/b', '/a/b/c', '/a-', '/a/bc']) {
+      driver.create(path, { data: utf8Bytes(path) });
+      for (let n = 0; n < 5; n += 1) driver.create(`${path}/${n}`, { data: new Uint8Array(n) });
+    }
+    const { chunks, zxid, digest } = takeAll(driver.tree, 1);
+    const [header = new Uint8Array(0), ...records] = chunks;
+    const end = records.pop() ?? new Uint8Array(0);
+    let random = seed;
+    for (let last = records.length - 1; last > 0; last -= 1) {
+      random = (Math.imul(random, 1_103_515_245) + 12_345) >>> 0;
+      const other = (random >>> 8) % (last + 1);
+      [records[last], records[other]] = [records[other] ?? end, records[last] ?? end];
+    }
+    const loader = new SnapshotLoader(options);
+    loader.add(header);
+    loader.add(Uint8Array.from(Buffer.concat(records)));
+    loader.add(end);
+    const loaded = new TreeDriver(loader.finish(zxid, digest));
+    expect(loaded.tree.recomputeDigest()).toBe(digest);
+    loaded.create('/a/b/c/d');
+    expect(loaded.tree.recomputeDigest()).toBe(loaded.tree.digest());
+  });
 
   it('report their copy-on-write bytes, and free them on release', () => {
     const driver = populated();

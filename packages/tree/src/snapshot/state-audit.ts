@@ -72,7 +72,9 @@ function auditZnodes(state: TreeState, sum: DigestSum, hasher: ItemHasher): numb
       throw new Error(`found ${descendants} descendants of ${path}, but the stored count is ${record[Field.descendants]}`);
     }
     if (dataBelow !== columns.getNumber(row, NumberField.dataBelow)) {
-      throw new Error(`found ${dataBelow} bytes of data below ${path}, but the stored count is ${columns.getNumber(row, NumberField.dataBelow)}`);
+      throw new Error(
+        `found ${dataBelow} bytes of data below ${path}, but the stored count is ${columns.getNumber(row, NumberField.dataBelow)}`,
+      );
     }
     record[Field.pathHash] = scan.hash;
     record[Field.pathHashSecond] = scan.hashSecond;

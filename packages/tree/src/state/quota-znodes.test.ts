@@ -101,7 +101,7 @@ describe('quota znodes', () => {
     audit(driver);
   });
 
-  it("restore client-written stats data if the multi that created the limits fails after a read", () => {
+  it('restore client-written stats data if the multi that created the limits fails after a read', () => {
     const driver = populatedTree();
     driver.write(withParents(STATS, 'my own'));
     const failed = multi(create(LIMITS, hard(9)), { type: 'getData', path: STATS }, remove('/none'));

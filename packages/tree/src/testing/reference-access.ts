@@ -44,7 +44,8 @@ export function grants(acl: ReferenceAcl, right: number, caller: ReferenceCaller
   if (own.some((identity) => identity === 'super' || identity.startsWith('super:'))) return true;
   return acl.some(
     (entry) =>
-      (entry.rights & right) !== 0 && (entry.identity === 'world:anyone' || own.some((identity) => identityMatches(entry.identity, identity))),
+      (entry.rights & right) !== 0 &&
+      (entry.identity === 'world:anyone' || own.some((identity) => identityMatches(entry.identity, identity))),
   );
 }
 

@@ -223,4 +223,3 @@ export function loadSnapshot(cursor: SnapshotCursor, first: readonly Uint8Array[
   }
   return loader.finish(cursor.zxid, cursor.digest);
 }
-

@@ -64,7 +64,8 @@ export class ByteWriter {
     const bytes = this.buffer.slice(0, this.position);
     // There can be one writer per client, so oversized buffers must shrink. They shrink only after a delay, because large and small batches
     // often alternate.
-    this.underusedCount = this.buffer.length > this.capacity && this.position * SHRINK_BELOW < this.buffer.length ? this.underusedCount + 1 : 0;
+    this.underusedCount =
+      this.buffer.length > this.capacity && this.position * SHRINK_BELOW < this.buffer.length ? this.underusedCount + 1 : 0;
     if (this.underusedCount === SHRINK_AFTER) {
       this.buffer = new Uint8Array(this.capacity);
       this.underusedCount = 0;

@@ -3,7 +3,6 @@ import type { Acl, Identity, Operation, OperationResult, ReadPart, ReadPartSucce
 
 const kinds = ['persistent', 'ephemeral', 'container', 'ttl'] as const;
 
-
 /** Generates one of each operation and result, using boundary values for their fields. */
 export function randomValues(seed: number) {
   const random = seededRandom(seed);

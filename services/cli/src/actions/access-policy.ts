@@ -43,7 +43,10 @@ export async function initAccess(
       initFailures,
     );
   await (name.includes(':') ? create() : withPassword(context, name, options, create));
-  if (isOpen) context.terminal.note('The tree is still open to all clients. Grant the permissions that your clients need, then run `grove access close`.');
+  if (isOpen)
+    context.terminal.note(
+      'The tree is still open to all clients. Grant the permissions that your clients need, then run `grove access close`.',
+    );
 }
 
 export async function showPolicy(context: Context): Promise<void> {
@@ -82,7 +85,8 @@ export async function applyPolicy(context: Context, file: string): Promise<void>
     absent = listed.filter((name) => !users.some((user) => user.name === name));
     return { ...given, users };
   });
-  if (absent.length > 0) context.terminal.note(`"users" in the file is ignored; add these users with \`grove access user add\`: ${absent.join(', ')}`);
+  if (absent.length > 0)
+    context.terminal.note(`"users" in the file is ignored; add these users with \`grove access user add\`: ${absent.join(', ')}`);
 }
 
 /** A policy file may list users, as `grove access show --json` does, but applying it never changes them. */
@@ -102,6 +106,7 @@ export function setAnonymous(context: Context, served: 'on' | 'off'): Promise<vo
 }
 
 export async function removePolicy(context: Context, { force }: { readonly force?: boolean }): Promise<void> {
-  if (force !== true) throw usageError('this deletes all users, roles and rules, leaving only znode ACLs in effect; add --force to confirm');
+  if (force !== true)
+    throw usageError('this deletes all users, roles and rules, leaving only znode ACLs in effect; add --force to confirm');
   await withPolicy(context, async (client) => client.delete(POLICY_PATH, { version: (await readPolicy(client)).version }));
 }

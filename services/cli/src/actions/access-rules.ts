@@ -78,7 +78,8 @@ function checkWho(who: string): void {
 function parseRights(text: string): RightName[] {
   return text.split(',').flatMap((word) => {
     const rights = rightNames.filter((right) => ['all', right].includes(word.trim().toLowerCase()));
-    if (rights.length === 0) throw usageError(`unknown permission "${word}"; expected a comma-separated list of ${rightNames.join(', ')}, or all`);
+    if (rights.length === 0)
+      throw usageError(`unknown permission "${word}"; expected a comma-separated list of ${rightNames.join(', ')}, or all`);
     return rights;
   });
 }

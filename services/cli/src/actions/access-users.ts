@@ -23,7 +23,8 @@ export async function withPassword(
   if (file !== undefined) {
     const bytes = file === '-' ? await terminal.readStdin() : bytesOfFile('--password-file', file);
     const password = textOfFile(bytes, `--password-file: ${file}`).trim();
-    if (password === '' || /[\r\n]/.test(password)) throw usageError(`--password-file: ${file} must contain only the password, on one line`);
+    if (password === '' || /[\r\n]/.test(password))
+      throw usageError(`--password-file: ${file} must contain only the password, on one line`);
     return store(password);
   }
   const password = randomBytes(16).toString('hex');

@@ -17,7 +17,12 @@ import { walkTree } from '../client/walk-tree';
 const FILES_AT_A_TIME = 64;
 
 /** Writes a subtree as directories and files. The inverse of `importDirectory`. */
-export async function exportDirectory(context: Context, path: string, folder: string, options: { readonly force?: boolean }): Promise<void> {
+export async function exportDirectory(
+  context: Context,
+  path: string,
+  folder: string,
+  options: { readonly force?: boolean },
+): Promise<void> {
   checkPath(path);
   const { terminal } = context;
   await checkDirectory(folder, options.force === true);
@@ -58,7 +63,8 @@ async function checkDirectory(folder: string, isForced: boolean): Promise<void> 
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return;
     throw new CliError(`${folder} is not a writable directory`);
   }
-  if (names.length > 0 && !isForced) throw new CliError(`${folder} is not empty; choose another directory, or use --force to write into it`);
+  if (names.length > 0 && !isForced)
+    throw new CliError(`${folder} is not empty; choose another directory, or use --force to write into it`);
 }
 
 /** A znode with data and its output file. Both paths are relative. */

@@ -22,7 +22,12 @@ const NO_DATA = new Uint8Array(0);
  * Creates a znode for every file and subdirectory. All writes use one session, which resends unanswered requests after a failover, so each
  * write is applied exactly once.
  */
-export async function importDirectory(context: Context, folder: string, path: string, options: { readonly force?: boolean }): Promise<void> {
+export async function importDirectory(
+  context: Context,
+  folder: string,
+  path: string,
+  options: { readonly force?: boolean },
+): Promise<void> {
   checkPath(path);
   const { terminal } = context;
   const found = await stat(folder).catch(() => null);

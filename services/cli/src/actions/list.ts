@@ -26,7 +26,9 @@ const LINES_AT_A_TIME = 1_000;
 export async function list(context: Context, path: string, options: ListCommandOptions): Promise<void> {
   checkPath(path);
   await withClient(context, (client) =>
-    options.recursive === true ? listRecursively(context, client, path, options.long === true) : listChildren(context, client, path, options),
+    options.recursive === true
+      ? listRecursively(context, client, path, options.long === true)
+      : listChildren(context, client, path, options),
   );
 }
 

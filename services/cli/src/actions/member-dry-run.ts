@@ -31,19 +31,28 @@ export function printDryRun({ terminal, output }: Context, membership: Membershi
   return isSafe ? 0 : 1;
 }
 
-function describeDryRun(members: readonly ClusterMember[], { code, message, members: states }: DryRun): { lines: string[]; isSafe: boolean } {
+function describeDryRun(
+  members: readonly ClusterMember[],
+  { code, message, members: states }: DryRun,
+): { lines: string[]; isSafe: boolean } {
   if (code !== 0) return { lines: [`the change would be rejected: ${errorName(code)}: ${message}`], isSafe: false };
   const voters = members.filter(({ voter }) => voter);
   const answering = voters.filter(({ replica }) => states.some((state) => state.replica === replica && state.heard)).length;
   const spare = answering - majorityOf(voters);
   const lines = [`the change would be accepted: ${voters.length} voters, a quorum of ${majorityOf(voters)}, and ${answering} up`];
-  lines.push(spare > 0 ? `the cluster could tolerate ${spare} more failure${spare === 1 ? '' : 's'}` : 'WARNING: the cluster could not tolerate another failure');
+  lines.push(
+    spare > 0
+      ? `the cluster could tolerate ${spare} more failure${spare === 1 ? '' : 's'}`
+      : 'WARNING: the cluster could not tolerate another failure',
+  );
   const learners = members.filter(({ voter, observer }) => !voter && observer !== true);
   if (learners.length === 0) return { lines, isSafe: true };
   const later = members.filter(({ observer, replaced }) => observer !== true && replaced !== true);
   const leaving = members.filter(({ replaced }) => replaced === true);
   const also = leaving.length === 0 ? '' : `, replacing replica ${numbers(leaving)}`;
-  lines.push(`replica ${numbers(learners)} would become a voter after catching up${also}: ${later.length} voters, a quorum of ${majorityOf(later)}`);
+  lines.push(
+    `replica ${numbers(learners)} would become a voter after catching up${also}: ${later.length} voters, a quorum of ${majorityOf(later)}`,
+  );
   return { lines, isSafe: true };
 }
 

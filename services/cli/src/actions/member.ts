@@ -36,7 +36,8 @@ export async function addMembers(context: Context, texts: readonly string[], opt
   const exitCode = await applyEdit(context, options, ({ members }) => {
     const joining = texts.map(parseMember);
     const present = joining.find(({ replica }) => members.some((member) => member.replica === replica));
-    if (present !== undefined) throw usageError(`replica ${present.replica} is already a member (to change its address, use grove member move)`);
+    if (present !== undefined)
+      throw usageError(`replica ${present.replica} is already a member (to change its address, use grove member move)`);
     if (observer) return { ...EMPTY_EDIT, observing: joining };
     return { ...EMPTY_EDIT, joining, ...(replace.length === 0 ? {} : { replacing: replace.map(parseNumber) }) };
   });
@@ -76,7 +77,8 @@ export function demoteMembers(context: Context, texts: readonly string[], option
 
 /** Raises the feature level. The operation is irreversible and idempotent. */
 export async function raiseLevel(context: Context, level: string | undefined, { dryRun = false }: MemberOptions): Promise<number> {
-  if (level !== undefined && !/^[1-9][0-9]{0,8}$/.test(level)) throw usageError(`invalid feature level "${level}"; expected a positive integer`);
+  if (level !== undefined && !/^[1-9][0-9]{0,8}$/.test(level))
+    throw usageError(`invalid feature level "${level}"; expected a positive integer`);
   const change = { version: null, ...EMPTY_EDIT, members: null, featureLevel: level === undefined ? -1 : Number(level), dryRun };
   return printResult(context, await changeMembers(context.endpoints, change, optionsOf(context)));
 }

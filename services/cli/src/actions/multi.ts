@@ -56,7 +56,8 @@ type CreateFields = Pick<Extract<MultiPart, { readonly type: 'create' }>, 'kind'
 function createFields(part: Readonly<Record<string, unknown>>, number: number): CreateFields {
   const { ttlMs, acl } = part;
   if (ttlMs !== undefined && !Number.isSafeInteger(ttlMs)) throw usageError(`part ${number}: "ttlMs" must be an integer`);
-  if (acl !== undefined && typeof acl !== 'string') throw usageError(`part ${number}: "acl" must be a string of the form SCHEME:ID:RIGHTS,...`);
+  if (acl !== undefined && typeof acl !== 'string')
+    throw usageError(`part ${number}: "acl" must be a string of the form SCHEME:ID:RIGHTS,...`);
   const kinds = [
     part['ephemeral'] === true && 'ephemeral',
     part['container'] === true && 'container',

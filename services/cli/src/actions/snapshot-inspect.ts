@@ -29,7 +29,12 @@ export async function verifyBackup(context: Context, file: string): Promise<void
   else context.terminal.out(`${file} is intact: all checksums match, and its ${znodes} znodes have the expected digest ${digest}\n`);
 }
 
-export async function inspectBackup(context: Context, file: string, path: string | undefined, options: InspectCommandOptions): Promise<void> {
+export async function inspectBackup(
+  context: Context,
+  file: string,
+  path: string | undefined,
+  options: InspectCommandOptions,
+): Promise<void> {
   if (path === undefined && options.data === true) throw usageError('--data requires a path');
   if (path !== undefined) checkPath(path);
   const { backup, state } = await loadBackup(context.terminal, file);

@@ -38,9 +38,9 @@ export async function restoreBackup(
   const { state } = await loadBackup(terminal, file);
   const asOf = new Date(state.header.timeMs).toISOString();
   const kind = state.stat(path)?.kind;
-  if (kind === undefined) throw new CliError(`${path} is not in ${file} (state as of ${asOf}); list its contents with grove snapshot inspect ${file}`);
-  if (kind === 'ephemeral')
-    throw new CliError(`${path} is ephemeral in ${file} and cannot be restored; its client must recreate it`);
+  if (kind === undefined)
+    throw new CliError(`${path} is not in ${file} (state as of ${asOf}); list its contents with grove snapshot inspect ${file}`);
+  if (kind === 'ephemeral') throw new CliError(`${path} is ephemeral in ${file} and cannot be restored; its client must recreate it`);
 
   const restoration = { state, path, target, mode };
   let done = 0;
@@ -51,7 +51,9 @@ export async function restoreBackup(
       const all = planned.missing.length + planned.different.length;
       if (context.output === 'table') terminal.note(describePlan(planned, path, target, asOf));
       for (const each of planned.occupied) {
-        terminal.note(`${each} is skipped because an ephemeral znode exists at that path. Run the command again after that znode is deleted`);
+        terminal.note(
+          `${each} is skipped because an ephemeral znode exists at that path. Run the command again after that znode is deleted`,
+        );
       }
       if (options.dryRun === true) return planned;
       const progress = new Progress(terminal, 'restored', { total: all });
@@ -72,7 +74,9 @@ export async function restoreBackup(
     else terminal.out(`restored ${target}\n`);
   } catch (error) {
     if (done > 0)
-      terminal.note(`restored ${done} znodes so far; to resume, run the same command with --missing-only${mode === 'force' ? ' or --force' : ''}`);
+      terminal.note(
+        `restored ${done} znodes so far; to resume, run the same command with --missing-only${mode === 'force' ? ' or --force' : ''}`,
+      );
     throw error;
   }
 }

@@ -42,7 +42,8 @@ interface Destination {
 
 export async function saveBackup(context: Context, file: string | undefined, options: SaveCommandOptions): Promise<void> {
   const { dir, keep, force } = options;
-  if ((file === undefined) === (dir === undefined)) throw usageError('specify either a file (grove snapshot save FILE) or a directory with --dir');
+  if ((file === undefined) === (dir === undefined))
+    throw usageError('specify either a file (grove snapshot save FILE) or a directory with --dir');
   if (keep !== undefined && dir === undefined) throw usageError('--keep requires --dir');
   const { terminal } = context;
   const { backupName, keepNewest } = await backupPackage();

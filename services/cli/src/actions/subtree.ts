@@ -40,7 +40,8 @@ async function deleteSubtree(client: GroveClient, path: string, progress: Progre
       const { stat } = await client.getChildren(path).catch(() => ({ stat: null }));
       // A leaf cannot be too large, so the path itself is not deletable.
       if (stat?.numChildren === 0) throw error;
-      if (round === DELETE_ROUNDS) throw new CliError(`${path}: other clients keep creating znodes in this subtree; everything else was deleted`);
+      if (round === DELETE_ROUNDS)
+        throw new CliError(`${path}: other clients keep creating znodes in this subtree; everything else was deleted`);
     }
     progress.total ??= await client.getAllChildrenNumber(path).then(
       ({ count }) => count + 1,

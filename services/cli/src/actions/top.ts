@@ -52,7 +52,9 @@ async function collectTraffic(context: Context): Promise<{
     }),
   );
   if (reports.length === 0)
-    throw new CliError(`could not get traffic statistics from any replica: ${missing.map(({ endpoint, reason }) => `${endpoint} (${reason})`).join(', ')}`);
+    throw new CliError(
+      `could not get traffic statistics from any replica: ${missing.map(({ endpoint, reason }) => `${endpoint} (${reason})`).join(', ')}`,
+    );
   return { reports, missing };
 }
 

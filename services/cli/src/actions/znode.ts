@@ -42,7 +42,9 @@ export async function set(
 ): Promise<void> {
   checkPath(path);
   if (argument === undefined && options.file === undefined && context.terminal.hasInput === true) {
-    throw usageError(`no data was given, but standard input is a pipe or a file; pass "-" to read the data from it, or '' to set empty data`);
+    throw usageError(
+      `no data was given, but standard input is a pipe or a file; pass "-" to read the data from it, or '' to set empty data`,
+    );
   }
   const data = await dataFrom(context, argument, options.file);
   const { stat, zxid } = await withClient(context, (client) => client.setData(path, data, versionOption(options.version)));

@@ -33,7 +33,8 @@ export async function openBackupStream(terminal: Terminal, file: string, signal:
   if (found === null || found.isFile()) return null;
   if (found.isDirectory()) throw usageError(`${file} is a directory; to save into it, use grove snapshot save --dir ${file}`);
   if (found.isFIFO()) return openFifo(terminal, file, signal);
-  if (!found.isCharacterDevice()) throw usageError(`${file} is a block device or a socket; specify a file, a FIFO, or - for standard output`);
+  if (!found.isCharacterDevice())
+    throw usageError(`${file} is a block device or a socket; specify a file, a FIFO, or - for standard output`);
   const handle = await openFile(file, constants.O_WRONLY | constants.O_NOCTTY);
   if (!isatty(handle.fd)) return { write: (piece) => handle.writeFile(piece), close: () => handle.close() };
   await handle.close();

@@ -142,12 +142,17 @@ function counterRaisingParts(restoration: RestoreRequest, path: string, serverPa
 /** Returns false if another client has created the znode. */
 async function createOne(client: GroveClient, restoration: RestoreRequest, path: string, serverPartsMax: number): Promise<boolean> {
   try {
-    await retryThrottled(() => client.multi([createPart(restoration, path), ...counterRaisingParts(restoration, path, serverPartsMax)]), client);
+    await retryThrottled(
+      () => client.multi([createPart(restoration, path), ...counterRaisingParts(restoration, path, serverPartsMax)]),
+      client,
+    );
     return true;
   } catch (error) {
     if (error instanceof GroveError && error.code === ErrorCode.NODEEXISTS) return false;
     if (!isChangedMeanwhile(error)) throw error;
-    throw new CliError(`the parent of ${targetOf(restoration, path)} was deleted during the restore; run the command again with --missing-only`);
+    throw new CliError(
+      `the parent of ${targetOf(restoration, path)} was deleted during the restore; run the command again with --missing-only`,
+    );
   }
 }
 

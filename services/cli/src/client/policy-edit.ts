@@ -4,7 +4,10 @@ import { CliError } from '../errors/cli-error';
 
 const explanations: ReadonlyMap<number, string> = new Map([
   [ErrorCode.NONODE, 'this cluster has no access policy; create one with `grove access init`'],
-  [ErrorCode.NOAUTH, 'only administrators can view or change the access policy; authenticate with --auth password:USER:PASSWORD or GROVE_AUTH'],
+  [
+    ErrorCode.NOAUTH,
+    'only administrators can view or change the access policy; authenticate with --auth password:USER:PASSWORD or GROVE_AUTH',
+  ],
   [ErrorCode.DATATOOLARGE, 'the policy would exceed the znode size limit (1 MiB by default); use roles and groups to shorten it'],
 ]);
 

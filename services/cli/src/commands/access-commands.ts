@@ -49,10 +49,7 @@ The file uses the format that "grove access show --json" prints. Users are not c
    "roles": [{"name": "admin", "members": ["user:alice"]}],
    "rules": [{"path": "/config", "who": "auth:", "allow": ["read"]}]}`;
 
-const passwordFile = [
-  '--password-file <file>',
-  'read the password from a file, or - for stdin (default: generate and print one)',
-] as const;
+const passwordFile = ['--password-file <file>', 'read the password from a file, or - for stdin (default: generate and print one)'] as const;
 const SASL = 'also allow SASL DIGEST-MD5 on the ZooKeeper port; stores an additional, weaker password hash';
 
 export function addAccessCommands(parent: Command, toAction: ToAction): void {
@@ -62,13 +59,21 @@ export function addAccessCommands(parent: Command, toAction: ToAction): void {
     .addHelpText('after', accessHelp);
   const add = (to: Command, form: string, description: string, work: Handler): Command =>
     to.command(form).description(description).action(toAction(work));
-  add(access, 'init [administrator]', 'create the access policy and its first administrator: a new user (default: admin) or any WHO', initAccess)
+  add(
+    access,
+    'init [administrator]',
+    'create the access policy and its first administrator: a new user (default: admin) or any WHO',
+    initAccess,
+  )
     .option('--closed', 'deny access to everyone except the administrator')
     .option(...passwordFile)
     .addHelpText('after', initHelp);
   add(access, 'show', 'show users, roles and rules', showPolicy);
   add(access, 'grant <path> <who> <rights>', 'grant permissions on a subtree', grant).addHelpText('after', whoHelp);
-  add(access, 'deny <path> <who> [rights]', 'deny permissions (default: all) on a subtree, overriding any grant', deny).addHelpText('after', whoHelp);
+  add(access, 'deny <path> <who> [rights]', 'deny permissions (default: all) on a subtree, overriding any grant', deny).addHelpText(
+    'after',
+    whoHelp,
+  );
   add(access, 'revoke <path> <who> [rights]', 'remove granted or denied permissions (default: all) at a path', revoke);
   add(access, 'close', 'reject anonymous clients and revoke the grant to world:anyone on /', closeAccess);
   add(access, 'anonymous', 'allow or reject unauthenticated clients', setAnonymous).addArgument(
@@ -78,7 +83,10 @@ export function addAccessCommands(parent: Command, toAction: ToAction): void {
     'after',
     applyHelp,
   );
-  add(access, 'remove', 'delete the access policy and all users, leaving only znode ACLs in effect', removePolicy).option('--force', 'confirm the deletion');
+  add(access, 'remove', 'delete the access policy and all users, leaving only znode ACLs in effect', removePolicy).option(
+    '--force',
+    'confirm the deletion',
+  );
 
   const user = access.command('user').description('manage password users');
   add(user, 'add <name>', 'create a user', addUser)

@@ -100,11 +100,7 @@ export function addDiagnosisCommands(program: Command, toAction: ToAction): void
     .command('status')
     .description("show each endpoint's role, log indexes and digest; exit code 1 if any is unreachable")
     .action(toAction(status));
-  program
-    .command('check')
-    .description('check cluster health and suggest remedies')
-    .addHelpText('after', checkHelp)
-    .action(toAction(check));
+  program.command('check').description('check cluster health and suggest remedies').addHelpText('after', checkHelp).action(toAction(check));
   program
     .command('sessions [path]')
     .description('list client sessions, or only those with ephemeral znodes under a path')

@@ -30,8 +30,14 @@ const hints: ReadonlyMap<number, string> = new Map([
   [ErrorCode.NOTEMPTY, 'the znode has children; use `grove deleteall` to delete the subtree'],
   [ErrorCode.BADVERSION, 'the version does not match; `grove stat` shows the current version'],
   [ErrorCode.NOCHILDRENFOREPHEMERALS, 'the parent is ephemeral and cannot have children'],
-  [ErrorCode.BADARGUMENTS, 'a path must be absolute, without control characters or empty, "." or ".." segments; /zookeeper cannot be deleted'],
-  [ErrorCode.CONNECTIONLOSS, 'check that a replica is running at --endpoints (GROVE_ENDPOINTS), or start a local cluster with `grove start`'],
+  [
+    ErrorCode.BADARGUMENTS,
+    'a path must be absolute, without control characters or empty, "." or ".." segments; /zookeeper cannot be deleted',
+  ],
+  [
+    ErrorCode.CONNECTIONLOSS,
+    'check that a replica is running at --endpoints (GROVE_ENDPOINTS), or start a local cluster with `grove start`',
+  ],
   [ErrorCode.OUTCOMEUNKNOWN, 'the session ended while the write was in flight; check whether the write was applied before you retry'],
   [ErrorCode.SESSIONEXPIRED, 'the cluster received no heartbeat within the session timeout; try again'],
   [ErrorCode.DATATOOLARGE, "the data exceeds the server's size limit, which is 1 MiB by default"],

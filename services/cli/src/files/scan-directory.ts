@@ -68,7 +68,9 @@ export async function scanDirectory(folder: string): Promise<Scan> {
       if (text.endsWith(PATH_FILE_SUFFIX) && isAlias(text.slice(0, -PATH_FILE_SUFFIX.length))) continue;
       const problem = isAlias(text) ? null : nameProblem(name);
       if (problem !== null)
-        throw new CliError(`${JSON.stringify(join(source, text))} is not a valid znode name: ${problem}. Nothing was imported; rename it first`);
+        throw new CliError(
+          `${JSON.stringify(join(source, text))} is not a valid znode name: ${problem}. Nothing was imported; rename it first`,
+        );
       const child = join(source, text);
       const childPath = path + (isAlias(text) ? await pathOfAlias(child, text) : `/${text}`);
       let found;

@@ -39,5 +39,7 @@ export function parseAcl(text: string): Acl[] {
     if (rest === '' && whole.endsWith(',')) break;
     if (rest === '') return list;
   }
-  throw usageError(`invalid ACL "${text}"; expected SCHEME:ID:RIGHTS,... where RIGHTS is any of the letters cdrwa (for example world:anyone:r,auth::cdrwa)`);
+  throw usageError(
+    `invalid ACL "${text}"; expected SCHEME:ID:RIGHTS,... where RIGHTS is any of the letters cdrwa (for example world:anyone:r,auth::cdrwa)`,
+  );
 }

@@ -21,11 +21,7 @@ test.each<[string, Buffer, string]>([
   ['a missing colon', Buffer.from('[{"op" "create"}]'), 'parts.json is not valid JSON: line 1, column 8, in "[{\\"op\\" \\"create\\"}]"'],
   ['a duplicate key', Buffer.from('[{"version": 3,\n"\\u0076ersion": -1}]'), 'parts.json, line 2: the key "version" appears twice'],
   ['an empty file', Buffer.from('\ufeff\r\n'), 'parts.json is empty'],
-  [
-    'Latin-1 text',
-    Buffer.from('[{"path": "/\xe4"}]', 'latin1'),
-    'parts.json is not UTF-8 or UTF-16 text; save it as UTF-8',
-  ],
+  ['Latin-1 text', Buffer.from('[{"path": "/\xe4"}]', 'latin1'), 'parts.json is not UTF-8 or UTF-16 text; save it as UTF-8'],
 ])('%s: the error gives the position or a remedy', (_, bytes, message) => {
   expect(() => parseJsonFile(bytes, 'parts.json')).toThrow(message);
 });

@@ -120,7 +120,9 @@ class FollowSession {
     // Set the watch before walking the tree, so that no change is missed.
     const canFollow = await source.watch(onChange, onLost);
     if (!canFollow && !options.once) {
-      throw new CliError(`following changes requires recursive watches (ZooKeeper 3.6 or later), which this server does not support; use --once for a one-time copy`);
+      throw new CliError(
+        `following changes requires recursive watches (ZooKeeper 3.6 or later), which this server does not support; use --once for a one-time copy`,
+      );
     }
     await source.sync();
     const mirror = (this.mirror = new Mirror({
@@ -152,7 +154,9 @@ class FollowSession {
       await this.counters?.raise(pending);
       this.options.progress(this.tally, true);
     }
-    const late = new Promise<never>((_, reject) => setTimeout(() => reject(new SessionLostError('no response')), FINAL_CATCH_UP_MS).unref());
+    const late = new Promise<never>((_, reject) =>
+      setTimeout(() => reject(new SessionLostError('no response')), FINAL_CATCH_UP_MS).unref(),
+    );
     late.catch(() => undefined);
     return Promise.race([this.source === null ? late : this.catchUpChanges(this.source), late]);
   }
@@ -193,6 +197,8 @@ class FollowSession {
       await mirror.compareAll();
       if (tally.written + tally.deleted === before) return;
     }
-    this.options.note('the source changes faster than it can be compared and does not support recursive watches, so the target may be out of date');
+    this.options.note(
+      'the source changes faster than it can be compared and does not support recursive watches, so the target may be out of date',
+    );
   }
 }

@@ -134,7 +134,11 @@ export class GroveSide implements MirrorSide {
           const path = relativePath(this.root, absolute);
           if (path !== null && !this.isReserved(path)) onChange(path);
         },
-        { recursive: true, types: ['created', 'deleted', 'dataChanged'], onLost: (error) => this.onLost(new SessionLostError(error.message)) },
+        {
+          recursive: true,
+          types: ['created', 'deleted', 'dataChanged'],
+          onLost: (error) => this.onLost(new SessionLostError(error.message)),
+        },
       );
       return true;
     } catch (error) {

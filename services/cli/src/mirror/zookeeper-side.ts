@@ -89,7 +89,12 @@ class ZooKeeperSide implements MirrorSide {
     connection.onLost = (error) => this.onLost(new SessionLostError(error.message));
   }
 
-  static async start(connection: ZooKeeperConnection, root: string, options: ZooKeeperOptions, servers: EnsembleState): Promise<ZooKeeperSide> {
+  static async start(
+    connection: ZooKeeperConnection,
+    root: string,
+    options: ZooKeeperOptions,
+    servers: EnsembleState,
+  ): Promise<ZooKeeperSide> {
     for (const { scheme, credential } of options.auth) {
       const { error } = await connection.request({ type: 'auth', scheme, proof: Buffer.from(credential) });
       if (error === 0) continue;
@@ -244,7 +249,8 @@ class ZooKeeperSide implements MirrorSide {
   }
 
   private failure(operation: string, error: number, path: string): Error {
-    if (error === ErrorCode.CONNECTIONLOSS || error === ErrorCode.SESSIONEXPIRED) return new SessionLostError(`ZooKeeper ended the session`);
+    if (error === ErrorCode.CONNECTIONLOSS || error === ErrorCode.SESSIONEXPIRED)
+      return new SessionLostError(`ZooKeeper ended the session`);
     const hints: Readonly<Record<number, string>> = {
       [ErrorCode.NOAUTH]: ` (permission denied; authenticate with ${this.options.authOption} digest:USER:PASSWORD)`,
       [ErrorCode.INVALIDACL]: ' (the ACL uses a scheme that this server does not support; use --acl to replace all ACLs)',

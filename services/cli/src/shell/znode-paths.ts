@@ -52,7 +52,14 @@ export class ZnodePaths implements AsyncDisposable {
 
   private connect(): Promise<GroveClient> {
     const { endpoints, auth, connection } = this.context();
-    return connect({ endpoints, auth, connectTimeoutMs: COMPLETION_TIMEOUT_MS, giveUpAfterMs: COMPLETION_TIMEOUT_MS, allowReadOnly: true, ...connection });
+    return connect({
+      endpoints,
+      auth,
+      connectTimeoutMs: COMPLETION_TIMEOUT_MS,
+      giveUpAfterMs: COMPLETION_TIMEOUT_MS,
+      allowReadOnly: true,
+      ...connection,
+    });
   }
 }
 

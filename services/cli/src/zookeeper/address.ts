@@ -22,7 +22,8 @@ function parseServer(text: string): { readonly host: string; readonly port: numb
   const [, bracketed, plain, digits] = /^(?:\[([0-9a-fA-F:.]+)\]|([^:[\]\s]+))(?::(\d{1,5}))?$/.exec(text) ?? [];
   const host = bracketed ?? plain;
   const port = Number(digits ?? DEFAULT_PORT);
-  if (host === undefined || port < 1 || port > 65_535) throw usageError(`invalid server "${text}"; expected HOST:PORT (for example 127.0.0.1:2181)`);
+  if (host === undefined || port < 1 || port > 65_535)
+    throw usageError(`invalid server "${text}"; expected HOST:PORT (for example 127.0.0.1:2181)`);
   return { host, port };
 }
 

@@ -161,7 +161,8 @@ export class ZooKeeperConnection {
       if (this.opened === null) this.handleReply();
       else this.handleConnectResponse(this.opened);
     }
-    if (this.packets.failed) this.lose(`received an invalid packet length (${this.packets.refusedLength} bytes); check that this is ZooKeeper's client port`);
+    if (this.packets.failed)
+      this.lose(`received an invalid packet length (${this.packets.refusedLength} bytes); check that this is ZooKeeper's client port`);
   }
 
   private handleConnectResponse(opened: (timeoutMs: number) => void): void {

@@ -55,8 +55,7 @@ export class IssuerKeys {
   private async load(): Promise<void> {
     try {
       const keySet = await this.issuer.load();
-      if (await this.use(keySet))
-        this.logger.log('info', 'loaded token issuer keys', { issuer: keySet.name, keys: keySet.keys.length });
+      if (await this.use(keySet)) this.logger.log('info', 'loaded token issuer keys', { issuer: keySet.name, keys: keySet.keys.length });
       this.problem = null;
       await this.save(keySet);
     } catch (error) {

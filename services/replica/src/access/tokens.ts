@@ -38,7 +38,14 @@ export class TokenVerifier {
 
   check(token: Uint8Array, address: string, done: (verdict: Verdict<TokenClaims>) => void): void {
     if (token.length > TOKEN_BYTES_MAX) done({ type: 'refused', reason: `the token exceeds the maximum size of ${TOKEN_BYTES_MAX} bytes` });
-    else this.verdicts.verify(token, '', address, () => this.authenticate(Buffer.from(token).toString().trim(), address).catch(toRejection), done);
+    else
+      this.verdicts.verify(
+        token,
+        '',
+        address,
+        () => this.authenticate(Buffer.from(token).toString().trim(), address).catch(toRejection),
+        done,
+      );
   }
 
   stop(): void {

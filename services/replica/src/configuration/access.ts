@@ -75,6 +75,7 @@ export function parseKeySet(bytes: Buffer): object[] {
   if (!Array.isArray(keys) || !keys.every((key): key is object => typeof key === 'object' && key !== null && 'kty' in key)) {
     throw new Error('not a JSON Web Key Set; expected {"keys": [{"kty": ...}]}');
   }
-  if (keys.some((key) => 'd' in key || 'k' in key)) throw new Error('the key set contains a private or symmetric key; only public keys are allowed');
+  if (keys.some((key) => 'd' in key || 'k' in key))
+    throw new Error('the key set contains a private or symmetric key; only public keys are allowed');
   return keys;
 }

@@ -41,7 +41,11 @@ describe('configuration', () => {
   });
 
   test.each([
-    ['--join without other members', ['--replica', '1', '--members', '1=h1:7420', '--data-dir', '/d', '--join'], 'at least one member of the existing cluster'],
+    [
+      '--join without other members',
+      ['--replica', '1', '--members', '1=h1:7420', '--data-dir', '/d', '--join'],
+      'at least one member of the existing cluster',
+    ],
     [
       '--form and --join',
       ['--replica', '1', '--members', '1=h1:7420,2=h2:7420', '--data-dir', '/d', '--join', '--form'],
@@ -145,12 +149,12 @@ describe('configuration', () => {
     ['an invalid number', [...enough, '--heartbeat-interval-ms', '5s'], /integer from 5/],
     ['equal ports', [...enough, '--client-port', '7420'], /must differ/],
     ["ZooKeeper's port equal to another", [...enough, '--zookeeper', '--zookeeper-port', '7430'], /--zookeeper-port must differ/],
-    ['an unknown four-letter word', [...enough, '--four-letter-words', 'srvr,kill'], /--four-letter-words must be \* or a comma-separated subset of: conf, cons/],
     [
-      'inverted election timeouts',
-      [...enough, '--election-timeout-min-ms', '500'],
-      /must not exceed --election-timeout-max-ms \(450\)/,
+      'an unknown four-letter word',
+      [...enough, '--four-letter-words', 'srvr,kill'],
+      /--four-letter-words must be \* or a comma-separated subset of: conf, cons/,
     ],
+    ['inverted election timeouts', [...enough, '--election-timeout-min-ms', '500'], /must not exceed --election-timeout-max-ms \(450\)/],
     ['too long a heartbeat interval', [...enough, '--heartbeat-interval-ms', '200'], /at most a third/],
     ['a session timeout outside its bounds', [...enough, '--session-timeout-default-ms', '1000'], /must not exceed/],
     ['data larger than a frame', [...enough, '--data-max-bytes', '5000000'], /--frame-max-bytes must exceed --data-max-bytes/],

@@ -290,7 +290,9 @@ function parseBootstrapSettings(
     );
   }
   if (values.join && values.form)
-    throw new ConfigurationError('--join and --form are mutually exclusive: --join joins an existing cluster, and --form bootstraps a new one.');
+    throw new ConfigurationError(
+      '--join and --form are mutually exclusive: --join joins an existing cluster, and --form bootstraps a new one.',
+    );
   // In a StatefulSet, only the first pod bootstraps the cluster. Pods that read different replica counts could otherwise bootstrap two
   // clusters.
   const joinsOnly = values.join || statefulSet !== null;
@@ -328,14 +330,18 @@ function validateTimeouts(values: SettingValues): void {
 
 function validateFrameSize(values: SettingValues): void {
   if (values['data-max-bytes'] + 65_536 > values['frame-max-bytes']) {
-    throw new ConfigurationError('--frame-max-bytes must exceed --data-max-bytes by at least 65536, so that the largest request fits in a frame.');
+    throw new ConfigurationError(
+      '--frame-max-bytes must exceed --data-max-bytes by at least 65536, so that the largest request fits in a frame.',
+    );
   }
 }
 
 function validateSuperuserDigest(values: SettingValues): void {
   // Do not echo the value, because it may be a plaintext password entered by mistake.
   if (values['superuser-digest'] !== '' && !/^[^:]+:[A-Za-z0-9+/]{27}=$/.test(values['superuser-digest'])) {
-    throw new ConfigurationError('--superuser-digest must be USER:HASH, where HASH is the base64-encoded SHA-1 of USER:PASSWORD (28 characters).');
+    throw new ConfigurationError(
+      '--superuser-digest must be USER:HASH, where HASH is the base64-encoded SHA-1 of USER:PASSWORD (28 characters).',
+    );
   }
 }
 
@@ -469,9 +475,7 @@ function parseStatefulSet(
   const service = values['kubernetes-service'];
   if (service === '') return null;
   if (!/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/.test(service))
-    throw new ConfigurationError(
-      `--kubernetes-service '${service}' is not a valid Service name; set it to the StatefulSet's serviceName.`,
-    );
+    throw new ConfigurationError(`--kubernetes-service '${service}' is not a valid Service name; set it to the StatefulSet's serviceName.`);
   if (values.members !== '')
     throw new ConfigurationError(
       '--kubernetes-service and --members are mutually exclusive, because the members are the pods of the StatefulSet. Remove GROVE_MEMBERS from the manifest.',
@@ -481,9 +485,7 @@ function parseStatefulSet(
   if (values.form) throw new ConfigurationError('--kubernetes-service and --form are mutually exclusive.');
   const pod = parsePodName(hostname);
   if (pod === null)
-    throw new ConfigurationError(
-      `--kubernetes-service: the hostname '${hostname}' is not a StatefulSet pod name (NAME-ORDINAL).`,
-    );
+    throw new ConfigurationError(`--kubernetes-service: the hostname '${hostname}' is not a StatefulSet pod name (NAME-ORDINAL).`);
   if (values['client-port'] === 0 || values['peer-port'] === 0)
     throw new ConfigurationError('--kubernetes-service requires the same client and peer ports in all pods, so they must not be 0.');
   return {

@@ -80,7 +80,11 @@ export const settingGroups = {
       day,
       'Log a warning with a timing breakdown for requests that take longer than this, in milliseconds. 0 disables the slow request log.',
     ),
-    'otlp-endpoint': text('', 'URL', 'URL of an OpenTelemetry collector (OTLP over HTTP, such as http://HOST:4318) that receives traces of slow requests. If unset, no traces are exported.'),
+    'otlp-endpoint': text(
+      '',
+      'URL',
+      'URL of an OpenTelemetry collector (OTLP over HTTP, such as http://HOST:4318) that receives traces of slow requests. If unset, no traces are exported.',
+    ),
   },
   'Listeners and the ZooKeeper protocol': {
     'listen-host': text(
@@ -107,7 +111,7 @@ export const settingGroups = {
       0,
       0,
       gibibyte,
-      "The jute.maxbuffer value of your ZooKeeper clients, in bytes (0, or at least 65536). If set, writes of data that the clients could not read back are rejected, and larger responses become errors. 0 allows responses up to 2 MiB less than --client-backlog-max-bytes.",
+      'The jute.maxbuffer value of your ZooKeeper clients, in bytes (0, or at least 65536). If set, writes of data that the clients could not read back are rejected, and larger responses become errors. 0 allows responses up to 2 MiB less than --client-backlog-max-bytes.',
     ),
     'zookeeper-enforce-quota': {
       kind: 'switch',
@@ -122,10 +126,10 @@ export const settingGroups = {
     'four-letter-words': text(
       'srvr,isro',
       'LIST',
-      "Comma-separated four-letter-word commands to enable on the ZooKeeper port, or * for all. An empty list disables them. These commands require no authentication.",
+      'Comma-separated four-letter-word commands to enable on the ZooKeeper port, or * for all. An empty list disables them. These commands require no authentication.',
     ),
   },
-  'Kubernetes': {
+  Kubernetes: {
     'kubernetes-service': text(
       '',
       'NAME',
@@ -139,27 +143,67 @@ export const settingGroups = {
     ),
   },
   'Elections and replication': {
-    'heartbeat-interval-ms': number(engine.heartbeatIntervalMs, 5, 60_000, "Interval between the leader's heartbeats, in milliseconds. At most a third of --election-timeout-min-ms."),
+    'heartbeat-interval-ms': number(
+      engine.heartbeatIntervalMs,
+      5,
+      60_000,
+      "Interval between the leader's heartbeats, in milliseconds. At most a third of --election-timeout-min-ms.",
+    ),
     'election-timeout-min-ms': number(
       engine.electionTimeoutMsMin,
       20,
       600_000,
       'Minimum time that a follower waits without a message from the leader before it starts an election, in milliseconds.',
     ),
-    'election-timeout-max-ms': number(engine.electionTimeoutMsMax, 20, 600_000, 'Maximum time that a follower waits without a message from the leader before it starts an election, in milliseconds. Each timeout is chosen at random between --election-timeout-min-ms and this value.'),
+    'election-timeout-max-ms': number(
+      engine.electionTimeoutMsMax,
+      20,
+      600_000,
+      'Maximum time that a follower waits without a message from the leader before it starts an election, in milliseconds. Each timeout is chosen at random between --election-timeout-min-ms and this value.',
+    ),
     'quick-election-delay-max-ms': number(
       engine.quickElectionDelayMsMax,
       0,
       10_000,
       'Maximum random delay before a follower starts an election after its connection to the leader is refused, in milliseconds. 0 means no delay.',
     ),
-    'persist-stall-ms': number(engine.persistStallMs, 50, 600_000, 'Time after which a leader whose disk writes make no progress gives up leadership, in milliseconds.'),
-    'append-window-bytes': number(engine.appendWindowBytes, 65_536, gibibyte, 'Maximum amount of unacknowledged log data in flight to each follower, in bytes.'),
-    'append-message-max-bytes': number(engine.appendMessageBytesMax, 65_536, 64 * 1024 * 1024, 'Maximum size of one replication message to a follower, in bytes.'),
-    'block-max-bytes': number(engine.blockBytesMax, 4_096, 64 * 1024 * 1024, 'Maximum size of a log block (a batch of entries written with one fsync), in bytes.'),
-    'peer-redial-max-ms': number(1_000, 10, 60_000, 'Maximum delay between attempts to reconnect to a peer, in milliseconds. The first attempt is immediate, and the delay then increases up to this value.'),
+    'persist-stall-ms': number(
+      engine.persistStallMs,
+      50,
+      600_000,
+      'Time after which a leader whose disk writes make no progress gives up leadership, in milliseconds.',
+    ),
+    'append-window-bytes': number(
+      engine.appendWindowBytes,
+      65_536,
+      gibibyte,
+      'Maximum amount of unacknowledged log data in flight to each follower, in bytes.',
+    ),
+    'append-message-max-bytes': number(
+      engine.appendMessageBytesMax,
+      65_536,
+      64 * 1024 * 1024,
+      'Maximum size of one replication message to a follower, in bytes.',
+    ),
+    'block-max-bytes': number(
+      engine.blockBytesMax,
+      4_096,
+      64 * 1024 * 1024,
+      'Maximum size of a log block (a batch of entries written with one fsync), in bytes.',
+    ),
+    'peer-redial-max-ms': number(
+      1_000,
+      10,
+      60_000,
+      'Maximum delay between attempts to reconnect to a peer, in milliseconds. The first attempt is immediate, and the delay then increases up to this value.',
+    ),
     'peer-keepalive-ms': number(2_000, 100, day, 'Interval between keepalive pings on peer connections, in milliseconds.'),
-    'peer-keepalive-timeout-ms': number(5_000, 100, day, 'Time to wait for a keepalive response before closing a peer connection, in milliseconds.'),
+    'peer-keepalive-timeout-ms': number(
+      5_000,
+      100,
+      day,
+      'Time to wait for a keepalive response before closing a peer connection, in milliseconds.',
+    ),
     'peer-backlog-max-bytes': number(
       64 * 1024 * 1024,
       1024 * 1024,
@@ -170,17 +214,27 @@ export const settingGroups = {
   'Sessions and client limits': {
     'session-timeout-min-ms': number(engine.sessionTimeoutMsMin, 100, day, 'Minimum session timeout, in milliseconds.'),
     'session-timeout-max-ms': number(engine.sessionTimeoutMsMax, 100, day, 'Maximum session timeout, in milliseconds.'),
-    'session-timeout-default-ms': number(engine.sessionTimeoutMsDefault, 100, day, 'Session timeout for clients that do not request one, in milliseconds.'),
-    'data-max-bytes': number(engine.maxDataBytes, 1, 64 * 1024 * 1024, "Maximum size of a znode's data, in bytes."),
-    'frame-max-bytes': number(engine.maxFrameBytes, 65_536, 256 * 1024 * 1024, 'Maximum size of a message from a client, in bytes. Must exceed --data-max-bytes by at least 65536.'),
-    'path-max-bytes': number(engine.maxPathBytes, 256, 64 * 1024 * 1024, 'Maximum path length of a new znode, in UTF-8 bytes. Existing znodes with longer paths remain usable.'),
-    'multi-max-parts': number(engine.maxMultiParts, 1, 1_000_000, 'Maximum number of operations in a multi (transaction).'),
-    'outstanding-max-requests': number(
-      engine.maxOutstandingRequests,
-      1,
-      10_000_000,
-      'Maximum number of outstanding requests per session.',
+    'session-timeout-default-ms': number(
+      engine.sessionTimeoutMsDefault,
+      100,
+      day,
+      'Session timeout for clients that do not request one, in milliseconds.',
     ),
+    'data-max-bytes': number(engine.maxDataBytes, 1, 64 * 1024 * 1024, "Maximum size of a znode's data, in bytes."),
+    'frame-max-bytes': number(
+      engine.maxFrameBytes,
+      65_536,
+      256 * 1024 * 1024,
+      'Maximum size of a message from a client, in bytes. Must exceed --data-max-bytes by at least 65536.',
+    ),
+    'path-max-bytes': number(
+      engine.maxPathBytes,
+      256,
+      64 * 1024 * 1024,
+      'Maximum path length of a new znode, in UTF-8 bytes. Existing znodes with longer paths remain usable.',
+    ),
+    'multi-max-parts': number(engine.maxMultiParts, 1, 1_000_000, 'Maximum number of operations in a multi (transaction).'),
+    'outstanding-max-requests': number(engine.maxOutstandingRequests, 1, 10_000_000, 'Maximum number of outstanding requests per session.'),
     'sessions-max': number(
       engine.maxSessions,
       1,
@@ -224,7 +278,12 @@ export const settingGroups = {
       10_000_000,
       'Maximum number of client connections to this replica. Further connections are closed immediately.',
     ),
-    'client-streams-max': number(100_000, 1, 10_000_000, 'Maximum number of Session and Watch streams on this replica. Further streams are rejected.'),
+    'client-streams-max': number(
+      100_000,
+      1,
+      10_000_000,
+      'Maximum number of Session and Watch streams on this replica. Further streams are rejected.',
+    ),
     'client-connection-streams-max': number(
       10_000,
       1,
@@ -238,18 +297,33 @@ export const settingGroups = {
       'Number of worker processes that handle TLS and HTTP for the client port. Useful with many busy connections and spare CPU cores. 0 handles connections in the replica process.',
     ),
     'client-keepalive-ms': number(20_000, 100, day, 'Interval between keepalive pings on client connections, in milliseconds.'),
-    'client-keepalive-timeout-ms': number(10_000, 100, day, 'Time to wait for a keepalive response before closing a client connection, in milliseconds.'),
+    'client-keepalive-timeout-ms': number(
+      10_000,
+      100,
+      day,
+      'Time to wait for a keepalive response before closing a client connection, in milliseconds.',
+    ),
   },
-  'TLS': {
-    'client-tls-cert': file('Server certificate chain for client connections (PEM). If set, plaintext clients are rejected. If unset, client traffic is not encrypted. Requires --client-tls-key.'),
+  TLS: {
+    'client-tls-cert': file(
+      'Server certificate chain for client connections (PEM). If set, plaintext clients are rejected. If unset, client traffic is not encrypted. Requires --client-tls-key.',
+    ),
     'client-tls-key': file('Unencrypted private key for --client-tls-cert (PEM).'),
     'client-tls-ca': file(
       'CA bundle (PEM, root or intermediate) for verifying client certificates. A verified client gets the identity x509:SUBJECT. If unset, client certificates are not requested.',
     ),
-    'client-tls-require': { kind: 'switch', initial: false, help: 'Reject clients that do not present a certificate signed by --client-tls-ca.' },
-    'peer-tls-cert': file("Certificate chain for mutual TLS between replicas (PEM). It must be valid for this replica's peer hostname, as both a server and a client certificate. If unset, peer traffic is not encrypted. Requires --peer-tls-key and --peer-tls-ca."),
+    'client-tls-require': {
+      kind: 'switch',
+      initial: false,
+      help: 'Reject clients that do not present a certificate signed by --client-tls-ca.',
+    },
+    'peer-tls-cert': file(
+      "Certificate chain for mutual TLS between replicas (PEM). It must be valid for this replica's peer hostname, as both a server and a client certificate. If unset, peer traffic is not encrypted. Requires --peer-tls-key and --peer-tls-ca.",
+    ),
     'peer-tls-key': file('Unencrypted private key for --peer-tls-cert (PEM).'),
-    'peer-tls-ca': file('CA bundle for verifying peer certificates (PEM). Peers without a valid certificate are rejected. Requires --peer-tls-cert and --peer-tls-key.'),
+    'peer-tls-ca': file(
+      'CA bundle for verifying peer certificates (PEM). Peers without a valid certificate are rejected. Requires --peer-tls-cert and --peer-tls-key.',
+    ),
   },
   'Access control': {
     'superuser-digest': text(
@@ -262,7 +336,11 @@ export const settingGroups = {
       'SUBJECT',
       'Client certificate subject of a superuser, who bypasses all permission checks, such as CN=name,O=organization. Requires --client-tls-ca. If unset, there is no certificate superuser.',
     ),
-    'token-issuer': text('', 'URL', "Accept bearer tokens from this OpenID Connect issuer. Must exactly match the tokens' `iss` claim. If unset, OpenID Connect tokens are not accepted."),
+    'token-issuer': text(
+      '',
+      'URL',
+      "Accept bearer tokens from this OpenID Connect issuer. Must exactly match the tokens' `iss` claim. If unset, OpenID Connect tokens are not accepted.",
+    ),
     'token-keys': file(
       'JSON Web Key Set with the public keys of --token-issuer. The file is reloaded when it changes. If unset, the keys are fetched from the issuer.',
     ),
@@ -279,7 +357,12 @@ export const settingGroups = {
       'FILE',
       'Write an audit log of changes and denied requests, as JSON lines, to this file (relative to --data-dir) or to `stdout`. If unset, audit logging is disabled.',
     ),
-    'audit-log-max-bytes': number(gibibyte, 100_000, 1024 * gibibyte, 'Maximum total size of the --audit-log file and its nine rotated files, in bytes.'),
+    'audit-log-max-bytes': number(
+      gibibyte,
+      100_000,
+      1024 * gibibyte,
+      'Maximum total size of the --audit-log file and its nine rotated files, in bytes.',
+    ),
     'browser-origins': text(
       '',
       'LIST',
@@ -287,7 +370,12 @@ export const settingGroups = {
     ),
   },
   'Container and TTL znodes': {
-    'reap-interval-ms': number(engine.reapIntervalMs, 100, day, 'Interval between checks for empty container znodes and expired TTL znodes to delete, in milliseconds.'),
+    'reap-interval-ms': number(
+      engine.reapIntervalMs,
+      100,
+      day,
+      'Interval between checks for empty container znodes and expired TTL znodes to delete, in milliseconds.',
+    ),
   },
   'Storage and memory': {
     'snapshot-every-entries': number(
@@ -296,7 +384,12 @@ export const settingGroups = {
       Number.MAX_SAFE_INTEGER,
       'Take a snapshot after this many log entries, unless --snapshot-every-bytes is reached first.',
     ),
-    'snapshot-every-bytes': number(engine.snapshotEveryBytes, 65_536, Number.MAX_SAFE_INTEGER, 'Take a snapshot after this many bytes of log, unless --snapshot-every-entries is reached first. The default is capped at 1/16 of available memory.'),
+    'snapshot-every-bytes': number(
+      engine.snapshotEveryBytes,
+      65_536,
+      Number.MAX_SAFE_INTEGER,
+      'Take a snapshot after this many bytes of log, unless --snapshot-every-entries is reached first. The default is capped at 1/16 of available memory.',
+    ),
     'log-keep-entries': number(
       engine.logKeepEntries,
       0,
@@ -304,7 +397,12 @@ export const settingGroups = {
       'Number of log entries to retain before a snapshot, so that a lagging follower can catch up without a snapshot transfer. 0 retains no extra entries.',
     ),
     'snapshots-kept': number(engine.snapshotsKept, 1, 1_000, 'Number of valid snapshots to retain.'),
-    'history-max-bytes': number(engine.historyMaxBytes, 65_536, 4 * gibibyte, 'Size of the change history kept in memory for resuming watches, in bytes.'),
+    'history-max-bytes': number(
+      engine.historyMaxBytes,
+      65_536,
+      4 * gibibyte,
+      'Size of the change history kept in memory for resuming watches, in bytes.',
+    ),
     'value-history-max-bytes': number(
       engine.valueHistoryMaxBytes,
       0,
@@ -323,7 +421,12 @@ export const settingGroups = {
       Number.MAX_SAFE_INTEGER,
       "Memory limit for the data, in bytes. At the limit, the cluster rejects writes that add data until some is deleted. 0 derives the limit from available memory: the container's memory limit, or otherwise half of the machine's memory.",
     ),
-    'log-cache-bytes': number(engine.logCacheBytes, 65_536, 16 * gibibyte, 'Size of the in-memory cache of recent log entries for replication to followers, in bytes.'),
+    'log-cache-bytes': number(
+      engine.logCacheBytes,
+      65_536,
+      16 * gibibyte,
+      'Size of the in-memory cache of recent log entries for replication to followers, in bytes.',
+    ),
   },
   Shutdown: {
     'shutdown-pause-ms': number(

@@ -65,16 +65,20 @@ describe('TLS settings', () => {
     ['--client-tls-require without a CA', [...clientTls, '--client-tls-require'], /--client-tls-require requires --client-tls-ca/],
     ['a superuser by certificate without a CA', [...clientTls, '--superuser-x509', 'CN=a'], /--superuser-x509 requires --client-tls-ca/],
     ['peers without a CA', peerTls.slice(0, 4), /--peer-tls-cert requires --peer-tls-ca/],
-    [
-      'a missing file',
-      [...clientTls.slice(0, 3), '/nowhere/key'],
-      /--client-tls-key: '\/nowhere\/key' cannot be read \(ENOENT\)/,
-    ],
+    ['a missing file', [...clientTls.slice(0, 3), '/nowhere/key'], /--client-tls-key: '\/nowhere\/key' cannot be read \(ENOENT\)/],
     ['the key of another certificate', [...clientTls.slice(0, 3), file('replica.key')], /does not match the certificate in/],
-    ['a key file without a key', [...clientTls.slice(0, 3), file('server.pem')], /--client-tls-key: .* does not contain an unencrypted private key/],
+    [
+      'a key file without a key',
+      [...clientTls.slice(0, 3), file('server.pem')],
+      /--client-tls-key: .* does not contain an unencrypted private key/,
+    ],
     ['an empty certificate file', ['--client-tls-cert', file('empty.pem'), ...clientTls.slice(2)], /contains no PEM certificate/],
     ['a broken certificate', ['--client-tls-cert', file('broken.pem'), ...clientTls.slice(2)], /contains an invalid certificate/],
-    ['a CA file without certificates', [...clientTls, '--client-tls-ca', file('server.key')], /--client-tls-ca: .* contains no PEM certificate/],
+    [
+      'a CA file without certificates',
+      [...clientTls, '--client-tls-ca', file('server.key')],
+      /--client-tls-ca: .* contains no PEM certificate/,
+    ],
     ['a password as superuser', ['--superuser-digest', 'super:hunter2'], /^--superuser-digest must be USER:HASH/],
   ])('report a one-line error without secrets for %s', (_case, args, expected) => {
     const result = readConfiguration([...enough, ...args], {}, '', '0');

@@ -17,9 +17,9 @@ test.each([
   ['::ffff:10.0.0.7', '10.0.0.7:90'],
   ['::1', '[::1]:90'],
 ])('formats the remote address %s as %s', (remoteAddress, printed) => {
-  expect(formatRemoteAddress(Object.defineProperties(new Socket(), { remoteAddress: { value: remoteAddress }, remotePort: { value: 90 } }))).toBe(
-    printed,
-  );
+  expect(
+    formatRemoteAddress(Object.defineProperties(new Socket(), { remoteAddress: { value: remoteAddress }, remotePort: { value: 90 } })),
+  ).toBe(printed);
 });
 
 test('a closed connection has no identities', () => {

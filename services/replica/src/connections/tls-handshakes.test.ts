@@ -56,21 +56,24 @@ describe('certificate reload on a listener', () => {
     });
   }
 
-  test.each(['TLSv1.2', 'TLSv1.3'] as const)('%s: existing connections continue, and new ones use the new certificates', async (maxVersion) => {
-    own.current = first.issue('CN=old');
-    accepted.length = 0;
-    const [alice, bob] = [first.issue('CN=alice'), second.issue('CN=bob')];
-    const before = await dial(alice, { maxVersion });
-    await dial(bob, { maxVersion });
-    const resumed = await dial(alice, { maxVersion, ...(before.session && { session: before.session }) });
-    expect([before.shown, resumed.socket.isSessionReused(), accepted]).toEqual(['CN=old', true, [true, false, true]]);
+  test.each(['TLSv1.2', 'TLSv1.3'] as const)(
+    '%s: existing connections continue, and new ones use the new certificates',
+    async (maxVersion) => {
+      own.current = first.issue('CN=old');
+      accepted.length = 0;
+      const [alice, bob] = [first.issue('CN=alice'), second.issue('CN=bob')];
+      const before = await dial(alice, { maxVersion });
+      await dial(bob, { maxVersion });
+      const resumed = await dial(alice, { maxVersion, ...(before.session && { session: before.session }) });
+      expect([before.shown, resumed.socket.isSessionReused(), accepted]).toEqual(['CN=old', true, [true, false, true]]);
 
-    own.current = second.issue('CN=new');
-    accepted.length = 0;
-    await echo(before.socket);
-    const after = await dial(bob, { maxVersion });
-    // The client's CA has been removed, so its TLS session must not be resumed.
-    const again = await dial(alice, { maxVersion, ...(before.session && { session: before.session }) });
-    expect([after.shown, again.shown, again.socket.isSessionReused(), accepted]).toEqual(['CN=new', 'CN=new', false, [true, false]]);
-  });
+      own.current = second.issue('CN=new');
+      accepted.length = 0;
+      await echo(before.socket);
+      const after = await dial(bob, { maxVersion });
+      // The client's CA has been removed, so its TLS session must not be resumed.
+      const again = await dial(alice, { maxVersion, ...(before.session && { session: before.session }) });
+      expect([after.shown, again.shown, again.socket.isSessionReused(), accepted]).toEqual(['CN=new', 'CN=new', false, [true, false]]);
+    },
+  );
 });

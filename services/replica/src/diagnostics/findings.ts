@@ -67,7 +67,9 @@ type ReplicaFinding = Omit<Finding, 'ofCluster'>;
 export function evaluateFindings(facts: HealthInputs): readonly Finding[] {
   const reportsClusterFindings = facts.status.role === 'leader' || facts.status.leader === 0;
   const own = [serving, state, disk, processor, certificates, clients, memory].flatMap((check) => [...check(facts)]);
-  const ofAll = reportsClusterFindings ? [elections, clusterTime, refusedWrites, sessions, quotas].flatMap((check) => [...check(facts)]) : [];
+  const ofAll = reportsClusterFindings
+    ? [elections, clusterTime, refusedWrites, sessions, quotas].flatMap((check) => [...check(facts)])
+    : [];
   const found = [...own.map((each) => ({ ...each, ofCluster: false })), ...ofAll.map((each) => ({ ...each, ofCluster: true }))];
   const order: readonly Severity[] = ['problem', 'warning', 'note'];
   return found.sort((one, other) => order.indexOf(one.severity) - order.indexOf(other.severity));
@@ -90,7 +92,8 @@ function* serving({ status, readiness }: HealthInputs): Iterable<ReplicaFinding>
       severity: 'warning',
       name: 'catching-up',
       problem: `this replica is not serving clients yet: ${behind.problem}`,
-      remedy: "wait while APPLIED increases in `grove status`; if it does not increase, check the replica's log and the network between replicas",
+      remedy:
+        "wait while APPLIED increases in `grove status`; if it does not increase, check the replica's log and the network between replicas",
     };
   }
 }
@@ -137,8 +140,7 @@ function* disk({ status, recent, diskReserveBytes }: HealthInputs): Iterable<Rep
       severity: 'problem',
       name: 'disk-hangs',
       problem: `disk writes have been stalled for ${Math.round(diskWaitingMs / 1_000)} s; this replica cannot acknowledge writes`,
-      remedy:
-        'check the disk and the kernel log (`dmesg`), or move the replica to another disk (see `grove member move --help`)',
+      remedy: 'check the disk and the kernel log (`dmesg`), or move the replica to another disk (see `grove member move --help`)',
     };
   } else if (recent.slowSyncs >= slowSyncsMin && recent.slowSyncs > slowShare * recent.syncs) {
     yield {
@@ -255,7 +257,8 @@ function* sessions({ status, maxSessions, recent: { sessionsExpired } }: HealthI
       severity: 'note',
       name: 'sessions-expired',
       problem: `${sessionsExpired} sessions expired in the last five minutes, releasing their locks and ephemeral znodes`,
-      remedy: 'check whether these clients exited or could not reach any replica; `grove sessions` shows which clients are currently silent',
+      remedy:
+        'check whether these clients exited or could not reach any replica; `grove sessions` shows which clients are currently silent',
     };
   }
   if (status.sessions <= warningThreshold * maxSessions) return;

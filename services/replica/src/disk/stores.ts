@@ -139,7 +139,9 @@ function nextQuarantineDirectory(dataDir: string, use: StoreUse): string {
 
 function openOne(folder: string, use: StoreUse, onFailure: (error: Error) => void): Promise<RocksDbStore> {
   return new Promise((resolve, reject) => {
-    openRocksDb(folder, use, onFailure, (error, store) => (store === null ? reject(error ?? new Error('failed to open the store')) : resolve(store)));
+    openRocksDb(folder, use, onFailure, (error, store) =>
+      store === null ? reject(error ?? new Error('failed to open the store')) : resolve(store),
+    );
   });
 }
 

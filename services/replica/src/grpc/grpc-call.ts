@@ -191,7 +191,8 @@ export class GrpcCall implements Call, CallEvents, Expiring {
     this.behind = null;
     if (this.isOver) return;
     if (plain === 'too long') this.onFault('too long', this.deps.messageBytesMax + 1);
-    else if (plain === 'malformed') this.fail({ code: GrpcStatus.INTERNAL, details: "failed to decompress the message with the call's grpc-encoding" });
+    else if (plain === 'malformed')
+      this.fail({ code: GrpcStatus.INTERNAL, details: "failed to decompress the message with the call's grpc-encoding" });
     else this.handler.onMessage(plain);
     for (const each of behind) each();
   }

@@ -96,7 +96,14 @@ describe('a gRPC server', () => {
   test.each([
     ['to an unknown method', '/x.Y/Nothing', framed(Buffer.of(1)), {}, GrpcStatus.UNIMPLEMENTED, '/x.Y/Nothing'],
     ['without its request', '/x.Y/Echo', Buffer.alloc(0), {}, GrpcStatus.UNIMPLEMENTED, 'sent none'],
-    ['with two requests', '/x.Y/Hold', Buffer.concat([framed(Buffer.of(1)), framed(Buffer.of(2))]), {}, GrpcStatus.UNIMPLEMENTED, 'sent more'],
+    [
+      'with two requests',
+      '/x.Y/Hold',
+      Buffer.concat([framed(Buffer.of(1)), framed(Buffer.of(2))]),
+      {},
+      GrpcStatus.UNIMPLEMENTED,
+      'sent more',
+    ],
     ['with a long request', '/x.Y/Echo', framed(Buffer.alloc(MESSAGE_BYTES_MAX + 1)), {}, GrpcStatus.RESOURCE_EXHAUSTED, '100001 bytes'],
     [
       'that is too large after decompression',
@@ -117,7 +124,14 @@ describe('a gRPC server', () => {
     ['with undeclared compression', '/x.Y/Echo', framed(gzipSync(Buffer.of(1)), true), {}, GrpcStatus.INTERNAL, 'has no grpc-encoding'],
     ['with a malformed message', '/x.Y/Echo', Buffer.from('{"path": "/a"}'), {}, GrpcStatus.INTERNAL, 'malformed gRPC message'],
     ['with half of a message', '/x.Y/Echo', framed(Buffer.of(1, 2)).subarray(0, 6), {}, GrpcStatus.INTERNAL, 'in the middle of a message'],
-    ['with too much metadata', '/x.Y/Echo', framed(Buffer.of(1)), { 'x-much': 'x'.repeat(70_000) }, GrpcStatus.RESOURCE_EXHAUSTED, 'metadata'],
+    [
+      'with too much metadata',
+      '/x.Y/Echo',
+      framed(Buffer.of(1)),
+      { 'x-much': 'x'.repeat(70_000) },
+      GrpcStatus.RESOURCE_EXHAUSTED,
+      'metadata',
+    ],
     ['with a zero timeout', '/x.Y/Echo', framed(Buffer.of(1)), { 'grpc-timeout': '0n' }, GrpcStatus.DEADLINE_EXCEEDED, 'deadline'],
     ['with a timeout of nine digits', '/x.Y/Echo', framed(Buffer.of(1)), { 'grpc-timeout': '123456789n' }, GrpcStatus.INTERNAL, 'timeout'],
     ['with a timeout without a unit', '/x.Y/Echo', framed(Buffer.of(1)), { 'grpc-timeout': '12' }, GrpcStatus.INTERNAL, 'timeout'],

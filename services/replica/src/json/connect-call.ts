@@ -181,7 +181,10 @@ export class ConnectCall implements Call, CallEvents, Expiring {
   private decompressed(message: Buffer): Promise<Buffer | CallFailure> {
     const { compression, messageBytesMax: bytesMax } = this.request;
     const decompress = encodings.get(compression) ?? null;
-    const notSo = { code: GrpcStatus.INVALID_ARGUMENT, details: `failed to decompress the message with the declared encoding ${compression}` };
+    const notSo = {
+      code: GrpcStatus.INVALID_ARGUMENT,
+      details: `failed to decompress the message with the declared encoding ${compression}`,
+    };
     if (decompress === null) return Promise.resolve(notSo);
     return new Promise((resolve) => {
       this.deps.decompression.add({
@@ -200,7 +203,8 @@ export class ConnectCall implements Call, CallEvents, Expiring {
       const details = `the message is too large: at least ${bytes} bytes, but the limit is ${messageBytesMax}`;
       return { code: GrpcStatus.RESOURCE_EXHAUSTED, details };
     }
-    if (fault === 'no room') return { code: GrpcStatus.RESOURCE_EXHAUSTED, details: 'this replica has no buffer space for the message; retry later' };
+    if (fault === 'no room')
+      return { code: GrpcStatus.RESOURCE_EXHAUSTED, details: 'this replica has no buffer space for the message; retry later' };
     return { code: GrpcStatus.INVALID_ARGUMENT, details: 'malformed stream: each message must have a five-byte length prefix' };
   }
 

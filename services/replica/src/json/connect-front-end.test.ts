@@ -221,7 +221,14 @@ describe('JSON over HTTP', () => {
       ['a field of another type', '{"path": 5}', json, 400, 'invalid_argument', 'path'],
       ['truncated JSON', '{"path": ', json, 400, 'invalid_argument', 'not valid JSON'],
       ['invalid UTF-8', Buffer.of(0xff, 0xfe), json, 400, 'invalid_argument', 'UTF-8'],
-      ['an oversized request', JSON.stringify({ path: 'x'.repeat(MESSAGE_BYTES_MAX) }), json, 429, 'resource_exhausted', 'the limit is 100000'],
+      [
+        'an oversized request',
+        JSON.stringify({ path: 'x'.repeat(MESSAGE_BYTES_MAX) }),
+        json,
+        429,
+        'resource_exhausted',
+        'the limit is 100000',
+      ],
       [
         'a decompression bomb',
         gzipSync(Buffer.alloc(MESSAGE_BYTES_MAX + 1)),
@@ -237,14 +244,7 @@ describe('JSON over HTTP', () => {
       ['a form', 'path=/a', { 'content-type': 'application/x-www-form-urlencoded' }, 415, 'invalid_argument', 'application/json'],
       ['plain text', '{"path": "/a"}', { 'content-type': 'text/plain' }, 415, 'invalid_argument', 'application/json'],
       ['no type', '', {}, 415, 'invalid_argument', 'application/json'],
-      [
-        'a disallowed origin',
-        '{"path": "/a"}',
-        { ...json, origin: 'https://evil.example' },
-        403,
-        'permission_denied',
-        '--browser-origins',
-      ],
+      ['a disallowed origin', '{"path": "/a"}', { ...json, origin: 'https://evil.example' }, 403, 'permission_denied', '--browser-origins'],
       ['the null origin', '{"path": "/a"}', { ...json, origin: 'null' }, 403, 'permission_denied', 'null'],
     ])('rejects %s with a message', async (_what, body, headers, status, code, words) => {
       const answer = await ask('GetData', body, headers);

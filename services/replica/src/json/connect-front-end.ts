@@ -83,7 +83,8 @@ export class ConnectFrontEnd {
     }
     const fields = origin === undefined ? [] : corsHeaders(origin);
     const method = headers.get(':method');
-    if (method === 'OPTIONS' && origin !== undefined) return new StaticResponse(call, 204, '', '', [...fields, ...preflightHeaders(headers)]);
+    if (method === 'OPTIONS' && origin !== undefined)
+      return new StaticResponse(call, 204, '', '', [...fields, ...preflightHeaders(headers)]);
     if (method !== 'POST') {
       const text = method === 'HEAD' ? '' : howToCall(headers);
       return new StaticResponse(call, 405, 'text/plain', text, [...fields, { name: 'allow', value: 'POST' }]);
@@ -113,7 +114,13 @@ export class ConnectFrontEnd {
     const timeout = headers.get(form.timeout);
     const timeoutMs = timeout === undefined ? null : form.answer === grpcWeb ? parseGrpcTimeout(timeout) : connectTimeoutMsOf(timeout);
     if (timeout !== undefined && timeoutMs === null) {
-      return errorResponse(call, GrpcStatus.INVALID_ARGUMENT, `${form.timeout}: '${timeout.slice(0, LETTERS_MAX)}' is not a valid timeout`, 400, fields);
+      return errorResponse(
+        call,
+        GrpcStatus.INVALID_ARGUMENT,
+        `${form.timeout}: '${timeout.slice(0, LETTERS_MAX)}' is not a valid timeout`,
+        400,
+        fields,
+      );
     }
     const compression = (headers.get(form.compression) ?? 'identity').slice(0, LETTERS_MAX);
     const { isJson, isSingleMessage, hasJsonErrors, answer } = form;

@@ -180,11 +180,7 @@ export class MembershipReconciler {
     const fields = { member: step.replica, replicas: wanted };
     if (result.ok) {
       this.refusal = '';
-      logger.log(
-        'info',
-        step.type === 'add' ? 'added a StatefulSet pod as a member' : 'removed a member whose pod was deleted',
-        fields,
-      );
+      logger.log('info', step.type === 'add' ? 'added a StatefulSet pod as a member' : 'removed a member whose pod was deleted', fields);
     } else if (result.message !== this.refusal) {
       this.refusal = result.message;
       logger.log('warn', `cannot reconcile membership with the StatefulSet yet: ${result.message}`, fields);

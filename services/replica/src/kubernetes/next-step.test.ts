@@ -21,8 +21,16 @@ it.each<[string, Partial<ObservedState>, string]>([
   ['a pod is scaled away, and is needed for the majority', { members: pods(4), leaving: 4, answering: new Set([1, 4]) }, 'nothing'],
   ['the API is unavailable', { wanted: null, members: pods(5), answering: new Set([1]) }, 'nothing'],
   ['stopped', { wanted: 0, answering: new Set([1]), leaving: 3 }, 'nothing'],
-  ['a member was added manually', { members: [...pods(3), { replica: 7, votes: true, isPod: false }], answering: new Set([1, 2, 3]) }, 'nothing'],
-  ['a manually added member has the ID of a pod', { wanted: 4, members: [...pods(3), { replica: 4, votes: true, isPod: false }] }, 'nothing'],
+  [
+    'a member was added manually',
+    { members: [...pods(3), { replica: 7, votes: true, isPod: false }], answering: new Set([1, 2, 3]) },
+    'nothing',
+  ],
+  [
+    'a manually added member has the ID of a pod',
+    { wanted: 4, members: [...pods(3), { replica: 4, votes: true, isPod: false }] },
+    'nothing',
+  ],
 ])('%s', (_what, observed, expected) => {
   expect(step(observed)).toBe(expected);
 });

@@ -73,7 +73,8 @@ export class ReplicaCounter {
     }
     const { uid, generation, deletionTimestamp } = metadata;
     if (typeof uid !== 'string' || typeof generation !== 'number') return unknown('the StatefulSet has no uid or generation');
-    if (this.newest?.uid === uid && generation < this.newest.generation) return unknown('the Kubernetes API returned an outdated version of the StatefulSet');
+    if (this.newest?.uid === uid && generation < this.newest.generation)
+      return unknown('the Kubernetes API returned an outdated version of the StatefulSet');
     this.newest = { uid, generation };
     return deletionTimestamp === undefined ? { type: 'wanted', replicas } : { type: 'deleted' };
   }

@@ -166,7 +166,8 @@ export class PeerServer {
   private rejectionReason(hello: ReturnType<typeof decodeHello>): string | null {
     if (hello === null) return 'the first message is not a hello';
     const { cluster, replica } = this.self();
-    if (hello.cluster !== cluster) return `cluster name mismatch: the dialer has '${hello.cluster.slice(0, DETAILS_LETTERS_MAX)}', but this replica has '${cluster}'`;
+    if (hello.cluster !== cluster)
+      return `cluster name mismatch: the dialer has '${hello.cluster.slice(0, DETAILS_LETTERS_MAX)}', but this replica has '${cluster}'`;
     if (hello.replica === replica) return `the dialer has the same replica ID (${hello.replica}) as this replica`;
     return null;
   }

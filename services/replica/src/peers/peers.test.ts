@@ -310,7 +310,10 @@ describe('peers', () => {
     }
     expect(b.engine.peerMessages).toEqual([]);
     expect(b.logger.lines.map(({ fields }) => fields['reason'])).toEqual(
-      expect.arrayContaining(["cluster name mismatch: the dialer has 'other', but this replica has 'grove'", 'the dialer has the same replica ID (2) as this replica']),
+      expect.arrayContaining([
+        "cluster name mismatch: the dialer has 'other', but this replica has 'grove'",
+        'the dialer has the same replica ID (2) as this replica',
+      ]),
     );
   });
 
@@ -399,10 +402,16 @@ describe('peers', () => {
     good.stream.write(Buffer.alloc(3_000_000, 5));
     await b.engine.until(() => b.engine.peerMessages.length === 1);
     expect(b.engine.peerMessages[0]?.bytes.length).toBe(3_000_000);
-    expect(await dial('other').failure).toMatchObject({ code: status.FAILED_PRECONDITION, details: "cluster name mismatch: the dialer has 'other', but this replica has 'grove'" });
+    expect(await dial('other').failure).toMatchObject({
+      code: status.FAILED_PRECONDITION,
+      details: "cluster name mismatch: the dialer has 'other', but this replica has 'grove'",
+    });
     // The name is truncated inside a surrogate pair.
     const strange = await dial(`${'a'.repeat(63)}\u{1f600}`).failure;
-    expect(strange).toMatchObject({ code: status.FAILED_PRECONDITION, details: `cluster name mismatch: the dialer has '${'a'.repeat(63)}\ufffd', but this replica has 'grove'` });
+    expect(strange).toMatchObject({
+      code: status.FAILED_PRECONDITION,
+      details: `cluster name mismatch: the dialer has '${'a'.repeat(63)}\ufffd', but this replica has 'grove'`,
+    });
     good.stream.cancel();
     await b.engine.until(() => b.engine.resets.length === 1);
   });

@@ -83,7 +83,11 @@ export class CertificateManager {
     const fields = { validUntil: timeText(endMs), setting: `--${side.side}-tls-cert` };
     if (isOver) this.logger.log('error', `the ${side.side} certificate has expired: ${consequence[side.side]}`, fields);
     else
-      this.logger.log('warn', `the ${side.side} certificate expires in less than 21 days; replace its files (no restart is needed)`, fields);
+      this.logger.log(
+        'warn',
+        `the ${side.side} certificate expires in less than 21 days; replace its files (no restart is needed)`,
+        fields,
+      );
   }
 }
 

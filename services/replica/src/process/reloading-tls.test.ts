@@ -76,11 +76,7 @@ describe('certificate reloading', () => {
 
   const chain = Buffer.concat([young.cert, authority.cert]);
   test.each<[string, Partial<Record<'cert' | 'key' | 'ca', Buffer | string>>, RegExp]>([
-    [
-      'a certificate without its key yet',
-      { cert: young.cert },
-      /^--peer-tls-key: '.*\/key' does not match the certificate in '.*\/cert'/,
-    ],
+    ['a certificate without its key yet', { cert: young.cert }, /^--peer-tls-key: '.*\/key' does not match the certificate in '.*\/cert'/],
     ['a key without its certificate yet', { key: young.key }, /^--peer-tls-key: '.*\/key' does not match the certificate/],
     ['half a certificate', { ...young, cert: young.cert.subarray(0, 300) }, /^--peer-tls-cert: '.*\/cert' is truncated/],
     ['a whole certificate and half of the next', { ...young, cert: chain.subarray(0, -30) }, /^--peer-tls-cert: .* is truncated/],
@@ -88,7 +84,11 @@ describe('certificate reloading', () => {
     ['half a key', { ...young, key: young.key.subarray(0, 80) }, /^--peer-tls-key: .* is truncated/],
     ['an empty file', { ca: '' }, /^--peer-tls-ca: .* contains no PEM certificate/],
     ['an expired certificate', authority.issue('CN=x', authority.cert, { until: inDays(-1) }), /^--peer-tls-cert: .* expired at 20/],
-    ['a certificate that is not yet valid', authority.issue('CN=x', authority.cert, { from: inDays(1) }), /^--peer-tls-cert: .* is not valid until 20/],
+    [
+      'a certificate that is not yet valid',
+      authority.issue('CN=x', authority.cert, { from: inDays(1) }),
+      /^--peer-tls-cert: .* is not valid until 20/,
+    ],
   ])('%s: keeps the old certificates, logs the reason once and accepts valid files later', async (_what, files, reason) => {
     const { tls, write, settle, logger } = begin();
     write(files);

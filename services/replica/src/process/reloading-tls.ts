@@ -95,9 +95,7 @@ export class ReloadingTls implements Tls {
     const { name, files } = origin;
     for (const [flag, pem] of Object.entries({ cert, key, ca })) {
       if (pem !== null && isTruncated(pem)) {
-        throw new ConfigurationError(
-          `--${name}-${flag}: '${files[flag as keyof Contents]}' is truncated: it ends inside a PEM block.`,
-        );
+        throw new ConfigurationError(`--${name}-${flag}: '${files[flag as keyof Contents]}' is truncated: it ends inside a PEM block.`);
       }
     }
     const renewed = validateTls(origin, cert, key, ca);

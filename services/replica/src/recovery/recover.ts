@@ -73,7 +73,8 @@ export async function recoverCluster(
   const { replica, initialMembers } = configuration.engine;
   const others = initialMembers.filter(({ id }) => id !== replica).map(({ id, peerAddress }) => `${id} (${peerAddress})`);
   output.out(`The new cluster has ${state.tree.znodeCount} znodes and starts at zxid ${zxid}.`);
-  if (sessionCount > 0) output.out(`Closed ${sessionCount} sessions and deleted their ${znodeCount - state.tree.znodeCount} ephemeral znodes.`);
+  if (sessionCount > 0)
+    output.out(`Closed ${sessionCount} sessions and deleted their ${znodeCount - state.tree.znodeCount} ephemeral znodes.`);
   if (kept !== null) output.out(`The previous data was moved to ${kept}. Delete it after you have verified the new cluster.`);
   output.out(
     others.length === 0
@@ -131,9 +132,7 @@ async function readDataDirectory({ engine }: Configuration, folder: string, outp
       : 'All of these writes are known to be committed.',
     ...(others.length === 0
       ? []
-      : [
-          `Possibly lost: any later writes that ${others.map((id) => `replica ${id}`).join(' and ')} committed without this replica.`,
-        ]),
+      : [`Possibly lost: any later writes that ${others.map((id) => `replica ${id}`).join(' and ')} committed without this replica.`]),
     ...(damage === null ? [] : [`The log is corrupted (${damage}). All entries after the corruption are missing from the recovered data.`]),
   ];
   return { ...rescued, summary };

@@ -5,7 +5,15 @@ import type { Logger } from '@grove/telemetry';
 import type { Method } from '../grpc/grpc-call';
 import { reportFault } from '../process/fault-scope';
 import { RelayedCalls } from './relayed-calls';
-import { HEARTBEAT_MS, FROM_REPLICA, SILENT_BEATS_MAX, TO_REPLICA, WORKER_ARGUMENT, type WorkerCommand, type WorkerEvent } from './worker-protocol';
+import {
+  HEARTBEAT_MS,
+  FROM_REPLICA,
+  SILENT_BEATS_MAX,
+  TO_REPLICA,
+  WORKER_ARGUMENT,
+  type WorkerCommand,
+  type WorkerEvent,
+} from './worker-protocol';
 
 /** The replica's handle to one worker process. */
 export class WorkerProcess {
@@ -48,7 +56,9 @@ export class WorkerProcess {
 
   /** Resolves to true when the worker sends an event of this type, or to false if it exits first. */
   waitFor(type: WorkerEvent['type']): Promise<boolean> {
-    const heard = new Promise<boolean>((resolve) => this.child.on('message', (report: WorkerEvent) => report.type === type && resolve(true)));
+    const heard = new Promise<boolean>((resolve) =>
+      this.child.on('message', (report: WorkerEvent) => report.type === type && resolve(true)),
+    );
     return Promise.race([heard, this.ended.then(() => false)]);
   }
 

@@ -27,7 +27,8 @@ export class DigestMd5 {
    * `user:realm:password`. Only one response per challenge is accepted.
    */
   check(response: Uint8Array, secretOf: (user: string) => string | undefined): string | null {
-    const directives = this.isAnswered || response.length > RESPONSE_BYTES_MAX ? null : directivesOf(Buffer.from(response).toString('latin1'));
+    const directives =
+      this.isAnswered || response.length > RESPONSE_BYTES_MAX ? null : directivesOf(Buffer.from(response).toString('latin1'));
     this.isAnswered = true;
     const user = directives?.get('username');
     const cnonce = directives?.get('cnonce');

@@ -129,7 +129,8 @@ export class RequestAdmission {
       pending.push(xid, OpCode.auth, ReplySource.engine, 0, size, nowMs, null);
       return true;
     }
-    const isAuthenticated = (scheme === 'ip' || scheme === 'x509') && this.caller.identities.some((identity) => identity.startsWith(`${scheme}:`));
+    const isAuthenticated =
+      (scheme === 'ip' || scheme === 'x509') && this.caller.identities.some((identity) => identity.startsWith(`${scheme}:`));
     if (isAuthenticated) pending.push(xid, OpCode.auth, ReplySource.here, 0, size, nowMs, null);
     else pending.push(xid, OpCode.auth, ReplySource.hereAtLast, ErrorCode.AUTHFAILED, size, nowMs, null);
     return true;

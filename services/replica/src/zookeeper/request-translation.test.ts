@@ -42,7 +42,11 @@ describe('requests', () => {
   const made = { type: 'create', data: DATA, sequential: false } as const;
   const cases: readonly [string, ZooKeeperRequest, Operation][] = [
     ['a create', { ...create, path: '/a', flags: 0 }, { ...made, path: '/a', kind: 'persistent' }],
-    ['a create with 300 bytes of data', { ...create, path: '/a', data: data300, flags: 0 }, { ...made, path: '/a', data: data300, kind: 'persistent' }],
+    [
+      'a create with 300 bytes of data',
+      { ...create, path: '/a', data: data300, flags: 0 },
+      { ...made, path: '/a', data: data300, kind: 'persistent' },
+    ],
     [
       'a create without data',
       { ...create, path: '/a', data: null, flags: 0 },
@@ -130,7 +134,11 @@ describe('requests', () => {
     ['a recursive addWatch', { type: 'addWatch', path: '/a', mode: 1 }, { type: 'addWatch', path: '/a', mode: 'persistentRecursive' }],
     ['removeWatches', { type: 'removeWatches', path: '/a', watcherType: 3 }, { type: 'removeWatches', path: '/a', watcherType: 'any' }],
     ['checkWatches', { type: 'checkWatches', path: '/a', watcherType: 1 }, { type: 'checkWatches', path: '/a', watcherType: 'children' }],
-    ['a standalone check', { type: 'check', path: '/a', version: 2 }, { type: 'multi', parts: [{ type: 'check', path: '/a', version: 2 }] }],
+    [
+      'a standalone check',
+      { type: 'check', path: '/a', version: 2 },
+      { type: 'multi', parts: [{ type: 'check', path: '/a', version: 2 }] },
+    ],
     [
       'setWatches',
       { type: 'setWatches', relativeZxid: 5, data: ['/d'], exists: ['/e', '/f'], child: [] },

@@ -1,5 +1,18 @@
 import { ErrorCode, SessionResponseBuilder } from '@grove/wire';
-import { serveEachTest, SECRET, STARTED, engine, server, serve, dial, describeRequests, sendFromEngine, streamOf, connectWithSession, answer } from './connection.testkit';
+import {
+  serveEachTest,
+  SECRET,
+  STARTED,
+  engine,
+  server,
+  serve,
+  dial,
+  describeRequests,
+  sendFromEngine,
+  streamOf,
+  connectWithSession,
+  answer,
+} from './connection.testkit';
 
 serveEachTest();
 

@@ -22,7 +22,8 @@ export function checkExactlyOnce(history: History, report: Report): void {
     const { operation } = call;
     if ((operation.type !== 'create' && operation.type !== 'setData') || operation.data === '') continue;
     if (call.answer?.code !== 0) {
-      if (writeStatusOf(call) === 'refused' && seen.has(operation.data)) report('exactly once', `a rejected write was applied: ${describe(call)}`);
+      if (writeStatusOf(call) === 'refused' && seen.has(operation.data))
+        report('exactly once', `a rejected write was applied: ${describe(call)}`);
     } else if (!seen.has(operation.data) && !zxidsWithoutData.has(call.answer.zxid))
       report('exactly once', `an acknowledged write was never observed: ${describe(call)}`);
   }

@@ -15,7 +15,8 @@ export function checkHeldWatches(history: History, report: Report): void {
       const { operation, answer } = call;
       if (what === 'lost') held.delete(call);
       else if (what === 'event') {
-        if (!held.has(call)) report('held watches', `client ${client.client}: received an event for the watch of call ${call.id}, which was no longer active`);
+        if (!held.has(call))
+          report('held watches', `client ${client.client}: received an event for the watch of call ${call.id}, which was no longer active`);
         if (operation.type !== 'addWatch') held.delete(call);
       } else if (operation.type === 'checkWatches' || operation.type === 'removeWatches') {
         const found = [...held].filter((each) => matchesWatch(operation, each));

@@ -26,7 +26,8 @@ export function checkPages(history: History, replayed: ReplayResult, report: Rep
       if (given.length > 1) report('pages', `'${name}' appeared on two pages: ${given.map(describe).join(', ')}`);
       // A unary call may reach a replica that is behind the one that served the previous page.
       const stays = zxids.every((zxid) => isWithin(zxid, from, to));
-      if (stays && given.length === 0) report('pages', `'${name}' existed but is missing from all ${pages.length} pages starting at ${describe(first)}`);
+      if (stays && given.length === 0)
+        report('pages', `'${name}' existed but is missing from all ${pages.length} pages starting at ${describe(first)}`);
     }
   }
 }

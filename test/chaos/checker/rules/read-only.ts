@@ -15,7 +15,8 @@ export function checkReadOnly(history: History, report: Report): void {
     for (const call of client.calls) {
       const { answer, operation } = call;
       if (answer === null || call.unary === true) continue;
-      if (answer.code === ErrorCode.NOTREADONLY && !maySee) report('read-only', `${describe(call)}: got NOTREADONLY, but its session was never read-only`);
+      if (answer.code === ErrorCode.NOTREADONLY && !maySee)
+        report('read-only', `${describe(call)}: got NOTREADONLY, but its session was never read-only`);
       const needsLeader = isWrite(operation) || call.linearizable || operation.type === 'sync';
       if (needsLeader && writeStatusOf(call) === 'applied' && answer.zxid > 0 && stateAt(client, answer.position) === READ_ONLY) {
         report('read-only', `${describe(call)}: needs a leader, but was served in a read-only session`);

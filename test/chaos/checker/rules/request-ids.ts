@@ -8,7 +8,9 @@ export function checkRequestIds(history: History, report: Report): void {
     const [again, first] = [call.answer, before.answer];
     if (again === null || first === null || writeStatusOf(call) !== 'applied' || writeStatusOf(before) !== 'applied') continue;
     const isSame = again.zxid === first.zxid && again.code === first.code;
-    const problem = isSame ? (difference(first.outcome, again.outcome) ?? difference(again.outcome, first.outcome)) : 'the response differs';
+    const problem = isSame
+      ? (difference(first.outcome, again.outcome) ?? difference(again.outcome, first.outcome))
+      : 'the response differs';
     if (problem !== null) report('request ids', `${describe(call)} is a retry of ${describe(before)}: ${problem}`);
   }
 }

@@ -35,7 +35,8 @@ export function checkSessionOrder(history: History, report: Report): void {
       const newer = shown.find((other) => (other.answer?.zxid ?? 0) > zxid);
       if (newer !== undefined) report('session order', `zxid decreased: ${describe(call)} followed ${describe(newer)}`);
       if (isWrite(call.operation)) {
-        if (zxid <= lastWriteZxid) report('session order', `${describe(call)}: zxid is not greater than that of the previous write, ${lastWriteZxid}`);
+        if (zxid <= lastWriteZxid)
+          report('session order', `${describe(call)}: zxid is not greater than that of the previous write, ${lastWriteZxid}`);
         lastWriteZxid = zxid;
       }
       answered.push(call);

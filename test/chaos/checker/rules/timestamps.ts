@@ -32,7 +32,8 @@ export function checkTimestamps(history: History, report: Report): void {
   let last = { zxid: 0, timeMs: 0 };
   let stepsLeft = allowedSteps(history);
   for (const [zxid, timeMs] of [...times].sort(([a], [b]) => a - b)) {
-    if (timeMs < last.timeMs && --stepsLeft < 0) report('stamps', `zxid ${zxid} has timestamp ${timeMs}, but the earlier zxid ${last.zxid} has ${last.timeMs}`);
+    if (timeMs < last.timeMs && --stepsLeft < 0)
+      report('stamps', `zxid ${zxid} has timestamp ${timeMs}, but the earlier zxid ${last.zxid} has ${last.timeMs}`);
     last = { zxid, timeMs };
   }
 }

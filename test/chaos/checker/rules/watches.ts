@@ -49,7 +49,12 @@ function firstCallShowing(client: ClientHistory, after: number, zxid: number): C
   );
 }
 
-function checkPersistent(client: ClientHistory, call: Call, watch: OperationOf<'addWatch'>, changes: readonly ModelChange[]): string | null {
+function checkPersistent(
+  client: ClientHistory,
+  call: Call,
+  watch: OperationOf<'addWatch'>,
+  changes: readonly ModelChange[],
+): string | null {
   const { zxid, position } = call.answer ?? { zxid: 0, position: 0 };
   const until = removalOf(client, call)?.zxid ?? Infinity;
   const due = eventsOf(watch, changes).filter((each) => each.zxid > zxid && each.zxid <= until);
