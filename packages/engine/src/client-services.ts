@@ -179,7 +179,7 @@ export class ClientServices implements ConnectionHost, UnaryServices {
       valuesWanted: () => {
         this.values.activate();
       },
-      watchCame: () => {
+      onWatchAdded: () => {
         this.commitInterest.onWatch();
       },
     };

@@ -6,7 +6,7 @@ test('a busy reader yields to the others, which run in arrival order', async () 
   const reader = (name: string, parts: number): Reader => {
     let left = parts;
     const self = {
-      readOn: () => {
+      resumeReading: () => {
         for (; left > 0 && !turns.isOver; left -= 1) {
           const endMs = performance.now() + 4;
           while (performance.now() < endMs);

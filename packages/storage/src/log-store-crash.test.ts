@@ -14,7 +14,6 @@ import {
   formattedMachine,
   makeMachine,
   open,
-  seededRandom,
   tryOpen,
   type Formed,
   type Machine,

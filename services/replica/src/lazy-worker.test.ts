@@ -17,7 +17,7 @@ test("only the request that exhausts the worker's memory fails, with the reason"
      });`,
   );
   const lost: string[] = [];
-  const options = { file, lingerMs: 60_000, heapMegabytesMax: 16, lost: (reason: string) => lost.push(reason) };
+  const options = { file, idleTimeoutMs: 60_000, heapMegabytesMax: 16, lost: (reason: string) => lost.push(reason) };
   const thread = new LazyWorker<{ what: string }, { id: number; answer: string }>(options);
   const questions = ['one', 'everything', 'two', 'everything', 'three'];
   const answers = await Promise.allSettled(questions.map((what, index) => thread.request({ what }, 'bytes', Uint8Array.of(index))));

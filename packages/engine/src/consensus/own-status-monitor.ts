@@ -38,7 +38,7 @@ export class OwnStatusMonitor {
   onPeerReport(peer: ReplicaId, standing: PeerStatus): void {
     const nowMs = this.host.nowMs();
     const known = this.reports.get(peer);
-    const report = known?.standing === standing ? known : { standing, sinceMs: nowMs, isSaid: false };
+    const report = known?.standing === standing ? known : { standing, sinceMs: nowMs, isLogged: false };
     this.reports.set(peer, report);
     if (standing === 'counts') {
       this.acceptedBy.add(peer);

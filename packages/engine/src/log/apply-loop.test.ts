@@ -9,10 +9,10 @@ const clock: Clock = { nowMs: () => 0, wallMs: () => 0, setTimer: () => null, cl
 const silent = {
   beforeEntry: () => true,
   onEntry: () => undefined,
-  onOwnChange: () => undefined,
+  onConfigBlock: () => undefined,
   onConfigApplied: () => undefined,
   onLevelApplied: () => undefined,
-  onStamp: () => undefined,
+  onTimestamp: () => undefined,
   onProgress: () => undefined,
 };
 /** An undecodable group, whose entries are applied as no-ops. */

@@ -21,10 +21,10 @@ export class Policy {
   private readonly blocks: AclIdentity[];
   private readonly grants = new Map<string, Grants>();
   /** ZooKeeper clients read the cluster membership from this znode automatically. */
-  private readonly showsConfig = { place: this.paths.add('/zookeeper/config'), allow: Right.read, deny: 0 };
-  private readonly hidesPolicy = { place: this.paths.add(POLICY_PATH), allow: 0, deny: Right.all };
+  private readonly showsConfig = { pathIndex: this.paths.add('/zookeeper/config'), allow: Right.read, deny: 0 };
+  private readonly hidesPolicy = { pathIndex: this.paths.add(POLICY_PATH), allow: 0, deny: Right.all };
   /** Quota znodes reveal names and sizes from the entire tree. */
-  private readonly hidesQuotas = { place: this.paths.add(QUOTA_ROOT), allow: 0, deny: Right.all };
+  private readonly hidesQuotas = { pathIndex: this.paths.add(QUOTA_ROOT), allow: 0, deny: Right.all };
   /** The grants of a caller that is not admitted. */
   readonly noGrants: Grants;
 

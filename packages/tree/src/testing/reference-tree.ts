@@ -286,7 +286,7 @@ export class ReferenceTree {
       const readable = this.allows(child, RIGHT.read);
       return {
         name,
-        born: znode?.creationOrder ?? 0,
+        creationOrder: znode?.creationOrder ?? 0,
         stat: readable ? this.stat(child) : null,
         data: readable && znode !== undefined ? textOf(znode) : '',
       };
@@ -741,7 +741,7 @@ export class ReferenceTree {
     this.saveForRollback(above);
     const ctimeMs = timeMs + this.clockOffsetMs;
     const times = { czxid: zxid, mzxid: zxid, pzxid: zxid, ctimeMs, mtimeMs: ctimeMs, createdMs: timeMs, modifiedMs: timeMs };
-    const counters = { version: 0, creations: 0, aversion: 0, born: (this.births += 1) };
+    const counters = { version: 0, creations: 0, aversion: 0, creationOrder: (this.births += 1) };
     const znode: Znode = { kind, ttlMs, data, noData, ...times, ...counters, acl, owner, children: new Set() };
     this.znodes.set(path, znode);
     this.sessions.get(owner)?.owned.add(path);

@@ -130,7 +130,7 @@ class MemorySide implements MirrorSide {
             ttlMs: 0,
             data: found.data === null ? null : Buffer.from(found.data),
             acl: found.acl,
-            mark: String(found.zxid),
+            fingerprint: String(found.zxid),
             count: tree.countOf(path),
             children: tree.childrenOf(path).filter((name) => !this.isReserved(`${path}/${name}`)),
           };

@@ -4,7 +4,7 @@ import { Http1Call } from './http1-call';
 
 test('reading resumes after all holds are released', () => {
   const request = new IncomingMessage(new Socket());
-  const call = new Http1Call(request, new ServerResponse(request), { messageBytesMax: 1, promisedBytesMax: 1 });
+  const call = new Http1Call(request, new ServerResponse(request), { messageBytesMax: 1, preallocatedBytesMax: 1 });
   const [first, second] = [call.hold(), call.hold()];
   first();
   first();

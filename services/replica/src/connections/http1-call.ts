@@ -16,7 +16,7 @@ import { TLSSocket } from 'node:tls';
 
 export interface Http1CallOptions {
   readonly messageBytesMax: number;
-  readonly promisedBytesMax: number;
+  readonly preallocatedBytesMax: number;
   readonly unfinished?: ReassemblyBudget;
 }
 
@@ -38,10 +38,10 @@ export class Http1Call implements ByteCall, MessageEvents {
   constructor(
     private readonly request: IncomingMessage,
     private readonly response: ServerResponse,
-    { messageBytesMax, promisedBytesMax, unfinished }: Http1CallOptions,
+    { messageBytesMax, preallocatedBytesMax, unfinished }: Http1CallOptions,
   ) {
     this.unfinished = new ReassemblyShare(unfinished ?? null);
-    this.reader = new MessageReader(messageBytesMax, promisedBytesMax, this, this.unfinished);
+    this.reader = new MessageReader(messageBytesMax, preallocatedBytesMax, this, this.unfinished);
   }
 
   /** Returns the request headers, including HTTP/2 pseudo-headers. */

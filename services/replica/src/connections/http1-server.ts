@@ -113,8 +113,8 @@ export class Http1Server {
     const scope = new FaultScope(() => socket.destroy());
     scope.cover(request);
     scope.cover(response);
-    const reader = { readOn: () => scope.run(() => this.dispatch(connection, request, response)) };
-    if (turns === undefined) reader.readOn();
+    const reader = { resumeReading: () => scope.run(() => this.dispatch(connection, request, response)) };
+    if (turns === undefined) reader.resumeReading();
     else if (turns.isFree) turns.read(reader);
     else turns.later(reader);
   }

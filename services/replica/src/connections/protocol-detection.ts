@@ -27,7 +27,7 @@ export function detectProtocol(socket: Socket, silentMsMax: number, turns: ReadS
     socket.off('timeout', cut);
     socket.setTimeout(0);
     socket.pause();
-    const reader = { readOn: inActiveScope(() => begin(speaksHttp1)) };
+    const reader = { resumeReading: inActiveScope(() => begin(speaksHttp1)) };
     if (turns.isFree) turns.read(reader);
     else turns.later(reader);
   };

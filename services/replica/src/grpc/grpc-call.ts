@@ -241,18 +241,18 @@ function failureFields({ code, details, status }: CallFailure): HeaderField[] {
  * Creates a method that takes exactly one request. `open` runs after the client half-closes, and the handler that it returns is notified
  * when the call ends.
  */
-export function singleRequest(open: (request: Buffer, call: Call) => Pick<CallHandler, 'onGone'> | null): Method {
+export function singleRequest(open: (request: Buffer, call: Call) => Pick<CallHandler, 'onClose'> | null): Method {
   return (call) => new SingleRequest(call, open);
 }
 
 class SingleRequest implements CallHandler {
   private request: Buffer | null = null;
-  private opened: Pick<CallHandler, 'onGone'> | null = null;
+  private opened: Pick<CallHandler, 'onClose'> | null = null;
   private isGone = false;
 
   constructor(
     private readonly call: Call,
-    private readonly open: (request: Buffer, call: Call) => Pick<CallHandler, 'onGone'> | null,
+    private readonly open: (request: Buffer, call: Call) => Pick<CallHandler, 'onClose'> | null,
   ) {}
 
   onMessage(message: Buffer): void {

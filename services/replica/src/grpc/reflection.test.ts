@@ -23,7 +23,7 @@ const question = (field: number, text: string): Buffer => {
 const list = question(Question.listServices, '');
 const options = {
   receiveWindowBytes: 65_535,
-  promisedBytesMax: 65_535,
+  preallocatedBytesMax: 65_535,
   messageBytesMax: 1_000_000,
   callsMax: 100,
   keepaliveMs: 60_000,
@@ -143,7 +143,7 @@ describe('reflection', () => {
     const answers: ((response: Uint8Array) => void)[] = [];
     const thread = new ReflectionThread();
     let onAsk = (): void => undefined;
-    jest.spyOn(thread, 'ask').mockImplementation(() => {
+    jest.spyOn(thread, 'handle').mockImplementation(() => {
       const answer = new Promise<Uint8Array>((resolve) => answers.push(resolve));
       onAsk();
       return answer;
@@ -232,7 +232,7 @@ describe('reflection', () => {
     const busy = open();
     const asked = new Promise<void>((resolve) => {
       const real = thread.handle.bind(thread);
-      jest.spyOn(thread, 'ask').mockImplementationOnce((...question) => {
+      jest.spyOn(thread, 'handle').mockImplementationOnce((...question) => {
         resolve();
         return real(...question);
       });

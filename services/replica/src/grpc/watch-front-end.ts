@@ -76,7 +76,7 @@ class WatchStream implements WatchSink {
     this.call.fail(endStatus(code, message, this.path, waitMs));
   }
 
-  onGone(): void {
+  onClose(): void {
     if (this.timer !== null) clearTimeout(this.timer);
     this.metrics.watchStreams.dec();
     this.closed();

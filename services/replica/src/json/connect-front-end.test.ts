@@ -11,7 +11,7 @@ import { ConnectFrontEnd } from './connect-front-end';
 const MESSAGE_BYTES_MAX = 100_000;
 const service = '/grove.v1.CoordinationService';
 const json = { 'content-type': 'application/json' };
-const options = { receiveWindowBytes: 65_535, promisedBytesMax: 1_000, callsMax: 100, keepaliveMs: 60_000, keepaliveTimeoutMs: 60_000 };
+const options = { receiveWindowBytes: 65_535, preallocatedBytesMax: 1_000, callsMax: 100, keepaliveMs: 60_000, keepaliveTimeoutMs: 60_000 };
 const unexpected = (reason: string): void => {
   throw new Error(reason);
 };

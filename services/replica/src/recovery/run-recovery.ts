@@ -27,7 +27,7 @@ export function runRecovery(args: readonly string[]): void {
   }
   const output = {
     out: (line: string) => void process.stdout.write(`${line}\n`),
-    say: (line: string) => void process.stderr.write(`${line}\n`),
+    progress: (line: string) => void process.stderr.write(`${line}\n`),
   };
   recoverCluster(result.configuration, read.from, read.isForced, output).then(
     () => process.exit(0),

@@ -30,7 +30,7 @@ describe('a relayed call', () => {
     const [up, down] = [new PassThrough(), new PassThrough()];
     const worker = new CallRelay((bytes) => up.write(Buffer.from(bytes)));
     down.on('data', (chunk: Buffer) => worker.take(Buffer.from(chunk)));
-    const handler = { onMessage: jest.fn(), onEnd: jest.fn(), onGone: jest.fn() };
+    const handler = { onMessage: jest.fn(), onEnd: jest.fn(), onClose: jest.fn() };
     const method = jest.fn<ReturnType<Method>, [Call]>(() => handler);
     const replica = new RelayedCalls(up, down, new Map([['/m', method]]), new ReadScheduler());
     const caller = {
@@ -72,7 +72,7 @@ describe('a relayed call', () => {
     if (how === 'aborted') inner.abort();
     else replica.closeAll();
     await jest.runAllTimersAsync();
-    expect(handler.onGone).toHaveBeenCalledTimes(1);
+    expect(handler.onClose).toHaveBeenCalledTimes(1);
     expect(handler.onMessage).not.toHaveBeenCalled();
   });
 });

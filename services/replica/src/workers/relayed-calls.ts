@@ -34,7 +34,7 @@ export class RelayedCalls {
     });
   }
 
-  readOn(): void {
+  resumeReading(): void {
     for (let records = 1; !this.isLost && this.reader.next(); records++) {
       if (records % RECORDS_WITHOUT_CLOCK === 0 && this.turns.isOver) return this.waitForTurn();
     }
