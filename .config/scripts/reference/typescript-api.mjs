@@ -34,7 +34,7 @@ export function typescriptApiPage(load) {
     const text = ts.getJSDocCommentsAndTags(node).at(-1)?.getText() ?? '';
     return prose(
       text
-        .replace(/^\/\*\*|\*\/$|^ *\* ?/gm, '')
+        .slice('/**'.length, -'*/'.length).replace(/^ *\* ?/gm, '')
         .replace(/\{@link ([^}]+)\}/g, '`$1`')
         .replace(/@(\w)(\w+)/g, labelOfTag),
     ).trim();

@@ -1,7 +1,7 @@
-/** The part of the `rocksdb` binding that Grove uses (its own interface is abstract-leveldown's; it has no types). */
+/** Types for the part of the `rocksdb` binding that Grove uses. The binding implements abstract-leveldown and ships no types. */
 declare module 'rocksdb' {
   interface Iterator {
-    /** Called without arguments at the end. */
+    /** The callback receives no arguments after the last entry. */
     next(done: (error: Error | null | undefined, key?: Buffer, value?: Buffer) => void): void;
     end(done: (error: Error | null | undefined) => void): void;
   }
@@ -14,17 +14,17 @@ declare module 'rocksdb' {
       options: { sync: boolean },
       done: (error: Error | null | undefined) => void,
     ): void;
-    /** A missing key gives undefined in its place. */
+    /** The result has undefined for each missing key. */
     getMany(
       keys: readonly Buffer[],
       options: { asBuffer: true },
       done: (error: Error | null | undefined, values?: readonly (Buffer | undefined)[]) => void,
     ): void;
     clear(range: { gte: Buffer; lt: Buffer }, done: (error: Error | null | undefined) => void): void;
-    /** Rewrites the tables that hold any of these keys, without what was deleted. */
+    /** Rewrites the SST files that overlap this key range, dropping deleted entries. */
     compactRange(start: Buffer, end: Buffer, done: (error: Error | null | undefined) => void): void;
     iterator(options: Readonly<Record<string, unknown>>): Iterator;
-    /** Only while the database is open: before and after that the process ends by it. */
+    /** Crashes the process if the database is not open. */
     getProperty(name: string): string;
   }
 
