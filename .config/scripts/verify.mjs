@@ -24,9 +24,9 @@ const checks = [
       '.',
     ),
   },
-  { name: 'types of the build (tsc -b)', command: node(tool('typescript', 'bin/tsc'), '-b') },
-  { name: 'types of sources and tests (tsc)', command: node(tool('typescript', 'bin/tsc'), '-p', '.config/tsconfig.everything.json') },
-  { name: 'types of the console page (tsc)', command: node(tool('typescript', 'bin/tsc'), '-p', 'packages/console/page') },
+  { name: 'build (tsc -b)', command: node(tool('typescript', 'bin/tsc'), '-b') },
+  { name: 'type check of sources and tests (tsc)', command: node(tool('typescript', 'bin/tsc'), '-p', '.config/tsconfig.everything.json') },
+  { name: 'type check of the console page (tsc)', command: node(tool('typescript', 'bin/tsc'), '-p', 'packages/console/page') },
   {
     name: 'lint (eslint)',
     // Runs in parallel, because it takes longer than all other checks together.
