@@ -9,7 +9,7 @@ type Append = Extract<Message, { type: 'append' }>;
  * not sent until the acknowledged blocks are durable.
  */
 export function onAppend(core: Core, from: ReplicaId, append: Append): void {
-  // The snapshot being installed replaces the entire log, so an append now would be written to the old log.
+  // Ignore appends while a snapshot is being installed. The snapshot replaces the entire log, so the appended blocks would be lost.
   if (core.incoming?.installing === true) return;
   const problem = validateAppend(append);
   if (problem !== null) {
@@ -23,7 +23,7 @@ export function onAppend(core: Core, from: ReplicaId, append: Append): void {
   following.appendReceived = true;
   const blocks = skipCompacted(core, append);
   if (blocks === null) {
-    // The entire append lies in the compacted prefix, which is committed and therefore matches.
+    // All blocks of this append are in the compacted prefix of the log. That prefix is committed, so it matches the leader's log.
     acknowledge(core, from, core.commitIndex);
     return;
   }
@@ -68,8 +68,8 @@ function skipCompacted(core: Core, append: Append): readonly Block[] | null {
 }
 
 /**
- * Returns null if the log contains `prev`. Otherwise returns a conflict hint: the latest block end at which the two logs may match (Raft
- * §3.5).
+ * Returns null if the log contains `prev`. Otherwise returns a conflict hint: the last block boundary at which this log may still match the
+ * leader's (Raft §3.5).
  */
 function mismatchAt(core: Core, from: ReplicaId, prev: LogPosition): LogPosition | null {
   const own = core.log.positionAt(prev.index);
@@ -166,8 +166,8 @@ export function rejectAppend(core: Core, to: ReplicaId, refusedIndex: number, hi
 }
 
 /**
- * Prompts the leader to send an append by rejecting `index`. Used to verify that the logs match at `index`, or to learn the leader's commit
- * index.
+ * Makes the leader send an append, by sending it a rejection for `index`. A follower uses this to verify that the logs match at `index`, or
+ * to learn the leader's commit index.
  */
 export function requestAppend(core: Core, leader: ReplicaId, index: number): void {
   rejectAppend(core, leader, index, hintBefore(core, index, Number.MAX_SAFE_INTEGER));

@@ -73,8 +73,8 @@ export class BlockLog {
   }
 
   /**
-   * Returns the last block end at or before `index` whose term is at most `term`, or null if it precedes the start of the log. Relies on
-   * terms never decreasing along the log.
+   * Returns the end position of the last block that ends at or before `index` and whose term is at most `term`. Returns null if that
+   * position precedes the start of the log. Relies on terms never decreasing along the log.
    */
   endAtOrBefore(index: number, term: number): LogPosition | null {
     let low = 0;
@@ -133,7 +133,7 @@ export class BlockLog {
     this.cachedFrom = Math.min(this.cachedFrom, place);
   }
 
-  /** Discards all blocks up to the block end `to`. Does nothing if `to` precedes the start of the log. */
+  /** Discards all blocks up to `to`, which must be the end of a block. Does nothing if `to` precedes the start of the log. */
   compactTo(to: LogPosition): void {
     if (to.index <= this.origin.index) return;
     const own = this.positionAt(to.index);

@@ -23,7 +23,7 @@ export function followCommit(core: Core): void {
   const { following } = core;
   const index = Math.min(following.leaderCommit, following.matched);
   if (index <= core.commitIndex) return;
-  // Both indexes are block ends on the leader, and the logs are identical up to `matched`.
+  // Both indexes are block boundaries in the leader's log, and the two logs are identical up to `matched`.
   if (core.log.positionAt(index) === null) fail(`the leader committed index ${index}, but no block ends there in the local log`);
   core.commitIndex = index;
 }

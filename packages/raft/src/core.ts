@@ -29,7 +29,7 @@ export interface Candidacy {
   readonly term: number;
   readonly granted: Set<ReplicaId>;
   readonly refused: Set<ReplicaId>;
-  /** The candidate's own vote counts once the persist with this token is durable. */
+  /** Token of the disk write that stores the candidate's own vote. The vote counts only after that write is durable. */
   readonly ownVoteToken: number;
 }
 
@@ -53,7 +53,7 @@ export interface FollowerState {
   matched: number;
   /** Highest commit index received from this leader. */
   leaderCommit: number;
-  /** The leader's full commit index, from its latest append, or 0 before the first append. */
+  /** The leader's uncapped commit index, taken from its latest append, or 0 before the first append. */
   learntCommit: number;
   /** True if an append has arrived since the last heartbeat. */
   appendReceived: boolean;
@@ -106,7 +106,10 @@ export class Core {
   leaderContactMs = -Infinity;
   electionDeadlineMs: number;
   private electionTimeoutMs: number;
-  /** Use short election delays until a leader is heard from. Set after the leader's connection is reset, and in a new cluster. */
+  /**
+   * If true, elections start after a short delay until a leader makes contact. Set in a new cluster, and after the connection to the leader
+   * is reset.
+   */
   fastElection = false;
   redialled = false;
   /**
@@ -116,7 +119,7 @@ export class Core {
   hasYielded = false;
   /** Peers that have sent nothing since their connection was reset. */
   readonly unreachable = new Set<ReplicaId>();
-  /** Timeouts are not evaluated before this time, so that queued messages are processed first after a late tick. */
+  /** Timeouts are not evaluated before this time. After a late tick, this lets the replica process queued messages first. */
   timeoutsSuspendedUntilMs = -Infinity;
   damaged: boolean;
   snapshot: { readonly meta: SnapshotMeta; readonly chunks: number } | null;
@@ -197,8 +200,8 @@ export class Core {
   }
 
   /**
-   * True if this replica may campaign. That includes a replica whose removal as a voter is not yet known to be committed (§4.2.2): the
-   * other voters may need its vote, which it would refuse them because their logs are shorter. Its own vote does not count in that case.
+   * True if this replica may campaign. A replica that is being removed as a voter may campaign until it knows that the removal is committed
+   * (§4.2.2), because it may have the longest log and be the only replica that can win. Its own vote does not count in that case.
    */
   get canCampaign(): boolean {
     const { id } = this.options;
@@ -302,8 +305,9 @@ export class Core {
   }
 
   /**
-   * Sends a message once the persist `after` and the current term are durable. A message that carries a term guarantees that the sender
-   * will never return to an earlier term. Pre-votes guarantee nothing, so they do not wait for the term.
+   * Sends a message once the current term and the disk write with token `after` are durable. A message that carries a term guarantees that
+   * the sender will never return to an earlier term. Pre-votes make no such guarantee, so they are sent without waiting for the term to be
+   * durable.
    */
   send(to: ReplicaId, message: Message, after = 0): void {
     const needsDurableTerm = !((message.type === 'vote' || message.type === 'voteReply') && message.preVote);
@@ -325,7 +329,7 @@ export class Core {
     return token;
   }
 
-  /** Persists a changed term or vote that was not written together with blocks. */
+  /** Persists the term and vote if they have changed and were not already written with a batch of blocks. */
   flushHardState(): void {
     if (this.hardStateDirty) this.persist([], null);
   }

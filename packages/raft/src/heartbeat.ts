@@ -37,13 +37,14 @@ export function onHeartbeat(core: Core, from: ReplicaId, heartbeat: Heartbeat): 
   const { following } = core;
   following.leaderCommit = Math.max(following.leaderCommit, heartbeat.commitIndex);
   if (heartbeat.round === 0) return;
-  // Only a voter's reply may confirm reads, so a non-voter replies with round 0. The leader may mistake it for an earlier incarnation with
-  // the same ID, whose term and vote were lost.
+  // Only a voter's reply may confirm reads, so a non-voter replies with round 0. Otherwise the leader could count the reply for an earlier
+  // incarnation with the same ID, whose term and vote were lost.
   core.send(from, { type: 'heartbeatReply', term: core.term, round: core.isVoter ? heartbeat.round : 0 });
   if (core.incoming !== null) return;
-  // After a restart, the leader considers this log matched but the follower has not verified that. Request an append.
+  // After a follower restarts, the leader assumes that their logs match, but the follower has not verified this. Request an append to do
+  // so.
   const matchUnverified = heartbeat.commitIndex > following.matched;
-  // A replica with a damaged log needs the leader's full commit index, which only appends carry.
+  // A replica with a damaged log needs the leader's uncapped commit index, which is sent only in appends.
   const needsCommitIndex = core.damaged && !following.appendReceived;
   following.appendReceived = false;
   if (matchUnverified) requestAppend(core, from, heartbeat.commitIndex);

@@ -28,7 +28,7 @@ export function becomeLeader(core: Core): void {
   syncPeers(core, core.leading);
   core.appendAsLeader('noop', 1, new Uint8Array(0));
   core.reportRole();
-  // Send heartbeats immediately to stop competing elections. They use a connection that blocks cannot delay.
+  // Send heartbeats immediately to stop competing elections. Heartbeats use a separate connection, so log replication cannot delay them.
   beginRound(core, core.leading);
 }
 

@@ -52,8 +52,8 @@ function appendConfig(core: Core, leading: LeaderState, config: ClusterConfig): 
 export function checkConfigChange(core: Core, config: ClusterConfig): ConfigRejection | null {
   const { leading } = core;
   if (leading === null) return { kind: 'notLeading', text: 'this replica is not the leader' };
-  // An earlier leader may have committed a change without this replica knowing. Two changes from the same configuration need not have
-  // overlapping quorums.
+  // An earlier leader may have committed a configuration change that this replica does not know about. Two different changes to the same
+  // configuration could have quorums that do not overlap.
   if (!core.ready) return { kind: 'notLeading', text: 'the leader has not yet committed an entry in its term' };
   if (core.configs.currentIndex > core.commitIndex) {
     return { kind: 'inProgress', text: `the configuration change at index ${core.configs.currentIndex} is not committed yet` };

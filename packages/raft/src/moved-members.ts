@@ -4,8 +4,8 @@ import type { ClusterConfig, ReplicaId } from './types';
 export const MOVED_GRACE_MS = 1_000;
 
 /**
- * Tracks when members changed address. During the grace period, messages may still use the old address, so they do not show that the new
- * one works.
+ * Tracks when members changed address. During the grace period, messages may still use the old address, so contact with a member does not
+ * prove that its new address works.
  */
 export class MovedMembers {
   private readonly addresses = new Map<ReplicaId, string>();

@@ -2,7 +2,7 @@ import { fail } from './invariant';
 
 interface PendingPersist {
   readonly token: number;
-  /** Last index that this persist makes durable. A later truncation lowers it. */
+  /** Last log index that this write makes durable. Lowered if the log is truncated while the write is pending. */
   endIndex: number;
   readonly hasHardState: boolean;
 }
@@ -72,7 +72,7 @@ export class PersistQueue {
     this.progressMs = nowMs;
   }
 
-  /** Records that the in-memory log was truncated at `fromIndex`. Must be called before the truncating persist is issued. */
+  /** Records that the in-memory log was truncated at `fromIndex`. Must be called before issuing the disk write for that truncation. */
   truncateFrom(fromIndex: number): void {
     this.durableIndex = Math.min(this.durableIndex, fromIndex - 1);
     for (const persist of this.pending) persist.endIndex = Math.min(persist.endIndex, fromIndex - 1);

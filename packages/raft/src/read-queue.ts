@@ -46,7 +46,7 @@ export class LeaderReads {
     this.waiting = [];
   }
 
-  /** Returns the reads confirmed by a quorum acknowledging `round`, which also confirms all earlier rounds. */
+  /** Returns the reads that are confirmed once a quorum has acknowledged `round`. This includes the reads of all earlier rounds. */
   confirm(round: number): ConfirmedRead[] {
     const confirmed: ConfirmedRead[] = [];
     for (;;) {

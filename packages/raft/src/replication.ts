@@ -122,8 +122,8 @@ export function onAppendReply(core: Core, from: ReplicaId, reply: AppendReply): 
 }
 
 /**
- * Handles a rejected append. The follower's hint is a block end in its own log. The leader resumes at the last block end that can match,
- * which is no later than the hint in both index and term (Raft §3.5).
+ * Handles a rejected append. The follower's hint is a block boundary in its own log. The leader resumes at its last block boundary whose
+ * index and term do not exceed those of the hint (Raft §3.5).
  */
 function backtrack(core: Core, from: ReplicaId, progress: Progress, reply: AppendReply): void {
   if (progress.state === 'snapshot') return;
@@ -147,8 +147,9 @@ function backtrack(core: Core, from: ReplicaId, progress: Progress, reply: Appen
   const stuck = progress.state === 'probe' && next >= progress.next;
   const { probeSentMs } = progress;
   progress.probeFrom(next);
-  // Without progress, delay the next probe by a heartbeat interval to avoid a busy loop. Measure the delay from the last probe: a restarted
-  // follower rejects in every round, and reads can make rounds so frequent that it would otherwise never be probed.
+  // If the rejection brought no progress, delay the next probe by a heartbeat interval to avoid a busy loop. Measure the delay from the
+  // last probe, not from this rejection. A restarted follower sends a rejection in every heartbeat round, so frequent rounds would
+  // otherwise postpone the probe forever.
   if (stuck) progress.probeSentMs = probeSentMs === -Infinity ? core.nowMs : probeSentMs;
 }
 

@@ -47,7 +47,7 @@ function isCovered(core: Core, meta: SnapshotMeta): boolean {
   if (meta.index <= core.commitIndex) return true;
   const own = core.log.positionAt(meta.index);
   if (own === null || own.term !== meta.term || own.chain !== meta.chain) return false;
-  // By the log matching property, the entire prefix matches and is committed.
+  // By the log matching property, the log matches the leader's up to the snapshot index, so that prefix is committed.
   core.following.matched = Math.max(core.following.matched, meta.index);
   core.following.leaderCommit = Math.max(core.following.leaderCommit, meta.index);
   return true;
@@ -91,7 +91,7 @@ export function onSnapshotInstalled(core: Core, meta: SnapshotMeta, ok: boolean)
   replyToLeader(core, incoming.from, meta.index, incoming.chunks, false);
 }
 
-/** Replies only if the sender is still the leader. A new leader probes this replica itself. */
+/** Replies only if the sender of the snapshot is still the leader. A new leader needs no reply, because it sends its own probe. */
 function replyToLeader(core: Core, to: ReplicaId, lastIndex: number, nextChunk: number, refused: boolean): void {
   if (core.leader === to) reply(core, to, lastIndex, nextChunk, refused);
 }

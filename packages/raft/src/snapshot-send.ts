@@ -31,7 +31,7 @@ export function beginSnapshot(core: Core, id: ReplicaId, progress: Progress): vo
 export function driveSnapshot(core: Core, id: ReplicaId, progress: Progress): void {
   const { snapshot } = progress;
   if (snapshot === null) return;
-  // Send only one chunk until the follower replies, since it may already have most of them.
+  // Send only one chunk until the follower replies, since it may already have most chunks from an earlier transfer.
   const ahead = snapshot.wanted === 0 ? 1 : maxChunksInFlight;
   while (snapshot.nextLoad < Math.min(snapshot.chunks, snapshot.wanted + ahead)) {
     core.effects.push({ type: 'loadChunk', peer: id, lastIndex: snapshot.meta.index, chunk: snapshot.nextLoad });

@@ -201,7 +201,7 @@ export class Chaos implements TestHost {
     return this.replicas.get(replica.id) === replica;
   }
 
-  /** Delivers an input, after the end of the pause if the replica is paused. */
+  /** Delivers an input to a replica. If the replica is paused, delivery waits until the pause ends. */
   private deliver(replica: TestReplica, input: Input): void {
     if (!this.alive(replica)) return;
     const paused = this.pausedUntil.get(replica.id) ?? 0;
@@ -219,7 +219,7 @@ export class Chaos implements TestHost {
     if (!this.alive(replica)) return;
     for (let answer = replica.answers.shift(); answer !== undefined; answer = replica.answers.shift()) {
       const input = answer;
-      // Confirm a persist superseded by a snapshot immediately, so that tokens stay in order.
+      // If a snapshot has superseded a write, confirm that write immediately so that tokens are confirmed in order.
       this.at(this.nowMs + (input.type === 'persisted' ? 0 : this.between(0.1, 3)), () => this.deliver(replica, input));
     }
     this.wakeDisk(replica);
@@ -317,8 +317,8 @@ export class Chaos implements TestHost {
   }
 
   /**
-   * Returns true if all other replicas are healthy. Only then may a disk be damaged or wiped, because Raft tolerates only the loss of a
-   * minority.
+   * Returns true if all other replicas are healthy. Only then may a disk be damaged or wiped, because Raft tolerates data loss on only a
+   * minority of replicas.
    */
   private allHealthyExcept(victim: TestReplica): boolean {
     if (this.damaged.size > 0) return false;
