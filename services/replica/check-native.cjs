@@ -35,7 +35,7 @@ function moduleToLoad() {
   return process.env.GROVE_ROCKSDB_MODULE || packageFolder();
 }
 
-/** Runs in the child process, which may crash. The parent therefore creates and removes the directory. */
+/** Tests the binding. This runs in the child process, which may crash, so the parent creates and removes the temporary directory. */
 function probe(modulePath, folder) {
   const end = (error) => {
     if (error) process.stderr.write(`${error.message}\n`);

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 'use strict';
-// This launcher exists before the build, so that npm can link it.
+// This launcher is not a build output, so npm can link it as a command before the project is built.
 const { existsSync } = require('node:fs');
 const { join } = require('node:path');
 

@@ -110,7 +110,7 @@ function compilations() {
 
 const commonFlags = [
   ...['-O2', '-g0', '-std=gnu++17', '-fPIC', '-pthread', '-fvisibility=hidden', '-ffunction-sections', '-fdata-sections', '-w'],
-  // The sources predate compilers that no longer include <cstdint> on their own.
+  // The sources rely on other headers to include <cstdint>, which newer compilers no longer do.
   ...['-include', 'cstdint'],
   // Keep RocksDB's assertions enabled, as in the package's binaries for other platforms.
   '-UNDEBUG',

@@ -60,7 +60,7 @@ function buildFromSource(folder, say) {
   const linux = process.platform === 'linux';
   const env = {
     ...process.env,
-    // The sources predate compilers that no longer include <cstdint> on their own.
+    // The sources rely on other headers to include <cstdint>, which newer compilers no longer do.
     CXXFLAGS: `${process.env.CXXFLAGS || ''} -include cstdint`.trim(),
     // Resolve the library's symbols locally, because Node.js exports symbols with the same names.
     LDFLAGS: linux ? `${process.env.LDFLAGS || ''} -Wl,-Bsymbolic`.trim() : process.env.LDFLAGS || '',

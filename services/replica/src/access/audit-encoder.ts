@@ -60,7 +60,7 @@ export class AuditEncoder {
     this.count += 1;
   }
 
-  /** Returns the buffer with the records so far, and continues in `next`. */
+  /** Returns the buffer that holds the records encoded so far. Later records are written to `next`. */
   take(next: Buffer): Buffer {
     const { bytes } = this;
     this.bytes = next;

@@ -1,6 +1,9 @@
 type Claims = Readonly<Record<string, unknown>>;
 
-/** Returns a claim by name or dotted path. A literal name wins, because names can contain dots (`https://example.com/groups`). */
+/**
+ * Returns a claim by name or dotted path. An exact name match takes precedence, because names can contain dots
+ * (`https://example.com/groups`).
+ */
 export function claimAt(claims: unknown, path: string): unknown {
   if (typeof claims !== 'object' || claims === null) return undefined;
   if (Object.hasOwn(claims, path)) return (claims as Claims)[path];

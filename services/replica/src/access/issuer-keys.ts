@@ -14,7 +14,7 @@ export class IssuerKeys {
   keys: JWTVerifyGetKey | null = null;
   /** The error from the last load, or null if it succeeded. */
   problem: string | null = null;
-  /** Resolves after the first load or, if that fails, after the saved keys were read. */
+  /** Resolves after the first key load succeeds or, if it fails, after the saved keys have been read from disk. */
   readonly initialized: Promise<void>;
   private loaded = '';
   /** The value of `loaded` that was last saved. */
@@ -34,8 +34,8 @@ export class IssuerKeys {
   }
 
   /**
-   * Reloads the keys. Resolves after a load that started after this call, so the result includes every key that the issuer had used by
-   * then.
+   * Reloads the keys. Waits for a load that starts after this call, so the result includes every key that the issuer had used before the
+   * call.
    */
   refresh(): Promise<void> {
     if (this.next === null) {
@@ -77,7 +77,7 @@ export class IssuerKeys {
     return true;
   }
 
-  /** A failed write is retried after the next load. */
+  /** Saves the keys to disk. A failed write is retried after the next load. */
   private async save(keySet: KeySet): Promise<void> {
     const { saved } = this.issuer;
     if (saved === null || this.written === this.loaded) return;
@@ -89,7 +89,7 @@ export class IssuerKeys {
     }
   }
 
-  /** Saved keys may have been withdrawn since, so they are used only if the first load fails. */
+  /** Loads the keys saved on disk. The issuer may have revoked them in the meantime, so they are used only if the first load fails. */
   private async restore(): Promise<void> {
     const { saved } = this.issuer;
     if (saved === null || this.keys !== null) return;

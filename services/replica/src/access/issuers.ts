@@ -30,7 +30,7 @@ export interface Issuer {
 export interface IssuerDeps {
   /** Where fetched keys are saved. Default: they are not saved. */
   readonly dataDir?: string;
-  /** For HTTPS_PROXY and NO_PROXY. Default: no proxy. */
+  /** Environment variables from which HTTPS_PROXY and NO_PROXY are read. By default, no proxy is used. */
   readonly environment?: Environment;
 }
 
@@ -71,7 +71,10 @@ function oidcIssuer(
   };
 }
 
-/** Every service account may read the API server's keys, so the pod needs no role for it. The API server is in the cluster, so no proxy is used. */
+/**
+ * Creates the issuer for Kubernetes service account tokens. Every service account may read the API server's keys, so the pod needs no RBAC
+ * role. The API server is inside the cluster, so no proxy is used.
+ */
 function kubernetesIssuer({ url, accountDir }: NonNullable<TokenSettings['kubernetes']>, { dataDir }: IssuerDeps): Issuer {
   return {
     name: null,

@@ -14,7 +14,7 @@ const WAITING_MAX = 10_000;
 const CLOCK_TOLERANCE_S = 60;
 const ALGORITHMS = ['RS256', 'RS384', 'RS512', 'PS256', 'PS384', 'PS512', 'ES256', 'ES384', 'ES512', 'EdDSA', 'Ed25519'];
 
-/** The only rejection that refreshing the issuer's keys can change. */
+/** The only rejection that may be resolved by refreshing the issuer's keys. */
 const NOT_SIGNED = { type: 'refused', reason: "the token's signature does not match any of the issuer's keys" } as const;
 const NO_KEYS = { type: 'unavailable', reason: "cannot load the token issuer's keys; see the replica's log for the cause" } as const;
 
@@ -76,7 +76,7 @@ export class TokenVerifier {
   }
 }
 
-/** Tries each key if several match: issuers list a key twice, or reuse a key ID. */
+/** Verifies the token with each matching key. Several keys can match, because some issuers list a key twice or reuse a key ID. */
 async function verifyWithAnyKey(token: string, keys: JWTVerifyGetKey, options: JWTVerifyOptions): Promise<JWTVerifyResult> {
   const { jwtVerify, errors } = await import('jose');
   try {

@@ -1,14 +1,14 @@
 import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 
-/** In bytes; Infinity if there is no limit. */
+/** Memory limits of a cgroup, in bytes. Infinity means no limit. */
 export interface CgroupLimits {
   readonly own: number;
-  /** The lowest limit of all ancestors, which other processes share. */
+  /** The lowest limit of any ancestor cgroup. This memory is shared with other processes. */
   readonly inherited: number;
 }
 
-/** Returns the memory limits of this process's cgroup, ignoring version 1's soft limit, or null if no hierarchy is mounted. */
+/** Returns the memory limits of this process's cgroup, or null if no cgroup hierarchy is mounted. The cgroup v1 soft limit is ignored. */
 export function cgroupLimits(read: (file: string) => string = readOrEmpty): CgroupLimits | null {
   const groups = read('/proc/self/cgroup');
   const v1 = /^\d+:(?:[^:\n]*,)?memory(?:,[^:\n]*)?:(.*)$/m.exec(groups)?.[1];
@@ -28,7 +28,7 @@ export function cgroupLimits(read: (file: string) => string = readOrEmpty): Cgro
   const files = v1 === undefined ? ['memory.max', 'memory.high'] : ['memory.limit_in_bytes'];
   const fileAt = (depth: number, file: string): string => read(posix.join(mountPoint, ...names.slice(0, depth), file));
   const limitAt = (depth: number): number => Math.min(...files.map((file) => bytesOf(fileAt(depth, file))));
-  // Version 1 also reports the limit of ancestors that a container cannot see.
+  // cgroup v1 also reports the limit of ancestor cgroups that are not visible inside a container.
   const hidden = bytesOf(/^hierarchical_memory_limit (\d+)/m.exec(fileAt(names.length, 'memory.stat'))?.[1] ?? '');
   return { own: limitAt(names.length), inherited: Math.min(hidden, ...names.map((_, depth) => limitAt(depth))) };
 }

@@ -29,7 +29,7 @@ export interface Configuration {
   readonly audit: AuditSettings | null;
   readonly peer: PeerSettings;
   readonly client: ClientSettings;
-  /** The StatefulSet that membership follows, or null if membership is changed only by command. */
+  /** The StatefulSet whose replica count determines the membership, or null if membership is changed only manually. */
   readonly statefulSet: StatefulSet | null;
   /** How long the replica keeps serving after it reports not ready. Counts toward `shutdownTimeoutMs`. */
   readonly shutdownPauseMs: number;
@@ -75,7 +75,7 @@ export interface ZooKeeperSettings {
   readonly enforcesQuota: boolean;
   /** Maximum response size, in bytes. */
   readonly bufferBytesMax: number;
-  /** True if `bufferBytesMax` was set, false if it follows from the client backlog. */
+  /** True if `bufferBytesMax` was set explicitly, false if it is derived from `--client-backlog-max-bytes`. */
   readonly knowsClientBuffer: boolean;
 }
 
@@ -183,7 +183,7 @@ function declareCommand(version: string, print: (text: string) => void): Command
       const option = new Option(`--${flag}${placeholderOf(setting)}`, setting.help).helpGroup(title);
       // Key the values by flag name instead of Commander's camel case, so that error messages can use the keys.
       option.attributeName = () => flag;
-      // If a setting has no default or a computed one, its help text explains that.
+      // Settings with no default, or with a computed default, describe it in their own help text.
       if (setting.initial !== '' && setting.initial !== false) option.default(setting.initial);
       if (setting.kind !== 'switch') option.argParser((value) => parseValue(setting, value));
       command.addOption(option);

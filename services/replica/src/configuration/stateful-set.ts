@@ -20,7 +20,7 @@ export interface StatefulSet {
 
 /** Maximum number of cluster members. Additional pods stay idle. */
 export const PODS_MAX = 9;
-/** Minimum number of pods that a joining replica contacts. If a cluster exists, one of them belongs to it. */
+/** Minimum number of pods that a joining replica contacts. If a cluster already exists, at least one of these pods is a member. */
 const SEED_PODS_MIN = 3;
 
 /** Parses a pod's hostname: `grove-2` is ordinal 2 of the StatefulSet `grove`. Returns null for other hostnames. */

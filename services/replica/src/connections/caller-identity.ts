@@ -4,7 +4,10 @@ import { TLSSocket } from 'node:tls';
 import type { Caller } from '@grove/engine';
 import { javaSubject } from './java-subject';
 
-/** Maximum identity length, in bytes, because identities are replicated state. A longer subject yields no identity. */
+/**
+ * Maximum identity length, in bytes. It is limited because identities are stored in replicated state. A certificate with a longer subject
+ * gets no identity.
+ */
 const identityBytesMax = 1_024;
 /** Cache of certificate subjects by fingerprint. Parsing a certificate costs more than serving a read. */
 const subjects = new Map<string, readonly string[]>();
@@ -39,8 +42,8 @@ export function withAuthorization(caller: Caller, header: string | undefined): C
 }
 
 /**
- * Returns the certificate's SPIFFE ID, which must be its only URI name, or null. Splitting is safe because Node.js escapes commas within
- * names.
+ * Returns the certificate's SPIFFE ID, or null if it has none. The ID must be the certificate's only URI name. Splitting on commas is safe
+ * because Node.js escapes commas within names.
  */
 export function spiffeIdOf(alternativeNames: string): string | null {
   const [uri = '', ...others] = alternativeNames.split(', ').filter((name) => name.startsWith('URI:'));
@@ -60,7 +63,7 @@ export function formatRemoteAddress(socket: Socket): string {
   return `${isIP(address) === 6 ? `[${address}]` : address}:${socket.remotePort ?? ''}`;
 }
 
-/** Returns the subject as OpenSSL and, if different, as Java formats it. ACLs and policy rules can name either. */
+/** Returns the certificate subject in OpenSSL's format and, if different, in Java's format. ACLs and policy rules can use either. */
 function subjectFormats(fingerprint: string, raw: Buffer): readonly string[] {
   let spellings = subjects.get(fingerprint);
   if (spellings === undefined) {
