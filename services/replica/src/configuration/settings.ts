@@ -69,7 +69,7 @@ export const settingGroups = {
     form: {
       kind: 'switch',
       initial: false,
-      help: 'Bootstrap a single-replica cluster immediately. Applies only if the data directory is empty and --members lists only this replica. Without this flag, the replica first waits 3 seconds in case an existing cluster has it as a member.',
+      help: 'Bootstrap a single-replica cluster immediately. Applies only if the data directory is empty and --members lists only this replica. Without this flag, the replica first waits 3 seconds to be contacted, in case it is already a member of an existing cluster.',
     },
     cluster: text(engine.clusterName, 'NAME', 'Name of the cluster. Peers with a different cluster name are rejected.'),
     'data-dir': text('', 'DIR', 'Data directory of this replica. Required.'),
@@ -90,7 +90,7 @@ export const settingGroups = {
     'listen-host': text(
       '',
       'HOST',
-      "Address to listen on. If unset, 127.0.0.1 (or ::1) if this replica's member address is a loopback address, and otherwise all interfaces (::, or 0.0.0.0 on a system without IPv6).",
+      "Address to listen on. By default, the replica listens on 127.0.0.1 (or ::1) if its member address is a loopback address, and otherwise on all interfaces (::, or 0.0.0.0 on a system without IPv6).",
     ),
     'client-port': number(7410, 0, 65_535, 'Port for clients (gRPC, Connect and JSON over HTTP). 0 selects a free port.'),
     'peer-port': number(7420, 0, 65_535, 'Port for traffic between replicas. 0 selects a free port.'),
@@ -111,7 +111,7 @@ export const settingGroups = {
       0,
       0,
       gibibyte,
-      'The jute.maxbuffer value of your ZooKeeper clients, in bytes (0, or at least 65536). If set, writes of data that the clients could not read back are rejected, and larger responses become errors. 0 allows responses up to 2 MiB less than --client-backlog-max-bytes.',
+      'The jute.maxbuffer value of your ZooKeeper clients, in bytes (0, or at least 65536). If set, the replica rejects writes of data that the clients could not read back, and returns an error instead of a response that exceeds this size. With 0, the response size limit is --client-backlog-max-bytes minus 2 MiB.',
     ),
     'zookeeper-enforce-quota': {
       kind: 'switch',
@@ -133,7 +133,7 @@ export const settingGroups = {
     'kubernetes-service': text(
       '',
       'NAME',
-      "Name of the StatefulSet's headless Service. Replaces --members and --replica: membership follows the StatefulSet's replica count, which the pod needs a Role to read (see deploy/kubernetes/access.yaml). If unset, membership changes only by command.",
+      "Name of the StatefulSet's headless Service. Replaces --members and --replica: membership follows the StatefulSet's replica count. The pod needs an RBAC Role that allows it to read that count (see deploy/kubernetes/access.yaml). If unset, membership must be changed manually.",
     ),
     'kubernetes-interval-ms': number(3_000, 100, day, "Interval between checks of the StatefulSet's replica count, in milliseconds."),
     'kubernetes-account-dir': text(
@@ -258,7 +258,7 @@ export const settingGroups = {
       engine.maxWaitingBytes,
       1024 * 1024,
       4 * gibibyte,
-      'Maximum total size of writes that the leader queues for the log, in bytes. Above it, replicas hold their writes and resend them later. The default is capped at 1/32 of available memory.',
+      'Maximum total size of writes that the leader queues for the log, in bytes. While the queue is over this limit, replicas hold their writes and resend them later. The default is capped at 1/32 of available memory.',
     ),
     'client-backlog-max-bytes': number(
       engine.maxClientBacklogBytes,
@@ -394,7 +394,7 @@ export const settingGroups = {
       engine.logKeepEntries,
       0,
       Number.MAX_SAFE_INTEGER,
-      'Number of log entries to retain before a snapshot, so that a lagging follower can catch up without a snapshot transfer. 0 retains no extra entries.',
+      'Number of log entries preceding a snapshot to retain, so that a lagging follower can catch up without a snapshot transfer. 0 retains no extra entries.',
     ),
     'snapshots-kept': number(engine.snapshotsKept, 1, 1_000, 'Number of valid snapshots to retain.'),
     'history-max-bytes': number(
@@ -413,7 +413,7 @@ export const settingGroups = {
       engine.diskReserveBytes,
       0,
       Number.MAX_SAFE_INTEGER,
-      'Free disk space to reserve in addition to the space for the next snapshot, in bytes. If no majority of replicas has this much free, the cluster rejects writes that add data until space is freed. 0 disables the check.',
+      'Free disk space to reserve in addition to the space for the next snapshot, in bytes. Unless a majority of replicas has this much free space, the cluster rejects writes that add data. 0 disables the check.',
     ),
     'memory-max-bytes': number(
       0,
