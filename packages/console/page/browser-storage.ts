@@ -5,7 +5,7 @@ export function readStored(key: string): string | null {
   try {
     return localStorage.getItem(key) ?? memoryFallback.get(key) ?? null;
   } catch {
-    // The browser blocks site data.
+    // localStorage throws if the browser blocks site data.
     return memoryFallback.get(key) ?? null;
   }
 }

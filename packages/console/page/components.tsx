@@ -6,7 +6,7 @@ import { hashOf } from './route';
 
 /** Components shared by several views. */
 
-/** In JSON, 64-bit integers arrive as strings. */
+/** A numeric value. It can be a string, because JSON responses encode 64-bit integers as strings. */
 type Figure = number | string;
 
 /** A relative time, with the exact time as a tooltip. `ms` is in Unix milliseconds. */

@@ -8,7 +8,7 @@ export interface Connection {
   readonly trouble: string;
   /** True if the console server itself is unreachable. */
   readonly isConsoleGone: boolean;
-  /** The previous replica, for a short time after a failover. Otherwise empty. */
+  /** Address of the previously connected replica, set for a short time after a failover. Otherwise empty. */
   readonly lost: string;
 }
 

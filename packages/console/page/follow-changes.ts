@@ -27,7 +27,7 @@ export interface ChangeListener {
   onFailure(error: CallError): void;
 }
 
-/** A dead replica is detected after three of these intervals. */
+/** Interval between bookmarks (heartbeats on the watch stream). A replica is considered dead after three intervals without a message. */
 const bookmarkIntervalMs = 1_000;
 const pauseMsMin = 50;
 const pauseMsMax = 2_000;

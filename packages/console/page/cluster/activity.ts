@@ -30,7 +30,10 @@ export class ActivityLog {
   private readonly counts = new Map<number, Counts>();
   private kept: readonly Activity[] = [];
 
-  /** Records one poll and returns the retained samples. Adds no sample if no replica has a usable previous poll. */
+  /**
+   * Records one poll and returns the retained samples. A sample is the difference between two polls, so none is added unless some replica
+   * was also polled recently.
+   */
   add(atMs: number, examinations: readonly Examination[]): readonly Activity[] {
     const since = examinations.flatMap((examination) => {
       const { replica } = examination.status;

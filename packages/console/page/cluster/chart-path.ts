@@ -18,7 +18,7 @@ export function scaleMax(values: readonly (number | null)[]): number {
   return [1, 2, 5, 10].map((step) => step * power).find((step) => step >= most * 0.999_999) ?? most;
 }
 
-/** The newest point is at the right edge. */
+/** Converts a time to an x coordinate. The current time is at the right edge of the chart. */
 export function xOf(atMs: number, nowMs: number, spanMs: number): number {
   return Math.round(10 * WIDTH * (1 - (nowMs - atMs) / spanMs)) / 10;
 }

@@ -2,7 +2,10 @@ import { useEffect } from 'preact/hooks';
 
 /** Minimum pause between two runs. */
 const PAUSE_MS_MIN = 200;
-/** A `restShare` for work that grows with the cluster. It limits the duty cycle to 20%. */
+/**
+ * A `restShare` value for polls whose cost grows with the cluster. Pausing for four times as long as each poll limits polling to 20% of the
+ * time.
+ */
 export const LOW_DUTY_CYCLE = 4;
 
 /**
@@ -31,7 +34,7 @@ async function repeat(
   }
 }
 
-/** Resolves early when the tab's visibility changes, so that stale data is refreshed at once. */
+/** Sleeps for `ms`, but wakes early if the tab's visibility changes, so that stale data is refreshed immediately. */
 function pause(ms: number, signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     const end = (): void => {
