@@ -62,7 +62,7 @@ export function addAccessCommands(parent: Command, toAction: ToAction): void {
   add(
     access,
     'init [administrator]',
-    'create the access policy and its first administrator: a new user (default: admin) or any WHO',
+    'create the access policy and its first administrator, which is a new user (default: admin) or an existing identity such as group:NAME',
     initAccess,
   )
     .option('--closed', 'deny access to everyone except the administrator')
@@ -85,10 +85,10 @@ export function addAccessCommands(parent: Command, toAction: ToAction): void {
   );
   add(access, 'remove', 'delete the access policy and all users, leaving only znode ACLs in effect', removePolicy).option(
     '--force',
-    'confirm the deletion',
+    'confirm that you want to delete the policy and all users',
   );
 
-  const user = access.command('user').description('manage password users');
+  const user = access.command('user').description('manage users that authenticate with a password');
   add(user, 'add <name>', 'create a user', addUser)
     .option(...passwordFile)
     .option('--sasl', SASL);

@@ -27,7 +27,7 @@ export function addAclCommands(program: Command, toAction: ToAction): void {
   program
     .command('setAcl <path> <list>')
     .description("replace a znode's ACL")
-    .option('-v, --version <number>', 'fail unless the ACL has this version (aversion)', parseInteger)
+    .option('-v, --version <number>', 'fail unless the current ACL version (aversion) equals this number', parseInteger)
     .option('-R, --recursive', 'also replace the ACLs of all descendants')
     .option('-s, --stat', "print the znode's metadata afterwards")
     .addHelpText('after', aclHelp)

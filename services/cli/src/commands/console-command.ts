@@ -30,7 +30,7 @@ interface ConsoleCommandOptions {
 export function addConsoleCommand(program: Command, toAction: ToAction): void {
   program
     .command('console')
-    .description('serve the web console until Ctrl-C')
+    .description('serve the web console; runs until you press Ctrl-C')
     .option('-p, --port <number>', 'loopback port to listen on; 0 selects a free port', parsePort, portDefault)
     .option('--open', 'open the console in the default browser')
     .addHelpText('after', consoleHelp)

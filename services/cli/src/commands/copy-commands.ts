@@ -75,7 +75,7 @@ export function addCopyCommands(program: Command, toAction: ToAction, environmen
     .command('import [dir] [path]')
     .description('import a directory as znodes, or copy from a running ZooKeeper (--from)')
     .option('--force', 'import into a non-empty znode, overwriting data')
-    .option('--from <zookeeper://host:port,.../path>', 'copy this ZooKeeper subtree and follow its changes: import --from URL [path]')
+    .option('--from <zookeeper://host:port,.../path>', 'copy this ZooKeeper subtree to Grove and keep copying its changes (usage: import --from URL [path])')
     .addOption(zooKeeperAuth('--from-auth <scheme:credential>', 'GROVE_FROM_AUTH'))
     .addHelpText('after', importHelp)
     .action(toAction(runImport));
@@ -85,7 +85,7 @@ export function addCopyCommands(program: Command, toAction: ToAction, environmen
     .command('export [path] [dir]')
     .description('export a subtree to a directory, or copy it to a running ZooKeeper (--to)')
     .option('--force', 'export into a non-empty directory, overwriting files')
-    .option('--to <zookeeper://host:port,.../path>', 'copy to this ZooKeeper path and follow changes: export --to URL [path]')
+    .option('--to <zookeeper://host:port,.../path>', 'copy a Grove subtree to this ZooKeeper path and keep copying its changes (usage: export --to URL [path])')
     .addOption(zooKeeperAuth('--to-auth <scheme:credential>', 'GROVE_TO_AUTH'))
     .addHelpText('after', exportHelp)
     .action(toAction(runExport));
@@ -96,7 +96,7 @@ function addMirrorOptions(command: Command, flag: string): void {
   command
     .option('--once', `with ${flag}: exit when the target is in sync, instead of following changes`)
     .option('--delete', `with ${flag}: also delete znodes that exist only in the target`)
-    .option('-a, --acl <list>', `with ${flag}: use this ACL for every znode instead of its own`);
+    .option('-a, --acl <list>', `with ${flag}: give every copied znode this ACL instead of the ACL that it has in the source`);
 }
 
 async function runImport(context: Context, first: string | undefined, second: string | undefined, options: ImportOptions): Promise<void> {

@@ -98,12 +98,12 @@ Examples:
 export function addDiagnosisCommands(program: Command, toAction: ToAction): void {
   program
     .command('status')
-    .description("show each endpoint's role, log indexes and digest; exit code 1 if any is unreachable")
+    .description("show each replica's role, log indexes and data checksum (digest); exits with code 1 if any endpoint is unreachable")
     .action(toAction(status));
   program.command('check').description('check cluster health and suggest remedies').addHelpText('after', checkHelp).action(toAction(check));
   program
     .command('sessions [path]')
-    .description('list client sessions, or only those with ephemeral znodes under a path')
+    .description('list client sessions; if a path is given, list only the sessions that own ephemeral znodes under it')
     .addHelpText('after', sessionsHelp)
     .action(toAction(sessions));
   program
@@ -124,7 +124,7 @@ export function addDiagnosisCommands(program: Command, toAction: ToAction): void
   program
     .command('top')
     .description('show the busiest clients and paths')
-    .option('-n, --count <number>', 'number of clients and of paths to show', parseCount, 10)
+    .option('-n, --count <number>', 'number of rows to show in each of the client and path tables', parseCount, 10)
     .addHelpText('after', topHelp)
     .action(toAction(top));
 }

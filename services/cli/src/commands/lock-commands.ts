@@ -83,14 +83,14 @@ export function addLockCommands(program: Command, toAction: ToAction): void {
       .command(`${name} <path> <command...>`)
       .usage('[options] PATH -- COMMAND [ARGS...]')
       .description(description)
-      .option('-w, --wait <seconds>', 'exit with code 75 after waiting this long; 0 does not wait (default: no limit)', seconds)
-      .option('--name <text>', 'name shown to other clients (default: user@host:pid)');
+      .option('-w, --wait <seconds>', 'maximum time to wait, in seconds, before exiting with code 75; 0 means do not wait (default: no limit)', seconds)
+      .option('--name <text>', 'name under which other clients see this holder (default: user@host:pid)');
   running('lock', 'run a command while holding a lock')
     .option('--shared', 'acquire a shared (read) lock')
     .option('--permits <number>', 'allow this many concurrent holders (semaphore)', parsePositiveInteger)
     .addHelpText('after', lockHelp)
     .action(toAction(lock));
-  running('elect', 'run a command while elected leader, and rejoin the election if leadership is lost')
+  running('elect', 'join a leader election and run a command while this process is the leader; rejoins the election if leadership is lost')
     .option('--once', 'exit with code 1 if leadership is lost')
     .addHelpText('after', electHelp)
     .action(toAction(elect));
