@@ -118,7 +118,10 @@ export function parseEnd(line: Buffer): (BackupEnd & { readonly isIntact: (crc: 
   return { chunks: Number(chunks), bytes: Number(bytes), isIntact: (before) => crc32(counted, before) === Number.parseInt(crc, 16) };
 }
 
-/** Returns true if part of an unparsable last line is in place, which indicates corruption instead of truncation. */
+/**
+ * Returns true if an unparsable last line still has some of its fixed text at the expected offset. The file is then corrupted, not
+ * truncated.
+ */
 export function endsLikeBackup(line: Buffer): boolean {
   const text = line.toString('latin1');
   return text.startsWith(LAST_BEGINNING) || text.startsWith(LAST_MIDDLE, LAST_BEGINNING.length + 10);

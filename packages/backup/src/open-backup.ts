@@ -96,7 +96,7 @@ async function withFile<T>(file: string, work: (handle: FileHandle) => Promise<T
   }
 }
 
-/** Returns fewer bytes at the end of the file. */
+/** Reads `length` bytes at `position`, or fewer if the file ends first. */
 async function readAt(handle: FileHandle, position: number, length: number): Promise<Buffer> {
   const buffer = Buffer.allocUnsafe(length);
   let done = 0;
@@ -108,7 +108,7 @@ async function readAt(handle: FileHandle, position: number, length: number): Pro
   return buffer.subarray(0, done);
 }
 
-/** If `hasEnd` is true, the file is not truncated, so any inconsistency is reported as corruption. */
+/** Reads the first line and the header. If `hasEnd` is true, the file is not truncated, so any inconsistency is reported as corruption. */
 async function readBeginning(
   file: string,
   handle: FileHandle,

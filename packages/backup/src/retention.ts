@@ -8,7 +8,7 @@ import type { OpenedBackup } from './open-backup';
 /** Matches the names that `backupName` generates. */
 const NAME = /-\d{8}T\d{6}Z-\d+\.backup$/;
 const ABANDONED_PART = new RegExp(`${NAME.source.slice(0, -1)}\\.[0-9a-f]{8}\\${PART_SUFFIX}$`);
-/** A partial file that has not been modified for this long is no longer being written. */
+/** A partial file that has not been modified for this long is considered abandoned. */
 const ABANDONED_AFTER_MS = 24 * 3_600_000;
 
 /**
@@ -76,9 +76,10 @@ export async function keepNewest(
 }
 
 /**
- * Orders backups by zxid, because clocks can be wrong; the time of saving only breaks ties. A backup with a higher zxid than `justSaved` is a special
- * case. If it was saved later, it comes from a concurrent run and is omitted, so that two runs do not delete each other's backups. If it was saved
- * earlier, it comes from a cluster that has since been bootstrapped again under the same name, and is the oldest.
+ * Sorts backups newest first by zxid, because clocks can be wrong; the save time only breaks ties.
+ * A backup with a higher zxid than `justSaved` is a special case. If it was saved after `justSaved`, it comes from a concurrent run and is
+ * omitted, so that two runs do not delete each other's backups. If it was saved before, it comes from an earlier cluster with the same
+ * name, and is sorted as the oldest.
  */
 function newestFirst(found: readonly BackupFile[], justSaved: string | undefined): BackupFile[] {
   const sorted = [...found].sort(

@@ -7,8 +7,8 @@ import type { BackupHeader } from './backup-header';
 import type { OpenedBackup } from './open-backup';
 
 /**
- * The history limit fits a snapshot's entire history; a lower one would make the loader repeatedly create and drop history segments. The
- * other limits apply only to writes.
+ * `historyMaxBytes` is large enough for a snapshot's entire history; a lower limit would make the loader repeatedly create and drop history
+ * segments. The other limits are unused here, because they apply only to writes.
  */
 const TREE_OPTIONS = { maxDataBytes: 0, maxMultiParts: 0, historyMaxBytes: 16 * 1024 * 1024 };
 const OPERATOR: ReadCaller = { sessionId: 0, identities: ['super:backup'] };

@@ -31,7 +31,7 @@ export interface ByteCall {
   sendMessage(bytes: Uint8Array, written?: () => void): void;
   /** Like `sendMessage`, but without a length prefix, for plain HTTP bodies. `bytes` must not be empty. */
   sendBytes(bytes: Buffer, written?: () => void): void;
-  /** Writes to the socket now, unless other calls of the connection could share that write. */
+  /** Writes buffered output to the socket now, unless the connection has other calls whose output could be batched into the same write. */
   flushIfAlone?(): void;
   /** Treats the incoming data as one plain HTTP body instead of length-prefixed messages. Must be called before any data arrives. */
   takeBody(): void;

@@ -50,12 +50,15 @@ export interface ConnectionOptions {
   readonly keepaliveTimeoutMs: number;
   /** Shares read time fairly among untrusted connections. By default, all input is processed immediately. */
   readonly turns?: ReadScheduler;
-  /** Receives exceptions thrown while input is handled; the connection then closes with INTERNAL_ERROR. Without it, they propagate. */
+  /**
+   * Receives exceptions thrown while input is handled; the connection then closes with INTERNAL_ERROR. If this is not set, the exceptions
+   * propagate.
+   */
   readonly onException?: (error: unknown) => void;
 }
 
 export interface ConnectionEvents {
-  /** Handles an incoming call on a server. `isCut` is true if the headers exceeded the size limit and were truncated. */
+  /** Handles an incoming call on a server. `isTruncated` is true if the headers exceeded the size limit and were truncated. */
   onCall(call: ByteCall, headers: Headers, isTruncated: boolean): CallEvents;
   /** Called once when the connection closes, after `onLost` of its calls. */
   onClosed(reason: string): void;
@@ -63,9 +66,12 @@ export interface ConnectionEvents {
 
 /** The largest frame that HTTP/2 allows. */
 const FRAME_BYTES_MAX = 2 ** 24 - 1;
-/** A server stops reading while more than this is waiting for the socket, because every received frame can trigger a response. */
+/**
+ * A server stops reading while more than this many bytes are waiting to be written to the socket, because every received frame can trigger
+ * a response.
+ */
 const UNSENT_BYTES_MAX = 4 * 1024 * 1024;
-/** A server refuses new calls while more than this is blocked by flow control or waiting for the socket. */
+/** A server refuses new calls while more than this many bytes are blocked by flow control or waiting to be written to the socket. */
 const WAITING_BYTES_MAX = 64 * 1024 * 1024;
 /**
  * Token bucket (burst and refill rate) for streams that the peer resets or causes to be reset. Such streams cost work but do not count
@@ -76,9 +82,12 @@ const RESETS_PER_SECOND = 1_000;
 const PING_BYTES = 8;
 /** Payload of the PING that follows the first GOAWAY. Its ACK shows that the client has received the GOAWAY. */
 const DRAIN_PING = Buffer.from('farewell', 'latin1');
-/** Maximum time to wait for that PING's ACK. */
+/** Maximum time to wait for the ACK of `DRAIN_PING`. */
 const DRAIN_PING_TIMEOUT_MS = 1_000;
-/** Parser steps that run without checking the clock. Two cover one frame's header and data, which is all that most reads contain. */
+/**
+ * Number of parser steps that run before the time slice is checked. Two steps cover one frame's header and data, which is all that most
+ * reads contain.
+ */
 const STEPS_WITHOUT_CLOCK = 2;
 const PRIORITY_BYTES = 5;
 const noBytes = Buffer.alloc(0);
@@ -101,7 +110,7 @@ export class Connection implements FrameEvents, Reader, CallOwner {
   private prefaceLeft: Buffer;
   /** Received bytes that have not been processed yet. The socket is paused until they are. */
   private unread: Buffer | null = null;
-  /** Reasons for pausing reads: active `hold` calls, a full socket buffer, or waiting for the read scheduler. */
+  /** Number of active reasons to pause reading: `hold` calls, a full socket buffer, or waiting for the read scheduler. */
   private holds = 0;
   private isWaitingForDrain = false;
   private isReadScheduled = false;
@@ -616,7 +625,7 @@ export class Connection implements FrameEvents, Reader, CallOwner {
       try {
         call.events.onLost();
       } catch (error) {
-        // The remaining calls must still release their resources.
+        // Report the exception and continue, because the remaining calls must still release their resources.
         this.report(error);
       }
     }

@@ -33,7 +33,7 @@ export const PREFACE = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n', 'latin1')
 export const INITIAL_WINDOW_BYTES = 65_535;
 export const INITIAL_FRAME_BYTES_MAX = 16_384;
 export const WINDOW_BYTES_MAX = 2 ** 31 - 1;
-/** Size limit for frames other than DATA. Larger ones are rejected before they are buffered. */
+/** Size limit for frames other than DATA, in bytes. Larger frames are rejected before they are buffered. */
 const CONTROL_FRAME_BYTES_MAX = 65_536;
 
 /** Writes the 9-byte frame header. */

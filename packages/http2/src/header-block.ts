@@ -2,8 +2,8 @@ import { errorCode, ProtocolError } from './protocol-error';
 import type { ReassemblyShare } from './reassembly-budget';
 
 /**
- * Far above the header size limit of a call. To reject only that call, the entire block must still be decoded, so that both HPACK tables
- * stay in sync.
+ * Size limit for an encoded header block, in bytes. It is far above the header size limit of a call, because a call with oversized headers
+ * can be rejected without closing the connection only if its entire block is decoded, which keeps both HPACK tables in sync.
  */
 const BLOCK_BYTES_MAX = 1024 * 1024;
 /** `BLOCK_BYTES_MAX` divided by 16 KiB, the smallest frame size limit in HTTP/2. */

@@ -6,7 +6,10 @@ const JOINED_BYTES_MAX = 16_384;
 /** Node.js allocates buffers up to this size from a pool. Larger ones need their own allocation. */
 const POOLED_BYTES_MAX = 4_096;
 
-/** Scratch buffer shared by all connections. The kernel has almost always copied it by the time `write` returns. */
+/**
+ * Scratch buffer shared by all connections. It can almost always be reused, because the kernel has copied its contents by the time `write`
+ * returns.
+ */
 let joined = Buffer.allocUnsafeSlow(JOINED_BYTES_MAX);
 
 /** Collects the output of the current callback and writes it to the socket in one write afterwards. */

@@ -1,4 +1,4 @@
-/** Number of streams to remember. Data on an older reset stream only costs another RST_STREAM frame. */
+/** Number of reset streams to remember. If data arrives on a stream that has been forgotten, the only cost is another RST_STREAM frame. */
 const REMEMBERED_MAX = 1_000;
 
 /**

@@ -87,7 +87,7 @@ export class SendQueue {
 
   /** Sends bytes without a gRPC length prefix. */
   bytes(bytes: Buffer, written?: () => void): void {
-    // Queue them as a message whose prefix has already been sent.
+    // Queue the bytes as a message whose length prefix has already been sent.
     this.waiting.push({ bytes, sent: MESSAGE_PREFIX_BYTES, written });
     this.limits.waitingBytes += bytes.length;
     this.limits.waiting.add(this);
@@ -177,7 +177,10 @@ function prefixOf(bytes: Buffer): Buffer {
   return prefix;
 }
 
-/** Use only for data that is not copied: reading `buffer` of a small typed array makes V8 move it off the heap. */
+/**
+ * Returns a Buffer view of `bytes`. Use it only for data that is sent without copying, because reading the `buffer` property of a small
+ * typed array makes V8 move the array off the heap.
+ */
 function asBuffer(bytes: Uint8Array): Buffer {
   return Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }

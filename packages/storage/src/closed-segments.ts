@@ -6,8 +6,8 @@ import type { SegmentList } from './segment-list';
 type Done = (error: Error | null) => void;
 
 /**
- * Segment number of the log's root store. That store stays open to hold the lock, and keeps its metadata records so that older versions
- * refuse the data directory.
+ * Segment number of the log's root store. The root store stays open to hold the database lock. It also keeps its metadata records, so that
+ * older Grove versions refuse the data directory.
  */
 export const FIRST_SEGMENT = 0;
 

@@ -1,7 +1,8 @@
 /**
- * CRC32C (Castagnoli, RFC 3720 appendix B.4), table-driven, 16 bytes per step. Long inputs are folded first.
- * Every replica checksums every block, so this is a hot path. Reading 32-bit words takes two thirds of the time of the `crc-32` package,
- * which the tests use as the reference.
+ * Table-driven CRC32C (Castagnoli, RFC 3720 appendix B.4), 16 bytes per step. Long inputs are first shortened by folding (see
+ * `SPAN_WORDS`).
+ * Every replica checksums every block, so this is a hot path. By reading 32-bit words, this code takes two thirds of the time of the
+ * `crc-32` package, which the tests use as the reference.
  */
 
 const REVERSED_POLYNOMIAL = 0x82f63b78;
@@ -58,8 +59,9 @@ export function crc32c(data: Uint8Array, start = 0, end = data.length, seed = 0)
 }
 
 /**
- * x^209 + x^144 + x^54 + x^39 + x^14 + 1 is a multiple of the polynomial, and so is its 64th power, whose terms lie whole words apart. A word can therefore
- * be removed by adding it to five later ones, without a table (S. Russell, "Chorba", 2024). The last 209 words then have the CRC of the whole.
+ * Folding (S. Russell, "Chorba", 2024): x^209 + x^144 + x^54 + x^39 + x^14 + 1 is a multiple of the CRC polynomial, and so is its 64th
+ * power, whose terms are a whole number of 64-bit words apart. A word can therefore be eliminated by XORing it into five later words,
+ * without a table. The last 209 words then have the same CRC as the entire input.
  */
 const SPAN_WORDS = 209;
 const SPAN_BYTES = SPAN_WORDS * 8;

@@ -37,7 +37,7 @@ export interface JournalRecord {
 export interface JournalRecords {
   /** Consecutively numbered records from the start of the journal. May include records that the store already has. */
   readonly records: readonly JournalRecord[];
-  /** True if records are missing between the store's mark and the first record in the journal. */
+  /** True if records are missing between the store's checkpoint (`JournalMark`) and the first record in the journal. */
   readonly hasGap: boolean;
   /** True if an unreadable record is followed by a record that the store does not have. */
   readonly isBroken: boolean;
@@ -116,7 +116,10 @@ export function readJournalRecords(content: Uint8Array, mark: JournalMark): Jour
   return { records, hasGap, isBroken: hasLaterRecord(content, at, mark.generation, sequence) };
 }
 
-/** Each record is durable before the next is written, so an intact journal has only older records past its end. */
+/**
+ * Returns true if a record newer than `sequence` exists at or after offset `from`. This indicates corruption, because each record is
+ * durable before the next is written.
+ */
 function hasLaterRecord(content: Uint8Array, from: number, generation: JournalGeneration, sequence: number): boolean {
   for (let at = from; at < content.length; at += JOURNAL_PAGE_BYTES) {
     const record = readRecord(content, at, generation);

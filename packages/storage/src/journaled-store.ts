@@ -38,7 +38,7 @@ export interface OpenedJournal {
 const RECORD_BYTES_MAX = 4 * JOURNAL_PAGE_BYTES;
 
 type JournalState =
-  /** Unusable until the store has been synced: the header or some unflushed records are unreadable. */
+  /** The journal cannot be used until the store has been synced, because its header or some unflushed records are unreadable. */
   | { readonly kind: 'stale'; readonly generation: JournalGeneration | null }
   /** The header marks the journal as empty. */
   | { readonly kind: 'blank' }
@@ -53,7 +53,7 @@ export class JournaledStore implements KeyValueStore {
   private state: JournalState;
   /** Sequence number of the newest record in the journal or the store. */
   private sequence: number;
-  /** Sequence number of the mark in the store, including writes in flight. */
+  /** Sequence number of the newest checkpoint (`JournalMark`) written to the store, including writes in flight. */
   private markedSequence: number;
   /** See `JournalRecord.bootId`. */
   private bootId: number;
@@ -62,8 +62,8 @@ export class JournaledStore implements KeyValueStore {
   /** True if the store has unsynced writes that are not in the journal. The next synced batch must make them durable too. */
   private hasUnsynced = false;
   /**
-   * False until this process has written the header. After a failed write, the header that was read may exist only in the page cache, and
-   * no sync would persist it.
+   * False until this process has written the journal header. The header read at startup cannot be trusted to be on disk: if an earlier
+   * write failed, it may exist only in the page cache, where no sync would persist it.
    */
   private headerIsOnDisk = false;
   private readonly pages = new Uint8Array(RECORD_BYTES_MAX);
@@ -164,8 +164,8 @@ export class JournaledStore implements KeyValueStore {
   }
 
   /**
-   * Returns true if the batch can go to the journal. A boot counter update never can: the previous boot's records must reach the store
-   * first.
+   * Returns true if the batch can be written to the journal. A batch that updates the boot counter always bypasses the journal, because the
+   * previous boot's records must reach the store first.
    */
   private fits(ops: readonly KeyValueOp[]): boolean {
     if (ops.some(({ key }) => sameKey(key, LogKey.boots))) return false;
@@ -235,7 +235,7 @@ export class JournaledStore implements KeyValueStore {
   private whole(then: Done): void {
     if (this.failure !== null) return this.failAsync(this.failure, then);
     if (this.unflushed.length === 0 && this.batchesInFlight === 0) return then(null);
-    // If everything is already in flight, this batch is empty and acts as a barrier.
+    // If all operations are already being written, this batch is empty and only waits for those writes.
     this.writeToStore([], false, (error) => {
       this.reportBackgroundError(error);
       then(error);
@@ -271,7 +271,10 @@ function markOf(mark: JournalMark): KeyValueOp {
   return { type: 'put', key: LogKey.journal, value: encodeJournalMark(mark) };
 }
 
-/** Excludes the record's trailing checksum, because the CRC of data followed by its own CRC is a constant. */
+/**
+ * Derives the boot ID from the boot counter record. The record's trailing checksum is excluded, because the CRC of data followed by its own
+ * CRC is a constant.
+ */
 function bootIdOf(boots: Uint8Array | null): number {
   return boots === null ? 0 : crc32c(boots, 0, Math.max(0, boots.length - CHECKSUM_BYTES));
 }

@@ -46,8 +46,8 @@ export type OpenedLog =
       readonly reason: string;
       readonly store: LogStore;
       /**
-       * Present if only the store is gone. Continues as the same member, with the term and vote from the tail marker and an empty log that
-       * is marked as corrupted. Nothing is written until it is called.
+       * Present if the log's key-value store is lost but the tail marker is intact. Resumes as the same member, with the term and vote from
+       * the tail marker and an empty log that is marked as corrupted. Nothing is written until this function is called.
        */
       readonly resume?: (done: (error: Error | null, opened: OpenedLog | null) => void) => void;
     }
@@ -165,12 +165,17 @@ export class LogStore {
     return this.currentDamage !== null;
   }
 
-  /** The last value given to `noteSoleVoter`, also by an earlier process; undefined if unknown. It survives the loss of the store. */
+  /**
+   * The last value passed to `noteSoleVoter`, by this or an earlier process; undefined if unknown. The value survives the loss of the
+   * key-value store.
+   */
   get soleVoter(): boolean | undefined {
     return this.isSoleVoter;
   }
 
-  /** Records whether this replica is the only voter, so that a start without a log knows whether a peer can repair it. */
+  /**
+   * Records whether this replica is the only voter. If the replica later starts without its log, this shows whether a peer can repair it.
+   */
   noteSoleVoter(soleVoter: boolean): void {
     if (soleVoter === this.isSoleVoter) return;
     this.isSoleVoter = soleVoter;
@@ -248,8 +253,8 @@ export class LogStore {
     for (const block of blocks) {
       appended.push(this.append(block));
       ops.push({ type: 'put', key: blockKey(block.firstIndex), value: block.bytes });
-      // Raise the level in the same batch as the block, so that an older version refuses the log instead of treating the block as
-      // corruption.
+      // Raise the stored feature level in the same batch as the block, so that an older version refuses the log instead of treating the
+      // block as corruption.
       if (block.level !== undefined) this.raiseLevel(block.level, ops);
     }
     const end = this.index.end;
@@ -569,7 +574,7 @@ export class LogStore {
     const ops: KeyValueOp[] = removed
       .slice(from, from + COMPACTION_SLICE)
       .map((block) => ({ type: 'delete', key: blockKey(block.firstIndex) }));
-    // Each slice queues behind any writes that arrived in the meantime.
+    // Each batch of deletions is queued behind any writes that arrived in the meantime.
     this.queue.write(ops, false, null, (error) => {
       if (error !== null) done(error);
       else this.deleteSlice(removed, from + COMPACTION_SLICE, done);

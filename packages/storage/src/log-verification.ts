@@ -232,7 +232,8 @@ function evaluateLog(
     kind: 'formed',
     identity,
     hardState,
-    // The truncation count never decreases, so a tail marker for a lost history is never compared with a later history.
+    // The truncation count never decreases, so a tail marker that describes lost entries is never compared with the entries that replace
+    // them.
     base: { start: base.start, cuts: Math.max(base.cuts, tailMarker?.cuts ?? 0) },
     blocks: walk.blocks,
     strayKeys: walk.strayKeys,
@@ -241,7 +242,7 @@ function evaluateLog(
     damagedNow: found !== null,
     initialConfig: read(LogKey.initialConfig, decodeConfigRecord),
     startConfig: read(LogKey.startConfig, decodeConfigRecord),
-    // If the record is lost, assume the original lineage. Peers of a recovered cluster then report the mismatch.
+    // If the lineage record is lost, assume that the cluster was never recovered or restored. If it was, the peers report the mismatch.
     lineage: read(LogKey.lineage, decodeLineage) ?? BOOTSTRAP_LINEAGE,
     committed: found === null && remembered === null ? committedIn(walk.blocks, read(LogKey.committed, decodeLogBase)) : 0,
   };

@@ -32,7 +32,7 @@ export class SegmentedStore implements KeyValueStore {
   private readonly writes = new SerialQueue();
   private readonly openings = new SerialQueue();
   private readonly closed: ClosedSegments;
-  /** The newest list that is known to be durable. */
+  /** The newest segment list that is known to be durable. */
   private syncedList: SegmentList | null = null;
   /** The next segment, still empty. It is opened in the background while writes continue. */
   private next: KeyValueStore | null = null;
@@ -52,8 +52,8 @@ export class SegmentedStore implements KeyValueStore {
   }
 
   /**
-   * Opens the last segment that has the metadata records. If corruption destroyed them, an older segment is used and the tail marker
-   * reveals the missing tail.
+   * Opens the newest segment that contains the metadata records. If they are corrupted in that segment, an older segment is used, and the
+   * tail marker check then detects the missing end of the log.
    */
   static open(
     first: KeyValueStore,
