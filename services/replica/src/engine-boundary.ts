@@ -31,8 +31,8 @@ export function withFatalExceptions(engine: EngineApi, fatal: (error: Error) => 
 }
 
 /**
- * Returns the engine with callbacks and sinks bound to the caller's fault scope, so that an exception while sending a response never
- * unwinds through the engine. Only for front ends whose callbacks belong to a single connection or call.
+ * Wraps the engine so that callbacks and sinks run in the caller's fault scope. An exception while sending a response then never unwinds
+ * through the engine. Use this only for front ends whose callbacks belong to a single connection or call.
  */
 export function withScopedCallbacks(engine: EngineApi): EngineApi {
   return wrap(engine, (method, target, values) => method.apply(target, values.map(scoped)));

@@ -2,9 +2,9 @@ import { GrpcStatus } from '@grove/wire';
 import { LazyWorker, RequestTooLargeError, workerScriptPath } from './lazy-worker';
 import type { JsonConversionResult, JsonConversionRequest, JsonTask } from './json-worker';
 
-/** Long enough to keep the worker running for a script that polls every minute. */
+/** Idle time after which the worker exits. It is long enough to keep the worker running for a script that polls every minute. */
 const IDLE_TIMEOUT_MS = 300_000;
-/** Enough for a maximum-size message that consists of a list of objects. */
+/** Heap limit of the worker. It is enough to convert a maximum-size message that consists of a list of objects. */
 const HEAP_MEGABYTES_MAX = 512;
 /** Estimated memory overhead of a queued conversion. */
 const TASK_OVERHEAD_BYTES = 256;
@@ -53,7 +53,7 @@ export class JsonThread {
   /**
    * Converts a message of the method at `path`. Never rejects. The caller must not modify `bytes` until the promise resolves. `isWanted` is
    * checked just before the conversion starts.
-   * Requests complete in order relative to each other, and so do all other tasks.
+   * Request conversions complete in submission order. All other conversions use a separate queue, which also preserves order.
    */
   async convert(task: JsonTask, path: string, bytes: Uint8Array, isWanted: () => boolean): Promise<Converted> {
     const costBytes = TASK_OVERHEAD_BYTES + bytes.length;

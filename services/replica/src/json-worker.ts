@@ -39,7 +39,7 @@ export interface JsonConversionResult {
   readonly problem: string;
 }
 
-/** Slightly lower priority than the event loop, because this thread also serves clients. */
+/** Nice value of this thread. Its priority is only slightly lower than the event loop's, because it also serves clients. */
 const NICE = 5;
 /** Maximum length of an error message, which may quote client input. */
 const PROBLEM_LETTERS_MAX = 512;

@@ -20,7 +20,7 @@ const defaultTimes = {
 const PROBE_MS = 30_000;
 /** Maximum number of pipelined requests queued per connection. */
 const PIPELINED_MAX = 64;
-/** Fits the largest accepted token (32 KiB) and Node's default of 16 KiB for the other headers. */
+/** Maximum size of the request headers: 32 KiB for the largest accepted token, plus Node's default of 16 KiB for the other headers. */
 const HEAD_BYTES_MAX = 48 * 1024;
 
 /** Handles a new call. */
@@ -109,7 +109,7 @@ export class Http1Server {
       this.notifyIfDrained();
     });
     const { turns } = this.options;
-    // Node's HTTP parser reads the socket directly, bypassing the socket's own scope.
+    // Node's HTTP parser reads the socket directly and bypasses the socket's fault scope, so the request needs its own.
     const scope = new FaultScope(() => socket.destroy());
     scope.cover(request);
     scope.cover(response);

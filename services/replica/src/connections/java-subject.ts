@@ -17,7 +17,7 @@ const KEYWORDS: Readonly<Record<string, string>> = {
   '0.9.2342.19200300.100.1.1': 'UID',
   '0.9.2342.19200300.100.1.25': 'DC',
 };
-/** By tag: UTF8String, PrintableString, T61String, IA5String, GeneralString, BMPString. */
+/** Text encodings of the ASN.1 string types, keyed by tag: UTF8String, PrintableString, T61String, IA5String, GeneralString, BMPString. */
 const ENCODINGS: Readonly<Record<number, string>> = {
   0x0c: 'utf-8',
   0x13: 'utf-8',
@@ -29,7 +29,7 @@ const ENCODINGS: Readonly<Record<number, string>> = {
 const VERSION_TAG = 0xa0;
 
 /**
- * Returns a certificate's subject as Java's X500Principal, and therefore ZooKeeper, formats it.
+ * Returns a certificate's subject in the format of Java's X500Principal, which ZooKeeper uses.
  * Returns null if the subject is empty, cannot be decoded exactly, or contains control characters.
  */
 export function javaSubject(certificate: Buffer): string | null {

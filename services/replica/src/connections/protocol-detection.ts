@@ -13,8 +13,9 @@ export function isHttp1(first: Buffer): boolean | null {
 }
 
 /**
- * Detects HTTP/1.1 from a connection's first bytes, calls `known`, and then replays the bytes to the socket's new listeners. A connection
- * that stays silent for `silentMsMax` is closed. Connection setup is scheduled through `turns`, to limit the work per event loop iteration.
+ * Detects whether a connection uses HTTP/1.1 from its first bytes, calls `known`, and then replays the bytes to the socket's new listeners.
+ * A connection that sends nothing for `silentMsMax` is closed. Connection setup runs on the `turns` scheduler, which limits the work per
+ * event loop iteration.
  */
 export function detectProtocol(socket: Socket, silentMsMax: number, turns: ReadScheduler, known: (isHttp1: boolean) => void): void {
   let first: Buffer = Buffer.alloc(0);

@@ -19,7 +19,7 @@ export interface DrainListener {
  */
 export class WriteBacklog {
   private readonly stream: ByteWritable;
-  /** Number of pending writes. `oldest` is the length of the first. */
+  /** Number of pending writes. `oldest` is the length of the first pending write, in bytes. */
   private count = 0;
   private oldest = 0;
   /** Lengths of the other pending writes, starting at `head`, or null if there are none. */

@@ -18,7 +18,7 @@ export interface HealthInputs {
   readonly differences: number;
   /** Event loop lag, 99th percentile. */
   readonly loopLateMs: number;
-  /** This and `openFilesMax` are 0 if unknown. */
+  /** Number of open files. Both `openFiles` and `openFilesMax` are 0 if unknown. */
   readonly openFiles: number;
   readonly openFilesMax: number;
   readonly diskReserveBytes: number;
@@ -51,7 +51,7 @@ const slowSyncsMin = 5;
 const diskHangsMs = 5_000;
 /** Leader changes tolerated in five minutes. A rolling restart causes up to three. */
 const leaderChangesMax = 3;
-/** Session expirations tolerated in five minutes, because some clients always exit without closing their sessions. */
+/** Number of session expirations tolerated in five minutes. A few are normal, because some clients exit without closing their sessions. */
 const sessionsExpiredMax = 10;
 const loopLateMsMax = 250;
 const clusterTimeOffsetMsMax = 5_000;

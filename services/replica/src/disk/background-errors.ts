@@ -6,7 +6,7 @@ export interface Properties {
   getProperty(name: string): string;
 }
 
-/** Each poll costs about 2 µs. */
+/** Interval between polls of RocksDB's error counter. Each poll costs about 2 µs. */
 const POLL_INTERVAL_MS = 250;
 /** Number of polls to wait for an error's cause. RocksDB increments the counter just before it logs the cause. */
 const POLLS_FOR_REASON = 4;
@@ -61,7 +61,7 @@ export class BackgroundErrorMonitor {
   }
 }
 
-/** Deletes old info logs. RocksDB starts a new one on every open and would keep a thousand. */
+/** Deletes old info logs. RocksDB starts a new one every time the database is opened, and would otherwise keep up to 1,000. */
 export function removeOldLogs(folder: string): void {
   let names: readonly string[];
   try {

@@ -15,7 +15,7 @@ export class DirectFile {
     private readonly aligned: Uint8Array,
   ) {}
 
-  /** Passes null to `done` if direct I/O is not supported. */
+  /** Opens the file for direct I/O. Passes null to `done` if direct I/O is not supported. */
   static open(path: string, done: (file: DirectFile | null) => void): void {
     const aligned = alignedMemory();
     if (aligned === null) return process.nextTick(done, null);
@@ -31,7 +31,8 @@ export class DirectFile {
   write(pages: Uint8Array, offset: number, done: (error: Error | null, isWritten: boolean) => void): void {
     this.aligned.set(pages);
     write(this.fd, this.aligned, 0, pages.length, offset, (error, count) => {
-      // EINVAL means that the device's block size exceeds a page, or that the file system accepts O_DIRECT only on open.
+      // EINVAL means that the device's block size exceeds a page, or that the file system accepts O_DIRECT on open but rejects direct
+      // writes.
       this.isUnsupported = error?.code === 'EINVAL';
       done(this.isUnsupported ? null : error, error === null && count === pages.length);
     });

@@ -12,7 +12,9 @@ type Done = (error: Error | null) => void;
  */
 export const JOURNAL_PAGES = 1024;
 
-/** The journal requires O_DSYNC writes to be durable. On other platforms, such a write may only reach the disk's volatile cache. */
+/**
+ * The journal can be used only if O_DSYNC writes are durable. On platforms other than Linux, they may reach only the disk's volatile cache.
+ */
 export const JOURNAL_IS_SUPPORTED = process.platform === 'linux';
 
 /**
@@ -29,8 +31,8 @@ export function openJournalFile(path: string, pages: number, done: (error: Error
       if (readError !== null) return fail(readError);
       const opened = (): void => DirectFile.open(path, (direct) => done(null, new FileJournal(fd, direct, content)));
       if (length === byteLength) return opened();
-      // The file is new or truncated, so pad it with zeros, which are never a valid page. Durably clear the header first, because it would
-      // otherwise validate the truncated content.
+      // The file is new or truncated, so pad it with zeros, which are never a valid page. Durably clear the header first, because an intact
+      // header would make the truncated content look valid.
       const from = Math.max(length, JOURNAL_PAGE_BYTES);
       content.fill(0, 0, JOURNAL_PAGE_BYTES);
       writeFully(fd, content.subarray(0, JOURNAL_PAGE_BYTES), 0, (headerError) => {

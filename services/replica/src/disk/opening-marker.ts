@@ -27,7 +27,7 @@ export class OpeningMarker {
     try {
       rmSync(this.path, { force: true });
     } catch {
-      // A leftover marker only causes an extra probe at the next startup.
+      // Ignore the error: a leftover marker only causes an extra corruption check at the next startup.
     }
   }
 }

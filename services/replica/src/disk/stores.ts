@@ -28,7 +28,10 @@ export interface Stores {
 export interface OpenOptions {
   /** Called after a corrupted store was renamed. */
   readonly onSetAside?: (event: { readonly store: StoreUse; readonly movedTo: string; readonly reason: string }) => void;
-  /** Probe the stores even if the previous startup was not interrupted. For commands that no supervisor restarts. */
+  /**
+   * Check the stores for corruption even if the previous startup was not interrupted. Used by commands that are not restarted after a
+   * crash.
+   */
   readonly alwaysProbe?: boolean;
 }
 
@@ -146,7 +149,7 @@ function openOne(folder: string, use: StoreUse, onFailure: (error: Error) => voi
 }
 
 function openLog(first: RocksDbStore, folder: string, bytesMax: number, onFailure: (error: Error) => void): Promise<KeyValueStore> {
-  // A log segment ends well before its write buffer is full, so it is never flushed.
+  // A log segment is closed well before its RocksDB write buffer fills, so the buffer is never flushed.
   const stretchBytes = Math.ceil(Math.min(SEGMENT_BYTES_MAX, bytesMax, logWriteBufferBytes(folder) / 2));
   const segments = openSegmentDirectory(folder, 2 * stretchBytes, onFailure);
   return new Promise((resolve, reject) => {

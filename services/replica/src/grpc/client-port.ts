@@ -4,7 +4,10 @@ import { GrpcServer } from './grpc-server';
 
 /** HTTP/2 flow control window per stream and per connection. It fits a few hundred pipelined 1 KiB writes. */
 const RECEIVE_WINDOW_BYTES = 256 * 1024;
-/** Maximum memory allocated for a message before its bytes arrive, because a client can announce many messages. */
+/**
+ * Maximum memory allocated for a message before its bytes arrive. Without a limit, a client could exhaust memory by sending only the length
+ * prefixes of many messages.
+ */
 const PREALLOCATED_BYTES_MAX = 2_048;
 
 /** The source of client calls: this process's connections or those of its workers. */

@@ -8,8 +8,8 @@ const SERVICE = 'grpc.health.v1.Health';
 const ServingStatus = { serving: 1, notServing: 2, serviceUnknown: 3 } as const;
 
 /**
- * Implements grpc.health.v1. The standard library for it is not used because it loads a .proto parser, which accounts for a sixth of the
- * startup time.
+ * Implements grpc.health.v1. The official health check library is not used because it loads a .proto parser, which would account for a
+ * sixth of the startup time.
  */
 export class HealthService {
   private readonly statuses = new Map<string, number>();

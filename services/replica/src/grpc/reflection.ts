@@ -129,7 +129,10 @@ class ReflectionStream implements CallHandler {
       });
   }
 
-  /** If the stream ended while a request was in flight, it is released only now, because the request held memory until this point. */
+  /**
+   * Runs when a request completes. If the stream ended in the meantime, the stream is released here, because the request held memory until
+   * now.
+   */
   private settled(goOn: () => void): void {
     this.isRequestInFlight = false;
     if (this.isOver) this.left();

@@ -5,13 +5,13 @@ import { callFailure, type FailureDetails } from './call-failure';
 import { singleRequest, type Method } from './grpc-call';
 import { PartStream } from './part-stream';
 
-/** Responds to a call that has one request. The handler must call exactly one of these methods, once. */
+/** Responds to a unary call. The handler must call exactly one of these methods, exactly once. */
 export interface UnaryReply {
   ok(response: Uint8Array): void;
   failed(facts: FailureDetails): void;
   /** Fails the call because the request could not be decoded. */
   malformed(): void;
-  /** Responds with a stream of parts, which `open` starts. */
+  /** Responds with a stream of parts. The `open` callback starts the stream. */
   parts(open: (sink: PartSink) => { cancel(): void }): void;
 }
 

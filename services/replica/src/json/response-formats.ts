@@ -4,7 +4,10 @@ import type { ConnectError } from './connect-error';
 
 /** Writes a call's messages and final status to an HTTP response. */
 export interface ResponseWriter {
-  /** Writes a message that is already in the client's encoding. `written` is called if and when it has left the process. */
+  /**
+   * Writes a message that is already in the client's encoding. `written` is called only after the message has left the process, and may
+   * never be called.
+   */
   message(bytes: Buffer, written?: () => void): void;
   /** Ends the response. `error` is null on success. `sent` is called after everything has been sent. */
   end(error: ConnectError | null, sent: () => void): void;

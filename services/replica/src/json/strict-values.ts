@@ -33,7 +33,7 @@ function problemOf(field: DescField, value: JsonValue): string | null {
   return Number.isSafeInteger(value) ? null : 'the number is too large to be exact in JSON; send it as a string';
 }
 
-/** Accepts what an encoder produces: either alphabet, padded or not, on one line or wrapped. */
+/** Returns true for valid base64: standard or URL-safe alphabet, with or without padding, and with or without line breaks. */
 function isBase64(wrapped: string): boolean {
   const text = wrapped
     .split(/[\r\n]+/)

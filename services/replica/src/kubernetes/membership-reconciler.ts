@@ -18,12 +18,15 @@ export interface ReconcilerDeps {
   readonly nowMs: () => number;
 }
 
-/** How long the first pod tries to read the replica count for bootstrapping. After that, it waits to join an existing cluster. */
+/**
+ * How long the first pod tries to read the replica count that it needs to bootstrap the cluster. If it times out, the pod waits to join an
+ * existing cluster instead.
+ */
 const BOOTSTRAP_LOOKUP_MS = 3_000;
 const BOOTSTRAP_RETRY_MS = 250;
 /** Consecutive API failures before a warning is logged, so that an API server restart does not cause one. */
 const FAILURES_BEFORE_WARNING = 3;
-/** Consecutive checks without a leader before diagnosing whether a quorum is possible. */
+/** Number of consecutive checks that find no leader before the reconciler tests whether enough pods exist for a quorum. */
 const LEADERLESS_CHECKS = 5;
 const LEAVE_RETRY_MS = 100;
 const SHUTDOWN_LOOKUP_MS = 3_000;
@@ -80,7 +83,7 @@ export class MembershipReconciler {
     if (this.timer !== null) clearInterval(this.timer);
   }
 
-  /** Removes this replica from the cluster if its pod was scaled away. Called during shutdown, after clients have been drained. */
+  /** Removes this replica from the cluster if a scale-down is deleting its pod. Called during shutdown, after clients have been drained. */
   async leave(untilMs: number): Promise<void> {
     const { engine, replica } = this;
     const { logger, nowMs } = this.deps;
@@ -240,7 +243,10 @@ export class MembershipReconciler {
     return null;
   }
 
-  /** A member with a pod's ID may have been added manually at another address, so the address decides whether it is a pod. */
+  /**
+   * A member may have been added manually with a pod's replica ID but another address, so only the address shows whether the member is a
+   * pod.
+   */
   private observed({ replica, voter, peerAddress }: Membership['members'][number]): ObservedMember {
     const { name, service } = this.deps.statefulSet;
     const host = `${name}-${replica - 1}.${service}`;

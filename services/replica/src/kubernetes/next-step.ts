@@ -28,9 +28,10 @@ export function isReconciled({ wanted, members }: Pick<ObservedState, 'wanted' |
 }
 
 /**
- * Returns the next membership change toward the desired pods, or null if there is none.
- * A pod that is scaled away removes itself after draining its clients. The leader removes it only if it exited without doing so. A member
- * is never removed unless the remaining reachable voters form a majority. A count of 0 stops the cluster and keeps all members.
+ * Returns the next membership change needed to match the StatefulSet, or null if there is none.
+ * A pod that is deleted by a scale-down removes itself after draining its clients. The leader removes the member only if the pod exited
+ * without doing so. A member is never removed unless the remaining reachable voters form a majority. A replica count of 0 stops the cluster
+ * and keeps all members.
  */
 export function nextStep(observed: ObservedState): Step | null {
   const { wanted, members, answering, leaving } = observed;

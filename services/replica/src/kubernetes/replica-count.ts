@@ -12,7 +12,7 @@ export type ReplicaCount =
   | { readonly type: 'unknown'; readonly problem: string };
 
 const TIMEOUT_MS = 5_000;
-/** A StatefulSet is typically tens of KiB, mostly managed fields. */
+/** Maximum size of the API response. A StatefulSet is typically tens of KiB, mostly `managedFields`. */
 const BODY_BYTES_MAX = 4 * 1024 * 1024;
 
 /** Reads the StatefulSet's desired replica count from the API server. */

@@ -9,7 +9,10 @@ export function isSpare({ statefulSet }: Configuration): boolean {
   return statefulSet !== null && statefulSet.ordinal >= PODS_MAX;
 }
 
-/** Stays alive but never becomes ready, and reports why. Exiting would cause a crash loop. */
+/**
+ * Runs a pod that exceeds the maximum cluster size. The pod never becomes ready, and reports why. It keeps running because exiting would
+ * cause a crash loop.
+ */
 export function runSparePod({ statefulSet, listenHost, httpPort }: Configuration, logger: Logger): void {
   const reason = `a cluster has at most ${PODS_MAX} replicas, so this pod is idle; scale down with: kubectl scale statefulset ${statefulSet?.name ?? ''} --replicas=${PODS_MAX}`;
   logger.log('error', reason);
