@@ -134,7 +134,7 @@ function verifyEmpty(
     });
   }
   if (tailMarker?.replaced === true)
-    return done(null, { kind: 'termLost', reason: 'reinitializing the data directory after its term was lost was interrupted' });
+    return done(null, { kind: 'termLost', reason: 'the data directory lost its term, and reformatting it was interrupted' });
   kv.scan({ gte: BLOCKS_START, lt: BLOCKS_END, limit: 1 }, (error, rows) => {
     if (error !== null) return done(error, null);
     done(null, rows.length > 0 ? { kind: 'termLost', reason: 'the log has blocks but no identity record' } : { kind: 'empty' });
