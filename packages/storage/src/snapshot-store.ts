@@ -53,13 +53,14 @@ interface IncomingTransfer {
 
 type Done = (error: Error | null) => void;
 
-/** Scan limit for snapshot names. In practice there are only a few. */
+/** Maximum number of snapshot names read in one scan. In practice there are only a few snapshots. */
 const NAMES_MAX = 1000;
 
 /**
  * Stores snapshots separately from the log, so that large snapshot writes never delay a log fsync (see DESIGN.md).
- * A snapshot exists only if its metadata does. Other chunks are covered by a garbage marker and deleted at the next open, except those of
- * an incoming transfer, which can be resumed. Only one call of each kind may be in flight. The first I/O error is fatal.
+ * A snapshot exists only once its metadata has been written. Chunks without metadata have a garbage marker and are deleted the next time
+ * the store is opened, unless they belong to an incoming transfer, which can be resumed. Only one call of each kind may be in flight. The
+ * first I/O error is fatal.
  */
 export class SnapshotStore {
   private snapshots: StoredSnapshot[] = [];

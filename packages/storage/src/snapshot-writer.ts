@@ -3,7 +3,10 @@ import type { KeyValueStore } from './ports';
 import { ChunkSealer, encodeSnapshotInfo, type SnapshotInfo } from './snapshot-codec';
 import { chunkKey, garbageKey, metaKey, type SnapshotName } from './snapshot-keys';
 
-/** Target chunk size. The last piece added to a chunk may exceed it by up to `LAST_PIECE_BYTES` without growing the buffer. */
+/**
+ * Target chunk size, in bytes. The buffer has `LAST_PIECE_BYTES` of extra space, so that the last piece of a chunk can exceed the target
+ * without a reallocation.
+ */
 const CHUNK_BYTES = 256 * 1024;
 const LAST_PIECE_BYTES = 128 * 1024;
 

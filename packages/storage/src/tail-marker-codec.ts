@@ -7,12 +7,14 @@ import { openRecord, sealRecord } from './record-codec';
 export interface TailMarker {
   readonly incarnation: string;
   readonly hardState: HardState;
-  /** End of a block that was synced when the log's truncation count was `cuts`. */
+  /** Last index of a synced block. It applies only while the log's truncation count equals `cuts`. */
   readonly lastIndex: number;
   readonly lastChain: number;
   readonly cuts: number;
   readonly boots: number;
-  /** True once the log's metadata records have been written, so their absence means data loss. False only during formatting. */
+  /**
+   * True once the log's metadata records have been written; if they are missing after that, data was lost. False only during formatting.
+   */
   readonly formed: boolean;
   readonly replaced: boolean;
   /** True if the log was found to be corrupted and has not been repaired yet. */

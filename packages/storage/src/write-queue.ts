@@ -87,7 +87,7 @@ export class WriteQueue {
     const waiting = this.incomplete;
     this.incomplete = [];
     this.pending = [];
-    // Otherwise a failed background write would go unreported and leave the process running but unresponsive.
+    // If no caller is waiting, report the error as a background failure. Otherwise the process would keep running but be unresponsive.
     if (!waiting.some((job) => job.done !== null)) this.onBackgroundFailure(error);
     for (const job of waiting) job.done?.(error);
     this.finishIfDrained();

@@ -11,8 +11,8 @@ const resolutionMs = 10;
 
 /**
  * Measures how late the event loop runs its timers, excluding the monitor's own sampling interval.
- * A window ends at the first read at least `windowMs` after it began. Earlier reads return the last complete window, so that one scraper
- * cannot hide a peak from another.
+ * A measurement window lasts at least `windowMs` and is closed by the next read. Reads before that return the previous window, so that one
+ * scraper cannot reset a peak before another has seen it.
  */
 export class EventLoopLagMonitor {
   private readonly histogram: IntervalHistogram;

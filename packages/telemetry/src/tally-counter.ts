@@ -2,8 +2,8 @@ import { Counter, type CounterConfiguration } from 'prom-client';
 
 /**
  * A counter for hot paths, with one label that has a fixed set of values. An increment is a single addition. prom-client builds a label key
- * on every call, so its counter is kept private and updated only during a scrape. A label value is exported once `add` has been called for
- * it, even with a count of 0.
+ * on every call, so the underlying prom-client counter is private and updated only during a scrape. A label value is exported once `add`
+ * has been called for it, even with a count of 0.
  */
 export class TallyCounter<Label extends string> {
   private readonly counts: Record<string, number> = {};

@@ -22,7 +22,8 @@ export class JuteWriter {
 
   /** Returns the bytes written and resets the writer. */
   take(): Uint8Array {
-    // Queued output is accounted for by its length, so copy out of a mostly empty buffer to avoid holding unaccounted memory.
+    // Memory accounting counts only the length of queued output. If the buffer is mostly empty, return a copy, so that the unused space is
+    // not retained.
     const isMostlyEmpty = this.position * 2 < this.buffer.length && this.buffer.length > this.capacity;
     const bytes = isMostlyEmpty ? this.buffer.slice(0, this.position) : this.buffer.subarray(0, this.position);
     this.buffer = EMPTY;

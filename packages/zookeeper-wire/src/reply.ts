@@ -92,7 +92,7 @@ export type ZooKeeperResult =
         | 'ping'
         | 'auth'
         | 'closeSession'
-        /** The header is followed by an error code of 0. */
+        /** The reply to `addWatch` has a body that contains only an error code of 0. */
         | 'addWatch'
         | 'removeWatches'
         | 'checkWatches'

@@ -31,7 +31,10 @@ export class RequestView {
   version = 0;
   /** A `CreateFlag`. For `addWatch` it is the mode, and for `removeWatches` and `checkWatches` the watcher type. */
   flags = 0;
-  /** The TTL of `createTtl`, or −1 for other creates. A negative TTL is read as 0, which is equally invalid. */
+  /**
+   * The TTL of a `createTtl` request, or −1 for other create requests. A negative TTL from the client is stored as 0, which is also
+   * invalid.
+   */
   ttlMs = -1;
   /** Offset and number of the ACL entries. Read them with `readAcl`. */
   aclStart = 0;
@@ -123,7 +126,10 @@ export function readOperation(reader: JuteReader, type: number, view: RequestVie
   }
 }
 
-/** Reads any int64 as a number. A value too large to represent exactly is out of range, not malformed. */
+/**
+ * Reads any int64 as a number. A value too large to represent exactly does not make the packet malformed; later validation treats it as out
+ * of range.
+ */
 function anyInteger(reader: JuteReader): number {
   const value = reader.bigint();
   return Number(value);

@@ -36,7 +36,8 @@ const zooKeeperCodes: Readonly<Record<ErrorName, number>> = {
   EPHEMERALONLOCALSESSION: SYSTEM_ERROR,
   REQUESTTIMEOUT: ErrorCode.OPERATIONTIMEOUT,
   SESSIONCLOSEDREQUIRESASLAUTH: ErrorCode.AUTHFAILED,
-  // If quotas are not enforced, a write gets this error only from a member that is too old to skip the check.
+  // This mapping applies only if quotas are not enforced. A write can then still fail with this error on a member whose version is too old
+  // to skip the quota check.
   QUOTAEXCEEDED: SYSTEM_ERROR,
   // Returned only for reads, which can be retried. A throttled write waits instead, or its connection is closed.
   THROTTLEDOP: ErrorCode.OPERATIONTIMEOUT,

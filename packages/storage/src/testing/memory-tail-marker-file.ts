@@ -83,7 +83,7 @@ export class MemoryTailMarkerFile implements TailMarkerFile {
     for (const run of held) run();
   }
 
-  /** Makes both slots unreadable. */
+  /** Simulates losing the file: both of its slots become unreadable. */
   lose(): void {
     this.current = null;
     this.makeDurable();
