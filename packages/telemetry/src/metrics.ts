@@ -278,7 +278,7 @@ function declareGauges(read: () => ReplicaGauges | null, registers: Registry[]):
   );
   declare(
     'grove_disk_waiting_seconds',
-    'Time for which pending log writes have waited without the disk completing any, in seconds. 0 if none are pending.',
+    'Time since the disk last made progress on pending log writes, in seconds. 0 if no writes are pending.',
     (g) => g.diskWaitingMs / 1_000,
   );
   declare('grove_watches', 'Number of watches registered on this replica.', (g) => g.watches);
