@@ -18,7 +18,10 @@ export function main(): void {
   });
 }
 
-/** Node aborts at exit if it cannot restore the settings of a terminal that was hung up. It skips closed descriptors. */
+/**
+ * Closes the descriptors of a disconnected terminal at exit. Node aborts if it cannot restore a terminal's settings, but it skips closed
+ * descriptors.
+ */
 function closeHungUpTerminalAtExit(): void {
   const terminals = [0, 1, 2].filter((descriptor) => isatty(descriptor));
   process.on('exit', () => terminals.filter((descriptor) => !isatty(descriptor)).forEach((descriptor) => closeSync(descriptor)));

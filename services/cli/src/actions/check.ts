@@ -21,7 +21,7 @@ export async function check(context: Context): Promise<number> {
   return isHealthy ? 0 : 1;
 }
 
-/** Throws if no replica returned diagnostics and at least one required the superuser. */
+/** Throws if no replica returned diagnostics and at least one replica refused because the caller is not the superuser. */
 export function requireSuperuser(asked: readonly ProbedReplica[]): void {
   const refusals = asked.filter(({ silence }) => silence?.kind === 'refuses');
   if (refusals.length === 0 || asked.some(({ examination }) => examination !== null)) return;
@@ -29,8 +29,8 @@ export function requireSuperuser(asked: readonly ProbedReplica[]): void {
 }
 
 /**
- * Probes all replicas. If there is no leader or a replica lags, keeps polling for as long as an election or writes in flight can take in a
- * healthy cluster.
+ * Probes all replicas. If there is no leader or a replica lags, keeps polling for a short time, so that a normal election or writes in
+ * flight are not reported as problems.
  */
 async function pollCluster(context: Context): Promise<ClusterOverview> {
   let asked = await probeAllReplicas(context);

@@ -67,13 +67,15 @@ async function checkDirectory(folder: string, isForced: boolean): Promise<void> 
     throw new CliError(`${folder} is not empty; choose another directory, or use --force to write into it`);
 }
 
-/** A znode with data and its output file. Both paths are relative. */
+/** A znode that has data, and the file to write it to. The paths are relative to the exported subtree and to the output directory. */
 interface ExportedFile {
   readonly znode: string;
   readonly file: string;
 }
 
-/** Lists the directories (parents first; '' is the top) and files to write for the subtree at `path`. */
+/**
+ * Lists the directories and files to write for the subtree at `path`. Parent directories come first, and '' is the output directory itself.
+ */
 async function plan(client: GroveClient, path: string, layout: ExportLayout): Promise<{ folders: string[]; files: ExportedFile[] }> {
   const folders: string[] = [];
   const files: ExportedFile[] = [];

@@ -11,9 +11,9 @@ import { scanDirectory } from '../files/scan-directory';
 import type { ScannedEntry } from '../files/scan-directory';
 import { Progress } from '../output/progress';
 
-/** Number of files imported in parallel. It is enough to fill frames, and bounds memory use. */
+/** Number of files imported in parallel: high enough to batch requests efficiently, and low enough to bound memory use. */
 const FILES_AT_A_TIME = 64;
-/** Directories have no data, so more can be in flight. */
+/** Number of directories created in parallel. This can be higher than for files, because directories have no data. */
 const DIRECTORIES_AT_A_TIME = 1_000;
 
 const NO_DATA = new Uint8Array(0);
@@ -121,7 +121,7 @@ async function putFile(client: GroveClient, path: string, data: Uint8Array, isFo
       await client.create(path, data);
       return;
     }
-    // Mark an empty file by setting its data once. See file-kind.ts.
+    // Set the data once, so that the znode has version 1 and is exported as an empty file rather than a directory. See file-kind.ts.
     await client.multi([
       { type: 'create', path, data, kind: 'persistent', sequential: false },
       { type: 'setData', path, data, version: null },
@@ -143,7 +143,7 @@ function isNodeExists(error: unknown): boolean {
   return error instanceof GroveError && error.code === ErrorCode.NODEEXISTS;
 }
 
-/** Adds the path to an error from a multi, which has none. */
+/** Adds the znode path to an error that lacks one, as errors from a multi do. */
 function withPath(error: unknown, path: string): unknown {
   return error instanceof GroveError && error.path === '' ? new GroveError(error.code, path) : error;
 }

@@ -5,7 +5,7 @@ import { probeAllReplicas } from '../diagnostics/probe-replicas';
 import { CliError } from '../errors/cli-error';
 import { json } from '../output/format';
 
-/** Allows time for the new leader to catch up and win the election. */
+/** Timeout for a leadership transfer, long enough for the new leader to catch up and win the election. */
 const TRANSFER_MS = 10_000;
 
 /** Prints the current leader. */

@@ -29,7 +29,7 @@ export interface ElectOptions extends WaitingOptions {
 /** EX_TEMPFAIL from sysexits.h: a temporary failure, so try again later. */
 const EX_TEMPFAIL = 75;
 
-/** Waits shorter than this are not reported. */
+/** No "waiting" message is printed if the lock is acquired within this time. */
 const QUIET_MS = 500;
 const POLL_INTERVAL_MS = 2_000;
 const CLOSE_MS_MAX = 2_000;
@@ -76,7 +76,8 @@ async function holdAndRun(
       const code = await runCommand(command, {
         environment: { GROVE_LOCK_PATH: path, GROVE_LOCK_TOKEN: String(hold.token), GROVE_LOCK_ZNODE: hold.znode },
         signal: hold.signal,
-        // The signal fires with a third of the session timeout left, so the command is killed before another client can acquire the lock.
+        // The abort signal fires when a third of the session timeout is left, so this grace period ends, and the command is killed, before
+        // another client can acquire the lock.
         graceMs: grove.client.sessionTimeoutMs / 4,
         note: (line) => terminal.note(line),
       });
@@ -84,7 +85,8 @@ async function holdAndRun(
       const lost = `${formatError(hold.signal.reason)}. The command has exited (exit code ${code})`;
       if (isOnce || stopping.signal.aborted) throw new CliError(lost);
       terminal.note(`grove: ${lost}; rejoining the election`);
-      // Not awaited, because it can block until a replica is reachable. The next acquire is ordered after it.
+      // The release is not awaited, because it can block until a replica is reachable. The next attempt to acquire the lock is still
+      // ordered after the release.
       hold.release().catch(() => undefined);
     }
   } catch (error) {
@@ -143,7 +145,10 @@ async function withProgress(context: Context, grove: Recipes, path: string, acqu
   }
 }
 
-/** Reports when an outage begins and ends, because a waiter keeps waiting through it. Returns a function that stops the reports. */
+/**
+ * Prints a message when the cluster becomes unreachable and when it is reachable again, because the command otherwise waits silently
+ * through an outage. Returns a function that stops the messages.
+ */
 function reportOutages({ terminal, endpoints }: Context, grove: Recipes, path: string): () => void {
   let wasReachable = true;
   const timer = setInterval(() => {

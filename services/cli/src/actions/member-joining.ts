@@ -6,7 +6,7 @@ import { formatError } from '../errors/cli-error';
 import { Progress } from '../output/progress';
 
 const POLL_INTERVAL_MS = 500;
-/** A replica that is already running makes contact within this time. */
+/** A new replica that has not contacted the cluster within this time is assumed not to be running yet. */
 const STARTED_MS = 3_000;
 /** An observer that lags by fewer log entries than this counts as caught up. */
 const CAUGHT_UP_LAG_MAX = 1_000;
@@ -14,8 +14,8 @@ const CAUGHT_UP_LAG_MAX = 1_000;
 type Member = Membership['members'][number] & DryRun['members'][number];
 
 /**
- * At a terminal, shows the progress of added replicas until they have caught up. This only observes: Ctrl-C or an error here does not
- * affect the join. Returns early if none of the remaining replicas is running.
+ * At a terminal, shows the progress of newly added replicas until they have caught up. Ctrl-C or an error stops only the display; the
+ * replicas continue to join. Returns early if none of the remaining replicas is running.
  */
 export async function showJoining(context: Context, replicas: readonly number[], options: MembershipOptions): Promise<void> {
   const { terminal } = context;

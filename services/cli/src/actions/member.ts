@@ -84,8 +84,8 @@ export async function raiseLevel(context: Context, level: string | undefined, { 
 }
 
 /**
- * Applies a membership edit with optimistic concurrency. Each attempt is conditional on the version it read, so no edit is applied twice or
- * to a membership it has not seen.
+ * Applies a membership edit with optimistic concurrency. Each attempt is conditional on the membership version that it read, so an edit is
+ * never applied twice or on top of a concurrent change.
  */
 async function applyEdit(context: Context, { version, dryRun = false }: MemberOptions, editOf: (now: Membership) => Edit): Promise<number> {
   const options = optionsOf(context);

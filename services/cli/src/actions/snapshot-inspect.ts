@@ -16,9 +16,9 @@ export interface InspectCommandOptions {
 }
 
 const LARGEST = 10;
-/** A subtree is left out of the largest subtrees if one child holds at least this fraction of it. */
+/** A subtree is omitted from the "largest subtrees" table if a single child accounts for at least this fraction of its size. */
 const DOMINANT_CHILD_SHARE = 0.9;
-/** Length of the data preview. --data prints all of the data. */
+/** Length of the data preview, in characters. --data prints all of the data. */
 const PREVIEW_CHARACTERS = 200;
 
 export async function verifyBackup(context: Context, file: string): Promise<void> {

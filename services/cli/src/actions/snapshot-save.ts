@@ -23,7 +23,10 @@ export interface SaveCommandOptions {
 
 const STATUS_MS_MAX = 3_000;
 
-/** Errors that every replica would return. NOAUTH is not one, because the superuser is configured per replica. */
+/**
+ * Errors that every replica would return, so there is no point in trying another. NOAUTH is not among them, because the superuser is
+ * configured per replica.
+ */
 const PERMANENT_ERRORS: ReadonlySet<number> = new Set([ErrorCode.AUTHFAILED, ErrorCode.BADARGUMENTS]);
 
 interface Saved {
@@ -125,7 +128,7 @@ async function saveFromOne(context: Context, { fileOf, replaces, stream }: Desti
         ? writeBackup(file, header, chunks, { replaces, onProgress })
         : unlessInterrupted(terminal, streamBackup(stream, header, chunks, onProgress)).catch((error: unknown) => {
             signal.throwIfAborted();
-            // The next replica would start from the beginning, and a stream cannot be rewound.
+            // Do not fail over: the next replica would resend the backup from the beginning, and the output stream cannot be rewound.
             throw new CliError(`the backup written to ${file} is incomplete: ${formatError(error)}. Discard it and run the command again`);
           }));
       if (failures.size > 0) terminal.note(`earlier attempts failed: ${describeFailures(failures)}`);

@@ -38,7 +38,7 @@ async function deleteSubtree(client: GroveClient, path: string, progress: Progre
     } catch (error) {
       if (!isError(error, ErrorCode.BADARGUMENTS)) throw error;
       const { stat } = await client.getChildren(path).catch(() => ({ stat: null }));
-      // A leaf cannot be too large, so the path itself is not deletable.
+      // A znode without children cannot exceed the subtree size limit, so the error means that this znode cannot be deleted at all.
       if (stat?.numChildren === 0) throw error;
       if (round === DELETE_ROUNDS)
         throw new CliError(`${path}: other clients keep creating znodes in this subtree; everything else was deleted`);

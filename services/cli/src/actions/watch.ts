@@ -14,7 +14,7 @@ const words = {
   childrenChanged: colored('cyan', 'children changed'),
 } as const;
 
-/** At a terminal, values are truncated to this length. */
+/** At a terminal, values are truncated to this many bytes. */
 const SHOWN_CHARACTERS = 500;
 
 export interface WatchCommandOptions {

@@ -57,7 +57,7 @@ async function openFifo(terminal: Terminal, file: string, signal: AbortSignal): 
 
 function streamOfPipe(fd: number): BackupStream {
   const pipe = new Socket({ fd, readable: false, writable: true });
-  // The callback of the failed write receives the error.
+  // Ignore the 'error' event, because the callback of the failed write receives the same error.
   pipe.on('error', () => undefined);
   return {
     write: (piece) => new Promise((resolve, reject) => pipe.write(piece, (error) => (error ? reject(error) : resolve()))),

@@ -55,7 +55,10 @@ export function targetOf({ path, target }: Pick<RestoreRequest, 'path' | 'target
   return relative === null ? each : absolutePath(target, relative);
 }
 
-/** Refuses a target that the cluster deletes automatically, unless the saved znode `path` is of the same kind. */
+/**
+ * Returns a check that rejects a target znode of a kind that the cluster deletes automatically, unless the znode at `path` in the backup
+ * has the same kind.
+ */
 export function kindCheck({ state }: RestoreRequest, path: string): TargetCheck {
   return (target, { kind }) =>
     kind === 'persistent' || kind === state.stat(path)?.kind

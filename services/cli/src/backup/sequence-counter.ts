@@ -5,8 +5,8 @@ import { sequenceCounterOf } from '../mirror/side';
 const SEQUENTIAL_NAME = /\d{10}$/;
 
 /**
- * The largest gap that is restored for a parent without sequential children. Raising a counter takes about a minute per million, and
- * cluster recovery adds a million to the counter of every znode that ever had a child.
+ * If a parent has no sequential children, its sequence counter is restored only if it needs to be raised by at most this much. Raising a
+ * counter takes about a minute per million, and cluster recovery adds a million to the counter of every znode that ever had a child.
  */
 const RAISE_WITHOUT_SEQUENTIAL_CHILD_MAX = 10_000;
 

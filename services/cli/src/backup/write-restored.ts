@@ -72,8 +72,8 @@ export async function writeRestored(
 }
 
 /**
- * Returns true if another client created one of the znodes or deleted a parent, or if the batch that creates the parent failed for that
- * reason.
+ * Returns true if the error indicates a concurrent change: another client created one of the znodes or deleted a parent, or such a change
+ * made the earlier batch that creates the parent fail.
  */
 function isChangedMeanwhile(error: unknown): boolean {
   return error instanceof GroveError && (error.code === ErrorCode.NODEEXISTS || error.code === ErrorCode.NONODE);
@@ -119,12 +119,13 @@ function createPart(restoration: RestoreRequest, path: string): Extract<MultiPar
 }
 
 /**
- * Returns create and delete pairs that raise a new parent's sequence counter in the multi that creates it, so that no client gets a reused
- * number.
- * Children restored later advance the counter themselves and are subtracted. That does not apply if they are sequential, because a new
- * child must sort after all of them from the start, or to ancestors of the restored subtree.
- * Whatever does not fit in one multi is raised at the end of the restore. So is the whole counter of a container, which could be deleted
- * once it has no children.
+ * Returns pairs of create and delete operations that raise a new parent's sequence counter. They run in the multi that creates the parent,
+ * so that no client gets a reused sequence number.
+ * Children that are restored later advance the counter themselves, so their number is subtracted from the increase. There are two
+ * exceptions: ancestors of the restored subtree, and parents of sequential children (a new child must sort after all of those from the
+ * start).
+ * Any increase that does not fit in one multi is applied at the end of the restore. A container's counter is raised only at the end,
+ * because the cluster could delete the container while it has no children.
  */
 function counterRaisingParts(restoration: RestoreRequest, path: string, serverPartsMax: number): MultiPart[] {
   const { state } = restoration;

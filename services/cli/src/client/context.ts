@@ -137,8 +137,8 @@ export function checkPath(path: string): string {
 }
 
 /**
- * Runs `work` in a new session and then closes the session. Ctrl-C aborts the work, unless `onInterrupt` is 'work', in which case `work`
- * handles it.
+ * Runs `work` in a new session and then closes the session. Ctrl-C aborts the work, unless `onInterrupt` is 'work', which leaves the
+ * handling of Ctrl-C to the callback.
  */
 export async function withClient<T>(
   context: Context,
@@ -173,7 +173,7 @@ function openSession(context: Context, onInterrupt: 'stop' | 'work'): Promise<Gr
   });
   return (onInterrupt === 'work' ? connecting : unlessInterrupted(context.terminal, connecting))
     .catch((error: unknown) => {
-      // Close the session if it still opens after the interruption.
+      // If the connection attempt succeeds after Ctrl-C, close the new session.
       connecting.then(
         (late) => late.close(0),
         () => undefined,

@@ -2,7 +2,7 @@ import type { GroveClient, Stat } from '@grove/client';
 import { CliError } from '../errors/cli-error';
 import { retryThrottled } from './retry-throttled';
 
-/** Returns the error if the data must not be written into this znode, or null. */
+/** Returns an error if data must not be written to this znode, or null if the write is allowed. */
 export type TargetCheck = (path: string, stat: Stat) => CliError | null;
 
 export const refuseEphemeral: TargetCheck = (path, { kind }) =>
@@ -11,8 +11,9 @@ export const refuseEphemeral: TargetCheck = (path, { kind }) =>
     : null;
 
 /**
- * Sets the data of an existing znode that passes `check`. No write can be conditional on the kind of a znode (a version check also passes on a
- * replacement), so the check is repeated on the result: a znode that was replaced in between is reported as a failure.
+ * Sets the data of an existing znode that passes `check`. A write cannot be made conditional on the znode's kind, and a version check can
+ * pass even if the znode was deleted and recreated. The check is therefore repeated on the result of the write, and a znode that was
+ * replaced in the meantime causes an error.
  */
 export async function overwriteData(client: GroveClient, path: string, data: Uint8Array | null, check: TargetCheck): Promise<void> {
   const before = await retryThrottled(() => client.exists(path), client);

@@ -11,7 +11,10 @@ export interface FoundZnode {
   readonly stat: Stat;
 }
 
-/** Number of GetChildren requests in flight: enough to fill frames, but few enough to bound the buffered responses. */
+/**
+ * Number of GetChildren requests in flight: high enough to batch requests efficiently, and low enough to bound the memory used by
+ * responses.
+ */
 const WALKERS = 128;
 
 /**

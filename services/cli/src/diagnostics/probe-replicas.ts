@@ -7,7 +7,10 @@ import { formatError } from '../errors/cli-error';
 
 /** Response timeout per replica. */
 export const PROBE_TIMEOUT_MS = 2_000;
-/** Healthy replicas respond within this time. After it, members that no endpoint has reached are probed directly. */
+/**
+ * Healthy replicas respond within this time. After that, members that have not responded through any endpoint are probed at their own
+ * addresses.
+ */
 const TYPICAL_RESPONSE_MS = 300;
 
 /** Returns the options for a diagnostic request to one replica. */
@@ -40,8 +43,8 @@ function probeFailureOf(error: unknown, timeoutMs = PROBE_TIMEOUT_MS): ProbeFail
 }
 
 /**
- * Probes every endpoint in parallel, and every member that no endpoint reaches. The result is sorted by replica ID, with unidentified
- * endpoints last.
+ * Probes all endpoints in parallel, and also any cluster members that are not among the endpoints. The result is sorted by replica ID, with
+ * unidentified endpoints last.
  */
 export async function probeAllReplicas(context: Context): Promise<readonly ProbedReplica[]> {
   const answered: ProbedReplica[] = [];

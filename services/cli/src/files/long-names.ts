@@ -15,7 +15,10 @@ const PATH_BYTES_MAX = process.platform === 'linux' ? 4095 : 1023;
 /** Path length reserved below every exported directory for the files that export adds. */
 const RESERVED_BYTES = Buffer.byteLength(`/${aliasOf('')}${PATH_FILE_SUFFIX}`);
 
-/** The hash also detects a path file that was truncated or edited. */
+/**
+ * Returns the file name that replaces a path that is too long. The hash in the name also lets import detect a truncated or edited .path
+ * file.
+ */
 export function aliasOf(relativePath: string): string {
   return PREFIX + createHash('sha256').update(relativePath).digest('hex').slice(0, 32);
 }
@@ -35,7 +38,7 @@ export class ExportLayout {
     this.bytesMax = PATH_BYTES_MAX - RESERVED_BYTES - Buffer.byteLength(resolve(folder));
   }
 
-  /** Parents must be placed before their children. */
+  /** Assigns a location in the export to a znode and returns it. Must be called for a parent before its children. */
   place(znode: string): string {
     if (znode === '') return '';
     const cut = znode.lastIndexOf('/');
@@ -44,7 +47,7 @@ export class ExportLayout {
     const fits = (location: string): boolean => Buffer.byteLength(location) <= this.bytesMax;
     let location = `${parent}/${name}`;
     if (Buffer.byteLength(name) > NAME_BYTES_MAX || !fits(location)) {
-      // A subtree that is too deep continues at the top of the export.
+      // If even the alias would make the path too long, put the znode in the top-level directory of the export.
       const [directory, relativePath] = fits(`${parent}/${aliasOf('')}`) ? [parent, `/${name}`] : ['', znode];
       location = `${directory}/${aliasOf(relativePath)}`;
       this.pathFiles.set(location + PATH_FILE_SUFFIX, `${relativePath}\n`);

@@ -97,7 +97,7 @@ export async function scanDirectory(folder: string): Promise<Scan> {
     }
   };
   await visit(folder, '', [await realpath(folder)]);
-  // An alias can be listed before its parent znode.
+  // Sort by depth, because a znode that was exported under a hashed name can be scanned before its parent.
   const depthOf = ({ path }: ScannedEntry): number => path.split('/').length;
   if (entries.some(({ source }) => isAlias(basename(source)))) entries.sort((one, other) => depthOf(one) - depthOf(other));
   return { entries, skipped };

@@ -20,7 +20,10 @@ const FIELDS = new Map<unknown, readonly string[]>([
 const KNOWN_FIELDS = new Set([...FIELDS.values()].flat());
 const VERSION_MAX = 2 ** 31 - 1;
 
-/** `number` is the position of the part, for errors. An unknown "op" is left to the caller. */
+/**
+ * Throws a usage error if an operation has an invalid field. `number` is the operation's position, for error messages. The caller reports
+ * an unknown "op".
+ */
 export function checkFields(part: Readonly<Record<string, unknown>>, number: number): void {
   const own = FIELDS.get(part['op']);
   if (own === undefined) return;
@@ -40,7 +43,10 @@ export function checkFields(part: Readonly<Record<string, unknown>>, number: num
   if (problem !== null) throw usageError(`part ${number}: ${problem}`);
 }
 
-/** Generated files often carry the fields of every "op", with their zero values. */
+/**
+ * Returns true if a field's value has no effect. Such fields are accepted because generated files often include the fields of every
+ * operation type, set to zero values.
+ */
 function hasNoEffect(op: unknown, name: string, value: unknown): boolean {
   if (!KNOWN_FIELDS.has(name)) return false;
   if (value === null || value === false || value === '') return true;

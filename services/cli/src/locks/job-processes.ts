@@ -2,7 +2,10 @@ import { readFileSync, readdirSync } from 'node:fs';
 
 /** The processes of a running command. */
 export interface JobProcesses {
-  /** Returns the arguments for `kill` that reach the live processes (negative: a process group). Empty after all have exited. */
+  /**
+   * Returns the IDs to pass to `kill` to signal the running processes. A negative ID is a process group. The list is empty after all
+   * processes have exited.
+   */
   targets(): number[];
 }
 
@@ -15,13 +18,14 @@ interface ProcessStatus {
   readonly foregroundGroup: number;
   /** In clock ticks since boot. */
   readonly startTime: number;
-  /** The pid and the start time, because pids are reused. */
+  /** Combines the PID with the start time to identify the process uniquely, because PIDs are reused. */
   readonly identity: string;
 }
 
 /**
- * For a command that leads its own session. The job is every process group of that session, because timeout(1) and shells with job control create
- * further groups. Zombies do not count: a container's init may never reap them. Without /proc, only the command's own group is tracked.
+ * Tracks the processes of a command that runs in its own POSIX session. All process groups in that session are included, because timeout(1)
+ * and shells with job control create additional groups. Zombies are excluded, because a container's init process may never reap them.
+ * Without /proc, only the command's own process group is tracked.
  */
 export function ownSession(session: number): JobProcesses {
   if (currentSession() === undefined) return { targets: () => (groupExists(session) ? [-session] : []) };
@@ -38,9 +42,9 @@ function groupExists(group: number): boolean {
 }
 
 /**
- * For a command that shares this process's session with everything else at the terminal. A member belongs to the command if it descends from it, or
- * if it has inherited `environment`. So does a new orphan in this process group that has cleared its environment, as `env -i` and process titles do.
- * Without /proc, only the command itself is tracked.
+ * Tracks the processes of a command that shares the terminal's POSIX session with other programs. A process belongs to the command if it is
+ * a descendant of the command, has inherited `environment`, or is a new orphan in this process group whose environment was cleared (by `env
+ * -i` or by setting a process title). Without /proc, only the command itself is tracked.
  */
 export function sharedSession(pid: number, isRunning: () => boolean, environment: Readonly<Record<string, string>>): JobProcesses {
   const session = currentSession();
@@ -73,7 +77,10 @@ export function sharedSession(pid: number, isRunning: () => boolean, environment
   };
 }
 
-/** Other processes of the same script or pipeline share most of this process's environment. */
+/**
+ * Returns true if a process appears to have cleared its environment. Unrelated processes in the same script or pipeline still share most of
+ * this process's environment.
+ */
 function hasClearedEnvironment(pid: number): boolean {
   const entries = new Set(readProcessFile(pid, 'environ').split('\0'));
   const own = Object.entries(process.env);
@@ -85,7 +92,7 @@ export function currentSession(): number | undefined {
   return statusOf(process.pid)?.session;
 }
 
-/** Returns true if this process is known not to receive signals from a keyboard. */
+/** Returns true if this process is known to run in the background, where it does not receive keyboard signals such as Ctrl-C. */
 export function isInBackground(): boolean {
   const own = statusOf(process.pid);
   return own !== null && own.group !== own.foregroundGroup;

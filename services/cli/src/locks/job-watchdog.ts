@@ -31,7 +31,10 @@ export interface JobWatchdog {
   dismiss(): void;
 }
 
-/** `environment` identifies a job that shares this process's session; null if the job has its own. Has no effect on a system without /bin/sh. */
+/**
+ * Starts the watchdog process. If the job shares this process's POSIX session, `environment` holds the variables that identify the job's
+ * processes; otherwise it is null. Does nothing on a system without /bin/sh.
+ */
 export function startWatchdog(graceMs: number, environment: Readonly<Record<string, string>> | null): JobWatchdog {
   const marks = Object.entries(environment ?? {}).map(([name, value]) => `${name}=${value}`);
   const session = environment === null ? 'own' : marks.length === 0 ? '' : (currentSession() ?? '');

@@ -25,7 +25,7 @@ const FORWARDED_SIGNALS = [
 const EXIT_POLL_MS = 50;
 /** How often to refresh the watchdog's process list for a command that runs at a terminal. */
 const TRACK_EVERY_MS = 1_000;
-/** Processes that outlive the command for less than this are not reported. */
+/** No message is printed about child processes that exit within this time after the command. */
 const QUIET_MS = 1_000;
 
 export interface CommandOptions {
@@ -56,7 +56,7 @@ export async function runCommand(command: readonly string[], options: CommandOpt
   };
   // If this process were suspended, the lock would expire and the command could run concurrently with the next holder.
   const refuseToSuspend = (): void => {
-    // Ctrl-Z has stopped the rest of the foreground process group.
+    // Ctrl-Z has already suspended the other processes in the foreground process group, so resume them.
     if (isAtTerminal) sendSignal(0, 'SIGCONT');
     note('grove: ignoring SIGTSTP while the command runs, because the lock would expire');
   };
@@ -103,12 +103,12 @@ export async function runCommand(command: readonly string[], options: CommandOpt
   }
 }
 
-/** Calls `onSlow` once if the wait is noticeable. */
+/** Waits until all of the job's processes have exited. Calls `onSlow` once if that takes longer than `QUIET_MS`. */
 async function untilExited(job: JobProcesses, onSlow: (targets: readonly number[]) => void): Promise<void> {
   let reportAtMs = performance.now() + QUIET_MS;
   for (;;) {
     const targets = job.targets();
-    // A listing of processes is not atomic: it misses a process whose parent forks and exits meanwhile.
+    // List the processes twice, because a listing is not atomic: it can miss a new process whose parent forks and exits during the listing.
     if (targets.length === 0 && job.targets().length === 0) return;
     if (targets.length > 0 && performance.now() >= reportAtMs) {
       onSlow(targets);

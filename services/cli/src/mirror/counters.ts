@@ -22,8 +22,8 @@ export interface SequenceCountersOptions {
 
 /**
  * Raises the target's sequence counters to match the source's. Otherwise, new items in a copied queue would sort before the existing ones
- * and be processed out of order or never. A counter is raised by creating and deleting children in one multi, so they are never visible and
- * an aborted copy leaves none behind.
+ * and be processed out of order, or not at all. A counter is raised by creating and deleting temporary children in one multi, so reads
+ * never see those children and an aborted copy leaves none behind.
  */
 export class SequenceCounters {
   private parents = new Set<string>();
@@ -54,7 +54,7 @@ export class SequenceCounters {
       if (from === null || to === null) return;
       if (lagOf(from, to) > 0) found.push({ path, lag: lagOf(from, to) });
     });
-    // Any change that a counter reflects was delivered to the watch before the counter's response.
+    // Responses and watch events are ordered, so the watch has already delivered every change that the counters just read include.
     const waiting = pending();
     const behind = found.filter(({ path }) => !waiting.has(path));
     for (const { path } of found) if (waiting.has(path)) this.parents.add(path);

@@ -25,7 +25,7 @@ export interface FollowOptions {
   readonly interrupted: Promise<void>;
   readonly note: (line: string) => void;
   readonly progress: (tally: CopyState, isFollowing: boolean) => void;
-  /** Called when the target has everything that the source had at this zxid. */
+  /** Called when the target contains all of the source's changes up to this zxid. */
   readonly onCaughtUp: (zxid: string, tally: CopyState) => void;
 }
 
@@ -176,7 +176,7 @@ class FollowSession {
     return side;
   }
 
-  /** Copies the changes that the watch delivered before the response to `sync`, and returns that response's zxid. */
+  /** Syncs with the source, copies all changes that the watch has delivered by then, and returns the zxid of the sync. */
   private async catchUpChanges(source: MirrorSide): Promise<string> {
     const zxid = await source.sync();
     await this.copyChanges();

@@ -22,12 +22,12 @@ export class MemoryTree {
   readonly raised: string[] = [];
   hasWatches = true;
   opened = 0;
-  /** Maximum increase per raise. 0 simulates denied permission. */
+  /** Maximum amount by which one call raises a sequence counter. 0 simulates a permission error. */
   raisesAtOnce = 1_000;
   zxid = 0;
   /** Called before each read, with its path. */
   beforeRead: (path: string) => void = () => undefined;
-  /** Called before each write through a side. */
+  /** Called before each write that the mirror makes to this tree. */
   beforeWrite: (path: string) => void = () => undefined;
   private readonly sessions = new Set<MemorySide>();
 

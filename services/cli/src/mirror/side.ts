@@ -67,7 +67,10 @@ export interface MirrorSide {
   close(): Promise<void>;
 }
 
-/** The counter wraps at 2^32. The value derived from a Stat wraps at 2^31, because cversion is nearly twice the counter. */
+/**
+ * Sequence counters are compared modulo 2^31. The server's counter wraps at 2^32, but the value derived from a Stat wraps at 2^31, because
+ * cversion grows about twice as fast as the counter.
+ */
 export const COUNTER_MODULUS = 2 ** 31;
 
 export function sequenceCounterOf(stat: { readonly cversion: number; readonly numChildren: number }): number {
@@ -75,7 +78,8 @@ export function sequenceCounterOf(stat: { readonly cversion: number; readonly nu
 }
 
 /**
- * Limits for one counter-raising multi. They keep it under half of ZooKeeper's 1 MB request limit and under Grove's limit of 10,000 parts.
+ * Limits for a multi that raises a sequence counter. They keep the multi below half of ZooKeeper's 1 MB request limit and below Grove's
+ * limit of 10,000 operations.
  */
 const CHILDREN_MAX = 4_000;
 const MESSAGE_BYTES_MAX = 500_000;

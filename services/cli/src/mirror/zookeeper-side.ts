@@ -178,7 +178,7 @@ class ZooKeeperSide implements MirrorSide {
       { type: 'delete', path: child, version: -1 },
     ]);
     const { error, result } = await this.send({ type: 'multi', parts });
-    // Parts before the failed one report 0, and parts after it report RUNTIMEINCONSISTENCY.
+    // In a failed multi, operations before the failing one report 0, and operations after it report RUNTIMEINCONSISTENCY.
     const codes = result?.type === 'multi' ? result.results.map((part) => ('error' in part ? part.error : 0)) : [];
     const code = error !== 0 ? error : (codes.find((each) => each !== 0 && each !== ErrorCode.RUNTIMEINCONSISTENCY) ?? 0);
     if (code === 0) return children.length;
@@ -203,7 +203,7 @@ class ZooKeeperSide implements MirrorSide {
     };
     const { error } = await this.send({ type: 'addWatch', path: this.root, mode: AddWatchMode.persistentRecursive });
     if (error === ErrorCode.UNIMPLEMENTED) {
-      // Such a server also closes the session.
+      // A server that does not support addWatch also closes the session.
       this.servers.noWatches();
       throw new SessionLostError(`${this.connection.server} is older than ZooKeeper 3.6 and does not support recursive watches`);
     }
@@ -265,8 +265,8 @@ function aclOf(list: readonly Acl[]): ZooKeeperAcl[] {
 }
 
 /**
- * Encodings from ZooKeeper's EphemeralType. ZooKeeper 3.8 reports owner 0 for containers and TTL znodes. If a server reports the raw value,
- * they must not be mistaken for ephemerals.
+ * Special values of `ephemeralOwner`, from ZooKeeper's EphemeralType. ZooKeeper 3.8 reports owner 0 for containers and TTL znodes, but if a
+ * server reports the raw value, these znodes must not be mistaken for ephemeral znodes.
  */
 const CONTAINER = 1n << 63n;
 const EXTENDED_MASK = 0xffn << 56n;

@@ -19,7 +19,7 @@ export function seconds(value: number): string {
   return `${value.toFixed(1)} s`;
 }
 
-/** Formats a Stat, using ZooKeeper's field names if they exist. */
+/** Formats a Stat as a table. Fields that also exist in ZooKeeper use ZooKeeper's names. */
 export function statTable(stat: Stat): Table {
   return table([
     ['czxid', String(stat.czxid)],

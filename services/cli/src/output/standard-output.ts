@@ -2,12 +2,15 @@ import { fstatSync, writeFileSync } from 'node:fs';
 
 /** Writes to this process's standard output. An output error ends the process with exit code 1. */
 
-/** What is lost if the reader closes the pipe. Null if that is harmless, as in `grove ls -R / | head`. */
+/**
+ * Describes the consequence if the reader closes the pipe, for the error message. Null if a closed pipe is harmless, as in `grove ls -R / |
+ * head`.
+ */
 let closedPipeLoss: string | null = null;
 let lastWrite: Promise<void> = Promise.resolve();
 let isFile: boolean | undefined;
 
-/** Makes a closed pipe a failure from now on. `loss` is appended to the error message. */
+/** Treats a closed stdout pipe as an error from now on. `loss` describes the consequence and is appended to the error message. */
 export function failOnClosedPipe(loss: string): void {
   closedPipeLoss = loss;
 }

@@ -11,7 +11,7 @@ export interface TypedLine {
   readonly isContinued: boolean;
 }
 
-/** Other white space, such as a no-break space, is part of a word. */
+/** Characters that separate words. Other whitespace, such as a no-break space, is part of a word. */
 const BLANKS = ' \t\r\n';
 const ESCAPED_IN_DOUBLE_QUOTES = '$`"\\';
 
