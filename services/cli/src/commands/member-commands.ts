@@ -47,13 +47,13 @@ export function addMemberCommands(program: Command, toAction: ToAction): void {
     member
       .command(name)
       .description(description)
-      .option('-v, --version <number>', 'fail unless the membership has this version (see member list)', parseInteger)
+      .option('-v, --version <number>', 'fail unless the current membership version, shown by grove member list, equals this number', parseInteger)
       .option('--dry-run', 'show the outcome and whether it is safe, without changing anything')
       .addHelpText('after', memberHelp);
 
   member.command('list').description('list the members with their roles and addresses').action(toAction(showMembers));
   addChange('add <N=HOST:PEERPORT[/HOST:CLIENTPORT]...>', 'add replicas to the cluster')
-    .option('--observer', 'add them as non-voting observers')
+    .option('--observer', 'add the replicas as non-voting observers')
     .option('--replace <N...>', 'remove these voters when the new replicas become voters')
     .action(toAction(addMembers));
   addChange('remove <N...>', 'remove replicas from the cluster').action(toAction(removeMembers));

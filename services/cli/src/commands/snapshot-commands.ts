@@ -65,7 +65,7 @@ export function addSnapshotCommands(parent: Command, toAction: ToAction): void {
     .command('save [file]')
     .description('save a backup of the running cluster')
     .option('--force', 'overwrite the file if it exists')
-    .option('--dir <dir>', 'save into this directory under a generated name')
+    .option('--dir <dir>', 'save the backup in this directory, with a generated file name')
     .option('--keep <number>', 'with --dir: keep this many backups of the cluster and delete older ones', parsePositiveInteger)
     .addHelpText('after', saveHelp)
     .action(toAction(saveBackup));
@@ -78,7 +78,7 @@ export function addSnapshotCommands(parent: Command, toAction: ToAction): void {
     .action(toAction(inspectBackup));
   snapshot
     .command('verify <file>')
-    .description("verify a backup's checksums and state digest; exit code 1 if it is corrupted")
+    .description("verify a backup's checksums and state digest; exits with code 1 if the backup is corrupted")
     .action(toAction(verifyBackup));
   snapshot
     .command('restore <file> [path] [target]')

@@ -42,7 +42,7 @@ export function addZnodeReadCommands(program: Command, toAction: ToAction): void
   add('get <path>', "print a znode's data").option('-s, --stat', "also print the znode's metadata").action(toAction(get));
   add('stat <path>', "print a znode's metadata: zxids, timestamps, versions and sizes").action(toAction(stat));
   add('exists <path>', 'print true (exit code 0) if a znode exists, or false (exit code 1)').action(toAction(exists));
-  add('watch <path>', 'print changes to a znode until Ctrl-C, across replica failures')
+  add('watch <path>', 'print changes to a znode until Ctrl-C; reconnects if a replica fails')
     .option('-r, --recursive', 'also watch all descendants')
     .option('-n, --count <number>', 'exit after this many events', parsePositiveInteger)
     .option('-d, --data', 'include the new data')
@@ -64,8 +64,8 @@ export function addZnodeWriteCommands(program: Command, toAction: ToAction): voi
   add('create <path> [data]', 'create a znode and print its path; "-" reads the data from stdin')
     .option('-e, --ephemeral', 'create an ephemeral znode, and keep its session open until Ctrl-C')
     .option('-s, --sequential', 'append a 10-digit sequence number to the name')
-    .option('-c, --container', 'create a container, which is deleted some time after its last child')
-    .option('-t, --ttl <ms>', 'delete the znode if it has no children and is unmodified for this many milliseconds', parsePositiveInteger)
+    .option('-c, --container', 'create a container znode, which the cluster deletes automatically some time after its last child is deleted')
+    .option('-t, --ttl <ms>', 'create a TTL znode, which is deleted if it has no children and is not modified for this many milliseconds', parsePositiveInteger)
     .option('-a, --acl <list>', 'ACL of the new znode (default: world:anyone:cdrwa)')
     .option('-p, --parents', 'create missing parents')
     .option('-f, --file <file>', 'read the data from a file')
@@ -78,8 +78,8 @@ export function addZnodeWriteCommands(program: Command, toAction: ToAction): voi
   add('delete <path>', 'delete a znode that has no children')
     .option('-v, --version <number>', 'fail unless the znode has this version', parseInteger)
     .action(toAction(remove));
-  add('deleteall <path>', "delete a subtree; atomic unless it exceeds the server's limit for one write").action(toAction(deleteAll));
-  add('multi <file>', 'run an atomic transaction from a JSON file, or "-" for stdin')
+  add('deleteall <path>', "delete a znode and all its descendants; the deletion is atomic unless the subtree is too large for a single write").action(toAction(deleteAll));
+  add('multi <file>', 'run the operations in a JSON file as one atomic transaction; "-" reads the file from stdin')
     .addHelpText('after', multiHelp)
     .action(toAction(multi));
 }
