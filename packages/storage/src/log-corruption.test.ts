@@ -7,8 +7,8 @@ const PAGE_BYTES = 16;
 
 const FIRST = blocksAfter(LOG_ORIGIN, 1, 6);
 /**
- * Blocks that an intermediate leader wrote over the end of `FIRST` and the next leader truncated. They have the same lengths as the final
- * blocks.
+ * Blocks from an intermediate leader: they overwrote the end of `FIRST` and were then truncated by the next leader. They have the same
+ * lengths as the final blocks.
  */
 const BETWEEN = blocksAfter(endOf(FIRST[1] ?? never()), 2, 5, 70);
 const BLOCKS = blocksAfter(endOf(FIRST[1] ?? never()), 3, 5, 40);

@@ -389,7 +389,7 @@ test.each([
       for (let n = 0; n < 30; n++) {
         const next = store.hardState.term + (random() < 0.2 ? 1 : 0);
         const hard = next > store.hardState.term || next === 0 ? { term: Math.max(1, next), votedFor: random() < 0.5 ? 1 : null } : null;
-        // Like Raft, truncate only unacknowledged blocks, so never those of earlier iterations.
+        // As in Raft, only unacknowledged blocks are truncated, so blocks from earlier iterations always remain.
         const added = blocksAfter(store.logEnd, Math.max(1, next), 1 + Math.floor(random() * 3), n);
         const from = store.blockCount;
         store.persist(hard, null, added, () => {

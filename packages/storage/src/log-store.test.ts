@@ -335,7 +335,7 @@ describe('data loss detection', () => {
     const opened = tryOpen(other);
     expect(opened).toMatchObject({ kind: 'termLost', reason: expect.stringContaining('log is missing') as string });
 
-    // This holds without the tail marker too, as long as any records or blocks remain.
+    // Even without the tail marker, a log that still has any records or blocks is not reported as empty.
     const unwritten = formattedMachine();
     unwritten.witness.lose();
     unwritten.kv.dropRange(LogKey.identity, Uint8Array.of(...LogKey.identity, 0));
