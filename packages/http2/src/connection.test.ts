@@ -218,7 +218,7 @@ describe('Connection', () => {
     await until(() => third.messages.length === 1);
   });
 
-  test('reports a closed connection to both sides, to the calls first', async () => {
+  test('reports a closed connection on both sides, notifying the calls before the connection handler', async () => {
     const echo = new Echo();
     const { connection, closed } = dial(await echo.listen());
     const recorder = new CallRecorder();
@@ -506,7 +506,7 @@ describe('handcrafted frames', () => {
     ]);
   });
 
-  test('a DATA frame that exceeds the window closes the connection at its header, with or without padding', async () => {
+  test('closes the connection as soon as a DATA frame header exceeds the flow-control window, with or without padding', async () => {
     const echo = new Echo({ receiveWindowBytes: 100_000 });
     for (const flags of [0, flag.padded]) {
       const client = await raw(echo.port === 0 ? await echo.listen() : echo.port);
@@ -541,7 +541,7 @@ describe('handcrafted frames', () => {
     expect([echo.calls[0]?.messages.length, echo.calls[0]?.words, echo.closed]).toEqual([1, ['end', 'lost'], []]);
   });
 
-  test('sends no zero WINDOW_UPDATE if the window has the default size', async () => {
+  test('never sends a WINDOW_UPDATE with an increment of 0 if the window has the default size', async () => {
     const echo = new Echo({ receiveWindowBytes: 65_535 });
     const client = await raw(await echo.listen());
     await until(() => client.received().length > 0);

@@ -294,7 +294,7 @@ function volume(): Opened {
   return opened;
 }
 
-test('S23 corrupting any journal byte keeps the data or reports the loss, except that a corrupted newest record counts as unacknowledged', () => {
+test('S23 corrupting any journal byte is harmless or reported as data loss, except in the newest record, which is treated as never acknowledged', () => {
   const verdicts = new Map<string, number>();
   // Cover the used bytes of the header and the three records, plus some padding.
   for (const at of [0, 1, 2, 3].flatMap((page) => Array.from({ length: 64 }, (_, n) => page * JOURNAL_PAGE_BYTES + n))) {
@@ -340,7 +340,7 @@ test.each<[string, (disk: Disk) => void, RegExp]>([
   expect(readAll(last)).toMatchObject({ 1: 1, 9: 9, 10: 10, 11: 11 });
 });
 
-test('S23 records superseded by a version without a journal are reported and not replayed', () => {
+test('S23 if a version without a journal has since written to the store, old journal records are reported as lost and not replayed', () => {
   const opened = withActiveJournal();
   const boots = (value: number): KeyValueOp => ({ type: 'put', key: LogKey.boots, value: encodeCounter(value) });
   write(opened, [boots(7), put(1)]);

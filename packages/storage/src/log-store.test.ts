@@ -292,7 +292,7 @@ describe('data loss detection', () => {
     }
   });
 
-  test('S53 detects the loss of blocks written with a truncation, because the tail marker is synced before the acknowledgement', () => {
+  test('S53 detects the loss of blocks that were written in the same batch as a truncation', () => {
     const { machine, blocks } = filled();
     const cut = blocks[6] ?? fail();
     const after = blocksAfter(endOf(blocks[5] ?? fail()), 2, 2, 60);
@@ -364,7 +364,7 @@ describe('data loss detection', () => {
     });
   });
 
-  test('a log paired with the tail marker of another data directory keeps neither identity', () => {
+  test('a log whose tail marker comes from another data directory is treated as having lost its identity', () => {
     const { machine } = filled();
     const foreign = makeMachine();
     const empty = tryOpen(foreign);

@@ -188,7 +188,7 @@ test.each([
 test.each([
   [1, 'formed'],
   [LEVEL, 'refused'],
-])('a data directory at level %i opens as %s in a version without segments', (level, kind) => {
+])('a version without log segments opens a data directory at feature level %i as %s', (level, kind) => {
   const volume = new SegmentedLogFixture(undefined, { level });
   const blocks = volume.append(volume.restart().store, 40);
   expect(tryOpen(volume.machine)).toMatchObject(kind === 'formed' ? { kind, damaged: false, blocks } : { kind });

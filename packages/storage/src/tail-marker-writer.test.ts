@@ -64,7 +64,7 @@ test('S02 writes a vote immediately, together with any pending updates', () => {
   expect(file.writes).toBe(1);
 });
 
-test('an update during a write follows immediately if it is synced, and after a delay otherwise', () => {
+test('an update made during a write is written right afterwards if it is synced, and after a delay otherwise', () => {
   const { queue, file, writer, passTime, written } = start();
   writer.update({ lastIndex: 1 }, () => undefined);
   writer.update({ lastIndex: 2 }, null);

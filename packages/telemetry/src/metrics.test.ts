@@ -27,7 +27,7 @@ const gauges: ReplicaGauges = {
 };
 
 describe('metrics', () => {
-  test('a slow scrape yields to the event loop and reports consistent gauges; waiting callers share the next scrape, even if it fails', async () => {
+  test('a slow scrape yields to the event loop and reports consistent gauges, and concurrent callers share the result or error of the next scrape', async () => {
     let nowMs = 0;
     const clock = jest.spyOn(performance, 'now').mockImplementation(() => (nowMs += 1));
     let reads = 0;

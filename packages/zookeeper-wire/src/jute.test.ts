@@ -2,7 +2,7 @@ import { JuteReader } from './jute-reader';
 import { JuteWriter } from './jute-writer';
 
 describe('jute', () => {
-  test('round-trips integers of every size, the largest as halves and as BigInt', () => {
+  test('round-trips integers of every size, using 32-bit halves or BigInt for the largest', () => {
     const numbers = [0, 1, -1, 255, 256, 2 ** 31, -(2 ** 31), 2 ** 32, 2 ** 32 - 1, 2 ** 53 - 1, -(2 ** 53 - 1)];
     const writer = new JuteWriter(1);
     for (const number of numbers) writer.integer(number);

@@ -54,7 +54,7 @@ function typed({ packets }: Capture): Typed[] {
 describe.each(recorded)('packets of $server', ({ captures }) => {
   const all = captures.flatMap(typed);
 
-  test('cover every operation that a client can send', () => {
+  test('the recordings cover every operation that a client can send', () => {
     const asked = new Set(all.filter(({ from }) => from === 'client').map(({ type }) => type));
     const missing = Object.entries(OpCode).filter(([, number]) => !asked.has(number));
     // No client API sends a standalone check, the capture does not use SASL, and clients never send the others.
@@ -174,7 +174,7 @@ describe.each(recorded)('packets of $server', ({ captures }) => {
   });
 });
 
-test('events carry the zxid of their change from ZooKeeper 3.9 on, as in Grove, but not before', () => {
+test('events include the zxid of the change in ZooKeeper 3.9 and later (as in Grove), but not in earlier versions', () => {
   const zxids = recorded.map(({ captures }) =>
     captures.flatMap(typed).flatMap(({ bytes, type }) => (type === 'event' ? [readReplyHeader(new JuteReader(bytes)).zxid] : [])),
   );
