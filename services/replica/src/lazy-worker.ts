@@ -85,7 +85,7 @@ export class LazyWorker<Question extends object, Answer extends { readonly id: n
       this.onWorkerLost(worker, error instanceof Error ? error : new Error(String(error)), isOutOfMemory);
     });
     worker.on('exit', (code) => this.onWorkerLost(worker, new Error(`the worker thread exited with code ${code}`), false));
-    // This must come last, because adding a message listener references the worker again.
+    // Call unref() last, because adding a message listener makes the worker keep the process alive again.
     worker.unref();
     return worker;
   }

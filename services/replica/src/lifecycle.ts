@@ -66,7 +66,10 @@ const drainMsMax = 5_000;
 const callGraceMs = 500;
 /** Part of the shutdown timeout reserved for stopping the engine and closing the listeners. */
 const closeMs = 2_000;
-/** Maximum time to hold early client connections at startup: this long without a leader, or `openMs` while catching up with a leader. */
+/**
+ * Maximum time for which client connections are held at startup: `openWithoutLeaderMs` if there is no leader, or `openMs` if the replica is
+ * catching up with a leader.
+ */
 const openWithoutLeaderMs = 3_000;
 const openMs = 30_000;
 
@@ -112,7 +115,7 @@ export class Replica {
   ) {
     const { client, peer } = configuration;
     this.certificates = new CertificateManager(client.tls, peer.tls, logger);
-    // Substitute the reloading certificates, so that every new connection uses the current ones.
+    // Replace the static certificates with ones that reload from disk, so that every new connection uses the current certificates.
     this.configuration = {
       ...configuration,
       client: { ...client, tls: this.certificates.client },
@@ -159,7 +162,8 @@ export class Replica {
         this.engine?.onPeerReset(peer, of);
       },
     };
-    // A message must fit at least one block of any size with its framing, or one session of a snapshot with its cached responses.
+    // The message size limit must allow for the largest log block plus its framing, and for a snapshot record of one session with its
+    // cached responses.
     const messageBytesMax = 2 * Math.max(options.appendMessageBytesMax, options.blockBytesMax, options.maxFrameBytes) + 16 * 1024 * 1024;
     const random = new SystemRandom();
     const transport = new GrpcPeerTransport(
@@ -358,9 +362,9 @@ export class Replica {
   }
 
   /**
-   * Releases held client connections once the replica is ready or the hold has timed out. Plain gRPC clients send calls to any connected
-   * server, so they must not connect too early. Without a leader the timeout is short, because status requests and stale reads can still be
-   * served.
+   * Starts serving the held client connections once the replica is ready or the hold has timed out. Connections are held because plain gRPC
+   * clients send calls to any connected server, even one that is not ready. Without a leader the timeout is short, because status requests
+   * and stale reads can still be served.
    */
   private releaseHeldConnections(isServing: boolean, heldMs: number): void {
     const isAlone = this.engine?.status().leader === 0;

@@ -32,8 +32,8 @@ interface Version {
 }
 
 /**
- * Entry point of the worker thread that `reflection-thread.ts` starts. The library blocks for hundreds of milliseconds while it parses the
- * .proto files, which on the event loop would stop the leader's heartbeats.
+ * Entry point of the worker thread that `reflection-thread.ts` starts. The reflection library blocks for hundreds of milliseconds while it
+ * parses the .proto files. On the main thread, that would delay the leader's heartbeats.
  */
 async function runWorker(): Promise<void> {
   if (parentPort === null) throw new Error('this file must run in a worker thread');

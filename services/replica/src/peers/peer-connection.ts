@@ -30,8 +30,8 @@ type State =
   | { readonly type: 'closed' };
 
 /**
- * Backoff between dials, followed by the configured maximum. Each delay is shortened by random jitter. Only the control channel redials
- * immediately.
+ * Delays between successive connection attempts. After the last one, the configured maximum is used. Each delay is shortened by random
+ * jitter. Only the control channel reconnects immediately.
  */
 const redialDelaysMs = [0, 20, 50, 100, 200, 400, 800];
 /** Timeout for a dial that gets no response, for example because packets are dropped. */

@@ -22,7 +22,7 @@ export const notCountedField = 'grove-not-counted';
 
 export const channelOfPath: ReadonlyMap<string, PeerChannel> = new Map(peerChannels.map((channel) => [pathOfChannel[channel], channel]));
 
-/** Fits several maximum-size append messages, so that a block never stalls halfway on flow control. */
+/** HTTP/2 flow control window. It fits several maximum-size append messages, so that flow control never stalls a partly sent log block. */
 const RECEIVE_WINDOW_BYTES = 8 * 1024 * 1024;
 
 /** Known values of `grove-not-counted`. An unknown value from a later version is treated as 'unreached', which only requires waiting. */

@@ -25,7 +25,10 @@ const CONNECTIONS_MAX = 1_000;
 /** A peer normally uses one call per connection. */
 const CONNECTION_CALLS_MAX = 16;
 const HANDSHAKE_MS_MAX = 10_000;
-/** A stream from a process that is not recognized as a member ends after this long, so that the process redials and is evaluated again. */
+/**
+ * A stream from a process that is not recognized as a member is closed after this long, so that the process reconnects and its membership
+ * is checked again.
+ */
 const UNCOUNTED_MS = 1_000;
 /** Maximum length of remote input quoted in an error message. */
 const DETAILS_LETTERS_MAX = 64;
@@ -40,8 +43,8 @@ export class PeerServer {
   private readonly acceptor: ConnectionAcceptor;
   private readonly options: ConnectionOptions;
   /**
-   * The newest stream per peer, process and channel. Messages on older streams are ignored. Another process with the same replica ID
-   * displaces no stream until the engine has recognized it as the member.
+   * The newest stream for each combination of peer, process and channel. Messages on older streams are ignored. A second process with the
+   * same replica ID replaces existing streams only after the engine has recognized that process as the member.
    */
   private readonly current = new Map<string, PeerStream>();
 
@@ -133,7 +136,8 @@ export class PeerServer {
   }
 
   /**
-   * Called after this replica has connected to the peer. Ends the peer's 'unreached' streams, so that it redials and is evaluated again.
+   * Called after this replica has connected to the peer. Closes the peer's incoming streams that have the status 'unreached', so that the
+   * peer reconnects and its membership is checked again.
    */
   peerReached(peer: number): void {
     for (const stream of this.streamsOf(peer)) if (stream.status === 'unreached') stream.dismiss();
@@ -213,7 +217,7 @@ class PeerStream implements CallEvents {
     this.call.sendHeaders(fields);
   }
 
-  /** Ends the stream so that the peer redials and is evaluated again. */
+  /** Closes the stream so that the peer reconnects and its membership is checked again. */
   dismiss(): void {
     if (this.isOver) return;
     this.over();

@@ -91,8 +91,8 @@ export class GrpcPeerTransport implements PeerTransport {
   }
 
   /**
-   * Dials the control connection first. If it is refused, the others would be too, and each dial costs milliseconds of CPU time just when
-   * an election may be urgent.
+   * Dials the control connection before the other channels. If it is refused, the others would be refused too, and each attempt wastes
+   * milliseconds of CPU time that an election may need.
    */
   private connect(id: ReplicaId, address: string): Peer {
     const open = (channel: PeerChannel, onUp: (standing: PeerStatus) => void, mayDial: () => boolean): PeerConnection =>

@@ -1,13 +1,16 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { getPriority, setPriority } from 'node:os';
 
-/** On Linux, contains a directory per thread of this process, with the thread's name in `comm`. */
+/** On Linux, this directory has a subdirectory for each thread of the process. The `comm` file in each holds the thread's name. */
 const TASKS = '/proc/self/task';
 
-/** Name prefix of RocksDB's flush and compaction threads. They start on demand, sometimes from one another. */
+/** Name prefix of RocksDB's flush and compaction threads. They are started on demand, sometimes by another RocksDB thread. */
 const BACKGROUND = 'rocksdb:';
 
-/** Gives flushes about a third of a normal CPU share under contention. They are not urgent, but must keep up. */
+/**
+ * Nice value of flush threads, which gives them about a third of a normal CPU share under contention. Flushes are not urgent, but must keep
+ * up with writes.
+ */
 const NICE = 5;
 
 /** Name prefix of compaction threads. They do most of the work and are the least urgent, so they get about a tenth of a normal share. */

@@ -41,7 +41,7 @@ export class BufferGcTrigger {
     this.leastBytes = this.measure();
   }
 
-  /** `process.memoryUsage()` opens a file, so it throws at the open-file limit. That counts as no growth. */
+  /** `process.memoryUsage()` opens a file, so it throws if the open-file limit is reached. A failed measurement is treated as no growth. */
   private measure(): number {
     try {
       return this.bufferBytes();

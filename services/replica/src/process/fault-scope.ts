@@ -1,7 +1,7 @@
 import type { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';
 
-/** A client can repeat whatever causes an exception, so reports are rate-limited. */
+/** Minimum interval between exception reports, because a client could flood the log by repeating a request that causes an exception. */
 const REPORT_GAP_MS = 1_000;
 
 /** `suppressed` is the number of unreported exceptions since the last report. */
@@ -10,7 +10,7 @@ export type FaultListener = (error: Error, suppressed: number) => void;
 let listener: FaultListener = (error) => process.emitWarning(error);
 let reportedMs = -Infinity;
 let suppressed = 0;
-/** The scope whose `run` is innermost on the stack. */
+/** The innermost scope that is currently executing `run`, or null. */
 let active: FaultScope | null = null;
 
 /** Sets the function that logs contained exceptions in this process. */

@@ -43,7 +43,10 @@ export class HttpEndpoints {
     this.server.on('connection', (socket: Socket) => this.track(socket));
   }
 
-  /** At the limit, the oldest connection is closed instead of the newest, so that idle connections cannot make a probe fail. */
+  /**
+   * Tracks a new connection. At the connection limit, the oldest connection is closed, so that idle connections cannot make a health probe
+   * fail.
+   */
   private track(socket: Socket): void {
     this.sockets.add(socket);
     socket.once('close', () => this.sockets.delete(socket));
@@ -97,7 +100,7 @@ export class HttpEndpoints {
         const reason = this.sources.whyNotReady();
         if (new URLSearchParams(query).has('verbose')) return this.verbose(reason === null);
         if (reason !== null) return plain(503, reason);
-        // A limited replica is still ready, because it serves reads and maintains sessions and watches.
+        // A replica with limited functionality is still ready, because it serves reads and maintains sessions and watches.
         const limitation = this.sources.limitation();
         return plain(200, limitation === null ? 'ok' : `ok, but ${limitation}`);
       }

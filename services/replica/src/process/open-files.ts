@@ -24,7 +24,10 @@ function partOf(limit: number, divisor: number, min: number, max: number): numbe
 /** Counts accepted connections against their share of the open-file limit. The gRPC and ZooKeeper ports both use the client share. */
 export class OpenFiles {
   readonly shares: Shares;
-  /** RocksDB's `maxOpenFiles`. Log and snapshots get a quarter of the reserve each; log segments, Node and outgoing connections need the rest. */
+  /**
+   * RocksDB's `maxOpenFiles`. The log store and the snapshot store each get a quarter of the reserved file descriptors. Log segments,
+   * Node.js and outgoing connections use the rest.
+   */
   readonly filesPerStore: number;
   /** Receives a warning about refused connections, at most once a minute. */
   logger: Pick<Logger, 'log'> | null = null;
@@ -58,7 +61,7 @@ export class OpenFiles {
   }
 }
 
-/** Returns Infinity if the system does not report the limit as Linux does. */
+/** Returns the process's open-file limit, or Infinity if it is unavailable, as on systems other than Linux. */
 function openFileLimit(): number {
   try {
     return Number(/^Max open files +(\d+)/m.exec(readFileSync('/proc/self/limits', 'latin1'))?.[1] ?? Infinity);
@@ -67,7 +70,7 @@ function openFileLimit(): number {
   }
 }
 
-/** One instance, because the limit applies to the whole process. */
+/** A single shared instance, because the open-file limit applies to the whole process. */
 export const openFiles = new OpenFiles(openFileLimit());
 
 /** Warns if the open-file limit allows fewer client connections than configured. Each worker process has its own limit. */

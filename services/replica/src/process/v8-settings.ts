@@ -1,9 +1,10 @@
 import { setFlagsFromString } from 'node:v8';
 
 /**
- * Heap growth allowed between major collections. V8 counts buffer memory when it schedules them. The object heap is small (about 20 MB,
- * because the tree is in typed arrays), but message buffers are allocated at 100 MB/s or more, so the default causes four needless major
- * collections per second. Minor collections already free those buffers. See DESIGN.md, "Garbage collection".
+ * Heap growth allowed between major garbage collections, in percent. V8 includes buffer memory in this growth. The object heap is small
+ * (about 20 MB, because the tree is in typed arrays), but message buffers are allocated at 100 MB/s or more, so the default causes four
+ * major collections per second. These are unnecessary, because minor collections already free the buffers. See DESIGN.md, "Garbage
+ * collection".
  */
 const HEAP_GROWTH_PERCENT = 300;
 

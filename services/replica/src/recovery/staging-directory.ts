@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { syncDirectory } from '../disk/sync-directory';
 
 /**
- * The stores in a data directory. The tail marker (`witness`) is moved out last and moved in first, because its presence prevents a replica
- * from bootstrapping a new cluster after an interrupted move.
+ * The stores in a data directory. The tail marker (`witness`) is moved out last and moved in first. If the move is interrupted, its
+ * presence prevents the replica from bootstrapping a new cluster.
  */
 const STORE_NAMES = ['log', 'snapshots', 'journal', 'witness'] as const;
 

@@ -3,7 +3,10 @@ import { reportFault } from '../process/fault-scope';
 import { decodeFailure, encodeOpening } from './relay-codec';
 import { RecordKind, RelayReader, RelayWriter } from './relay-records';
 
-/** Bookkeeping records are batched with the next request. They wait at most this long, or until they acknowledge this many bytes. */
+/**
+ * Bookkeeping records are delayed so that they can be sent with the next request. They are sent anyway after LAZY_MS, or once they
+ * acknowledge LAZY_BYTES bytes.
+ */
 const LAZY_MS = 2;
 const LAZY_BYTES = 256 * 1024;
 

@@ -20,8 +20,8 @@ export class CapacityWait {
   }
 
   /**
-   * Schedules a retry; call it after each failed capacity check. Gives up after a third of the session timeout, because a client reconnects
-   * by itself after two thirds without a response, and its last response may already be a third old.
+   * Schedules a retry. Call this after each failed capacity check. The wait is limited to a third of the session timeout: a client
+   * reconnects after two thirds of the timeout without a response, and one third may already have passed since the last response.
    */
   wait(nowMs: number, timeoutMs: number): void {
     if (this.timer !== null) return;

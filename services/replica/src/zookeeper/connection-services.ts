@@ -18,7 +18,10 @@ export interface ConnectionServices {
   configText(version: number, data: Uint8Array): Uint8Array;
   /** Maximum response size, in bytes. */
   readonly responseBytesMax: number;
-  /** True if the operator declared `responseBytesMax` as the clients' buffer size. Otherwise it is what the replica can queue for one client. */
+  /**
+   * True if the operator set `responseBytesMax` to the clients' buffer size. If false, that limit is derived from how much the replica can
+   * queue for one client.
+   */
   readonly knowsClientBuffer: boolean;
   /** Whether writes that exceed a hard quota are rejected. */
   readonly enforcesQuota: boolean;

@@ -407,12 +407,14 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     this.statistics.answered(xid, type, answer.zxid, this.nowMs - pending.headAtMs());
     pending.pop();
     if ((type === OpCode.auth || type === OpCode.sasl) && answer.code !== 0 && answer.code !== ErrorCode.AUTHFAILED) {
-      // Clients treat any result except AUTHFAILED as successful authentication. Disconnect instead, so that the client retries.
+      // Clients treat any result except AUTHFAILED as successful authentication. For other errors, disconnect instead of replying, so that
+      // the client retries.
       this.disconnectDeferred();
       return;
     }
     if (answer.code === ErrorCode.THROTTLEDOP) {
-      // Clients treat an error as final: Curator's TreeCache, for example, skips the znode. They retry after a lost connection.
+      // Disconnect instead of returning the error. Clients retry after a lost connection, but treat an error as final: Curator's TreeCache,
+      // for example, skips the znode.
       this.disconnectDeferred();
       return;
     }
@@ -423,7 +425,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     if (type === OpCode.auth) writeBareReply(this.writer, xid, 0, answer.code);
     else if (type === OpCode.sasl) this.writeSaslReply(xid, answer.code, this.admission.sasl?.confirmation ?? null);
     else if (!this.replies.reply(xid, type, answer, note, this.host.knowsClientBuffer)) {
-      // ZooKeeper's clients also lose the connection if a response exceeds their buffer.
+      // Disconnect, which is also what happens with ZooKeeper if a response exceeds the client's buffer.
       this.disconnectDeferred();
       return;
     }
@@ -529,7 +531,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     if (this.phase === 'starting' || this.phase === 'live') this.read();
   });
 
-  /** True if the client has too many unread responses for more requests to be processed. */
+  /** True if request processing must pause because the client has too many unread responses. */
   private get isUnread(): boolean {
     return this.backlogBytes() >= UNREAD_BYTES_MAX;
   }

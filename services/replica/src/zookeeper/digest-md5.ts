@@ -1,7 +1,7 @@
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto';
 import { SASL_REALM } from '@grove/wire';
 
-/** RFC 2831, 2.1.2. */
+/** Maximum size of the client's digest response (RFC 2831, section 2.1.2). */
 const RESPONSE_BYTES_MAX = 4_096;
 const FIRST_USE = '00000001';
 const DIRECTIVE = /\s*([\w-]+)\s*=\s*(?:"((?:[^"\\]|\\.)*)"|([^\s",]+))\s*(?:,|$)/gy;

@@ -2,11 +2,11 @@
 export const ReplySource = {
   /** The engine, which replies in request order. */
   engine: 0,
-  /** This front end, without involving the engine. */
+  /** The ZooKeeper front end replies without involving the engine. */
   here: 1,
-  /** This front end, which then closes the connection. */
+  /** The ZooKeeper front end replies and then closes the connection. */
   hereAtLast: 2,
-  /** This front end, after a membership change that starts when the request reaches the head of the queue. */
+  /** The ZooKeeper front end replies after a membership change, which starts when the request reaches the head of the queue. */
   members: 3,
 } as const;
 

@@ -61,7 +61,9 @@ export function membershipChangeOf(reconfig: Reconfig, distance: number, present
   return { version, joining, leaving, members: null, ...(observing.length === 0 ? {} : { observing }) };
 }
 
-/** Writes the reply to a reconfig from the resulting membership, for a replica whose own znode will not reflect the change. */
+/**
+ * Writes the reply to a reconfig from the resulting membership. Used if this replica's own /zookeeper/config will not reflect the change.
+ */
 export function writeChange(writer: JuteWriter, xid: number, { members, version }: Membership, distance: number): void {
   const present = members.map(({ replica, ...member }) => ({ id: replica, ...member }));
   const data = encodeUtf8(zooKeeperConfig(present, version, distance));
