@@ -40,7 +40,8 @@ export interface JointPart {
 }
 
 /**
- * A `level` block raises the feature level. A version that does not support the level cannot read the block, so it never proceeds past it.
+ * A `level` block raises the feature level. An older Grove version that does not support that level cannot read the block, so it stops
+ * there.
  */
 export type BlockType = 'entries' | 'noop' | 'config' | 'level';
 
@@ -108,7 +109,10 @@ export type Message =
    * needs no reply.
    */
   | { readonly type: 'heartbeat'; readonly term: number; readonly commitIndex: number; readonly round: number }
-  /** Round 0 shows that the sender is alive but confirms no round: it does not consider itself a voter, or it is in a newer term. */
+  /**
+   * A reply with round 0 shows that the sender is alive but confirms no heartbeat round. It is sent by a replica that does not consider
+   * itself a voter or is in a newer term.
+   */
   | { readonly type: 'heartbeatReply'; readonly term: number; readonly round: number }
   | {
       readonly type: 'append';
@@ -122,7 +126,10 @@ export type Message =
       readonly type: 'appendReply';
       readonly term: number;
       readonly accepted: boolean;
-      /** If accepted, the follower's durable index. If rejected, a conflict hint: the leader should retry at or before this block end. */
+      /**
+       * If accepted, the follower's durable index. If rejected, a conflict hint: a block boundary at or before which the leader should
+       * retry.
+       */
       readonly index: number;
       readonly hintTerm: number;
       readonly hintChain: number;
@@ -156,7 +163,7 @@ export type Input =
   | { readonly type: 'peerReset'; readonly peer: ReplicaId }
   /** Proposes a body of `count` entries. Ignored if this replica is not the leader. */
   | { readonly type: 'propose'; readonly count: number; readonly body: Uint8Array; readonly blockType?: 'entries' | 'level' }
-  /** The `persist` effect with this token and all earlier ones are durable. */
+  /** Confirms that the `persist` effect with this token, and all earlier ones, are durable. */
   | { readonly type: 'persisted'; readonly token: number }
   /** Requests an index that covers all acknowledged writes. The result is a `readReady` effect with the same token. */
   | { readonly type: 'readIndex'; readonly token: number }
@@ -181,8 +188,8 @@ export type Input =
   /** Result of `storeChunk`. If `ok` is false, the chunk failed verification and the transfer restarts. */
   | { readonly type: 'chunkStored'; readonly from: ReplicaId; readonly lastIndex: number; readonly chunk: number; readonly ok: boolean }
   /**
-   * Result of `installSnapshot`. If `ok` is true, the state and the log now durably start at the snapshot. Otherwise its digest did not
-   * match.
+   * Result of `installSnapshot`. If `ok` is true, the snapshot has durably replaced the state and the log. If false, the snapshot's digest
+   * did not match.
    */
   | { readonly type: 'snapshotInstalled'; readonly meta: SnapshotMeta; readonly ok: boolean };
 
@@ -203,7 +210,7 @@ export type Effect =
       readonly blocks: readonly Block[];
     }
   | { readonly type: 'send'; readonly to: ReplicaId; readonly message: Message; readonly after: number }
-  /** Apply all blocks up to this index, in order. The index is always a block end that is committed and locally durable. */
+  /** Apply all blocks up to this index, in order. The index is always the last index of a block that is committed and locally durable. */
   | { readonly type: 'commit'; readonly index: number }
   /** An uncommitted tail of the log was replaced. The core asserts that no applied entry is affected. */
   | { readonly type: 'truncated'; readonly fromIndex: number }
@@ -271,7 +278,7 @@ export interface RaftStart {
    * commit index received from a leader after this start.
    */
   readonly damaged: boolean;
-  /** Index up to which the log is known to be committed. The core reports this commit again. */
+  /** Index up to which the log is known to be committed. The core emits a `commit` effect for it again after startup. */
   readonly committed?: number;
   /** True if the cluster has just been bootstrapped, so there is no earlier leader to wait for. */
   readonly isNewCluster?: boolean;

@@ -67,8 +67,8 @@ function startElection(core: Core, transfer: boolean): void {
 }
 
 /**
- * Sends a vote request that names the recipient's incarnation, since an ID can be reused. A new voter may not have received its promotion
- * when the leader fails, and the election may need its vote, so the candidate's configuration decides who votes (§4.2.1).
+ * Sends a vote request that names the recipient's incarnation, since replica IDs can be reused. The candidate's configuration decides who
+ * may vote (§4.2.1), because the election may need the vote of a new voter that has not yet learned of its promotion.
  */
 function requestVote(core: Core, voter: ReplicaId, vote: Vote, after = 0): void {
   const voterIncarnation = core.config.members.find(({ id }) => id === voter)?.incarnation ?? '';
@@ -76,8 +76,9 @@ function requestVote(core: Core, voter: ReplicaId, vote: Vote, after = 0): void 
 }
 
 /**
- * Returns true if this replica may vote for the request. The candidate's configuration decides, unless the request names no incarnation, as
- * in versions before feature level 2. A replica with a damaged log never votes, because it may have lost acknowledged entries.
+ * Returns true if this replica is eligible to vote on the request. If the request names an incarnation, it must match this replica's.
+ * Otherwise (before feature level 2), this replica must be a voter in its own configuration. A replica with a damaged log never votes,
+ * because it may have lost acknowledged entries.
  */
 function mayVote(core: Core, { voterIncarnation }: Vote): boolean {
   return voterIncarnation === undefined ? core.canVote : !core.damaged && voterIncarnation === core.options.incarnation;
@@ -120,8 +121,8 @@ export function onVote(core: Core, from: ReplicaId, vote: Vote): void {
 
 /**
  * Avoids a split vote between two simultaneous pre-votes, which could otherwise both succeed. The candidate with the more up-to-date log
- * proceeds, and the higher ID breaks ties. It also counts its rival's request as a grant, because the rival is a voter without a lease and
- * would grant it.
+ * proceeds, and the higher ID breaks ties. That candidate also counts its rival's request as a granted pre-vote, because the rival is a
+ * voter that holds no lease and would therefore grant one.
  */
 function breakPreVoteTie(core: Core, from: ReplicaId, vote: Vote, granted: boolean): void {
   const { candidacy } = core;
@@ -169,7 +170,7 @@ function countVotes(core: Core, candidacy: Candidacy): void {
     if (candidacy.phase === 'pre') startElection(core, false);
     else becomeLeader(core);
   } else if (candidacy.phase === 'real' && isLost(core, candidacy)) {
-    // The election is lost. After a leader crash, this retries quickly instead of waiting for a full timeout.
+    // The election is lost, so schedule another. After a leader crash, the retry uses a short delay instead of a full election timeout.
     core.candidacy = null;
     core.scheduleElection();
   }

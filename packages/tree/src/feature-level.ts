@@ -9,7 +9,7 @@ export const Feature = {
   emptyRights: 2,
   /** A write may request a warning instead of an error when it exceeds a hard quota. */
   quotaWarnsOnly: 2,
-  /** An attach takes effect only if no other attach was applied since it was requested. */
+  /** A session attach takes effect only if no other attach of that session was applied after it was requested. */
   attachInOrder: 2,
   /** Several voters can change in one step through a joint configuration, and a member may be an observer. */
   jointMembership: 2,
@@ -17,7 +17,7 @@ export const Feature = {
   accessPolicy: 3,
   /** The log is split into log segments, each in its own store. */
   logStretches: 3,
-  /** A block may set an offset between log time and timestamps, so that timestamps follow a clock correction and TTLs do not. */
+  /** A block may set an offset between log time and timestamps. This lets timestamps follow a clock correction without affecting TTLs. */
   clockOffset: 4,
 } as const;
 

@@ -24,12 +24,12 @@ const SLABS_MAX = 65_535;
  * temporarily need twice the memory.
  */
 const POOLED_SLABS_MAX = 128;
-/** A slab is evacuated if at most this fraction is in use and its size class has enough such slabs. */
+/** Compaction evacuates a slab if at most this fraction of it is in use and its size class has at least EVACUATE_SLABS_MIN such slabs. */
 const EVACUATE_USAGE_MAX = 3 / 4;
 const EVACUATE_SLABS_MIN = 4;
-/** Limit per compaction pass. Moved data takes twice the space until its old slab is empty. */
+/** Maximum number of slabs evacuated per compaction pass. Moved data takes twice the space until its old slab is empty. */
 const EVACUATE_SLABS_MAX = 64;
-/** Below this size, a loop is faster than `subarray` and `set`. */
+/** Up to this many bytes, copying in a loop is faster than using `subarray` and `set`. */
 const LOOP_COPY_BYTES_MAX = 160;
 
 class Slab {
@@ -86,7 +86,7 @@ export function copyBytes(source: Uint8Array, start: number, end: number, target
   }
 }
 
-/** For a shorter source, creating a DataView costs more than it saves. */
+/** Minimum source size, in bytes, for copying through a DataView. For a smaller source, creating the view costs more than it saves. */
 const VIEWED_BYTES_MIN = 1024;
 
 export class ByteArena {
@@ -322,7 +322,7 @@ export class ByteArena {
     return slab;
   }
 
-  /** Pools or releases a slab, which must be empty and unlisted. */
+  /** Returns an empty slab to the pool, or releases it if the pool is full. The slab must not be in any size class list. */
   private retire(slab: Slab): void {
     if (this.pool.length < POOLED_SLABS_MAX) {
       this.pool.push(slab);

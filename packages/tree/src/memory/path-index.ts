@@ -67,8 +67,8 @@ export class PathIndex {
   }
 
   /**
-   * Preallocates buckets for `count` rows so that later insertions need no splits. Rehashes all existing rows, so call it while there are
-   * few.
+   * Preallocates buckets for `count` rows so that later insertions need no splits. This rehashes all existing rows, so call it while the
+   * index is still small.
    */
   reserve(count: number): void {
     if (count <= this.buckets) {

@@ -79,7 +79,7 @@ export class RecordReader {
   blobStart = 0;
   blobEnd = 0;
 
-  /** A view of `bytes`. */
+  /** A DataView over `bytes`. */
   readonly view: DataView;
   private readonly end: number;
 
@@ -109,8 +109,8 @@ export class RecordReader {
   }
 
   /**
-   * Reads varints into target[start, end) in bulk, with a fast path for values of up to 49 bits. Loading a million znodes reads six million
-   * of them.
+   * Reads varints into target[start, end) in bulk, with a fast path for values of up to 49 bits. Speed matters, because loading a million
+   * znodes reads six million varints.
    */
   varints(target: Float64Array, start: number, end: number): void {
     const { view } = this;

@@ -37,9 +37,9 @@ export function sortSiblings(columns: ZnodeColumns, parent: number): void {
 }
 
 /**
- * Sorts rows by creation order. A parent can have a million children, and a comparator sort is several times slower than a numeric one. If
- * czxid and array position fit in one number, these keys are sorted instead, and a comparator is needed only for runs with the same czxid
- * (from a multi).
+ * Sorts rows by creation order. A parent can have a million children, and sorting with a comparator is several times slower than sorting
+ * numbers. So, if possible, each row's czxid and array position are packed into one number and those numbers are sorted. A comparator is
+ * then needed only for rows with the same czxid (created by one multi).
  */
 function oldestFirst(columns: ZnodeColumns, rows: number[]): number[] {
   const count = rows.length;

@@ -43,7 +43,10 @@ export function readUtf8(source: Uint8Array, start: number, end: number): string
   return decodeUtf8(source, start, end) ?? readLeniently(source, start, end);
 }
 
-/** Also accepts lone surrogates. The result is not a flat string, so it takes much more memory. */
+/**
+ * A slower decoder that also accepts lone surrogates. V8 stores the result as a rope rather than a flat string, which takes much more
+ * memory.
+ */
 function readLeniently(source: Uint8Array, start: number, end: number): string {
   let text = '';
   let position = start;

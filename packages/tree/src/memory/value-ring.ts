@@ -9,7 +9,7 @@ const NONE = -1;
 /** Length marker for null data. */
 export const NO_DATA = -2;
 const NO_WORDS = new Int32Array(0);
-/** Above this size, `subarray` and `set` are faster than a loop. */
+/** Above this many words, copying with `subarray` and `set` is faster than a loop. */
 const LOOP_COPY_WORDS_MAX = 96;
 
 interface Segment {
@@ -34,9 +34,9 @@ function copyWords(source: Int32Array, start: number, count: number, target: Int
 }
 
 /**
- * A size-limited ring of the Stat, data and previous data of recent changes, indexed by history position, for watchers that request values.
- * It is not replicated, so a replica that starts from a snapshot has no earlier values. Values are copied by words, because a byte loop
- * took a fifth of the time of a small write.
+ * A size-limited ring buffer that holds the Stat, data and previous data of recent changes, for watchers that request values. Records are
+ * indexed by history position. The ring is not replicated, so a replica that starts from a snapshot has no values for earlier changes.
+ * Values are copied one word at a time, because copying by bytes would take a fifth of the time of a small write.
  *
  * Evicted segments are reused, because repeatedly allocating buffers of this size makes V8 mark its entire heap.
  */
@@ -119,7 +119,7 @@ export class ValueRing {
     this.evict(1);
   }
 
-  /** Applies a lower limit than `maxBytes` until the next call. The newest segment is kept if it was written since the previous call. */
+  /** Limits the ring to `allowedBytes` until the next call. The newest segment is kept if it was written since the previous call. */
   shrink(allowedBytes: number): void {
     this.allowedBytes = allowedBytes;
     this.evict(this.shrunkAt === this.nextPosition ? 0 : 1);

@@ -21,7 +21,7 @@ export function varintBytes(value: number): number {
 export function writeVarint(bytes: Uint8Array, position: number, value: number): number {
   let rest = value | 0;
   if (value > 0x7fffffff) {
-    // Every timestamp takes this path, so use one division and otherwise 32-bit arithmetic.
+    // Every timestamp takes this path, so keep it fast: divide once, then use only 32-bit arithmetic.
     bytes[position++] = rest | 0x80;
     bytes[position++] = (rest >> 7) | 0x80;
     bytes[position++] = (rest >> 14) | 0x80;

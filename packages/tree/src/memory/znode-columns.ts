@@ -13,13 +13,16 @@ export const Field = {
   dataRef: 1,
   parent: 2,
   firstChild: 3,
-  /** Also links the free rows. */
+  /** Row of the next sibling. In a free row, this field links the free list. */
   nextSibling: 4,
   previousSibling: 5,
   nextEphemeral: 6,
   previousEphemeral: 7,
   nextInBucket: 8,
-  /** ID of the last snapshot that can skip this row, because it has already written the row or began before the row was created. */
+  /**
+   * ID of the latest snapshot that can skip this row, either because that snapshot has already written the row or because it began before
+   * the row was created.
+   */
   snapshotMark: 9,
   /** This znode's contribution to the two 32-bit lanes of the digest. */
   itemLow: 10,
@@ -54,8 +57,8 @@ export const NumberField = { dataBelow: -7, czxid: 0, mzxid: 1, pzxid: 2, ctimeM
 export const RowKind = { free: 0, persistent: 1, ephemeral: 2, container: 3, ttl: 4, placeholder: 255 } as const;
 
 /**
- * Value of `Field.dataLow` for null data; empty data has 0. Encoding the difference in the data hash needs no extra field and includes it
- * in the digest.
+ * The value of `Field.dataLow` that marks null data (empty data has 0). Storing this distinction in the data hash saves a field and makes
+ * it part of the digest.
  */
 export const NO_DATA_LOW = 1;
 
@@ -72,7 +75,9 @@ export class ZnodeColumns {
   private readonly wordChunks: Int32Array[] = [];
   private readonly numberChunks: Float64Array[] = [];
   private freeRow = 0;
-  /** Incremented whenever a row is allocated, changed or released. Values derived from a row are valid while it is unchanged. */
+  /**
+   * Incremented whenever a row is allocated, changed or released. Values cached from a row stay valid as long as this counter is unchanged.
+   */
   revision = 0;
   /** One more than the highest row ever allocated. Row 0 is never used. */
   rowLimit = 1;

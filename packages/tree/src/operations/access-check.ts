@@ -20,8 +20,8 @@ const RIGHT_BITS = 5;
 
 /**
  * Checks znode ACLs for the caller of the current entry or read, as set by `begin`. The access policy (`rules`) must also allow the
- * operation. ACLs are not inherited, and a superuser passes all of them. The open ACL costs one comparison, and other results are cached
- * per operation.
+ * operation. ACLs are not inherited, and a superuser bypasses them. Checking the open ACL takes a single comparison; results for other ACLs
+ * are cached for the duration of the operation.
  */
 export class AccessCheck {
   /** The `scheme:id` identities of the caller's session (`session`), and of its connection and call (`caller`). */
@@ -31,7 +31,7 @@ export class AccessCheck {
   private lastAcl = 0;
   private lastPermission = 0;
   private granted = false;
-  /** Earlier results, keyed by ACL and permission. Filled only from the second distinct query on. */
+  /** Cache of earlier results, keyed by ACL and permission. Used only if an operation makes more than one distinct query. */
   private readonly results = new Map<number, boolean>();
   private bytesEvaluated = 0;
 

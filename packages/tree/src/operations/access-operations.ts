@@ -108,7 +108,10 @@ export class AccessOperations {
     return ErrorCode.OK;
   }
 
-  /** Encodes the caller's distinct identities, the session's first. A digest identity shows only the user name, as in ZooKeeper. */
+  /**
+   * Encodes the caller's distinct identities, starting with those of the session. A digest identity shows only the user name, as in
+   * ZooKeeper.
+   */
   whoAmI(): void {
     this.out.length = 0;
     for (const identity of this.access.principal.identities) {

@@ -70,7 +70,7 @@ export class AclRequest {
     return ErrorCode.OK;
   }
 
-  /** Returns true if the parsed ACL on this path marks the znode as the access policy. */
+  /** Returns true if the path and the parsed ACL together identify the znode as the access policy znode. */
   marksPolicy(buffer: Uint8Array, { pathStart, pathEnd }: Pick<Operation, 'pathStart' | 'pathEnd'>): boolean {
     return !this.open && isPolicyPath(buffer, pathStart, pathEnd) && this.seen.size === 1 && this.seen.has(`${RIGHTS_ALL} ${ADMIN}`);
   }

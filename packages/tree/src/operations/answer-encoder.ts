@@ -21,7 +21,7 @@ const TAG_NO_DATA = 0x18;
 /** A buffer that grew beyond this size is released. Any response that fits in a gRPC message is smaller. */
 const KEPT_BYTES_MAX = 8 * 1024 * 1024;
 
-/** Up to this size, a word loop is faster than `subarray` and `set`. */
+/** Up to this many bytes, copying words in a loop is faster than using `subarray` and `set`. */
 const WORDWISE_BYTES_MAX = 240;
 
 export class AnswerEncoder {
@@ -32,7 +32,10 @@ export class AnswerEncoder {
   private readonly statWords = new Int32Array(STAT_BYTES_MAX / 4);
   private readonly stat = new Uint8Array(this.statWords.buffer);
   private statLength = 0;
-  /** The row and row revision that `stat` was encoded from. A write needs its Stat twice: for the response and for watchers. */
+  /**
+   * The row and revision from which the cached `stat` was encoded. It is cached because a write needs its Stat twice: for the response and
+   * for watchers.
+   */
   private statRow = 0;
   private statRevision = -1;
   words = new Int32Array(this.bytes.buffer);

@@ -47,7 +47,7 @@ export class CallerViews implements CallersApi {
     return hidesChildren ? Visibility.someChildren : Visibility.whole;
   }
 
-  /** Returns true if the entry is a multi containing a read that the policy now denies to its caller. */
+  /** Returns true if the entry is a multi that contains a read that its caller is no longer allowed to perform under the access policy. */
   readsHidden({ sessionId, caller, buffer, operationStart, operationEnd }: EntryView): boolean {
     const { decoder } = this;
     const grants = this.policy === null ? null : this.principalOf({ sessionId, identities: caller }).grants;

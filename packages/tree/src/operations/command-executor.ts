@@ -32,7 +32,7 @@ const PATH_BYTES_MAX = 1024 * 1024 - 1;
  * All checks run before any state is changed.
  */
 export class CommandExecutor implements CreationContext, DeletionContext {
-  /** The row of the last successful operation other than a delete. */
+  /** Row of the znode used by the last successful operation. Not set by a delete. */
   row = 0;
   /** Error message that supplements the code. It is stored in replicated state and hashed, so existing messages must not change. */
   reason = '';
@@ -154,7 +154,7 @@ export class CommandExecutor implements CreationContext, DeletionContext {
     this.undo?.deleted(row, parent, this.ordinal);
     this.store.beginChange(row);
     if (row === this.changedParent) {
-      // The row is being removed, so its old hash leaves the digest and no rehash is needed.
+      // The row is being removed, so its old hash is subtracted from the digest and it does not need to be rehashed.
       this.changedParent = 0;
     }
     if (parent !== this.changedParent) {

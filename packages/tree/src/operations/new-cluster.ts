@@ -3,8 +3,8 @@ import type { TreeState } from '../state/tree-state';
 import type { SessionExecutor } from './session-executor';
 
 /**
- * Sequence numbers to skip under each parent. The lost tail of the old cluster's history may have issued them, and some clients use them as
- * fencing tokens.
+ * Number of sequence numbers to skip under each parent. The old cluster may have issued these numbers in writes that were lost, and some
+ * clients use them as fencing tokens.
  */
 const SKIPPED_SEQUENCE_NUMBERS = 1_000_000;
 /** Sequence numbers must fit in an int32. */

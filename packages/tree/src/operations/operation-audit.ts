@@ -55,7 +55,7 @@ export class OperationAudit {
   }
 
   failedRead(buffer: Uint8Array, operation: Operation, code: number, sessionId: number): void {
-    // A caller without an address is an internal read by the replica.
+    // Internal reads by the replica itself have no caller address and are not audited.
     if (code === ErrorCode.NOAUTH && this.auditor !== null && this.access.principal.address !== '') {
       this.record(buffer, operation, code, sessionId, 0);
     }

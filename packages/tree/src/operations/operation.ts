@@ -26,7 +26,7 @@ export class Operation {
   kind = 0;
   sequential = false;
   watch = false;
-  /** -1 for any negative TTL. Inexact above 2^53. */
+  /** The TTL in milliseconds, or -1 if the request has a negative TTL. Values above 2^53 lose precision. */
   ttlMs = 0;
   /** Field number of the repeated Acl in the message, or 0 if the message has no ACL entries. */
   aclField = 0;

@@ -144,7 +144,7 @@ export class PagedChildren {
     }
   }
 
-  /** Returns the newest child created before the one in the token, or 0. */
+  /** Returns the newest child that was created before the child identified by the page token, or 0 if there is none. */
   private firstAfter(token: Token, parent: number): number {
     const { columns } = this.store;
     const { lastRow, nextRow } = token;
@@ -157,7 +157,8 @@ export class PagedChildren {
         return nextRow;
       }
     }
-    // No child is older than its parent. Skip the scan if the parent was recreated or the token is bogus.
+    // A child is never older than its parent. If the parent is newer than the token, the parent was recreated or the token is invalid, so
+    // skip the scan.
     if (columns.getNumber(parent, NumberField.czxid) > token.czxid) {
       return 0;
     }

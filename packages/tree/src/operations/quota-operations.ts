@@ -121,7 +121,10 @@ export class QuotaOperations {
     return ErrorCode.OK;
   }
 
-  /** A quota's usage reveals its entire subtree, so the policy must let the caller read all of it. */
+  /**
+   * Returns true if the policy lets the caller read the quota's entire subtree. This is required because quota usage reveals information
+   * about the whole subtree.
+   */
   private isVisible(path: string): boolean {
     const { rules } = this.access;
     if (rules.allowsRow(QUOTA_ROW, Permission.read)) return true;

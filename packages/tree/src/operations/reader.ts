@@ -17,9 +17,9 @@ import type { QuotaOperations } from './quota-operations';
 
 const NO_IDENTITIES: readonly string[] = [];
 
-/** Cost of sorting and encoding one quota, in rows. */
+/** Cost of sorting and encoding one quota, expressed as an equivalent number of rows read. */
 const COST_PER_QUOTA = 8;
-/** Fixed cost of one multiRead part, in rows. */
+/** Fixed cost of one multiRead part, expressed as an equivalent number of rows read. */
 const COST_PER_PART = 8;
 
 /** Serves reads from the current state. */
@@ -29,7 +29,7 @@ export class Reader {
   /** Error message that supplements the code. */
   private reason = '';
   private rows = 0;
-  /** Maximum size of a list that the current caller accepts. */
+  /** Maximum size, in bytes, of a list in a response to the current caller. */
   private listBytesMax = LIST_BYTES_MAX;
 
   constructor(
@@ -173,7 +173,10 @@ export class Reader {
     return this.encoder.pathsResult(operation.field, rows, this.listBytesMax) ? ErrorCode.OK : ErrorCode.LISTTOOLONG;
   }
 
-  /** Each part gets its own code. A part that no longer fits in the response gets LISTTOOLONG or DATATOOLARGE. */
+  /**
+   * Executes a multiRead. Each part gets its own result code. A part that does not fit in the remaining response size fails with
+   * LISTTOOLONG or DATATOOLARGE.
+   */
   private multiRead(buffer: Uint8Array, sessionId: number): number {
     const { encoder, results, commands } = this;
     const { parts, partCount } = this.decoder;
@@ -184,7 +187,8 @@ export class Reader {
     results.reset();
     // Each part costs a path lookup and a result.
     this.rows = COST_PER_PART * partCount;
-    // Every child takes at least one byte, which bounds the total number of children. Otherwise each part could scan an oversized list.
+    // Every child takes at least one byte, so the byte limit also limits the total number of children. Without this limit, every part could
+    // scan an oversized child list.
     let childrenLeft = bytesMax;
     for (let i = 0; i < partCount; i += 1) {
       const part = parts[i];
@@ -220,7 +224,10 @@ export class Reader {
   }
 }
 
-/** ZooKeeper sets the watch of an exists whether the znode is there or not; the others need the znode. */
+/**
+ * Returns the watch that a read sets, if any. As in ZooKeeper, `exists` sets a watch even if the znode is missing; other reads set one only
+ * if it exists.
+ */
 function watchOf(buffer: Uint8Array, operation: Operation, code: number): ReadOutcome['watch'] {
   const exists = operation.field === OperationField.exists;
   if (code !== ErrorCode.OK && !(exists && code === ErrorCode.NONODE)) {

@@ -163,8 +163,8 @@ export class SessionExecutor {
   }
 
   /**
-   * Applies SessionsExpired. Skips sessions that have already ended, and sessions that attached after the leader's decision, because their
-   * clients were told that they are alive.
+   * Applies SessionsExpired. Skips sessions that have already ended. Also skips sessions that reattached after the leader decided to expire
+   * them, because their clients were told that the session is still alive.
    */
   expire(entry: EntryView): number {
     const decoder = this.decoder;
@@ -204,12 +204,12 @@ export class SessionExecutor {
   }
 }
 
-/** Measures UTF-16 code units, each of which takes at least one byte. */
+/** Returns true if the identity exceeds its length limit. Counts UTF-16 code units, each of which takes at least one byte. */
 function isTooLong(identity: string): boolean {
   return identity.length > (isLogin(identity) ? LOGIN_LENGTH_MAX : IDENTITY_BYTES_MAX);
 }
 
-/** Returns the identities, with `super:` included only if they contain `superuser`. */
+/** Returns the identities without any earlier `super:` identity, and adds one if they include the configured `superuser`. */
 function withSuperuser(added: readonly string[], superuser: string): readonly string[] {
   const others = added.filter((identity) => !isSuper(identity));
   return added.includes(superuser) && others.length < IDENTITIES_MAX ? [...others, `${SUPER_SCHEME}:`] : others;

@@ -26,7 +26,7 @@ const INITIAL_PATH_BYTES = 4096;
 export class ZnodeCreation {
   private readonly aclRequest: AclRequest;
   private scratch = new Uint8Array(INITIAL_PATH_BYTES);
-  /** After `lowestAncestor`, this scan is positioned at the end of the first missing parent. */
+  /** After a call to `lowestAncestor`, this scan is positioned at the end of the first missing parent's path. */
   private readonly parentScan = new PathScan();
   private missingEnd = 0;
   private missing = 0;
@@ -66,7 +66,8 @@ export class ZnodeCreation {
     }
     // A sequential name is not known yet, so check the parent path first.
     if (!this.access.rules.allows(buffer, pathStart, operation.sequential ? scan.parentEnd : pathEnd, Permission.create)) {
-      // Return NODEEXISTS for a visible znode, because clients create ancestors top-down and continue on that error.
+      // If the znode exists and is visible to the caller, return NODEEXISTS instead of NOAUTH. Clients create ancestors top-down and
+      // continue after NODEEXISTS.
       const isVisible = !operation.sequential && this.access.rules.allows(buffer, pathStart, pathEnd, VISIBLE);
       return isVisible && index.find(buffer, pathStart, pathEnd, scan.hash) !== 0 ? ErrorCode.NODEEXISTS : ErrorCode.NOAUTH;
     }

@@ -34,7 +34,7 @@ export class ZnodeDeletion {
     if (!commands.isValidPath(buffer, pathStart, pathEnd, false)) {
       return commands.badArguments('invalid path');
     }
-    // If the policy hides or protects a descendant, NOTEMPTY or a deletion count would reveal it.
+    // Deny the delete if the policy hides or protects a descendant. Otherwise NOTEMPTY or the deletion count would reveal that descendant.
     const needed = operation.subtree ? Permission.delete | Permission.read : Permission.delete;
     if ((this.access.rules.at(buffer, pathStart, pathEnd) & (needed | SubtreeFlag.protectedBelow)) !== needed) {
       return ErrorCode.NOAUTH;
@@ -57,7 +57,7 @@ export class ZnodeDeletion {
       return ErrorCode.BADVERSION;
     }
     if (row === this.access.policyZnode.row) {
-      // Deleting the policy removes all access rules, so it must be explicit.
+      // Deleting the policy removes all access rules, so the delete must be a standalone operation with an explicit version.
       if (commands.undo !== null) return commands.badArguments(POLICY_IN_MULTI);
       if (operation.version < 0) return commands.badArguments('the access policy is deleted only with its version');
       if (columns.get(row, Field.childCount) > 0) return ErrorCode.NOTEMPTY;

@@ -11,7 +11,7 @@ export const SubtreeFlag = {
   protectedBelow: 128,
 } as const;
 
-/** Bits that allow the caller to know that a znode exists. */
+/** A caller may see that a znode exists if any of these bits is set. */
 export const VISIBLE = Right.read | SubtreeFlag.readableBelow;
 
 /** A rule with its path as an index into RulePaths and its permissions as bits. */

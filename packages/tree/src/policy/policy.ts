@@ -20,12 +20,12 @@ export class Policy {
   private readonly rolesOf = new Map<string, string[]>();
   private readonly blocks: AclIdentity[];
   private readonly grants = new Map<string, Grants>();
-  /** ZooKeeper clients read the cluster membership from this znode automatically. */
+  /** Keeps /zookeeper/config readable, because ZooKeeper clients automatically read the cluster membership from it. */
   private readonly showsConfig = { pathIndex: this.paths.add('/zookeeper/config'), allow: Right.read, deny: 0 };
   private readonly hidesPolicy = { pathIndex: this.paths.add(POLICY_PATH), allow: 0, deny: Right.all };
-  /** Quota znodes reveal names and sizes from the entire tree. */
+  /** Hides the quota znodes, because they reveal names and sizes from the entire tree. */
   private readonly hidesQuotas = { pathIndex: this.paths.add(QUOTA_ROOT), allow: 0, deny: Right.all };
-  /** The grants of a caller that is not admitted. */
+  /** The grants for a caller to whom the policy denies all access. */
   readonly noGrants: Grants;
 
   private constructor(
@@ -50,7 +50,7 @@ export class Policy {
     return typeof document === 'string' ? document : (validatePolicy(document) ?? new Policy(document, zxid));
   }
 
-  /** Returns true if the identity has a role or an allow rule. A deny rule alone does not admit it. */
+  /** Returns true if the identity has a role or an allow rule. Being named only in deny rules is not enough. */
   admits(identity: string): boolean {
     return this.rolesOf.has(identity) || this.rulesOf.get(identity)?.some(({ allow }) => allow !== 0) === true;
   }

@@ -15,9 +15,15 @@ const NO_IDENTITIES: readonly string[] = [];
 /** Maximum total length of the keys in the principal cache. */
 const CACHE_KEY_LENGTH_MAX = 1024 * 1024;
 
-/** Resolves identities to principals under one policy, or none. The caches are discarded with that policy. */
+/**
+ * Resolves identities to principals for one access policy (or for no policy). A new instance, with empty caches, is created when the policy
+ * changes.
+ */
 export class Principals {
-  /** Cache keyed by array identity. Sessions and streams reuse their identity arrays, so a lookup need not read them. */
+  /**
+   * Cache keyed by the array object rather than its contents. Sessions and streams reuse their identity arrays, so a lookup does not need
+   * to read the elements.
+   */
   private readonly byList = new WeakMap<
     readonly string[],
     { readonly session: readonly string[]; readonly principal: ResolvedPrincipal }
@@ -77,7 +83,8 @@ function principalOf(credentials: readonly string[], policy: Policy | null): Res
     }
     if (!isLogin(credential)) {
       identities.add(credential);
-      // Any password produces a digest, so a digest authenticates the caller only if the policy gives it a role or a grant.
+      // Any password produces a valid digest, so a digest identity counts as authenticated only if the policy gives it a role or an allow
+      // rule.
       if (/^(x509|spiffe|super):/.test(credential) || (credential.startsWith('digest:') && policy?.admits(credential) === true))
         isAnonymous = false;
       continue;

@@ -5,8 +5,8 @@ import type { ZnodeStore } from '../state/znode-store';
 import { SubtreeFlag, VISIBLE, type Grants } from './grants';
 
 /**
- * Limit on the work spent filtering hidden znodes, after which a multi's remaining parts are rejected. This work produces no bytes, so no
- * other limit covers it.
+ * Maximum number of steps spent filtering hidden znodes. Once it is exceeded, the remaining parts of a multi are rejected. Filtering adds
+ * no bytes to the response, so the size limits do not bound it.
  */
 export const FILTER_STEPS_MAX = 500_000;
 const STEPS_PER_LOOKUP = 16;
@@ -85,7 +85,8 @@ export class RuleCheck {
     const { columns } = this.store;
     let row = child;
     for (; this.mayHide && row !== 0 && !this.allowsRow(row, VISIBLE); row = columns.get(row, Field.nextSibling)) {
-      // Under a readable parent, each hidden child has its own rule. Under an unreadable parent, millions of children may be hidden.
+      // Scanning is cheap under a readable parent, because each hidden child needs its own rule. Under an unreadable parent, millions of
+      // children may be hidden, so use the rules instead.
       const parent = columns.get(row, Field.parent);
       if (!this.allowsRow(parent, Right.read)) return this.nextVisibleByRules(parent, row);
       this.steps += 1;
@@ -93,7 +94,7 @@ export class RuleCheck {
     return row;
   }
 
-  /** Finds the next visible sibling after a hidden one from the rules, without scanning the siblings. */
+  /** Returns the next visible sibling after `hidden`. Looks it up in the rules instead of scanning the siblings. */
   private nextVisibleByRules(parent: number, hidden: number): number {
     const { columns } = this.store;
     const byAge = (one: number, other: number): number =>
@@ -112,7 +113,10 @@ export class RuleCheck {
     return hidden.reduce((count, each) => count - 1 - columns.get(each, Field.descendants), columns.get(row, Field.descendants));
   }
 
-  /** Returns null if the Stat needs no masking. That depends only on the rules, not on which hidden children exist. */
+  /**
+   * Returns the replacement Stat fields for the row, or null if its Stat needs no masking. Whether masking is needed depends only on the
+   * rules, not on which hidden children exist.
+   */
   statMask(row: number): StatMask | null {
     const { columns } = this.store;
     const isReadable = this.allowsRow(row, Right.read);

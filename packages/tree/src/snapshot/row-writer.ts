@@ -6,7 +6,7 @@ import { NO_DATA_FLAG, RecordType } from './snapshot-format';
 
 /** Maximum size of a znode record without its path and data, including the 15 bytes by which a copy may overrun. */
 const FIXED_BYTES_MAX = 160;
-/** Above this size, `subarray` and `set` are faster than a word loop. */
+/** Above this many bytes, copying with `subarray` and `set` is faster than copying words in a loop. */
 const WORD_COPY_BYTES_MAX = 512;
 
 /**
@@ -14,7 +14,7 @@ const WORD_COPY_BYTES_MAX = 512;
  * copied by words.
  */
 export class RowWriter extends RecordWriter {
-  /** A view of `bytes`. */
+  /** A DataView over `bytes`. */
   private view = new DataView(this.bytes.buffer);
   private viewed = this.bytes;
 
@@ -28,7 +28,7 @@ export class RowWriter extends RecordWriter {
     const { bytes, view } = this;
     let at = this.length;
     bytes[at] = RecordType.znode;
-    // Null data cannot exist at feature levels whose snapshot format lacks this flag.
+    // Older snapshot formats have no null data flag, but null data cannot exist at their feature levels, so the flag is never set for them.
     bytes[at + 1] = (words[base + Field.kind] ?? 0) | (columns.hasNoData(row) ? NO_DATA_FLAG : 0);
     at = writeVarint(bytes, at + 2, pathLength);
     this.copy(arena, (words[base + Field.pathRef] ?? 0) >>> 0, pathLength, at);

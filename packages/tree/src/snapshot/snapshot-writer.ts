@@ -43,12 +43,12 @@ export class SnapshotWriter implements SnapshotCursor, RowSaver, SessionSaver {
   private sessionsPassed = false;
   /** Rows below this have been visited. */
   private rowCursor = 1;
-  /** Rows from here on were allocated after the snapshot began. */
+  /** Rows at or above this number were allocated after the snapshot began. */
   private readonly rowLimit: number;
 
   /**
-   * ACLs below the cursor have been written, and those from the limit on were created later. Unreferenced ACLs are retained until the
-   * snapshot ends.
+   * ACLs with an ID below `aclCursor` have been written. ACLs with an ID at or above `aclLimit` were created after the snapshot began.
+   * Unreferenced ACLs are retained until the snapshot ends.
    */
   private aclCursor = 1;
   private readonly aclLimit: number;
@@ -272,7 +272,10 @@ export class SnapshotWriter implements SnapshotCursor, RowSaver, SessionSaver {
     }
   }
 
-  /** Earlier calls have returned all sealed buffers, and none can be added during this call. */
+  /**
+   * Writes the remaining copy-on-write records and the end record. All full copy-on-write buffers were returned by earlier calls, and none
+   * can be added during this one.
+   */
   private writeEnd(): void {
     this.out.raw(this.aside.bytes, this.aside.length);
     this.out.byte(RecordType.end);

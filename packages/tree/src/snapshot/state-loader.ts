@@ -11,7 +11,10 @@ import { RESERVED_PATHS, ROOT_ROW, TreeState } from '../state/tree-state';
 import type { TreeOptions } from '../types';
 import { RecordType, NO_DATA_FLAG, SnapshotFormat, readSummary } from './snapshot-format';
 
-/** Limit on index preallocation, since the header is not yet verified. Beyond it, the index grows on demand. */
+/**
+ * Maximum number of rows to preallocate in the index, because the count in the header is not yet verified. The index grows on demand beyond
+ * this.
+ */
 const RESERVED_ROWS_MAX = 1 << 23;
 
 /** Approximate number of children sorted per `settle` call, which takes a few milliseconds. */
@@ -46,13 +49,13 @@ export class StateLoader {
   private ended = false;
   private placeholders = 0;
   private firstUnindexed = ROOT_ROW;
-  /** Number of rows whose linked children differ from their recorded child count. */
+  /** Number of rows for which the number of linked children differs from the recorded child count. */
   private incompleteParents = 0;
   private readonly ephemerals: number[] = [];
   private readonly reapable: number[] = [];
   /** Rows whose children arrived out of creation order. */
   private readonly unsortedParents = new Set<number>();
-  /** Rows that arrived before their ACL and must be rehashed. */
+  /** Rows that arrived before their ACL did and must therefore be rehashed. */
   private readonly rowsBeforeTheirAcl: number[] = [];
   private answerWords = new Int32Array(1024);
   /** The previous row's parent. Siblings usually arrive consecutively. */
@@ -277,7 +280,8 @@ export class StateLoader {
       if (columns.get(row, Field.kind) !== RowKind.placeholder) {
         throw new Error(`znode ${readUtf8(reader.bytes, pathStart, pathEnd)} is in the snapshot twice`);
       }
-      // This row may be `lastParent` or its ancestor. Flush the pending counts before linking it, so that its parent gets the full totals.
+      // This row may be `lastParent` or an ancestor of it. Flush the pending counts before linking the row, so that its parent receives the
+      // full totals.
       this.flushParentCounts();
     }
     this.placeholders -= 1;

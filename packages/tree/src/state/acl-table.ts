@@ -160,7 +160,7 @@ export class AclTable {
     const kept = this.kept ?? [];
     this.kept = null;
     for (const ref of kept) {
-      // An ACL that was reused and released again is listed twice.
+      // An ACL that was reused and then released again appears twice in `kept`, so it may already have been dropped.
       if (this.get(ref, Word.length) !== 0 && this.get(ref, Word.users) === 0) {
         this.drop(ref);
       }

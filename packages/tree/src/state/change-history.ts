@@ -171,8 +171,8 @@ export class ChangeHistory implements HistoryApi {
   }
 
   /**
-   * Drops the oldest records until `maxBytes` are left, and until the ACLs that only records reference take `maxAclBytes`. Records added since the
-   * previous call stay, because their events may not have been sent yet.
+   * Drops the oldest records until the history takes at most `maxBytes` and the ACLs referenced only by the history take at most
+   * `maxAclBytes`. Records added since the previous call are kept, because their watch events may not have been sent yet.
    */
   shrink(maxBytes: number, maxAclBytes: number): void {
     const end = Math.min(this.shrunkAt, this.nextPosition);

@@ -1,7 +1,7 @@
 import type { RecordReader, RecordWriter } from '../memory/record-codec';
 import type { ItemHasher } from './digest';
 
-/** Maximum number of periods. Beyond it, the two oldest are merged. */
+/** Maximum number of offset periods to keep. If there are more, the two oldest are merged. */
 export const OFFSET_PERIODS_MAX = 1_024;
 
 interface Period {
@@ -27,12 +27,12 @@ export class ClockOffsets {
     this.currentMs = offsetMs;
     const [oldest, next] = periods;
     if (periods.length <= OFFSET_PERIODS_MAX || oldest === undefined || next === undefined) return;
-    // The smaller offset makes znodes younger: they may expire late, but never early.
+    // Keep the smaller offset, which makes znodes appear younger. They may then expire late, but never early.
     next.offsetMs = Math.min(next.offsetMs, oldest.offsetMs);
     periods.shift();
   }
 
-  /** Returns what to add to a timestamp written at `zxid` to compare it with the current time. */
+  /** Returns the milliseconds to add to a timestamp written at `zxid` to make it comparable with the current time. */
   shiftSince(zxid: number): number {
     const { periods } = this;
     let low = 0;
@@ -45,7 +45,7 @@ export class ClockOffsets {
     return this.currentMs - (periods[low]?.offsetMs ?? this.currentMs);
   }
 
-  /** Hashes nothing if there was no correction, so that digests equal those of earlier releases. */
+  /** Adds the offsets to the hash. Adds nothing if the clock was never corrected, so that digests match those of earlier releases. */
   hashInto(hasher: ItemHasher): void {
     if (this.periods.length === 0) return;
     hasher.number(this.currentMs);

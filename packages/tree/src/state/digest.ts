@@ -61,7 +61,7 @@ export class ItemHasher {
     let low = this.low | 0;
     let high = this.high | 0;
     let i = start;
-    // Unrolled, because V8 checks the array and the stack on every iteration.
+    // This loop is unrolled because V8 performs array and stack checks on every iteration.
     for (; i < end - 3; i += 4) {
       const a = source[i] ?? 0;
       const b = source[i + 1] ?? 0;

@@ -1,11 +1,15 @@
 /**
- * The result of authenticating with a password or token. It is logged and stored as a single string among the identities of a session or
- * call, so that its identities expire together. The string has one line each for `login:EXPIRY`, the user ID and every identity.
+ * The result of authenticating with a password or token. A login is encoded as a single string, so that all of its identities expire
+ * together. That string is written to the Raft log and stored among the identities of a session or call. It has one line each for
+ * `login:EXPIRY`, the user ID and every identity.
  */
 export interface Login {
   /** `scheme:id` strings without newlines. The first is the caller's own name. */
   readonly identities: readonly string[];
-  /** Token expiry in milliseconds since the Unix epoch, or 0 for a password. Checked before an entry is logged, never by the tree. */
+  /**
+   * Token expiry in milliseconds since the Unix epoch, or 0 for a password. Checked before an entry is appended to the log; the tree never
+   * checks it.
+   */
   readonly expiresAtMs: number;
   /** For a password login, the ID of the user. The login is valid while the policy contains that user. Empty for a token. */
   readonly userId: string;

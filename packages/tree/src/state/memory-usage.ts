@@ -4,7 +4,7 @@ import type { TreeState } from './tree-state';
 
 /** Estimated size of a session without stored responses: its objects, its secret and its entries in the session and timeout maps. */
 const SESSION_BYTES = 1_000;
-/** Arrays of stored responses grow by doubling. */
+/** Overhead factor for stored responses, whose arrays grow by doubling. */
 const ANSWERS_FACTOR = 2;
 /** Estimated overhead of a request ID's map entry. */
 const REQUEST_ID_BYTES = 150;

@@ -42,8 +42,8 @@ export interface QuotaEntry {
 
 /**
  * Quota limits, with exactly one entry per limits znode. The table is derived from those znodes, so it is not part of the digest or
- * snapshots, and it follows the rollback of a multi. Quotas do not nest, so a znode counts towards at most one. As in ZooKeeper, a quota
- * remains when the znode at its path is deleted.
+ * snapshots, and it is rolled back with them if a multi fails. Quotas do not nest, so a znode counts towards at most one quota. As in
+ * ZooKeeper, a quota remains when the znode at its path is deleted.
  *
  * Usage comes from the descendant counts in each row, so setting a quota does not scan its subtree. Usage is written to the stats znodes
  * after each log entry.
@@ -226,7 +226,10 @@ export class QuotaTable implements RowObserver {
     return statsText(this.countOf(entry), this.bytesOf(entry));
   }
 
-  /** Throws if the table or a stats znode is inconsistent with the limits znodes among `rows` or with the tree. Used by audits. */
+  /**
+   * Verifies that the quota table and the stats znodes match the limits znodes in `rows` and the actual usage. Throws on a mismatch. Used
+   * by audits.
+   */
   audit(rows: Iterable<number>): void {
     let found = 0;
     for (const row of rows) {

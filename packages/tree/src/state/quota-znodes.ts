@@ -15,11 +15,11 @@ const PREFIX = utf8Bytes(`${QUOTA_ROOT}/`);
 /** Minimum path length of a quota znode. */
 export const QUOTA_ZNODE_PATH_BYTES_MIN = PREFIX.length + STATS_NAME.length;
 /**
- * A longer path is treated as an ordinary znode. This bounds the work when a very long path is created with its parents, since each parent
- * is checked.
+ * Maximum path length of a quota znode, in bytes. A znode with a longer path is treated as an ordinary znode. This bounds the work when a
+ * very long path is created with its parents, since each parent is checked.
  */
 export const QUOTA_ZNODE_PATH_BYTES_MAX = 4096;
-/** Longer data in a limits znode sets no limits. */
+/** Maximum data size of a limits znode, in bytes. Longer data is treated as setting no limits. */
 const LIMITS_BYTES_MAX = 1024;
 const SLASH = 0x2f;
 

@@ -76,8 +76,8 @@ export class RequestIds {
 
   /**
    * Hashes the operation buffer[start, end), the session and the caller's authenticated names into `out`. The names are included because a
-   * response may contain data that other callers must not see. The address is excluded because a retry through another replica may come
-   * from a different one.
+   * response may contain data that other callers must not see. The caller's IP address is excluded because it may differ when a retry goes
+   * through another replica.
    */
   hashOperation(sessionId: number, caller: readonly string[], buffer: Uint8Array, start: number, end: number, out: OperationHash): void {
     const { hasher } = this;

@@ -1,9 +1,10 @@
 import { decodeLogin, isLogin } from './login';
 
 /**
- * A session opened by a unary call stores no login, because each later call brings its own credentials. It records the user who opened it as
- * the identity `opened-by:USER_ID\nNAME`, so that it can no longer be renewed after that user is removed. No ACL or rule can name this scheme, so the marker
- * grants nothing, and versions that do not know it apply entries identically.
+ * Prefix of the marker identity `opened-by:USER_ID\nNAME`, which records the user who opened a session with a unary call. Such a session
+ * stores no login, because each later call has its own credentials. The marker prevents the session from being renewed after that user is
+ * removed. It grants no permissions, because no ACL or rule can name this scheme, so older versions that do not recognize it apply entries
+ * identically.
  */
 const PREFIX = 'opened-by:';
 

@@ -62,7 +62,7 @@ export class Session implements SessionView {
 
   secretMatches(secretHash: Uint8Array): boolean {
     let difference = secretHash.length ^ SECRET_HASH_BYTES;
-    // Missing bytes count as 0. The length comparison has already detected that case.
+    // Missing bytes are treated as 0. The length comparison above already rejects a hash that is too short.
     for (let at = 0; at < SECRET_HASH_BYTES; at += 1) difference |= (secretHash[at] ?? 0) ^ this.secret.charCodeAt(at);
     return difference === 0;
   }
@@ -75,7 +75,7 @@ export class Session implements SessionView {
     return this.answers.byteLength;
   }
 
-  /** Replaces the connection's identities and the added identities, which last for the lifetime of the session. */
+  /** Replaces both sets of identities: those of the connection, and those added later, which last for the lifetime of the session. */
   setIdentities(connection: readonly string[], added: readonly string[], hasher: ItemHasher): void {
     this.connectionIdentities = connection;
     this.addedIdentities = added.length === 0 ? NO_IDENTITIES : added;

@@ -8,7 +8,7 @@ import { ItemSeed, type DigestSum, type ItemHasher } from './digest';
 
 const HEADER_WORDS = 4;
 const WORDS_MIN = 64;
-/** An empty store releases its array if it is larger than this. */
+/** When the last stored response is discarded, the array is released if it is longer than this many words. */
 const KEPT_WORDS_MAX = 1024;
 const EMPTY = new Int32Array(0);
 const SPARE_WORDS_MAX = 16 * 1024;

@@ -273,8 +273,8 @@ export class ZnodeStore {
   }
 
   /**
-   * Replaces a row's data without an event and without changing any Stat field but the length. With `keepsOld`, the old bytes stay in the
-   * arena for a rollback.
+   * Replaces a row's data without triggering a watch event or changing any Stat field except the data length. If `keepsOld` is true, the
+   * old bytes stay in the arena for a rollback.
    */
   rewriteData(row: number, data: Uint8Array, keepsOld: boolean): void {
     const { columns, arena } = this;
