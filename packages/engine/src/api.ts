@@ -62,8 +62,8 @@ export interface SessionStream {
   /** Signals that the backlog has drained, so paused reads can resume. */
   drained?(): void;
   /**
-   * May be called after `receive` if the sink can send now. A client that sends one request at a time then gets its response before the end
-   * of the tick.
+   * May be called after `receive` if the sink can send immediately. A client that sends one request at a time then gets its response
+   * without waiting for the end of the event loop iteration.
    */
   answerIfAlone?(): void;
   /** Signals that the connection has closed. */
@@ -83,7 +83,7 @@ export interface UnaryCall {
   readonly minZxid: number;
   /** Allows a stale read from a replica that has no leader or has not caught up since it started. */
   readonly allowReadOnly?: boolean;
-  /** 16 bytes, or empty or absent for none. Any other length fails with BADARGUMENTS. */
+  /** A 16-byte ID that makes a write idempotent. May be empty or absent. Any other length fails with BADARGUMENTS. */
   readonly requestId?: Uint8Array;
   /** Absent for calls from within this process. */
   readonly caller?: Caller;
@@ -113,7 +113,7 @@ export interface SessionCredentials {
 
 export type SessionResult<T> =
   | { readonly ok: true; readonly value: T }
-  /** `retryAfterMs` is set for THROTTLEDOP, and if this replica is not serving yet. */
+  /** `retryAfterMs` is set if the code is THROTTLEDOP or if this replica is not serving yet. */
   | { readonly ok: false; readonly code: number; readonly message: string; readonly retryAfterMs?: number };
 
 export interface WatchCall {
@@ -130,7 +130,7 @@ export interface WatchCall {
   readonly bookmarkIntervalMs?: number;
   /** Allows the stream on a replica that has no leader or has not caught up since it started. */
   readonly allowReadOnly?: boolean;
-  /** A session whose identities also apply, or 0 or absent for none. */
+  /** A session whose identities are also used for authorization. 0 or absent means no session. */
   readonly sessionId?: number;
   readonly sessionSecret?: Uint8Array;
   readonly caller?: Caller;
@@ -179,7 +179,7 @@ export interface EngineStatus {
   readonly memoryMaxBytes: number;
   /** True if this replica rejected a watch in the last five minutes because `maxWatchBytes` was reached. */
   readonly watchLimitReached?: boolean;
-  /** True if the cluster rejects writes that add data because of memory or disk pressure, respectively. */
+  /** True if the cluster rejects writes that add data because of memory pressure or disk pressure, respectively. */
   readonly refusedForMemory: boolean;
   readonly refusedForDisk: boolean;
   /** The replicas under resource pressure. Empty if no writes are rejected. */
@@ -246,14 +246,17 @@ export interface EngineApi extends PeerEvents {
   hasRoomFor(operationField: number): boolean;
   /** Same as `EngineStatus.ready`. */
   readonly isReady: boolean;
-  /** The zxid of the last access policy change, or 0 if there is no policy. Data read under a different value must be read again. */
+  /**
+   * The zxid of the last access policy change, or 0 if there is no policy. If this value changes, data that was read earlier must be read
+   * again.
+   */
   readonly policyZxid: number;
   call(call: UnaryCall, done: (answer: AnswerBytes) => void): void;
   openSession(
     timeoutMs: number,
     done: (result: SessionResult<{ sessionId: number; sessionSecret: Uint8Array; timeoutMs: number; zxid: number }>) => void,
     caller?: Caller,
-    /** 16 bytes. Defaults to a random secret. */
+    /** The 16-byte session secret. Defaults to a random value. */
     secret?: Uint8Array,
     credentials?: readonly Credential[],
   ): void;
@@ -280,7 +283,9 @@ export interface EngineApi extends PeerEvents {
   /** Streams a consistent snapshot as encoded SaveSnapshotResponse messages. Requires a superuser. */
   saveSnapshot(call: MembershipCall, sink: PartSink): { cancel(): void };
   status(): EngineStatus;
-  /** Lists sessions and, with `withPaths`, ephemeral znodes and watches. The cost is linear in their number, up to a limit. */
+  /**
+   * Lists sessions and, with `withPaths`, ephemeral znodes and watches. The cost is linear in the number of items listed, which is capped.
+   */
   inspect(withPaths: boolean): Inspection;
   readonly diagnosis: DiagnosisApi;
   /** Transfers leadership and passes the new leader to `done`. If `to` is null, the most up-to-date voter is chosen. */

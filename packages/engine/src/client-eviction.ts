@@ -10,7 +10,10 @@ const DISK_HANGS = 'the disk of this replica does not respond: connect to anothe
 const DISK_HANGS_MS = 10_000;
 /** A snapshot transfer without a chunk for this long is considered abandoned. */
 const CHUNK_GAP_MS = 2_000;
-/** Longer than an election (P10), so that a failover disconnects no session. */
+/**
+ * How long the replica may have no leader before it disconnects clients. Longer than an election (P10), so that a failover disconnects no
+ * session.
+ */
 const LEADERLESS_MS = 1_000;
 
 export interface EvictionDeps {
@@ -55,7 +58,8 @@ export class ClientEviction {
     if (refusal !== null && this.streamRefusal === null) clients.endAll(refusal);
     this.streamRefusal = refusal;
     if (this.deps.leaderlessMs(nowMs) < LEADERLESS_MS) return;
-    // A session is suspended after two thirds of its timeout without confirmation. This leaves it one third to attach elsewhere.
+    // A session is suspended after two thirds of its timeout without confirmation. Disconnecting after one third leaves the client time to
+    // attach to another replica.
     for (const connection of [...clients.sessions.connections.values()]) {
       if (connection.confirmedMsAgo() * 3 > connection.timeoutMs) connection.end(ErrorCode.CONNECTIONLOSS, 'this replica has no leader');
     }

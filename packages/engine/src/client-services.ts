@@ -103,7 +103,7 @@ export class ClientServices implements ConnectionHost, UnaryServices {
       maxBytes: options.memoryMaxBytes,
       memory: () => this.currentTree.memory(),
       shrinkCaches: (limits) => {
-        // Event delivery and setWatches hold a position in the history across ticks.
+        // Do not shrink the change history while event delivery or a setWatches request is in progress: they keep a position in it.
         const isInUse = this.events.isPending || this.watchBudget.hasReservations;
         this.currentTree.shrinkCaches(isInUse ? { ...limits, historyBytes: Infinity, historyAclBytes: Infinity } : limits);
       },
@@ -216,7 +216,7 @@ export class ClientServices implements ConnectionHost, UnaryServices {
   replaceTree(tree: TreeApi): void {
     this.currentTree = tree;
     tree.audit.auditor = this.ports.audit ?? null;
-    // Audit the gap: in-flight writes that the snapshot covers produce no audit records.
+    // Record the gap in the audit log: in-flight writes that the snapshot covers produce no audit records.
     this.logins.record('snapshotInstalled', { sessionId: 0, identities: [] }, ErrorCode.OK);
     this.values.onReplaced();
   }
@@ -316,7 +316,7 @@ export class ClientServices implements ConnectionHost, UnaryServices {
   }
 
   markDirty(connection: BufferedConnection): void {
-    // Hot path: called for every response. A dirty connection already has a flush scheduled.
+    // Hot path: called for every response. If the connection is marked dirty, a flush is already scheduled.
     if (connection.dirty) return;
     this.frames.mark(connection);
     this.turn.wantFlush();

@@ -26,7 +26,7 @@ export const defaultEngineOptions: Omit<EngineOptions, 'replica' | 'initialMembe
   maxDataBytes: 1024 * 1024 - 1,
   maxFrameBytes: 4 * 1024 * 1024,
   maxPathBytes: 16 * 1024,
-  // More parts than fit in ZooKeeper's default maximum request size.
+  // This is more parts than fit in a request of ZooKeeper's default maximum size.
   maxMultiParts: 100_000,
   maxOutstandingRequests: 10_000,
   maxSessions: 100_000,
@@ -63,7 +63,7 @@ export const fixedLimits = {
   maxAclEntries: ACL_ENTRIES_MAX,
   /** Maximum identities per session. */
   maxIdentities: IDENTITIES_MAX,
-  /** How many request IDs of unary writes are retained, and for how long in log time. */
+  /** How many request IDs of unary writes are retained, and for how long (measured by the timestamps in the log). */
   requestIdsKept: 100_000,
   requestIdKeptMs: 5 * 60_000,
   /** Maximum size of one page of children. */

@@ -50,7 +50,7 @@ export class Diagnosis implements DiagnosisApi {
         const caller = { sessionId, identities: authResult.identities };
         const principal = tree.callers.principalOf(caller);
         const isAllowed = principal.isSuperuser && logins.expiryReasonOf(principal) === null;
-        // Audit all denials, but only those permitted operations that change state.
+        // Audit every denied operation. Audit a permitted operation only if it changes state.
         if (!isAllowed || operation === 'transferLeadership' || operation === 'terminateSession')
           logins.record(operation, caller, isAllowed ? ErrorCode.OK : ErrorCode.NOAUTH);
         done(isAllowed ? null : NO_SUPERUSER);

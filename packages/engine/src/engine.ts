@@ -394,7 +394,7 @@ export class Engine implements EngineApi {
 
   // Status and administration.
 
-  /** On a leader, the bytes of writes that are waiting for a block or to be applied. */
+  /** On a leader, the total size of the writes that are waiting to be proposed or applied. */
   get waitingBytes(): number {
     return this.live?.waitingBytes ?? 0;
   }

@@ -54,8 +54,8 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
   private readonly snapshots: SnapshotSchedule;
   private stopped = false;
   /**
-   * The configuration as of the applied index. Raft's committed configuration is reported only after the commit, so a snapshot taken in
-   * between would lose the change when the log is compacted.
+   * The configuration as of the applied index. Raft reports a committed configuration only after the commit itself. If that value were
+   * used, a snapshot taken in between would omit the change, and log compaction would lose it.
    */
   private committedConfig: ClusterConfig;
   /** The latest configuration reported by Raft, committed or not. */
@@ -346,7 +346,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     writes.proposer.pump();
     clients.frames.flush(clients.nowMsOfClock);
     if (clients.frames.isWaiting) this.turn.wantFlush();
-    // Responses to local clients go first, because they are the ones waiting.
+    // Send commit notices after the responses to local clients, so that those clients do not wait.
     this.consensus.sendCommitNotices();
     writes.delivery.onFramesSent();
     clients.watchStreams.flush(nowMs);

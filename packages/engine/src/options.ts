@@ -34,7 +34,10 @@ export interface EngineOptions {
   readonly maxWatchBytes: number;
   /** Maximum bytes of local clients' unapplied writes. Further writes fail with THROTTLEDOP. */
   readonly maxPendingBytes: number;
-  /** Maximum bytes of groups waiting for a block on the leader. Further groups are rejected and resent by their origins. */
+  /**
+   * On the leader, maximum bytes of forwarded writes that wait to be proposed. Further writes are rejected and resent by the replicas that
+   * forwarded them.
+   */
   readonly maxWaitingBytes: number;
   /**
    * Free disk space below which this replica reports disk pressure, which may make the cluster reject writes with THROTTLEDOP. 0 disables
@@ -51,14 +54,14 @@ export interface EngineOptions {
   readonly superuserX509: string;
   /** A client is disconnected if its unread frames exceed this size. */
   readonly maxClientBacklogBytes: number;
-  /** Limit on the unread frames of all clients. The per-client limit shrinks as it is approached. */
+  /** Limit on the total bytes of unread frames across all clients. The per-client limit shrinks as the total approaches this limit. */
   readonly maxBacklogBytes: number;
   /** A snapshot is taken after this many entries, or after `snapshotEveryBytes` of log. */
   readonly snapshotEveryEntries: number;
   /** Threshold for reporting slow requests. 0 disables reporting. */
   readonly slowRequestMs: number;
   readonly snapshotEveryBytes: number;
-  /** Log entries retained before a snapshot, for followers that lag slightly. */
+  /** Number of log entries before a snapshot that are retained for followers that lag slightly. */
   readonly logKeepEntries: number;
   readonly snapshotsKept: number;
   readonly historyMaxBytes: number;

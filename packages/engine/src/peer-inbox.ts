@@ -88,9 +88,9 @@ export class PeerInbox {
   }
 
   /**
-   * Returns true for a vote or an acknowledgement from an incarnation that is not the member's. It must not count towards a quorum, because
-   * that incarnation lacks the member's state or was removed. Messages from leaders are not filtered, because a lagging replica may not
-   * know the current members.
+   * Returns true if the message is a vote or an acknowledgement from an incarnation other than the one registered for the member. Such a
+   * message must not count towards a quorum, because its sender lacks the member's state or was removed. Messages from leaders are not
+   * filtered, because a lagging replica may not know the current members.
    */
   private isFromWrongIncarnation(from: ReplicaId, { type }: Message, incarnation: string): boolean {
     const isOfLog = type === 'appendReply' || type === 'heartbeatReply' || type === 'snapshotChunkReply';

@@ -12,13 +12,13 @@ import { Reaper } from './state/reaper';
 import type { Recovered } from './state/startup';
 import type { WritePath } from './write-path';
 
-/** Timer rounds between session reports. */
+/** Number of timer intervals between session reports. */
 const ROUNDS_PER_REPORT = 2;
-/** This many consecutive late rounds indicate an overloaded machine instead of a single pause. */
+/** If the timer fires late this many times in a row, the cause is an overloaded machine rather than a single pause. */
 const LATE_ROUNDS_MAX = 10;
 /** Interval between leadership transfer attempts when the leader's disk is nearly full. Each attempt briefly stalls writes. */
 const HANDOVER_EVERY_MS = 10_000;
-/** Timer rounds between cleanups, such as dropping abandoned read waiters. */
+/** Number of timer intervals between cleanups, such as dropping abandoned reads. */
 const ROUNDS_PER_CLEANUP = 20;
 
 export interface PeriodicTasksDeps {
@@ -123,8 +123,8 @@ export class PeriodicTasks {
   private runLeaderTasks(nowMs: number, late: boolean): void {
     const { clients, writes } = this.deps;
     clients.freshness.touch(nowMs);
-    // Skip session expiry after the event loop was blocked, because reports may still be unread. Run it occasionally anyway if every round
-    // is late.
+    // Skip session expiry after the event loop was blocked, because session reports may still be unread. If the timer is always late, run
+    // expiry occasionally anyway.
     this.lateRounds = late ? this.lateRounds + 1 : 0;
     if (this.lateRounds % LATE_ROUNDS_MAX === 0) clients.sessions.expire();
     this.reaper.poll();

@@ -5,7 +5,7 @@ const INTERVAL_MS = 50;
 /** A timer that fires this late indicates that the event loop was blocked. */
 const LATE_TIMER_MS = 20;
 
-/** A repeating timer. If it fires late, it lets the sockets be read first and passes `late` to the callback. */
+/** A repeating timer. If it fires late, the callback runs only after pending socket input is read, and receives `late` as true. */
 export class PeriodicTimer {
   /** Null while stopped. */
   private timer: TimerHandle | null = null;

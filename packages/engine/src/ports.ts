@@ -31,7 +31,9 @@ export interface Random {
 /** Each channel has its own connection, so that bulk data never delays a vote. */
 export type PeerChannel = 'control' | 'append' | 'snapshot';
 
-/** Progress counters of a data directory. They fall below acknowledged values only if it is replaced by an older copy. */
+/**
+ * Progress counters of a data directory. They fall below the values reported to peers only if the directory is replaced by an older copy.
+ */
 export interface DataDirProgress {
   readonly starts: number;
   readonly term: number;
@@ -84,7 +86,9 @@ export interface PeerTransport {
    * responds, or if `peer` is unknown.
    */
   identify(peer: ReplicaId, done: (identity: PeerIdentity | null) => void): void;
-  /** Declares that `process` is at the peer's address. Connections to any other process are re-established. */
+  /**
+   * Declares that `process` is the process at the peer's address. Connections to any other process of that peer are closed and redialed.
+   */
   leave(peer: ReplicaId, process: string): void;
 }
 
@@ -96,7 +100,7 @@ export interface PeerEvents {
   onPeerMessage(from: ReplicaId, channel: PeerChannel, bytes: Uint8Array, incarnation?: string, process?: string): void;
   /** Called when a channel to the peer is connected. `standing` is the peer's verdict on this process, and defaults to `counts`. */
   onPeerConnected(peer: ReplicaId, channel: PeerChannel, standing?: PeerStatus): void;
-  /** Called when a connection to the peer, or from the given process of the peer, is reset or refused. */
+  /** Called when a connection to or from the peer is reset or refused. For an incoming connection, `process` identifies the sender. */
   onPeerReset(peer: ReplicaId, process?: string): void;
 }
 
@@ -122,7 +126,7 @@ export interface EngineObserver {
   reads(count: number): void;
   /** Writes received from local clients in one tick. */
   writesReceived(count: number): void;
-  /** Local clients' writes answered in one batch, and the latency of the oldest. */
+  /** Reports the number of local clients' writes that were answered in one batch, and the latency of the oldest one. */
   writesAnswered(count: number, oldestMs: number): void;
   /** A block proposed by the leader. */
   proposed(entries: number, bytes: number): void;
@@ -185,7 +189,7 @@ export interface TokenClaims {
 export interface Verifier {
   readonly takesTokens: boolean;
   token(token: Uint8Array, address: string, done: (verdict: Verdict<TokenClaims>) => void): void;
-  /** `hash` is null for an unknown user. Rejecting it must take as long as rejecting a wrong password. */
+  /** Verifies a password. `hash` is null for an unknown user; that case must take as long to reject as a wrong password. */
   password(password: Uint8Array, hash: string | null, address: string, done: (verdict: Verdict) => void): void;
 }
 

@@ -21,7 +21,7 @@ const BACKLOG_BYTES = 1024 * 1024;
 const POLL_INTERVAL_MS = 10;
 /** The stream is ended if the caller reads nothing for this long. */
 const SILENCE_MS_MAX = 60_000;
-/** After this long without a leader, callers are sent to another replica. A normal election takes less time. */
+/** After this long without a leader, callers get an error that directs them to another replica. A normal election takes less time. */
 const LEADERLESS_MS = 2_000;
 
 const SUPERUSER_REQUIRED =
@@ -167,7 +167,7 @@ class SnapshotStream {
     });
   }
 
-  /** Deletes a corrupted snapshot, which is also useless for recovery. The next call gets another one. */
+  /** Deletes a corrupted snapshot, which would be useless for recovery as well. The next call uses a different snapshot. */
   private refuseDamaged(stored: SnapshotInfo, reason: string): void {
     const { snapshots, host } = this.replica;
     const { index } = stored.meta;

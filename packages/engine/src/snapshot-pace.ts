@@ -2,7 +2,7 @@ import type { LogStore } from '@grove/storage';
 import type { DiskReserve } from './admission/disk-reserve';
 import type { EngineOptions } from './options';
 
-/** Lower bound for the size limit of the log retained before a snapshot. */
+/** The size limit for the log that is retained before a snapshot is never lower than this many bytes. */
 const KEPT_BYTES_MIN = 32 * 1024 * 1024;
 /**
  * Size limit for both the retained log and the log between snapshots, as a fraction of the disk reserve. RocksDB needs the same space again
@@ -13,7 +13,7 @@ const CLOSE_FACTOR = 2;
 const LOG_SHARE_WHEN_CLOSE = 1 / 8;
 /** A scheduled snapshot starts only if it would leave this fraction of the reserve free. */
 const LEFT_SHARE_MIN = 1 / 4;
-/** Number of polls after a snapshot in which disk space is reclaimed, because obsolete data is deleted incrementally. */
+/** After a snapshot, disk space is reclaimed on this many consecutive polls, because obsolete data is deleted incrementally. */
 const RECLAIM_POLLS = 10;
 
 export interface SnapshotPaceDeps {
@@ -31,7 +31,7 @@ export interface SnapshotPaceDeps {
  * Adapts the snapshot and log retention settings to the free disk space, and reclaims space after a snapshot if the disk is nearly full.
  */
 export class SnapshotPace {
-  /** The snapshot settings are getters, so they must not be cached. */
+  /** The adapted options. The snapshot settings are getters whose values change, so callers must not cache them. */
   readonly options: EngineOptions;
   private wasTaking = false;
   private reclaimsLeft = 0;

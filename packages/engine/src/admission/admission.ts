@@ -10,7 +10,7 @@ export type AdmissionLimits = Pick<
   'maxDataBytes' | 'maxFrameBytes' | 'maxPathBytes' | 'maxMultiParts' | 'maxOutstandingRequests' | 'maxPendingBytes' | 'maxSessions'
 >;
 
-/** Operation fields below this number are writes; the rest are reads. */
+/** Operations with a field number below this value are writes; the rest are reads. */
 const FIRST_READ_FIELD = OperationField.exists;
 
 /** Range of the retry delay returned with THROTTLEDOP. The maximum applies when the pending queue is full. */
@@ -18,7 +18,7 @@ const RETRY_AFTER_MS_MIN = 100;
 const RETRY_AFTER_MS_MAX = 1000;
 /** Lower bound for the limit on pending session starts, in case `maxSessions` is small. */
 const STARTS_PENDING_MIN = 1_000;
-/** Retry delay under memory or disk pressure, which takes longer to clear than a full queue. */
+/** Retry delay under memory or disk pressure. It is longer because such pressure clears more slowly than a full queue. */
 const RETRY_AFTER_PRESSURE_MS = 5000;
 const TOO_MANY_OUTSTANDING = 'too many outstanding requests';
 
@@ -175,7 +175,7 @@ export class Admission {
       reader.skip();
     }
     if (pathEnd - pathStart + (sequential ? SEQUENCE_BYTES : 0) <= this.limits.maxPathBytes) return 0;
-    // A create of an existing path must still return NODEEXISTS. Created parents are shorter than the path itself.
+    // A create of an existing path must still return NODEEXISTS. Parents that it creates have shorter paths, so they need no check.
     return !sequential && this.exists(decodeUtf8(reader.buffer, pathStart, pathEnd) ?? '') ? 0 : ErrorCode.BADARGUMENTS;
   }
 

@@ -31,7 +31,7 @@ interface Report {
 
 const NONE: PressureDecision = { shortage: 0, shortReplicas: [] };
 
-/** Members report ten times per second. A member that is silent for this long counts as down, whatever its disk space. */
+/** Members report ten times per second. A member that has not reported for this long counts as down, regardless of its free space. */
 const SILENT_MS = 5_000;
 
 /**
@@ -47,7 +47,7 @@ const SILENT_MS = 5_000;
 export class ClusterPressure {
   /** Bit set of exhausted resources for which this replica rejects writes that grow the tree. */
   refused = 0;
-  /** Decides whether this replica has disk space for the leader's appends. */
+  /** Decides whether this replica has enough disk space to store log entries from the leader. */
   readonly intake: LogIntake;
   private decision = NONE;
   private readonly reports = new Map<ReplicaId, Report>();
@@ -75,7 +75,7 @@ export class ClusterPressure {
     this.reports.set(from, { shortage, atMs: this.parts.nowMs() });
   }
 
-  /** Computes the decision that the leader returns for each report. */
+  /** Computes the cluster-wide resource pressure, which the leader sends in reply to each member's report. */
   decide(): PressureDecision {
     const { nowMs, replica } = this.parts;
     const config = this.parts.config();
@@ -107,7 +107,7 @@ export class ClusterPressure {
     return report === undefined || nowMs - report.atMs >= SILENT_MS ? null : report.shortage;
   }
 
-  /** Applies the leader's decision. */
+  /** Applies the cluster-wide resource pressure that the leader announced. */
   onDecision(decision: PressureDecision): void {
     this.decision = decision;
     this.updateRefused();
@@ -141,7 +141,9 @@ export class ClusterPressure {
     return able.sort((a, b) => progressOf(b.id) - progressOf(a.id))[0]?.id ?? null;
   }
 
-  /** Updates `refused`. Local memory pressure applies immediately, even if the leader runs a version that announces no decision. */
+  /**
+   * Updates `refused`. Local memory pressure takes effect immediately, even if the leader's version does not announce resource pressure.
+   */
   private updateRefused(): void {
     const { config, log, memory, replica } = this.parts;
     const isVoter = memory.isReached && votersOf(config()).includes(replica);

@@ -1,6 +1,6 @@
 import type { DiskSpace, Host } from '../ports';
 
-/** Polling intervals for free disk space: normal, and when space is low. */
+/** Polling intervals for free disk space: the normal interval, and a shorter one for when space is low. */
 const POLL_INTERVAL_MS = 2_000;
 const FAST_POLL_INTERVAL_MS = 250;
 /** Poll faster when free space is below this multiple of the reserve. */

@@ -2,16 +2,16 @@ import type { Host } from '../ports';
 import type { DiskReserve } from './disk-reserve';
 
 /**
- * Fractions of the disk reserve below which appends are rejected. The rest is kept for compaction and a snapshot. The lower threshold
- * applies if the quorum needs this replica; the cluster then accepts only deletions.
+ * Appends are rejected if free space falls below these fractions of the disk reserve. The remaining space is kept for compaction and a
+ * snapshot. The lower threshold applies if the quorum needs this replica; the cluster then accepts only deletions.
  */
 const LEFT_SHARE_MIN = 1 / 2;
 const LEFT_SHARE_MIN_IN_NEED = 1 / 8;
 /** If the commit index stalls this long while entries are pending, the quorum is assumed to need this replica. */
 const STALL_MS = 1_000;
-/** How long that assumption holds. By then the leader has announced the disk pressure. */
+/** After a stall, the quorum is assumed to need this replica for this long. By then the leader has announced the disk pressure. */
 const NEED_MS = 10_000;
-/** Hysteresis: appends resume at this multiple of the threshold. */
+/** Hysteresis: appends resume once free space reaches this multiple of the threshold. */
 const RECOVERY_FACTOR = 1.25;
 
 export interface IntakeEvents {
@@ -35,12 +35,12 @@ export interface IntakeDeps extends IntakeEvents {
  */
 export class LogIntake {
   private stopped = false;
-  /** Stall detection: the last rejected index, the leader's commit index, and when that last advanced. */
+  /** For stall detection: the last rejected index, the leader's commit index, and the time when the commit index last advanced. */
   private refusedIndex = 0;
   private commitIndex = 0;
   private commitAtMs = 0;
   private neededUntilMs = 0;
-  /** True until the replica has caught up after a stop. It must not serve clients meanwhile. */
+  /** True from when the replica stops accepting appends until it has caught up again. It must not serve clients during that time. */
   isBehind = false;
 
   constructor(private readonly parts: IntakeDeps) {}
@@ -86,7 +86,7 @@ export class LogIntake {
     return disk.reserveBytes * (isNeeded ? LEFT_SHARE_MIN_IN_NEED : LEFT_SHARE_MIN * (this.stopped ? RECOVERY_FACTOR : 1));
   }
 
-  /** A leader cannot be behind, so it resumes appending. */
+  /** Called when this replica becomes leader. A leader must append to its log, so appends resume if they were stopped. */
   beginLeading(): void {
     if (this.stopped) this.resume();
   }

@@ -5,13 +5,13 @@ import { cacheLimits } from './cache-budget';
 /** Hysteresis: writes are accepted again below this fraction of the limit. */
 const RECOVERY_SHARE = 0.95;
 /**
- * Limit for held memory, as a multiple of the memory limit. Held memory includes fragmentation: space freed by deletions can be reused only
- * by values of similar size. services/replica leaves headroom for it.
+ * Limit on allocated memory, as a multiple of the memory limit. Allocated memory includes fragmentation: space freed by deletions can be
+ * reused only by values of similar size. services/replica leaves headroom for fragmentation.
  */
 const HELD_SHARE_MAX = 1.15;
-/** Fixed allowance on top of that limit, because each size class has a partly filled 1 MiB slab. */
+/** Fixed allowance on top of the limit on allocated memory, because each size class has a partly filled 1 MiB slab. */
 const HELD_EXTRA_BYTES = 64 * 1024 * 1024;
-/** Values above 128 KiB need one of a fixed number of handles. This many are reserved for in-flight writes. */
+/** Each value above 128 KiB needs a handle from a fixed-size pool. This many handles are reserved for in-flight writes. */
 const LARGE_VALUES_LEFT_MIN = 2_000;
 
 export interface MemoryLimitOptions {
@@ -42,7 +42,7 @@ export class MemoryLimit {
     const { maxBytes, log } = this.host;
     const memory = this.memoryAfterShrinking();
     this.liveBytes = memory.liveBytes;
-    // Caches never cause a refusal: they shrink instead.
+    // Caches do not count towards the limit: they shrink instead of causing writes to be rejected.
     const cacheBytes = memory.historyBytes + memory.valueBytes;
     const liveBytes = memory.liveBytes - cacheBytes;
     const heldBytes = memory.heldBytes - cacheBytes;

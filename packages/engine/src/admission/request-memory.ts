@@ -1,4 +1,4 @@
-/** Each session may always buffer this much, so that one client cannot starve the others. */
+/** Each session may always buffer this many bytes, so that one client cannot starve the others. */
 const GUARANTEED_BYTES = 64 * 1024;
 
 /** Counts the bytes of requests that wait at this replica before they are executed or forwarded, across all clients. */

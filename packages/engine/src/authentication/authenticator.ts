@@ -9,7 +9,7 @@ import { authFailure, type CallerIdentities, type CallerResult } from './caller'
 export const ANONYMOUS = 'anonymous access is disabled; provide a password, a token or a client certificate';
 const EXPIRED = 'the token has expired; authenticate with a new token';
 const WRONG_PASSWORD = 'invalid user name or password';
-/** Clients do not retry AUTHFAILED, so a replica with possibly stale state returns this instead. */
+/** Returned instead of AUTHFAILED if this replica's state may be stale, because clients do not retry after AUTHFAILED. */
 const BEHIND: CallerResult = {
   ok: false,
   code: ErrorCode.CONNECTIONLOSS,
@@ -106,7 +106,7 @@ export class Authenticator {
     return this.expiryReasonOf(this.state.tree().callers.principalOf({ sessionId, identities }));
   }
 
-  /** Returns and audits the reason why the caller must be rejected with AUTHFAILED, or returns null if it is allowed. */
+  /** If the caller must be rejected with AUTHFAILED, writes an audit record and returns the reason. Otherwise returns null. */
   refusalOf(caller: ReadCaller): string | null {
     const { callers } = this.state.tree();
     if (callers.policy === null && caller.sessionId === 0 && !caller.identities.some(isLogin)) return null;
@@ -192,7 +192,7 @@ export class Authenticator {
       else if (verdict.type === 'unavailable') done(failureOf(verdict), name);
       else if (!mayBeBehind) done(authFailure(WRONG_PASSWORD), name);
       else {
-        // The user or the password may be newer than this replica's state.
+        // Catch up with the leader first: the user may have been created, or the password changed, after this replica's current state.
         this.state.catchUp(() => {
           if (this.users?.get(name)?.password === user?.password) done(this.refusedByState(WRONG_PASSWORD), name);
           else this.ofPassword(secret, address, false, done);

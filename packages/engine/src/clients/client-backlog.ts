@@ -2,8 +2,8 @@ import { clientDrainedBytes } from '../api';
 import type { ClientSink } from '../api';
 
 /**
- * Reads pause while this many bytes are unread by the client. This lets a client pipeline reads whose responses exceed the backlog limit,
- * and bounds the memory used by a client that never reads.
+ * Reads pause while the client has at least this many unread response bytes. This lets a client pipeline reads whose responses exceed the
+ * backlog limit, and bounds the memory used by a client that never reads.
  */
 const READ_AHEAD_BYTES = 2 * clientDrainedBytes;
 /** Each client may always have this many unread bytes, even if the shared backlog limit is reached. */

@@ -2,7 +2,7 @@ import type { ReadCaller } from '@grove/tree';
 import type { EncodedEventDetails, RequestView } from '@grove/wire';
 import type { Caller } from '../api';
 
-// The views of a `SessionConnection` that its components and the replica's services depend on.
+// Narrow interfaces to `SessionConnection`, used by its components and by the replica's services.
 
 /** A connection's identity and lifecycle. */
 export interface ClientConnection {

@@ -6,7 +6,7 @@ export class HeldFrames {
   private frames = NONE;
   bytes = 0;
 
-  /** `total` counts the same bytes across all clients. */
+  /** `total` is a counter of queued bytes that all clients share. */
   constructor(private readonly total: { bytes: number }) {}
 
   get length(): number {

@@ -30,7 +30,7 @@ export class KnownLeader {
     this.leaderlessSinceMs = nowMs;
   }
 
-  /** True if clients have a leader, as of the last `evaluate` call. */
+  /** True if a leader is available to clients, as of the last `evaluate` call. */
   get isServing(): boolean {
     return this.id !== null && this.leaderlessSinceMs === null && (this.id !== this.replica || this.isReadyLeader);
   }

@@ -61,8 +61,8 @@ export class ReadExecutor {
   }
 
   /**
-   * Restores watches and replays missed events within this tick's budget. Returns false if it must continue in a later tick. Applying is
-   * paused until it finishes, so it sees a single state and live events follow the replayed ones.
+   * Restores watches and replays missed events within this tick's budget. Returns false if the request must continue in a later tick. The
+   * apply loop is paused until the request finishes, so the request sees a single state and live events follow the replayed ones.
    */
   setWatches(id: number, operation: Uint8Array): boolean {
     const { host, watcher } = this;
@@ -89,12 +89,12 @@ export class ReadExecutor {
     return true;
   }
 
-  /** Defers a setWatches request to a later tick and pauses applying, so that it sees the current state. */
+  /** Defers a setWatches request to a later tick, and pauses the apply loop so that the request still sees the current state. */
   setWatchesLater(operation: Uint8Array): void {
     this.hold(this.begin(operation));
   }
 
-  /** Releases the watch reservation and the apply hold when the connection ends. */
+  /** Called when the connection ends. Releases the reserved watch memory and lets the apply loop resume. */
   abort(): void {
     this.host.watchBudget.release(this.watcher);
     if (this.pendingSetWatches !== null) this.release(this.pendingSetWatches);

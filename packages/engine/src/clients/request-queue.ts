@@ -14,9 +14,9 @@ const KIND_MASK = 0xff;
 const FIELD_SHIFT = 8;
 const FIELD_MASK = 0xff;
 const READY = 1 << 16;
-/** Set on the last of consecutive requests that share a frame: the frame is counted until that request is popped. */
+/** Flag on the last of several consecutive requests that share a frame. The frame's bytes are counted until that request is removed. */
 const OWNS_FRAME = 1 << 17;
-/** 64-bit numbers per slot: the request ID and the detail. */
+/** Number of 64-bit values per slot: the request ID and `detail` (see `RequestQueue`). */
 const NUMBERS = 2;
 
 const NO_WORDS = new Uint32Array(0);
@@ -40,7 +40,7 @@ export class RequestQueue {
   /** Ticket of the newest request that has a frame. */
   private lastOwner = -1;
 
-  /** `total` counts the same bytes across all sessions. */
+  /** `total` is a counter of retained frame bytes that all sessions share. */
   constructor(private readonly total: { bytes: number }) {}
 
   /** Returns whether the newest queued read already keeps this frame alive. */

@@ -34,7 +34,7 @@ const CLIENT_NOT_READING = 'the client is not reading its responses';
 const NO_IDENTITIES: readonly string[] = [];
 const DEFAULT_OPTIONS: StreamOptions = {};
 
-/** Adds connection tracking to the services that a connection shares with its components. */
+/** The shared session services, plus methods for registering and unregistering connections. */
 export interface ConnectionHost extends SessionServices {
   /** Registers a starting connection that allows read-only service if there is no leader. */
   startsOrReadsOnly(connection: SessionConnection): void;
@@ -89,9 +89,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   private requestsInTurn = 0;
   private requestsInLastTurn = 0;
 
-  /**
-   * The caller that reads are authorized as. A session's identities are replicated; a read-only connection has only its local identities.
-   */
+  /** The identity used to authorize reads. A session's identities are replicated; a read-only connection has only local identities. */
   reader: ReadCaller;
 
   constructor(
@@ -119,7 +117,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     return this.phase === 'starting';
   }
 
-  /** When the entry that starts the session was forwarded. */
+  /** The time when the log entry that starts the session was forwarded to the leader. */
   get requestedAtMs(): number {
     return this.start.requestedAtMs;
   }
@@ -163,7 +161,8 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
       this.host.markDirty(this);
     } else if (this.held.length > 0 || this.writes.isWindowFull) {
       this.held.push(frame);
-      // If too much is held, process the oldest frames anyway. Admission control then rejects excess requests individually.
+      // If the queued frames use too much memory, process the oldest ones anyway. Admission control then rejects excess requests
+      // individually.
       this.takeHeld(() => this.held.bytes > this.host.limits.maxClientBacklogBytes || !this.host.requestMemory.admits(this.held.bytes, 0));
     } else this.take(frame);
   }
@@ -418,7 +417,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
       throw new Error(`session ${this.sessionId}: no write at the head of the queue for the response to request ${requestId}`);
     }
     if (this.queue.headField() === OperationField.addAuth) this.login.onIdentities();
-    // A write that admission refused carries no bytes.
+    // A write that was rejected at admission has no payload.
     const wasRefused = this.queue.headEnd() === 0;
     this.writes.popApplied();
     this.host.countAnswer();
@@ -452,7 +451,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   }
 
   onOutcomeUnknown(): void {
-    // The client reattaches and retries; the stored responses give it the outcomes.
+    // The client reattaches and retries its writes. The session's stored responses then provide their outcomes.
     this.end(ErrorCode.CONNECTIONLOSS, 'the replica installed a snapshot: reattach the session');
   }
 

@@ -62,7 +62,7 @@ export class SessionExpiry {
     return true;
   }
 
-  /** Records a report from a replica, for `credit`. */
+  /** Records the time of a replica's report, which `credit` uses to detect replicas that have stopped reporting. */
   onReport(host: ReplicaId, nowMs: number): void {
     this.lastReportMs.set(host, nowMs);
   }

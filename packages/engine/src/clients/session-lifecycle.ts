@@ -6,7 +6,10 @@ import type { SessionConnection } from './session-connection';
 import { SessionExpiry } from './session-expiry';
 import { SessionReports } from './session-reports';
 
-/** Limits for one expiry entry, which is applied without yielding. No session is added after the ephemeral limit is reached. */
+/**
+ * Maximum sessions and ephemeral znodes per session-expiry log entry, which is applied without yielding. The last session added may exceed
+ * the ephemeral limit.
+ */
 const EXPIRED_PER_ENTRY = 100;
 const EPHEMERALS_PER_ENTRY = 2_000;
 
@@ -78,8 +81,8 @@ export class SessionManager {
     const older = this.hosted.get(connection.sessionId);
     this.hosted.set(connection.sessionId, connection);
     if (older !== undefined && older !== connection) endAsMoved(older);
-    // The leader accepted the entry after it was requested. Using the request time never understates the confirmation's age, however late
-    // this replica applies the entry.
+    // Date the confirmation to when the entry was forwarded. The leader accepted it later, so the confirmation's age is never understated,
+    // however late this replica applies the entry.
     this.reports.confirm(connection.sessionId, connection.requestedAtMs);
   }
 
@@ -126,7 +129,8 @@ export class SessionManager {
   }
 
   /**
-   * An expiry entry may already be in the log. It names the previous generation, so it has no effect and the session must be tracked again.
+   * Tracks a session again after an attach. An expiry entry that is already in the log has no effect, because it names the session's
+   * previous generation.
    */
   private attached(sessionId: number, origin: ReplicaId): void {
     const nowMs = this.host.nowMs();

@@ -2,7 +2,7 @@ import type { SessionView, TreeApi } from '@grove/tree';
 import type { SessionDetails, SessionsPage, SessionsQuery } from '@grove/wire';
 import type { SessionConnection } from './session-connection';
 
-/** Maximum sessions per page, which takes a few milliseconds. */
+/** Maximum sessions per page. Building a page of this size takes a few milliseconds. */
 const LISTED_MAX = 250;
 const PATHS_MAX = 100;
 /** Scan limits per page, because a page is built in one tick. The last session may exceed the ephemeral limit. */

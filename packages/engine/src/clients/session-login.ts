@@ -14,7 +14,7 @@ export class SessionLogin {
   isChecking = false;
   private waiting: { readonly frame: Uint8Array; readonly request: RequestView }[] = [];
   private waitingBytes = 0;
-  /** The policy that admitted the caller with no expiry time, or undefined if the caller must be re-evaluated. */
+  /** The access policy under which the caller was last accepted without an expiry time, or undefined if the caller must be re-evaluated. */
   private admittedBy: PolicyView | null | undefined = undefined;
   private anonymousSinceMs: number | null = null;
 
@@ -44,7 +44,7 @@ export class SessionLogin {
       this.waitingBytes = 0;
       if (!result.ok && result.code === ErrorCode.CONNECTIONLOSS) connection.end(result.code, result.message);
       if (!connection.isServed) return;
-      // Restart the grace period, because the login's entry is not applied yet.
+      // Restart the grace period for anonymous sessions, because the log entry for this login has not been applied yet.
       if (result.ok && credential.scheme !== 'digest') this.anonymousSinceMs = null;
       then(result);
       for (const { frame, request } of waiting) connection.onRequest(frame, request);

@@ -11,7 +11,7 @@ import type { QueuedKindNumber, RequestQueue } from './request-queue';
 import type { SessionServices } from './session-services';
 
 const TOO_MANY_BLOCKING_READS = 'too many reads are queued before a write in this session: wait for their responses before writing';
-/** Beyond this many bytes of frames, a queued read copies its operation instead of keeping its whole frame alive. */
+/** If queued reads already retain this many bytes of frames, a new read copies its operation instead of retaining its whole frame. */
 const SHARED_FRAME_BYTES_MAX = 1024 * 1024;
 const EMPTY = new Uint8Array(0);
 
@@ -112,9 +112,9 @@ export class SessionReads implements WaitingReader {
   }
 
   /**
-   * Runs the reads queued before a write of this session that is about to be applied; later they would see that write (P2). The state is
-   * fresh enough for all of them: the write was proposed after they arrived, so every write acknowledged before them has a lower zxid and
-   * is applied. Returns false if they need another tick.
+   * Runs the reads that are queued before a write of this session that is about to be applied. If they ran later, they would see that write
+   * (P2). The state is fresh enough for all of them: the write was proposed after they arrived, so every write acknowledged before them has
+   * a lower zxid and is applied. Returns false if the reads need another tick.
    */
   finishBeforeWrite(): boolean {
     this.blocksApply = !this.drain(true);
@@ -126,7 +126,7 @@ export class SessionReads implements WaitingReader {
    * if some must wait for the next tick.
    */
   drain(all = false): boolean {
-    // An entry's events must be sent before any response that shows it. The replica drains all sessions afterwards.
+    // An entry's watch events must be sent before any response that reflects the entry. All sessions are resumed after the events are sent.
     if (this.host.events.isPending) return true;
     const { readTurn } = this.host;
     const tree = this.host.tree();
@@ -231,7 +231,7 @@ export class SessionReads implements WaitingReader {
     return work;
   }
 
-  /** Responds with only a code, in queue order. OK is used for addAuth. */
+  /** Sends a response that has a status code but no result, in queue order. addAuth also uses this, with the code OK. */
   fail(id: number, code: number, message: string): void {
     if (this.queue.length === 0 && !this.host.events.isPending) this.answerFailure(id, code, message);
     // A queued failure keeps only its code, not its message.

@@ -68,7 +68,10 @@ export class SessionReports {
     return { round, sessionIds };
   }
 
-  /** Handles the leader's reply to a report. `refusedIds` are sessions that are ending, although this replica has not applied that yet. */
+  /**
+   * Handles the leader's reply to a report. `refusedIds` are sessions that the leader has ended or is expiring; this replica may not have
+   * applied that yet.
+   */
   onConfirmed(round: number, refusedIds: readonly number[]): void {
     const refused = new Set(refusedIds);
     while (this.unanswered.length > 0) {

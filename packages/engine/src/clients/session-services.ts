@@ -50,6 +50,6 @@ export interface SessionServices {
   readonly shares: TrafficSampler;
   countReads(count: number): void;
   countWrite(): void;
-  /** Counts the response to a write that `countWrite` counted. */
+  /** Counts one response to a write. Each call corresponds to an earlier `countWrite` call. */
   countAnswer(): void;
 }

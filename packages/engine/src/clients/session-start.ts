@@ -32,7 +32,7 @@ export class SessionStart {
   private attachedId = 0;
   private wantedTimeoutMs = 0;
   private lastZxidSeen = 0;
-  /** The entry's forwarding number while it can be withdrawn, otherwise 0. */
+  /** The forwarder's number for the open or attach entry while that entry can be withdrawn, otherwise 0. */
   private number = 0;
   private isOpening = false;
 
@@ -95,8 +95,8 @@ export class SessionStart {
   }
 
   /**
-   * Forwards the entry as withdrawable. If the client has moved to another replica, a late attach would otherwise move its session back to
-   * a closed connection.
+   * Forwards the open or attach entry so that it can be withdrawn later. Otherwise, if the client has moved to another replica, a late
+   * attach would move its session back to a closed connection.
    */
   private forward(kind: number, requestId: number, payload: Uint8Array): void {
     this.requestedAtMs = this.host.nowMs();
@@ -148,7 +148,7 @@ export class SessionStart {
     if (!this.connection.isStarting) return null;
     const opened = requestId === OPEN_REQUEST;
     if (outcome.code === ErrorCode.SESSIONMOVED) {
-      // If the client is still connected, it retries and its attach becomes the newest.
+      // If the client is still connected, it retries, and the retried attach supersedes the concurrent one.
       this.connection.end(ErrorCode.CONNECTIONLOSS, 'a concurrent attach of this session took precedence: attach again');
       return null;
     }

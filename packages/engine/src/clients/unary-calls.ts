@@ -44,7 +44,7 @@ const CALL_TIMEOUT_MS = 15_000;
 const SESSION_NOT_FOUND = 'session not found, or wrong session secret';
 
 const REQUEST_ID_BYTES = 16;
-/** Smaller reads are not charged to request memory; the limit on concurrent calls bounds them. */
+/** Reads smaller than this do not count towards the request memory limit; the limit on concurrent calls already bounds their memory. */
 const COUNTED_READ_BYTES_MIN = 4 * 1024;
 
 /** Reads that are available as unary calls. `sync` is handled separately. */
@@ -90,9 +90,9 @@ interface Pending {
 /** A local read that waits for the replica to catch up. */
 interface LocalRead {
   readonly deadlineMs: number;
-  /** The read runs even if the replica does not catch up. */
+  /** If true, the read runs even if the replica fails to catch up. */
   readonly allowReadOnly: boolean;
-  /** A stale state is acceptable because the call has no session or specifies a minimum zxid. */
+  /** True if a stale state is acceptable, because the call has no session or specifies a minimum zxid. */
   readonly mayBeBehind: boolean;
   readonly failed: Fail;
   readonly then: () => void;
@@ -113,7 +113,7 @@ export class UnaryCalls implements EntryOwner {
     const { requestMemory, admission } = this.host;
     const field = fieldOf(call.operation);
     const bytes = call.operation.length;
-    // The forwarder counts writes.
+    // Writes are not counted here, because the forwarder accounts for their memory.
     if (bytes < COUNTED_READ_BYTES_MIN || isWrite(field)) this.start(call, field, done);
     else if (requestMemory.admits(Infinity, bytes)) {
       requestMemory.bytes += bytes;
@@ -363,8 +363,8 @@ export class UnaryCalls implements EntryOwner {
   }
 
   /**
-   * The session stores only the connection's identities. Passwords and tokens authorize this call alone, so later calls must send their
-   * own.
+   * Opens a session. The session stores only the connection's identities. Passwords and tokens authorize only this call, so later calls
+   * must send their own credentials.
    */
   openSession(
     wantedTimeoutMs: number,
@@ -438,7 +438,8 @@ export class UnaryCalls implements EntryOwner {
         answer();
         return;
       }
-      // The session was never confirmed through this replica, so its age is unknown. Wait for the leader.
+      // The session was never confirmed through this replica, so the time since its last confirmation is unknown. Wait for the leader to
+      // confirm it.
       const id = this.add(
         () => undefined,
         () => {

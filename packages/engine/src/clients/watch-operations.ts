@@ -30,7 +30,7 @@ export interface WatchContext<W> {
   readonly budget: WatchBudget;
 }
 
-/** Returns whether one more watch fits the session's limit and the replica's budget. A watch that is already set always fits. */
+/** Returns true if one more watch fits within the session's limit and the replica's budget, or if the watch is already set. */
 export function hasRoomFor<W>(
   kind: WatchKind,
   path: string,

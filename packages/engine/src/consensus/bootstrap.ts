@@ -10,11 +10,11 @@ type ProbeReply = Extract<ControlMessage, { type: 'probeReply' }>;
 
 /** Interval at which a replica without a cluster probes its peers. */
 const PROBE_INTERVAL_MS = 50;
-/** Interval at which it logs the peers it is waiting for. */
+/** Interval at which a replica without a cluster logs the peers that it is waiting for. */
 const LOG_INTERVAL_MS = 5_000;
 /**
- * How long a sole initial member listens before it bootstraps. It may belong to a cluster that has since grown, and it has no peer to
- * probe. That cluster's leader connects within a second and then sends the membership every 500 ms.
+ * How long the only initial member waits before it bootstraps. The replica may belong to a cluster that has since grown, but it knows no
+ * peer to probe. The leader of such a cluster connects within a second and then sends the membership every 500 ms.
  */
 const SOLE_MEMBER_WAIT_MS = 3_000;
 

@@ -3,12 +3,12 @@ import type { Message, ReplicaId } from '@grove/raft';
 type Heartbeat = Extract<Message, { type: 'heartbeat' }>;
 type Append = Extract<Message, { type: 'append' }>;
 
-/** Maximum delay of a commit notice that no client is waiting for. An append within this time replaces the notice. */
+/** Maximum delay of a commit notice that no client is waiting for. An append sent within this time makes the notice unnecessary. */
 export const NOTICE_DELAY_MS_MAX = 5;
 /** For this long after a follower forwards a write, its clients are assumed to be waiting for commits. */
 const FORWARDED_MS = 1_000;
 
-/** A commit notice is a heartbeat with round 0, which needs no reply. */
+/** Returns true for a commit notice: a heartbeat with round 0 that announces the commit index and needs no reply. */
 export function isCommitNotice(message: Message): message is Heartbeat {
   return message.type === 'heartbeat' && message.round === 0;
 }

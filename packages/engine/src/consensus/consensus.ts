@@ -61,7 +61,7 @@ export class Consensus {
   private newestAppend: { readonly message: Append; readonly bytes: Uint8Array } | null = null;
   readonly notices = new CommitNotices();
   private readonly spares: SpareFollowers;
-  /** Runs while a delayed commit notice is pending. */
+  /** Timer for the next delayed commit notice, or null if none is pending. */
   private noticeTimer: TimerHandle | null = null;
   private timer: TimerHandle | null = null;
   private timerDueMs = Infinity;
@@ -118,8 +118,8 @@ export class Consensus {
   }
 
   /**
-   * Executes effects in order, except that sends directly after a persist go first, because replication takes longer than the local write.
-   * Messages that depend on the write still wait in `held`.
+   * Executes effects in order, with one exception: `send` effects that directly follow a `persist` effect run before it, because
+   * replication takes longer than the local write. Messages that depend on the write still wait in `held`.
    */
   private performAll(effects: readonly Effect[]): void {
     if (effects[0]?.type === 'commit' && effects.length > 1 && this.blocks.hasOnlyRemoteWaiters() && this.noticesFirst(effects)) return;
@@ -136,8 +136,8 @@ export class Consensus {
   }
 
   /**
-   * Sends commit notices before the leader applies the commit, so that followers' clients do not wait for that. Returns false and does
-   * nothing if there are other effects.
+   * Sends commit notices before the leader applies the committed entries, so that the followers' clients do not wait for the leader to
+   * apply them. Returns false and does nothing if there are other effects.
    */
   private noticesFirst([commit, ...rest]: readonly Effect[]): boolean {
     if (commit === undefined || !rest.every((effect) => effect.type === 'send' && isCommitNotice(effect.message))) return false;

@@ -9,7 +9,9 @@ export interface PeerAddress {
 /** How long a removed member stays connected after its removal is committed, so that it learns of the removal. */
 export const REMOVED_GRACE_MS = 1_000;
 
-/** A new address is used after this long even if it is uncommitted, because committing it may require that member. */
+/**
+ * A member's new address is used after this long even if the change is uncommitted, because committing the change may require that member.
+ */
 const UNCOMMITTED_MS = 5_000;
 
 /**
@@ -21,7 +23,7 @@ export class PeerAddresses {
   private members: ReadonlySet<ReplicaId> = new Set();
   /** Removed members, and when to disconnect from each. */
   private readonly left = new Map<ReplicaId, number>();
-  /** Members with a new address: the old address, and until when it is used. */
+  /** For each member whose address has changed: the old address, and the time until which it is still used. */
   private readonly moved = new Map<ReplicaId, { readonly address: string; untilMs: number; isCommitted: boolean }>();
   /** The address in use for each member. */
   private readonly used = new Map<ReplicaId, string>();

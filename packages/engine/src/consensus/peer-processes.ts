@@ -23,8 +23,8 @@ export class PeerProcesses {
   constructor(private readonly host: PeerLookup) {}
 
   /**
-   * Returns true if `process` is the accepted process for the peer. Older versions send no process ID and are accepted until a process with
-   * an ID is.
+   * Returns true if `process` is the accepted process for the peer. Older versions send no process ID; they are accepted until a process
+   * that has an ID is accepted.
    */
   isAccepted(peer: ReplicaId, process: string): boolean {
     return (this.accepted.get(peer) ?? '') === process;

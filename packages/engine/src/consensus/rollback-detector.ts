@@ -13,8 +13,8 @@ interface PeerRecord {
 }
 
 /**
- * Number of samples kept. Only the oldest is enforced, because a write-ahead log can silently lose its newest records, which the leader
- * then resends.
+ * Number of acknowledged indexes kept per peer. Only the oldest is checked, because a write-ahead log can silently lose its newest records,
+ * which the leader then resends.
  */
 const SAMPLES_KEPT = 3;
 
@@ -24,7 +24,9 @@ const SAMPLES_KEPT = 3;
  */
 export class RollbackDetector {
   private readonly known = new Map<ReplicaId, PeerRecord>();
-  /** Incarnations found to be rolled back. They are remembered because each restart makes them look newer. */
+  /**
+   * Incarnations found to be rolled back. They are remembered because each restart increases the start count and could hide the rollback.
+   */
   private readonly old = new Set<string>();
 
   onLed(leader: ReplicaId, term: number): void {

@@ -11,10 +11,11 @@ const READ_INDEX_WINDOW_MS = 1_000;
 const SINGLE_WRITE_BYTES_MAX = 4_096;
 
 /**
- * Sends back-to-back single writes immediately only to a quorum: the followers with waiting clients, then the fastest. The other followers
- * receive these blocks in one delayed message and sync once. To Raft this looks like a slow network.
+ * Reduces the cost of back-to-back single writes. Each block is sent immediately only to a quorum: first the followers with waiting
+ * clients, then the fastest followers. The other followers receive several blocks in one delayed message and sync once. To Raft this looks
+ * like a slow network.
  *
- * If a member of that quorum fails, one write waits for the delay. The next write is then no longer back-to-back and goes to all followers.
+ * If a member of that quorum fails, one write is delayed. The next write is then no longer back-to-back and goes to all followers.
  */
 export class SpareFollowers {
   private readonly held = new Map<ReplicaId, Append>();

@@ -1,6 +1,7 @@
 /**
- * Tracks whether this replica's clients need prompt commit notices, for the session report to the leader. They do if a watch exists or was
- * set since the last report. The first watch after a negative report triggers a new report immediately.
+ * Tracks whether this replica's clients need commit notices without delay, which is the case if a watch exists or was set since the last
+ * session report. Each session report passes this to the leader. If the last report allowed delays, the next new watch triggers a report
+ * immediately.
  */
 export class CommitInterest {
   private reportedIdle = false;

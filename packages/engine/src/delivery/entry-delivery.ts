@@ -21,7 +21,7 @@ export interface EntryDeliveryDeps {
  * while the events span several ticks or too many clients wait for frames. This bounds the buffered output.
  */
 export class EntryDelivery {
-  /** The last applied entry, while its events span several ticks. */
+  /** The last applied entry, kept while its events are being delivered over several ticks. */
   private held: { readonly zxid: number; readonly origin: Origin; readonly outcome: Outcome } | null = null;
   private isDelivering = false;
 
@@ -57,7 +57,7 @@ export class EntryDelivery {
     this.continueNextTick();
   }
 
-  /** Called after frames are sent. Resumes applying if enough clients have been served. */
+  /** Called after frames are sent. Resumes the apply loop once few enough clients are still waiting for output. */
   onFramesSent(): void {
     const { frames } = this.host;
     if (!frames.isBehind) this.host.apply().release(frames);

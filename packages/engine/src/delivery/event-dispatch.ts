@@ -25,7 +25,7 @@ const BYTES_PER_TURN = 4 * 1024 * 1024;
 /** Per-tick time limit, and how often the clock is read. */
 const DISPATCH_MS_PER_TURN = 8;
 const EVENTS_PER_CLOCK_CHECK = 64;
-/** An entry with several changes but at most this many possible events is delivered in one tick, without cursors. */
+/** An entry with several changes is delivered in one tick, without cursors, if it can produce at most this many events. */
 const UNSPLIT_EVENTS_MAX = 100;
 
 /**
@@ -51,7 +51,7 @@ export class EventDispatch {
   );
   /** True while some events of the last entry have not been sent. */
   isPending = false;
-  /** The next history position to deliver. `change` is the previous record while some of its watchers remain. */
+  /** The next history position to deliver. `change` holds the previous record until all of its watchers have been notified. */
   private position: number;
   private change: ChangeRecord | null = null;
   /** True if the current entry's events carry cursors and may span several ticks. */
@@ -59,7 +59,7 @@ export class EventDispatch {
   /** True if the current entry must be delivered in one tick, because it has several changes and no cursors. */
   private isUnsplittable = false;
   private readonly awaitingBookmark = new Set<SessionWatcher>();
-  /** The connections whose closing bookmark reports an access change. */
+  /** The connections whose bookmark at the end of this entry must report an access change. */
   private readonly accessChanged = new Set<SessionWatcher>();
   private eventsLeft = 0;
   private bytesLeft = 0;

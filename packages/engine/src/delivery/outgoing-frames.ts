@@ -27,12 +27,12 @@ export class OutgoingFrames {
     return this.waiting.length > 0;
   }
 
-  /** True if so few clients are waiting that an early flush costs no batching. */
+  /** True if so few clients are waiting that flushing early would not reduce batching. */
   get areFew(): boolean {
     return this.waiting.length > 0 && this.waiting.length <= FRAMES_AT_ONCE;
   }
 
-  /** True if at least two ticks' worth of clients are waiting, so applying must pause. */
+  /** True if flushing the waiting clients would take at least two ticks, so the apply loop must pause. */
   get isBehind(): boolean {
     return this.waiting.length >= 2 * FRAMES_PER_TURN;
   }

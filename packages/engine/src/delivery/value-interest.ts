@@ -21,7 +21,7 @@ export class ValueInterest {
 
   constructor(
     private readonly tree: () => TreeApi,
-    /** Announces the interest to the leader or, on the leader, to all voters. */
+    /** Announces that a watch needs values. A follower notifies the leader, and the leader notifies all voters. */
     private readonly announce: () => void,
   ) {}
 

@@ -19,19 +19,19 @@ export interface ApplyEvents {
   onLevelApplied(index: number, term: number): void;
   /** Called with the leader's timestamp and the term of a block. */
   onTimestamp(timeMs: number, term: number): void;
-  /** Called after each run that completes blocks. The next block may be partly applied. */
+  /** Called after each pass of the apply loop that completes at least one block. The following block may be partly applied. */
   onProgress(appliedIndex: number, entries: number, durationMs: number): void;
 }
 
 /**
- * Applying yields to the event loop after this long. The budget is checked between entries; the work of a single entry is bounded
+ * The apply loop yields to the event loop after this long. The time is checked between entries; the work of a single entry is bounded
  * elsewhere.
  */
 const TURN_BUDGET_MS = 4;
 
 /**
- * Makes a block without a timestamp use the last timestamp in the state. The last one seen by this loop would not be deterministic: it
- * depends on where replay began, and on blocks that had no effect.
+ * Used for a block without a timestamp, so that the tree uses the last timestamp in its own state. The last timestamp seen by this loop
+ * would not be deterministic: it depends on where replay began, and on blocks that had no effect.
  */
 const NO_TIMESTAMP = 0;
 
@@ -94,7 +94,7 @@ export class ApplyLoop {
     return this.doneInBlock === 0;
   }
 
-  /** Mirrors appends to the log and truncations of it. */
+  /** Updates the in-memory blocks after the log is appended to or truncated. */
   onBlocksAppended(truncateFrom: number | null, blocks: readonly Block[]): void {
     if (truncateFrom !== null) {
       if (truncateFrom <= this.position.index) {
@@ -221,7 +221,7 @@ export class ApplyLoop {
       this.isEntryWaiting = this.isSpent || this.holders.size > 0 || !this.events.beforeEntry(origin);
       if (this.isEntryWaiting) return false;
       const zxid = block.firstIndex + this.doneInBlock;
-      // Set with the first entry, so that the state at any zxid is the same on all replicas.
+      // Set the clock offset together with the block's first entry, so that the state at any zxid is the same on all replicas.
       if (this.doneInBlock === 0 && reader.clockOffsetMs !== null) this.tree.setClockOffset(reader.clockOffsetMs);
       this.doneInBlock += 1;
       this.tree.apply(zxid, stamp, origin, entry, this.outcome);

@@ -2,7 +2,9 @@
 const KEPT = 1_024;
 const MASK = KEPT - 1;
 
-/** When a block was appended, made durable and committed on this replica. 0 means not yet or unknown. */
+/**
+ * The times when a block was appended, made durable and committed on this replica. 0 means that the step is pending or its time is unknown.
+ */
 export interface BlockTime {
   readonly appendedMs: number;
   readonly durableMs: number;

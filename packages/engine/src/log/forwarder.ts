@@ -6,7 +6,7 @@ import type { SlowRequests } from './slow-requests';
 
 /** The submitter of an entry, which is notified of its outcome. */
 export interface EntryOwner {
-  /** The owner's connection, or undefined if it serves several. */
+  /** The caller on the owner's connection, or undefined if the owner serves several connections. */
   readonly caller?: Caller | undefined;
   /** Called before the entry is applied on this replica. Returns false to postpone it to the next tick. */
   beforeApplied?(requestId: number): boolean;
@@ -23,7 +23,7 @@ interface SentGroup {
   /** When the group was completed, and when it was last sent to the leader. */
   readonly cameMs: number;
   sentMs: number;
-  /** Who may withdraw the group. A withdrawn group becomes a no-op with the same number. */
+  /** The party that may withdraw this group of entries. A withdrawn group is replaced by a no-op with the same entry number. */
   readonly by: Withdrawer | null;
   isWithdrawn: boolean;
 }
@@ -35,12 +35,12 @@ type Withdrawer = 'leader' | 'owner';
 export type GroupSink = (group: Uint8Array) => boolean;
 
 /**
- * Maximum bytes sent to the leader but not yet applied; the rest waits here. This bounds what a slow leader must buffer per replica, and
- * what is resent after a leader change.
+ * Maximum bytes sent to the leader but not yet applied; further entries wait on this replica. This bounds how much a slow leader must
+ * buffer per replica, and how much is resent after a leader change.
  */
 const WINDOW_BYTES_MAX = 16 * 1024 * 1024;
 
-/** A group is sent once it reaches this size. */
+/** A group of entries is sent once it reaches this many bytes. */
 const GROUP_BYTES_MAX = 256 * 1024;
 
 /** Placeholder until the epoch is chosen. Real epochs are positive. */
@@ -55,9 +55,9 @@ const NOOP_ENTRY = { kind: EntryKind.noop, sessionId: 0, generation: 0, sequence
 const RESEND_AFTER_MS = 500;
 
 /**
- * Forwards the writes of this replica's clients to the leader.
+ * Forwards the writes of this replica's clients to the leader, in groups of entries.
  *
- * Each entry gets the next number of this replica. Replicas apply an origin's entries only in that order and only once, so unapplied groups
+ * Each replica numbers the entries that it forwards consecutively. They are applied only in that order and only once, so unapplied groups
  * can safely be resent to any leader. A leader change therefore neither loses nor duplicates a write.
  */
 export class Forwarder {
@@ -74,13 +74,13 @@ export class Forwarder {
   private sent: (SentGroup | null)[] = [];
   private sentHead = 0;
   private sentBytes = 0;
-  /** The end of the groups in `sent` that were sent to the current leader, and their size from `sentHead` on. */
+  /** The groups in `sent` from `sentHead` up to `inFlightEnd` were sent to the current leader. `inFlightBytes` is their total size. */
   private inFlightEnd = 0;
   private inFlightBytes = 0;
-  /** The number from which groups were last resent at the leader's request; 0 after a full resend. */
+  /** The entry number at which the last resend requested by the leader started, or 0 after a full resend. */
   private resentFrom = 0;
   private lastProgressMs = 0;
-  /** Number of unapplied entries that their owners may withdraw or have withdrawn. Each is its own group. */
+  /** Number of unapplied entries that their owners may withdraw or have withdrawn. Each such entry is in a group of its own. */
   withdrawablePending = 0;
   private currentEpoch = NO_EPOCH;
 
@@ -262,7 +262,8 @@ export class Forwarder {
 
   /** Resends from the entry number that the leader expects next. */
   resendFrom(number: number, nowMs: number): void {
-    // The leader reports a gap for every group after it. Resending for each report would multiply the traffic in every round trip.
+    // The leader reports a gap once for every group that follows it. Resending for each report would multiply the traffic in every round
+    // trip.
     if (number === this.resentFrom) return;
     this.resentFrom = number;
     this.lastProgressMs = nowMs;
@@ -333,7 +334,7 @@ export class Forwarder {
     if (this.sentHead === head) return;
     this.inFlightEnd = Math.max(this.inFlightEnd, this.sentHead);
     if (this.inFlightEnd < this.sent.length) this.wantFlush();
-    // Trim only when half of the array is applied, which amortizes the copy.
+    // Trim the array only when half of its groups are applied, which amortizes the cost of copying.
     if (this.sentHead * 2 < this.sent.length) return;
     this.sent = this.sent.slice(this.sentHead);
     this.inFlightEnd -= this.sentHead;

@@ -6,9 +6,15 @@ import type { ClockEvidence } from './voter-clocks';
 /** Log time catches up with the wall clocks by at most this fraction of the elapsed monotonic time, plus a fixed slack. */
 const SLEW_RATE = 0.1;
 const SLEW_SLACK_MS = 10_000;
-/** Peers' readings lag by the network delay, so a correction that the leader's own clock does not confirm needs a larger error. */
+/**
+ * Minimum clock error that is corrected if the leader's own clock does not confirm it. It is large because the peers' readings lag by the
+ * network delay.
+ */
 const DISPUTED_ERROR_MS = 10_000;
-/** How long a new leader without a reference waits for the remaining voters' clocks if the reported ones disagree. */
+/**
+ * How long a new leader that has no reference time waits for the remaining voters to report their clocks, if the clocks reported so far
+ * disagree.
+ */
 const DISPUTE_WAIT_MS = 200;
 
 export interface BlockStamp {
@@ -63,7 +69,10 @@ export class LogClock {
     this.referenceAtMs = this.deps.nowMs();
   }
 
-  /** Returns false until the inherited log is applied, because it may change the time and the offset. */
+  /**
+   * Returns true if blocks can be timestamped. A new leader must first apply the log that it inherited, which may change the log time and
+   * the clock offset.
+   */
   canStamp(): boolean {
     if (this.isStamping) return true;
     if (this.deps.tree().appliedZxid < this.inheritedIndex) return false;
@@ -86,7 +95,7 @@ export class LogClock {
     const canCorrect = tree.featureLevel >= Feature.clockOffset;
     const evidence = this.deps.evidence(nowMs);
     const exactMs = this.referenceMs === 0 ? this.resume(evidence, canCorrect) : this.advance(evidence, canCorrect, nowMs);
-    // The reference keeps the fraction, or blocks less than a millisecond apart would never advance the time.
+    // Keep fractional milliseconds in the reference time. Otherwise blocks less than a millisecond apart would never advance the time.
     this.referenceMs = Math.max(exactMs, this.lastMs, 1);
     this.referenceAtMs = nowMs;
     this.lastMs = Math.floor(this.referenceMs);
@@ -109,14 +118,15 @@ export class LogClock {
   }
 
   /**
-   * Computes the first timestamp when there is no reference. The whole cluster may have been down, and that downtime counts as elapsed
-   * time.
+   * Computes a leader's first timestamp if it has no reference time. The whole cluster may have been down, and that downtime counts as
+   * elapsed time.
    */
   private resume(evidence: ClockEvidence, canCorrect: boolean): number {
     const { lastMs } = this;
     if (lastMs === 0) return evidence.type === 'disputed' ? evidence.minMs : evidence.wallMs;
     const targetMs = this.targetMs(evidence, lastMs + this.offsetMs);
-    // The clocks were set back earlier and are now forward again. Assume that the step was undone; counting it as downtime would expire TTLs early.
+    // The clocks were set back earlier and have now jumped forward. Assume that the earlier change was undone; counting the jump as
+    // downtime would expire TTLs early.
     if (this.offsetMs < 0 && targetMs >= lastMs - CLOCK_TOLERANCE_MS && targetMs - this.offsetMs > lastMs) this.offsetMs = 0;
     if (canCorrect && targetMs - this.offsetMs < lastMs - thresholdMs(evidence)) this.offsetMs = Math.round(targetMs - lastMs);
     return targetMs - this.offsetMs;

@@ -13,7 +13,7 @@ export interface ProposalTarget {
   /** Returns true if the end of the log is not committed yet. */
   hasUncommitted(): boolean;
   propose(count: number, body: Uint8Array): void;
-  /** Returns the number of the last applied entry of an origin in this epoch. */
+  /** Returns the number of the last applied entry that the given replica forwarded in this epoch. */
   appliedNumber(origin: ReplicaId, epoch: number): number;
 }
 
@@ -48,7 +48,10 @@ export class Proposer {
   private readonly expected = new Map<ReplicaId, Expected>();
   private lastBlockEntries = 0;
 
-  /** `waitingBytesMax` limits both the waiting groups (origins resend rejected groups) and the unapplied log (no more blocks are built). */
+  /**
+   * `waitingBytesMax` limits two things. If the waiting groups reach it, new groups are rejected and their senders resend them. If the
+   * unapplied log reaches it, no more blocks are built.
+   */
   constructor(
     private readonly target: ProposalTarget,
     private readonly clock: Pick<LogClock, 'canStamp' | 'next'>,
@@ -57,7 +60,7 @@ export class Proposer {
     private readonly onProposed: (entries: number, bytes: number) => void,
   ) {}
 
-  /** Drops waiting groups when leadership begins or ends. Their origins resend them to the current leader. */
+  /** Drops waiting groups when leadership begins or ends. The replicas that forwarded them resend them to the current leader. */
   reset(): void {
     this.waiting = [];
     this.waitingBytes = 0;
@@ -97,7 +100,10 @@ export class Proposer {
     return ACCEPTED;
   }
 
-  /** An origin does not resend entries that an earlier leader committed, so a gap that only these entries leave is not a loss. */
+  /**
+   * Returns true if the group leaves no gap after its sender's last applied entry. Entries that an earlier leader committed are not resent,
+   * so this leader may never receive them.
+   */
   private followsApplied({
     originReplica,
     originEpoch,
@@ -118,7 +124,7 @@ export class Proposer {
     this.expected.delete(origin);
   }
 
-  /** Drops an origin's waiting groups after that member is removed or replaced by another incarnation. */
+  /** Drops the waiting groups from a member after it is removed or replaced by another incarnation. */
   drop(origin: ReplicaId): void {
     this.forget(origin);
     this.waiting = this.waiting.filter(({ bytes }) => {
@@ -129,8 +135,8 @@ export class Proposer {
   }
 
   /**
-   * Builds the next block once the previous one is committed; the quorum need not include this replica, whose disk may hang. A full block
-   * waits only for the local disk.
+   * Builds the next block once the previous block is committed. The commit need not include this replica, whose disk may be hung. A full
+   * block is built as soon as the local disk has caught up.
    */
   pump(): void {
     while (

@@ -41,7 +41,7 @@ export class SlowRequests {
   private untold = 0;
 
   constructor(
-    /** The threshold. Infinity disables reporting. */
+    /** Requests that take longer than this are reported. Infinity disables reporting. */
     readonly slowMs: number,
     private readonly nowMs: () => number,
     private readonly times: BlockTimes,

@@ -8,7 +8,7 @@ const READING_MS_MAX = 3_000;
 
 /** The current time according to the voters' wall clocks. */
 export type ClockEvidence =
-  /** A majority, this replica included, agrees with this replica's clock. */
+  /** The clocks of a majority of voters, including this replica, agree with this replica's clock. */
   | { readonly type: 'confirmed'; readonly wallMs: number }
   /** If a majority of the clocks is correct, the time is in this range. `isComplete` is true if every voter has reported. */
   | { readonly type: 'disputed'; readonly minMs: number; readonly maxMs: number; readonly isComplete: boolean }

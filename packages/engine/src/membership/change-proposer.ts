@@ -25,14 +25,14 @@ export interface ChangeProposerDeps {
 
 /** Maximum number of requests remembered per term. */
 const REMEMBERED_MAX = 100;
-/** A missing quorum must persist for this many 50 ms polls, to rule out a pause of this replica. */
+/** A quorum must be unreachable for this many polls (50 ms apart) before a change is rejected, to rule out a pause of this replica. */
 const NO_QUORUM_POLLS = 3;
-/** Polls to wait for the first report from a member that has just started or just found this leader. */
+/** Number of polls to wait for the first report from a member that has just started or just found this leader. */
 const NO_REPORT_POLLS = 20;
 
 /** The leader's side of a membership change: validates each request and proposes it at most once. */
 export class ChangeProposer {
-  /** Replies in this term by requester and token, so that a retry after a lost reply is idempotent. */
+  /** Replies sent in this term, keyed by requester and request token, so that a retry after a lost reply is idempotent. */
   private readonly replies = new Map<string, MembershipReply>();
   /** Voters that were already tried as successors for a leader that is being removed. */
   private readonly declined = new Set<ReplicaId>();
@@ -92,7 +92,7 @@ export class ChangeProposer {
     if (objection !== null) return answer(codeOf(objection), objection.text);
     this.blockedSince.delete(key);
     if (this.mustStepDown(raft.config, wanted)) {
-      // A leader does not remove itself. It transfers leadership and the next leader handles the request, so clients keep a leader
+      // A leader does not remove itself. It transfers leadership and the next leader handles the request, so the cluster has a leader
       // throughout.
       const to = this.successor(raft, wanted);
       if (to === null)
@@ -153,7 +153,7 @@ export class ChangeProposer {
   }
 
   /**
-   * Returns true if the request has been blocked for at least `looks` polls. After a pause, this replica needs a few polls to read its
+   * Returns true if the request has been blocked for at least `polls` polls. After a pause, this replica needs a few polls to read its
    * peers' messages.
    */
   private hasPersisted(key: string, polls = NO_QUORUM_POLLS): boolean {
@@ -169,8 +169,8 @@ export class ChangeProposer {
   }
 
   /**
-   * Returns the next remaining voter to try as successor, longest log first. Each is tried once, because writes stall during a transfer.
-   * Returns null and starts over after the last one.
+   * Returns the next voter to try as the new leader, among those that remain after the change, preferring the longest log. Each voter is
+   * tried once, because writes stall during a transfer. After all have been tried, returns null and starts over.
    */
   private successor(raft: Raft, wanted: ClusterConfig): ReplicaId | null {
     const stays = (id: ReplicaId): boolean => wanted.members.some((member) => member.id === id && member.voter);

@@ -84,7 +84,7 @@ export class ChangeRequests {
     this.knownAfter = appliedIndex;
   }
 
-  /** Submits a change. The local state must have caught up with the leader after the request arrived. */
+  /** Submits a membership change. After the request arrives, the caller must catch up with the leader before calling this. */
   submit(change: MembershipChange, done: Done, fail: Fail): void {
     const objection = levelObjection(change, hasJoint(this.host.tree()));
     if (objection !== null) {
@@ -147,8 +147,8 @@ export class ChangeRequests {
   }
 
   /**
-   * Resolves requests after this replica learns that the committed `config` excludes it; it will never apply that entry. A request with an
-   * expected version succeeds only if the leader's reply was received.
+   * Resolves pending requests after this replica learns that the committed `config` excludes it. A removed replica never applies that
+   * configuration itself. A request with an expected version succeeds only if the leader's reply was received.
    */
   onRemoved(config: ClusterConfig, version: number): void {
     for (const request of [...this.requests]) {

@@ -9,7 +9,7 @@ const REPLICA_MAX = 9;
 const ADDRESS = /^(?:\[[0-9a-fA-F:.]+\]|[A-Za-z0-9._-]{1,253}):([0-9]{1,5})$/;
 const PORT_MAX = 65_535;
 
-/** A learner this close to the commit index is caught up. */
+/** A learner within this many entries of the commit index counts as caught up. */
 const CAUGHT_UP_ENTRIES = 1000;
 
 const LEVEL_NEEDED = `feature level ${Feature.jointMembership}; upgrade all replicas, then run grove member raise`;
@@ -45,7 +45,7 @@ export function promotion(raft: Raft): ClusterConfig | null {
   return raft.objectionTo(complete) === null ? complete : null;
 }
 
-/** Returns true for a learner that will become a voter. Replaced voters stay while such a learner exists. */
+/** Returns true for a learner that will become a voter. Voters that are being replaced remain members while such a learner exists. */
 function isNew({ voter, observer, replaced }: Member): boolean {
   return !voter && observer !== true && replaced !== true;
 }
@@ -103,7 +103,7 @@ export function applyChange(config: ClusterConfig, change: MembershipChange, all
   const members = new Map(config.members.map((member) => [member.id, member]));
   for (const id of leaving) members.delete(id);
   for (const { replica, peerAddress, clientAddress } of joining) {
-    // An observer that moves stays an observer.
+    // An observer whose address changes remains an observer.
     const present = members.get(replica) ?? { id: replica, incarnation: '', voter: false };
     members.set(replica, { ...present, peerAddress, clientAddress });
   }

@@ -18,7 +18,7 @@ export interface IncarnationAdmissionDeps {
   nowMs(): number;
 }
 
-/** Admission normally takes a few round trips. A replica that waits longer than this is logged once. */
+/** Admission normally takes a few round trips. If a replica waits longer than this, a warning is logged once. */
 const WARN_AFTER_MS = 2_000;
 const CHALLENGES = 2 ** 52;
 

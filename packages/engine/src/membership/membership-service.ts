@@ -60,9 +60,9 @@ export interface MembershipServiceDeps {
   defer(run: () => void): void;
 }
 
-/** After this long without a leader, callers are sent to another replica. A normal election takes less time. */
+/** After this long without a leader, callers get an error that directs them to another replica. A normal election takes less time. */
 const LEADERLESS_MS = 2_000;
-/** A new leader notifies only members that were removed within this time. */
+/** A new leader sends removal notices only to members that were removed within this many milliseconds. */
 const REMOVAL_NOTICE_MAX_AGE_MS = 15_000;
 
 /** How often the membership is sent to an unresponsive member. */
@@ -96,8 +96,8 @@ export class MembershipService {
   private readonly waiting = new Set<{ readonly fail: Fail }>();
 
   /**
-   * `epoch` is unique to this process start. `versionTold` is the membership version that admitted this replica, or 0 if that was before
-   * this start.
+   * `epoch` is unique to this process start. `admittedVersion` is the membership version that admitted this replica, or 0 if it was
+   * admitted before this process started.
    */
   constructor(
     private readonly host: MembershipServiceDeps,
@@ -209,7 +209,7 @@ export class MembershipService {
     this.replacement.take(probe);
   }
 
-  /** Called when a replica with this cluster's data connects. If it was removed while it was down, it is notified now. */
+  /** Called when a replica with this cluster's data connects. If that replica was removed while it was down, it is notified now. */
   onKnownClusterPeer(from: ReplicaId): void {
     const { host } = this;
     const raft = host.raft();

@@ -1,8 +1,8 @@
 import type { ReadBarrier } from './read-barrier';
 
 /**
- * Maximum time that a local read waits for the replica to catch up. This covers an election; after that, another replica is a better
- * choice.
+ * Maximum time that a local read waits for the replica to catch up. This is long enough for an election; after that, the client should try
+ * another replica.
  */
 export const FRESH_WAIT_MS = 2_000;
 export const NOT_FRESH = 'this replica has not caught up with the cluster; retry on another replica';
@@ -53,7 +53,7 @@ export class Freshness {
       onBarrier: () => {
         this.isVerifying = false;
         this.verifiedSilences = silencesAtRequest;
-        // The read index does not cover a gap that began after it was requested.
+        // If contact with the leader was lost again after the read index was requested, a new read index is needed.
         if (silencesAtRequest !== this.silences) this.verify();
       },
     });

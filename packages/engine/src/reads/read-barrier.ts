@@ -2,7 +2,7 @@
 export interface BarrierWaiter {
   /** Called once the required state is applied. `zxid` is the index that was waited for. */
   onBarrier(zxid: number): void;
-  /** Returns true if the reader has gone, so the waiter can be dropped. */
+  /** Returns true if the reader has disconnected or given up, so the waiter can be dropped. */
   isGone?(): boolean;
 }
 
@@ -73,7 +73,7 @@ export class ReadBarrier {
     if (this.queued.length > 0) this.wantFlush();
   }
 
-  /** Called after each apply. */
+  /** Called after entries are applied. */
   onApplied(zxid: number): void {
     let ready = 0;
     while (ready < this.waiting.length && (this.waiting[ready]?.zxid ?? Infinity) <= zxid) ready += 1;

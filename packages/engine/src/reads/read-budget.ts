@@ -51,7 +51,7 @@ export class ReadBudget {
 
   constructor(private readonly wantFlush: () => void) {}
 
-  /** A read may start only while this is false. It may then exceed the remaining budget. */
+  /** True if this tick's budget is used up, so no further read may start. A read that has started may exceed the budget. */
   get isSpent(): boolean {
     return this.work >= READ_WORK_PER_TURN;
   }

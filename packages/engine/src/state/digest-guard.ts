@@ -2,7 +2,7 @@ import type { ReplicaId } from '@grove/raft';
 import type { TreeApi } from '@grove/tree';
 import type { DigestCheckpoint, DigestReport } from '../consensus/peer-codec';
 
-/** Checkpoints kept per peer. The tree keeps the same number of its own. */
+/** Number of digest checkpoints kept per peer. The tree keeps the same number of local checkpoints. */
 const CHECKPOINTS_MAX = 64;
 
 export interface DigestGuardDeps {

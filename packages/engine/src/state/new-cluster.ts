@@ -33,9 +33,10 @@ export interface RescuedDataDir extends RescuedState {
 
 /**
  * A recovered cluster derives its first zxid from the wall clock, so that zxids, session IDs, cursors and fencing tokens never repeat. No
- * cluster sustains a million writes per second, so no earlier cluster can have reached that zxid. The range lasts until the year 2290.
+ * cluster sustains a million writes per second, so no earlier cluster can have reached that zxid. This scheme works until the year 2290.
  *
- * If the data is ahead of the clock, one of the clocks was wrong. The first zxid is then far above the data and still depends on the time.
+ * If the data is newer than the current time, one of the clocks was wrong. The first zxid is then far above the newest zxid in the data,
+ * and still depends on the time.
  */
 const ZXIDS_PER_MS = 2 ** 10;
 const ZXID_GAP = 2 ** 40;

@@ -8,8 +8,8 @@ export interface QuotaReport {
 }
 
 /**
- * Logs once when a quota limit is exceeded and once when usage falls below it again. A hard limit can be exceeded by writes for which it
- * only warns, or if it was set below the current usage.
+ * Logs once when a quota limit is exceeded and once when usage falls below it again. Even a hard limit can be exceeded: by writes from
+ * streams with `quotaWarnsOnly`, or if the limit was set below the current usage.
  * Only the leader logs, to avoid duplicates. Every replica exports the metric.
  */
 export class QuotaWarnings {

@@ -7,28 +7,30 @@ import type { Snapshots } from './snapshots';
 import { treeOptions } from './startup';
 import type { Recovered } from './startup';
 
-/** Target duration of log replay at startup, as far as the snapshot CPU budget allows. */
+/** Target duration of log replay at startup. Extra snapshots are taken to meet it, within the CPU budget for snapshots. */
 const REPLAY_MS = 1_000;
-/** Replay at startup is this much slower than steady-state applying, because the JIT is cold and other processes may be starting too. */
+/**
+ * Replay at startup is slower than steady-state applying by this factor, because the JIT is cold and other processes may be starting too.
+ */
 const START_SLOWNESS = 2.5;
 /** CPU time per MiB of snapshot across all threads, for copying, compression, writing and compaction. */
 const COST_MS_PER_MIB = 13;
 /** CPU budget, as a fraction of one core, for snapshots taken only to shorten replay. */
 const COST_SHARE = 0.1;
-/** Minimum interval between such snapshots, and between startup and the first one. */
+/** Minimum interval between snapshots that are taken only to shorten replay, and between startup and the first such snapshot. */
 const INTERVAL_MS_MIN = 5_000;
 
 /** How often disk pressure is checked. */
 const PRESSURE_CHECK_MS = 2_000;
 /**
- * Under disk pressure, a snapshot is taken early if the log since the last one exceeds this multiple of its size. The same multiple must be
- * free.
+ * Under disk pressure, a snapshot is taken early if the log since the last snapshot exceeds this multiple of that snapshot's size. At least
+ * that much disk space must also be free.
  */
 const PRESSURE_GAIN = 2;
 /** Under disk pressure, a snapshot is also taken after this interval, because the previous one still contains deleted data. */
 const PRESSURE_INTERVAL_MS = 30_000;
 
-/** While the state is disputed, the log may grow to this multiple of the usual distance between snapshots. */
+/** While a digest mismatch is unresolved, the log may grow to this multiple of the usual distance between snapshots. */
 const DISPUTED_DISTANCE_FACTOR = 16;
 
 const MIB = 1024 * 1024;
@@ -84,7 +86,10 @@ export class SnapshotSchedule {
     this.noteLevelOf(recovered.tree);
   }
 
-  /** Records the feature level of a loaded state in the log store, unless this version would then refuse to start. */
+  /**
+   * Records the feature level of a loaded state in the log store. A level that this version does not support is not recorded, because it
+   * would prevent startup.
+   */
   private noteLevelOf({ featureLevel }: TreeApi): void {
     if (featureLevel <= this.options.featureLevel) this.log.noteLevel(featureLevel);
   }
@@ -131,7 +136,8 @@ export class SnapshotSchedule {
 
   private isDue(): boolean {
     const { options, events } = this;
-    // A snapshot of a disputed state could be sent to a lagging replica, which would then confirm a wrong digest instead of replaying the log.
+    // Postpone snapshots while a digest mismatch is unresolved. A lagging replica could receive the snapshot instead of replaying the log,
+    // and would then confirm a wrong digest.
     const isDisputed = events.isDisputed();
     const factor = isDisputed ? DISPUTED_DISTANCE_FACTOR : 1;
     if (events.position().index - this.lastIndex >= factor * options.snapshotEveryEntries) return true;
@@ -219,7 +225,7 @@ export class SnapshotSchedule {
 
   /**
    * Installs a fully received snapshot: verifies it by loading it, resets the log to its index, and then replaces the state. A crash
-   * between these steps is safe, because it leaves a verified snapshot and a log that the snapshot covers or precedes.
+   * between these steps is safe, because startup finds a verified snapshot and resets the log to it if necessary.
    */
   install(meta: SnapshotMeta): void {
     this.installing = true;

@@ -167,7 +167,7 @@ export class Snapshots {
       this.taking = false;
       cursor.release();
       if (stored !== null) this.host.observe.snapshot(this.clock.nowMs() - startMs, bytes);
-      // Report no snapshot while stopping, because it may be about to be deleted.
+      // While shutting down, pass null instead of the snapshot, because it may be about to be deleted.
       done(error, this.stopped ? null : stored);
       for (const next of this.onTaken.splice(0)) next();
     };
@@ -210,8 +210,8 @@ export class Snapshots {
   }
 
   /**
-   * Loads the newest complete snapshot whose digest verifies, or null if there is none. A snapshot in another format is an error and is
-   * kept, because it is newer than any alternative and may be the only copy.
+   * Loads the newest complete snapshot that has a valid digest, and passes null to `done` if there is none. A snapshot in another format
+   * causes an error and is not deleted, because it is newer than any alternative and may be the only copy.
    */
   loadNewest(options: TreeOptions, done: (error: Error | null, loaded: LoadedSnapshot | null) => void): void {
     const candidates = [...this.opened().list()].sort((a, b) => b.meta.index - a.meta.index);

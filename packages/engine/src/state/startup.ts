@@ -42,7 +42,10 @@ export function newIncarnation(ports: EnginePorts): string {
 
 const BOOTS_PER_MS = 1000;
 
-/** Returns the format time in milliseconds times 1,000, plus the number of starts. The result is below 2^53 until the year 2255. */
+/**
+ * Returns the time when the data directory was initialized (in milliseconds) times 1,000, plus the number of starts. The result is below
+ * 2^53 until the year 2255.
+ */
 export function epochOf(incarnation: string, boots: number): number {
   const formattedMs = Number.parseInt(incarnation.split('-')[0] ?? '0', 36);
   return (Number.isSafeInteger(formattedMs) ? formattedMs : 0) * BOOTS_PER_MS + boots;
@@ -72,12 +75,12 @@ export function epochAbove({ incarnation, epoch, boots }: Pick<Recovered, 'incar
 const MAX_DATA_BYTES = 64 * 1024 * 1024;
 const MAX_MULTI_PARTS = 1_000_000;
 
-/** Maximum lag of the tail marker behind the log. After a kill, the marker does not cover the blocks written within this time. */
+/** Maximum lag of the tail marker behind the log. If the process is killed, the marker may not cover blocks written within this time. */
 const TAIL_MARKER_LAG_MS = 20;
 
 /**
- * How long journaled blocks are batched before they are written to the store. A store write costs about as much as the journal write, so it
- * is amortized.
+ * How long journaled blocks are batched before they are written to the store. A store write costs about as much as a journal write, so
+ * batching amortizes that cost.
  */
 const JOURNAL_LAG_MS = 20;
 
@@ -189,8 +192,8 @@ class DataDirOpener {
   }
 
   /**
-   * The replica was a member but has lost its configuration. It must not start as if it were new: it would vote with an empty log after
-   * having acknowledged entries.
+   * Handles a replica that was a member but has lost its configuration. It must not start as if it were new: it would vote with an empty
+   * log after having acknowledged entries.
    */
   private onConfigLost(opened: FormattedLog): void {
     const log = opened.store;
@@ -238,7 +241,7 @@ class DataDirOpener {
     });
   }
 
-  /** No snapshot reaches the start of the log, so the state must come from the peers. */
+  /** Fetches the state from the peers. Used if the log starts after the newest intact snapshot, so the state cannot be rebuilt locally. */
   private rebuildFromPeers(opened: FormattedLog, config: ClusterConfig): void {
     const log = opened.store;
     const reason = `the log begins after index ${opened.logStart.index}, but no intact snapshot reaches that index`;
@@ -260,7 +263,7 @@ class DataDirOpener {
     });
   }
 
-  /** Keeps the identity, term and vote. Configuration and state come from the cluster, as for a new member. */
+  /** Rejoins the cluster with the same identity, term and vote. The configuration and state come from the cluster, as for a new member. */
   private rejoin({ store, incarnation, boots, hardState }: FormattedLog): void {
     const message = 'the log is damaged (its store was lost or set aside); this replica will not vote until it is repaired from its peers';
     this.ports.host.log('warn', message, { term: hardState.term, votedFor: hardState.votedFor ?? 0 });
@@ -306,7 +309,10 @@ class DataDirOpener {
     return { logStart: LOG_ORIGIN, snapshot: null, tree: new Tree(treeOptions(this.options)), position: LOG_ORIGIN };
   }
 
-  /** Data directories of older releases do not record this, so fall back to the member count. */
+  /**
+   * Returns true if this replica is the only voter. Data directories of older releases do not record this, so the member count is the
+   * fallback.
+   */
   private isSoleVoter(log: LogStore, members = this.options.joinsOnly ? Infinity : this.options.initialMembers.length): boolean {
     return log.soleVoter ?? members <= 1;
   }

@@ -361,7 +361,7 @@ export class TestCluster {
     return found;
   }
 
-  /** Adds a replica with an empty disk that knows all existing replicas. They learn of it when they restart. */
+  /** Adds a replica with an empty disk and the addresses of all existing replicas. They learn of the new replica when they restart. */
   add(): TestReplica {
     const added = new TestReplica(this, this.replicas.length + 1);
     this.replicas.push(added);

@@ -1,6 +1,6 @@
 import type { TrafficShare } from '@grove/wire';
 
-/** Maximum number of tracked names. When it is reached, the half with the lowest counts is evicted. */
+/** Maximum number of tracked names. At this limit, the least frequent half of the names is evicted. */
 const NAMES_MAX = 1_000;
 const SESSIONS_MAX = 10;
 

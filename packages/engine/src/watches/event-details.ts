@@ -2,13 +2,13 @@ import { EventType, RequestedValues } from '@grove/tree';
 import type { ChangeRecord, EventTypeNumber, TreeApi, ZnodeValue } from '@grove/tree';
 import type { EncodedEventDetails } from '@grove/wire';
 
-/** Maximum later changes of the same zxid to examine before reporting a value as absent. */
+/** Maximum number of later changes with the same zxid to examine before a value is reported as absent. */
 const SAME_ZXID_MAX = 64;
 
 /**
- * Returns the values that a watcher requested for an event (`wanted` holds `Wanted` bits), or undefined if there are none. They come from
- * the value ring. If the ring has dropped the new data, it is read from the znode if unchanged since; that Stat may then reflect later
- * child changes. Unavailable values are marked absent.
+ * Returns the values that a watcher requested for an event (`wanted` holds `Wanted` bits), or undefined if there are none. The values come
+ * from the value history. If the history has dropped the new data and the znode has not been written since, the data is read from the
+ * znode; its Stat may then reflect later child changes. Unavailable values are marked absent.
  */
 export function eventDetails(
   tree: TreeApi,

@@ -1,6 +1,9 @@
 import type { WatchSink } from '../api';
 
-/** Under pressure, a stream whose client has read nothing for this long is ended. It can resume from its cursor. */
+/**
+ * If the shared backlog is under pressure, a stream is ended once its client has read nothing for this long. The client can resume from its
+ * cursor.
+ */
 const STALLED_MS = 2_000;
 /** The front end drops the unread responses of an ended stream after this grace period. */
 const END_GRACE_MS = 5_000;

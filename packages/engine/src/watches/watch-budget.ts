@@ -4,7 +4,10 @@ import type { Host } from '../ports';
 const MIB = 1024 * 1024;
 /** The default limit is this fraction of the memory limit, clamped to fit the JavaScript heap. */
 const DEFAULT = { share: 1 / 4, minBytes: 16 * MIB, maxBytes: 1024 * MIB };
-/** Clients with many watches are rejected at this fraction of the limit, so that locks and leader elections can still set their watches. */
+/**
+ * Once usage reaches this fraction of the limit, clients that already have many watches cannot add more. The rest is reserved so that locks
+ * and leader elections can still set their watches.
+ */
 const LARGE_CLIENT_SHARE = 0.9;
 const SMALL_CLIENT = { watches: 100, requestBytes: 8 * 1024 };
 const WARNING_INTERVAL_MS = 60_000;
@@ -39,7 +42,8 @@ export class WatchBudget {
   }
 
   /**
-   * True if a watch was rejected in the last five minutes. Usage alone can look low, because a rejected client may lose all its watches.
+   * True if a watch was rejected in the last five minutes. Current usage would not reveal this, because a rejected client may lose all its
+   * watches.
    */
   get hasRefusedRecently(): boolean {
     return this.deps.nowMs() - this.refusedAtMs < RECENT_MS;

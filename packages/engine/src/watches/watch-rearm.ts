@@ -112,8 +112,8 @@ export function* rearm<W>(
     }
     let stat = tree.lookup(path);
     if (stat !== null && visibility !== Visibility.whole) {
-      // The Stat's zxids include hidden changes. Use the visible ones from the history; if it is incomplete, fire so that the client reads
-      // again.
+      // The zxids in the Stat also reflect changes that the reader may not see, so use the visible changes from the history instead. If the
+      // history is incomplete, fire the watch so that the client reads again.
       const pzxid = complete ? (missed.lastBelow.get(path)?.zxid ?? stat.czxid) : tree.appliedZxid;
       stat = { ...stat, pzxid, mzxid: visibility === Visibility.name ? stat.czxid : stat.mzxid };
     }

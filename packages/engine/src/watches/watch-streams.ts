@@ -35,7 +35,7 @@ export interface WatchServices {
 /** Maximum events and bytes per response. */
 const EVENTS_PER_RESPONSE = 1000;
 const RESPONSE_BYTES_MAX = 512 * 1024;
-/** History records examined per tick across all streams, and the minimum for each stream that is served. */
+/** Maximum history records examined per tick across all streams, and the minimum number examined for each stream that is served. */
 const RECORDS_PER_TURN = 20_000;
 const RECORDS_PER_STREAM_MIN = 500;
 /** A stream is paused while its unread responses exceed this size. */
@@ -151,7 +151,7 @@ export class WatchStreams {
     else if (call.startCursor.length > 0 && cursor === null) this.fail(stream, ErrorCode.BADARGUMENTS, 'the cursor is not valid');
     else {
       const wantedZxid = zxidWanted(call);
-      // Without a zxid or cursor, the session may have seen newer state on another replica (P4).
+      // If the call has a session but no zxid or cursor, catch up first: the session may have seen newer state on another replica (P4).
       const isSeen = sessionId === 0 || wantedZxid > 0;
       if (wantedZxid <= this.host.tree().appliedZxid && knowsSession && (this.host.isFresh() ? isSeen : allowReadOnly)) {
         this.start(stream, nowMs);
@@ -203,7 +203,7 @@ export class WatchStreams {
       stream.ordinal = WHOLE_ZXID;
       stream.position = tree.history.nextPosition;
     } else {
-      // A cursor within a zxid also needs the remaining changes of that zxid.
+      // If the cursor points into the middle of a zxid, the history must still contain the remaining changes of that zxid.
       const firstWanted = cursor.ordinal === WHOLE_ZXID ? cursor.zxid + 1 : cursor.zxid;
       if (firstWanted < tree.history.firstZxid) {
         this.fail(stream, ErrorCode.COMPACTED, `the history begins at zxid ${tree.history.firstZxid}`);
