@@ -25,8 +25,8 @@ const SILENCE_MS_MAX = 60_000;
 const LEADERLESS_MS = 2_000;
 
 const SUPERUSER_REQUIRED =
-  'only a superuser can save a snapshot, because it contains all data regardless of ACLs: authenticate with a credential, a client certificate ' +
-  'or a superuser session (see --superuser-digest and --superuser-x509)';
+  'only a superuser can save a snapshot, because it contains all data regardless of ACLs: authenticate as a superuser ' +
+  '(see --superuser-digest and --superuser-x509)';
 
 export interface SavedSnapshotsDeps {
   readonly clusterName: string;

@@ -170,7 +170,7 @@ export class Authenticator {
         else if (login.length > LOGIN_LENGTH_MAX)
           done(
             authFailure(
-              `the token has too many groups: its subject and groups can have at most ${LOGIN_LENGTH_MAX} characters, counting 7 more for each group; configure the issuer to send fewer`,
+              `the token has too many groups: its subject and group names must fit in ${LOGIN_LENGTH_MAX} characters, including 7 characters of overhead per group; configure the issuer to send fewer groups`,
             ),
           );
         else done({ ok: true, identities: [login] });

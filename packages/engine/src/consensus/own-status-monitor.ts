@@ -13,9 +13,9 @@ const WARN_AFTER_MS = 3_000;
 
 const warnings: { readonly [Standing in PeerStatus]?: string } = {
   other:
-    'another process with a different data directory is running at the registered address of this replica; stop one of the two, and empty its data directory if it should rejoin',
+    'another process with a different data directory is running at the registered address of this replica; stop one of the two processes, and empty its data directory if it should rejoin',
   unreached:
-    'a peer cannot reach this replica at its registered address and ignores it; run the replica at that address, or update the address with grove member move',
+    'a peer is ignoring this replica because it cannot reach this replica at its registered address; run the replica at that address, or update the address with grove member move',
   superseded:
     'a peer has started a recovered cluster while this cluster still has a quorum; stop that peer and restart it with an empty data directory',
   foreign:

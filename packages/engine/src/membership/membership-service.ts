@@ -232,7 +232,7 @@ export class MembershipService {
       });
       log(
         'warn',
-        'this replica was removed from the cluster and can be stopped; it can be added again with its current or an empty data directory',
+        'this replica was removed from the cluster and can be stopped; it can be added again with either its current data directory or an empty one',
       );
     }
     this.requests.onRemoved(config, version);
