@@ -1,14 +1,14 @@
 /** Run-time checks of arguments, for callers without type checking. Every failure is a TypeError. */
 
 export interface OptionType {
-  /** Completes the sentence "NAME must be ...". */
+  /** Describes the valid values. It completes the error message "NAME must be ...". */
   readonly expected: string;
   accepts(value: unknown): boolean;
 }
 
 export type OptionTypes = Readonly<Record<string, OptionType | undefined>>;
 
-/** Numeric strings, as read from the environment, are accepted. */
+/** Converts an option value to a number. Numeric strings, such as those from environment variables, are accepted. */
 function numberOf(value: unknown): number {
   if (typeof value === 'number') return value;
   return typeof value === 'string' && value.trim() !== '' ? Number(value) : NaN;
@@ -64,7 +64,9 @@ export function checkOptions(options: unknown, types: OptionTypes): void {
 /** Minimum length for edit-distance matching. Shorter names are often one edit away from an unrelated word. */
 const EDITED_NAME_LENGTH_MIN = 5;
 
-/** Matches a difference in letter case, snake case, a missing `Ms` suffix, or one wrong, missing or extra letter. */
+/**
+ * Returns true if `key` differs from `name` only by letter case, snake case, a missing `Ms` suffix, or one wrong, missing or extra letter.
+ */
 function isMisspelling(key: string, name: string): boolean {
   const given = key.toLowerCase().replaceAll('_', '');
   const known = name.toLowerCase();

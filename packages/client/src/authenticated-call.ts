@@ -5,7 +5,7 @@ import type { MembershipOptions } from './membership';
 import { channelCredentials } from './tls';
 import { ANSWER_MS, unaryCall } from './unary';
 
-/** Makes one unary call with credentials. `timeoutMs` covers both the token functions and the call. */
+/** Makes one unary call with credentials. `timeoutMs` includes the time that token sources take to return their tokens. */
 export async function authenticatedCall<T>(
   endpoint: string,
   method: string,

@@ -35,7 +35,7 @@ export interface AuthOptions {
 export interface TokenSource {
   /** Only bearer tokens can be renewed. */
   readonly scheme: 'bearer';
-  /** Returns the current token. Called at the start and again before each token expires. */
+  /** Returns the current token. Called once initially, and again before each token expires. */
   readonly credential: () => string | Promise<string>;
 }
 

@@ -47,7 +47,7 @@ function versionOf(options: VersionOption): number | null {
 }
 
 function createOperation(path: string, data: DataInput | null, options: CreateOptions): Extract<Operation, { readonly type: 'create' }> {
-  // 0 is ZooKeeper's flag for a persistent znode, which is also the default.
+  // Accept 0 in place of the options: it is ZooKeeper's flag for a persistent znode, which is also the default here.
   if ((options as unknown) !== 0) checkOptions(options, createTypes);
   const { ephemeral = false, container = false, ttlMs } = options;
   if (Number(ephemeral) + Number(container) + Number(ttlMs !== undefined) > 1) {
@@ -278,7 +278,7 @@ export class GroveClient {
           watch: isFirst && typeof watch === 'function',
           pageSize: options.pageSize ?? PAGE_SIZE,
           ...(pageToken !== undefined && { pageToken }),
-          // Without the Stat, an unreadable child would look like a child with empty data.
+          // Requesting data also requests the Stat. Without it, an unreadable child would look like a child with empty data.
           ...(withData && { withData }),
           ...((withData || options.withStat === true) && { withStat: true }),
         }),
@@ -287,7 +287,7 @@ export class GroveClient {
         fullResult,
         'generator',
       );
-      // Copy the token, because it outlives the frame that contains it.
+      // Copy the page token, because it is still needed after the response frame has been discarded.
       pageToken = result.nextPageToken === undefined ? undefined : new Uint8Array(result.nextPageToken);
       const children = result.entries ?? result.children.map((name): Child => ({ name, stat: null, data: NO_DATA }));
       yield { children, stat: result.stat, zxid };
@@ -482,7 +482,7 @@ export class GroveClient {
     }
     return {
       remove: async () => {
-        // The server keeps one watch per mode and path. Leave it if another listener uses it or is being added.
+        // The server keeps one watch per mode and path. Keep that watch if another listener uses it or an addWatch for it is in flight.
         if (!this.core.watches.removePersistent(path, isRecursive, persistent) || this.pendingAddWatches.has(watchKey)) return;
         try {
           await this.removeWatches(path, { type: mode });
@@ -577,7 +577,7 @@ export class GroveClient {
     return promise;
   }
 
-  /** Registers the listener synchronously, because the next item in the frame may be its event. */
+  /** Registers a one-shot listener. This must be synchronous, because the next item in the frame may be the watch's event. */
   private setOneShot(type: OperationType, path: string, code: number, listener: WatchListener): void {
     if (type === 'exists' && code === ErrorCode.NONODE) this.core.watches.addOneShot('exists', path, listener);
     else if (code !== 0) return;
@@ -647,7 +647,7 @@ async function authenticate(client: GroveClient, auth: readonly Auth[], timeoutM
   try {
     await Promise.race([Promise.all(auth.map(({ scheme, credential }) => client.addAuth(scheme, credential))), deadline]);
   } catch (error) {
-    // Close the session rather than leak it without its credentials.
+    // Authentication failed. Close the session so that it does not leak.
     await client.close(1_000);
     throw error;
   } finally {

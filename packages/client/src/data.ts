@@ -26,7 +26,7 @@ function nameOf(value: unknown): string {
 }
 
 /**
- * Converts data to bytes without copying. Throws a TypeError, which names the argument as `what`, for an unsupported type.
+ * Converts data to bytes without copying. Throws a TypeError for an unsupported type; `what` is the argument's name in the error message.
  * @internal
  */
 export function bytesOf(data: DataInput, what: string): Uint8Array {
@@ -51,13 +51,13 @@ export function partsOf(parts: readonly MultiPartInput[]): readonly MultiPart[] 
   });
 }
 
-/** Copies a small view of a large message, so that retaining the data does not retain the message. */
+/** Replaces `data` with a copy if it is a small view of a large message, so that the message can be garbage collected. */
 function detach(holder: { data: Uint8Array }): void {
   const { data } = holder;
   if (isSmallView(data)) holder.data = data.length === 0 ? NO_DATA : Buffer.from(data);
 }
 
-/** Detaches all data in a result, in place. The result must not be shared. */
+/** Applies `detach` to every data field of a result. Modifies the result in place, so it must not be shared. */
 export function detachResult(result: OperationResult): void {
   if (result.type === 'getData') detach(result);
   else if (result.type === 'getChildren') result.entries?.forEach(detach);

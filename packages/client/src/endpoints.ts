@@ -3,7 +3,7 @@ export type Endpoints = string | readonly string[];
 
 /** gRPC's own target syntax, which may contain commas. */
 const GRPC_TARGET = /^(?:dns|unix|unix-abstract|ipv4|ipv6):(?!\d+\s*(?:,|$))\S/;
-/** A name without a port means port 443. A bare number is not a name. */
+/** Matches `host` or `host:port`. The port defaults to 443. A bare number is not accepted as a host. */
 const ADDRESS = /^(?!\d+$)(?:\[[0-9a-fA-F:.]+(?:%[\w.-]+)?\]|[\p{L}\p{N}_.-]+)(?::(\d{1,5}))?$/u;
 
 /** Splits, trims and validates addresses. Throws a TypeError for a malformed one. */

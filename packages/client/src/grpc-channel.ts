@@ -5,12 +5,15 @@ import { parseEndpoint } from './endpoints';
 import { GroveError } from './session/grove-error';
 import { sniNameFor } from './tls';
 
-/** Server frames are about 0.5 MiB and single responses slightly over 1 MiB. Anything much larger is a list that should be paginated. */
+/**
+ * The maximum size of a received message. Server frames are about 0.5 MiB and single responses slightly over 1 MiB; only an unpaginated
+ * list can be much larger.
+ */
 export const RECEIVE_BYTES_MAX = 16 * 1024 * 1024;
 
 export const KEEPALIVE_MS = 20_000;
 export const KEEPALIVE_TIMEOUT_MS = 5_000;
-/** Large enough for an entire frame, unlike HTTP/2's default window of 64 KiB. */
+/** The HTTP/2 flow-control window. It fits an entire server frame, unlike the default of 64 KiB. */
 export const RECEIVE_WINDOW_BYTES = 4 * 1024 * 1024;
 
 const channelOptions: ClientOptions = {

@@ -18,8 +18,8 @@ import type { UnaryOptions } from './unary';
 /** Options for authenticated membership, maintenance and diagnostic calls. */
 export interface MembershipOptions extends UnaryOptions {
   /**
-   * Credentials for the call. Changing the membership requires a superuser's, unless the connection already has that identity. Default:
-   * none.
+   * Credentials for the call. Changing the membership requires superuser credentials, unless the connection is already authenticated as a
+   * superuser. Default: none.
    */
   readonly auth?: readonly Auth[];
 }
@@ -27,13 +27,13 @@ export interface MembershipOptions extends UnaryOptions {
 const TIMEOUT_MS = 20_000;
 /** Time allowed for connecting before the next replica is tried. */
 const CONNECT_TIMEOUT_MS = 3_000;
-/** Time allowed for a read. A replica without a leader reports that sooner. */
+/** Time limit for reading the membership from one replica. A replica without a leader returns an error before this elapses. */
 const RESPONSE_TIMEOUT_MS = 3_000;
 /** Errors after which nothing has changed, so the call can be retried on another replica. */
 const RETRYABLE_CODES: ReadonlySet<number> = new Set([ErrorCode.CONNECTIONLOSS, ErrorCode.OPERATIONTIMEOUT]);
 /** Retry delay while another change or a learner promotion is being committed. */
 const RETRY_DELAY_MS = 100;
-/** Below this feature level, a replica may run a version that silently ignores the newer request fields. */
+/** The feature level that introduced observers. Below it, a replica may run a version that silently ignores the newer request fields. */
 const LEVEL_OF_OBSERVERS = 2;
 
 /**
@@ -58,7 +58,7 @@ export async function changeMembers(endpoints: Endpoints, change: MembershipChan
   const request = asBuffer(encodeMembershipChange(change, call));
   const listRequest = asBuffer(encodeListMembersRequest({ ...call, linearizable: true }));
   return withFailover(endpoints, options, deadlineMs, async (channel, readDeadlineMs) => {
-    // Read first: sending the change to an unresponsive replica would leave its outcome unknown.
+    // Check that the replica responds to a read first: sending the change to an unresponsive replica would leave its outcome unknown.
     const { featureLevel } = await read(channel, listRequest, readDeadlineMs);
     if (isExtended(change) && featureLevel < LEVEL_OF_OBSERVERS) throw new GroveError(ErrorCode.BADARGUMENTS, '', FEATURE_LEVEL_TOO_LOW);
     for (;;) {

@@ -25,5 +25,5 @@ export const nodeClock: ClientClock = {
  */
 export const nodeRandom: ClientRandom = { next: () => Math.random() };
 
-/** The longest delay of `setTimeout`. A longer timer fires immediately. */
+/** The maximum delay that `setTimeout` supports. With a longer delay, the timer fires immediately. */
 export const TIMER_MS_MAX = 2 ** 31 - 1;

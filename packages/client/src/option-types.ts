@@ -74,12 +74,18 @@ const partTypes = {
   kind: oneOf(...Object.keys(NodeKindNumber)),
 };
 
-/** -1 in place of the options means any version, as in ZooKeeper. Any other number would silently skip the version check. */
+/**
+ * Validates options that carry a version. As in ZooKeeper, -1 may be passed instead to mean any version. Other numbers are rejected,
+ * because they would silently skip the version check.
+ */
 export function checkVersionedOptions(options: unknown): void {
   if (options !== -1) checkOptions(options, versionedTypes);
 }
 
-/** `false` (no watch, as in ZooKeeper) and the index that `Array.map` passes are harmless in place of the options. */
+/**
+ * Validates read options. Also accepts `false` (no watch, as in ZooKeeper) and a number (the index that `Array.map` passes to its
+ * callback).
+ */
 export function checkReadOptions(options: unknown): void {
   if (options !== false && typeof options !== 'number') checkOptions(options, readTypes);
 }

@@ -94,7 +94,7 @@ async function* receiveParts(
   try {
     for (;;) {
       signal?.throwIfAborted();
-      // Time only the wait for the replica, so that a slow consumer does not cause a timeout.
+      // Apply the timeout only while waiting for the replica, so that a slow consumer does not trigger it.
       const timer = setTimeout(() => {
         isSilent = true;
         call.cancel();

@@ -62,7 +62,7 @@ export class SessionStream implements ClientConnection {
         },
         onFault: (fault, bytes) => this.handleClose(`a message of ${bytes} bytes is ${fault}`),
         onEnd: () => this.handleClose('the stream ended'),
-        // Deferred so that, if the connection was lost too, `onClosed` reports the actual cause first.
+        // Defer the report: if the whole connection was lost, `onClosed` runs first and reports the actual cause.
         onLost: () => queueMicrotask(() => this.handleClose('the stream was reset')),
       },
       metadata,

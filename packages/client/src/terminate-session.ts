@@ -4,8 +4,9 @@ import { methods } from './grpc-channel';
 import type { MembershipOptions } from './membership';
 
 /**
- * Closes any client's session and deletes its ephemeral znodes. Its locks pass to the next waiters immediately, while the old holder may
- * still be working: only fencing tokens protect a resource from it. `endpoint` may be any replica. Default timeout: 5,000 ms.
+ * Closes the session of any client and deletes its ephemeral znodes. The session's locks pass to the next waiters immediately, although the
+ * previous holder may still be running; use fencing tokens to protect shared resources. `endpoint` may be any replica. Default timeout:
+ * 5,000 ms.
  * @throws {@link GroveError} SESSIONEXPIRED if there is no such session, or NOAUTH if the cluster has a superuser or an access policy and
  * the caller is not a superuser.
  */

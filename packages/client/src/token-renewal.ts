@@ -15,7 +15,8 @@ export function renewToken(source: TokenSource, first: string, send: (token: str
   let isStopped = false;
   const renew = async (): Promise<void> => {
     const token = await source.credential();
-    // Skip tokens that are older or unparsable, as read from a half-written file. Sending one would close the client.
+    // Skip a token that expires earlier than the current one or cannot be parsed (for example, from a half-written file). Sending it would
+    // close the client.
     if (isStopped || token === current || expiryOf(token) < expiryOf(current)) return;
     await send(token);
     current = token;
@@ -25,7 +26,7 @@ export function renewToken(source: TokenSource, first: string, send: (token: str
     if (!isStopped) timer = setTimeout(attempt, Math.min(POLL_MS_MAX, Math.max(POLL_MS_MIN, halfMs))).unref();
   };
   const attempt = (): void => {
-    // A call that hangs must not prevent the next one. Its token is still used if it arrives late.
+    // If the token source hangs, stop waiting so that the next poll can run. A token that arrives late is still used.
     const overdue = new Promise((resolve) => (timer = setTimeout(resolve, SOURCE_TIMEOUT_MS).unref()));
     const next = (): void => {
       clearTimeout(timer);

@@ -11,7 +11,7 @@ import type { TlsOptions } from './tls';
 
 /** Options for calls that need no session. */
 export interface UnaryOptions {
-  /** The time limit for the call, in milliseconds. Default: 5,000, unless the function documents another. */
+  /** The time limit for the call, in milliseconds. Default: 5,000, unless the function documents a different default. */
   readonly timeoutMs?: number;
   /** TLS settings. Default: plaintext. */
   readonly tls?: TlsOptions;

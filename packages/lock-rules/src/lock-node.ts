@@ -1,4 +1,6 @@
-/** `instance` is a service registration: it is listed with the lock nodes, but never waits and blocks nobody. */
+/**
+ * The kind of a lock node. `instance` is a service registration: it is listed with the lock nodes, but never waits or blocks other nodes.
+ */
 export type LockKind = 'exclusive' | 'read' | 'write' | 'semaphore' | 'instance';
 
 /** An ephemeral sequential child of a lock path, created by Grove, Curator or kazoo. */
@@ -9,7 +11,7 @@ export interface LockNode {
   readonly permits: number;
   /** The sequence number that the parent assigned: an int32 that wraps. */
   readonly sequence: number;
-  /** kazoo gives its mutex and the writer of its read-write lock the same name. */
+  /** True if the node has a kazoo name. kazoo uses the same name for a mutex and for the writer of a read-write lock. */
   readonly isKazoo: boolean;
 }
 
@@ -25,7 +27,10 @@ const KINDS: Readonly<Record<string, LockKind>> = {
   __rlock__: 'read',
 };
 
-/** The sequence number has ten characters or more, including its sign: 2,147,483,647 is followed by -2,147,483,648. */
+/**
+ * Matches the end of a lock node's name. The sequence number has at least ten characters, including any sign; it wraps from 2,147,483,647
+ * to -2,147,483,648.
+ */
 const NAME = new RegExp(`(${Object.keys(KINDS).join('|')}|permits-(\\d{1,10})-)(-\\d{9,10}|\\d{10})$`);
 
 /** Returns the part of a lock node's name that precedes its sequence number. */

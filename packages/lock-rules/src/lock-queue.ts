@@ -36,8 +36,8 @@ export class LockQueue {
   }
 
   /**
-   * Returns the nearest node that blocks the node at `index`. Returns null if that node holds the lock, or is waiting for any of several
-   * semaphore permits.
+   * Returns the nearest earlier node that blocks the node at `index`. Returns null if the node at `index` holds the lock, or is waiting on
+   * a semaphore with several permits.
    */
   blocker(index: number): LockNode | null {
     const node = this.nodes[index];

@@ -19,7 +19,10 @@ const POLL_INTERVAL_MS = 40;
 const RECENT_FRACTION = 0.1;
 /** The engine reports ages rounded up to whole milliseconds. */
 const ROUNDING_MS = 1;
-/** After this long, assume that the replica has no leader and fail, so that the caller still has time to try another replica. */
+/**
+ * How long to wait for a confirmation. After that, the call fails on the assumption that the replica has no leader, so that the caller
+ * still has time to try another replica.
+ */
 export const CONFIRMATION_TIMEOUT_MS = 1_500;
 
 /** Renews a session and calls `done` once there is a recent confirmation from the leader. Stops early if `isWanted` returns false. */

@@ -5,10 +5,10 @@ import { childOf, type DetailedList, type PathQueue, type QueueListener } from '
 import { QueueSnapshot } from './queue-snapshot';
 import type { Failure, Result, CallerAuth } from './ports';
 
-/** The minimum interval between two lists. It grows with the list: 10,000 holders are sent at most every two seconds. */
+/** The minimum interval between two responses. It grows with the number of holders: a list of 10,000 is sent at most every two seconds. */
 const SEND_INTERVAL_MS_MIN = 100;
 const HOLDERS_PER_MS = 5;
-/** The maximum interval between two lists. A list also serves as a heartbeat and carries changes to lock node data. */
+/** The maximum interval between two responses. Resending the list serves as a heartbeat and delivers changes to lock node data. */
 const SEND_INTERVAL_MS_MAX = 5_000;
 const BACKLOG_POLL_MS = 500;
 const NO_BYTES = new Uint8Array(0);

@@ -170,7 +170,10 @@ export class HoldCall implements QueueListener {
     );
   }
 
-  /** The first read is linearizable: a replica that lags must not miss a deletion or a revocation that was acknowledged before this call. */
+  /**
+   * Verifies that the lock node still exists and is accessible. The first read is linearizable, so that a lagging replica does not miss a
+   * deletion or a revoked permission that was acknowledged before this call.
+   */
   private verify(place: LockNodeRef, who: CallerAuth): void {
     const { request } = this;
     const { calls, ports } = this.deps;
@@ -181,7 +184,7 @@ export class HoldCall implements QueueListener {
       this.clearTimer();
       calls.do({ type: 'getData', path: place.znode, watch: false }, who, (answer) => {
         if (!this.succeeded(answer) || answer.result === null) return;
-        // A znode that was deleted and created again under the same name is not this caller's.
+        // A znode that was deleted and recreated under the same name does not belong to this caller.
         if (answer.result.stat.czxid === place.token) this.storeData(place, answer.result.data);
         else this.lose(NODE_GONE);
       });
@@ -277,7 +280,7 @@ export class HoldCall implements QueueListener {
     if (this.holds) {
       const known = this.deps.nodeCache.get(this.keys.prefix);
       if (known !== undefined) known.holds = true;
-      // Confirm again if too little validity would remain for the caller's next renewal.
+      // If the confirmation is old, get a new one, so that the lock stays valid long enough for the caller to renew it.
       if (nowMs - atMs > timeoutMs / 3) this.confirm();
       else {
         const validMs = Math.floor((timeoutMs * 2) / 3 + atMs - this.arrivedMs);
@@ -286,7 +289,7 @@ export class HoldCall implements QueueListener {
       return;
     }
     if (order === null) return;
-    // Respond to a waiter only after its wait time. Responding at every queue change would cost one response per waiter per release.
+    // Respond to a queued caller only after its wait time has elapsed. Otherwise every release would send a response to every waiter.
     if (this.hasWaited) {
       const ahead = order.aheadOf(this.keys.prefix) ?? 0;
       const queue = this.queue;

@@ -12,7 +12,7 @@ interface CachedLockNode {
 }
 
 const CACHE_ENTRIES_MAX = 20_000;
-/** Longer paths are not cached, which bounds the cache in bytes. */
+/** Paths longer than this are not cached, which bounds the cache's memory use. */
 const ZNODE_LENGTH_MAX = 512;
 
 /** An LRU cache of lock nodes by name prefix, which lets a renewal skip listing the path. */

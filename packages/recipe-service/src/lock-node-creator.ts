@@ -31,7 +31,7 @@ export interface LockNodeRequest {
 
 /** Errors after which the outcome is unknown. Nothing is cleaned up: the session expires unless a retry adopts it. */
 const UNKNOWN_OUTCOME_CODES: readonly number[] = [ErrorCode.OUTCOMEUNKNOWN, ErrorCode.CONNECTIONLOSS, ErrorCode.OPERATIONTIMEOUT];
-/** Create errors that consume the ID, and after which a new ID may succeed. */
+/** Create errors after which the caller's ID cannot be used again, although a retry with a new ID may succeed. */
 const ID_CONSUMING_CODES: readonly number[] = [ErrorCode.SESSIONEXPIRED, ErrorCode.NONODE];
 const NO_BYTES = new Uint8Array(0);
 
@@ -71,7 +71,10 @@ export class LockNodeCreator {
     }
   }
 
-  /** Consumes the ID, so that a delayed first call cannot create a lock node. The result is null if the ID was unused. */
+  /**
+   * Marks the caller's ID as used, so that a delayed first call cannot create a lock node. The result is null if the ID had not been used
+   * before.
+   */
   consumeId(
     { path }: HoldRequest,
     { requestId }: LockNodeKeys,
@@ -129,7 +132,7 @@ export class LockNodeCreator {
         }
         // Keep the session if the znode may have been created: the caller may already hold the lock through another replica.
         if (!UNKNOWN_OUTCOME_CODES.includes(code)) this.close(session);
-        // A failed create also consumes the ID, for example if the empty lock path was reaped after it was read.
+        // A failed create also uses up the ID, for example if the empty lock path was deleted automatically after it was read.
         if (ID_CONSUMING_CODES.includes(code) || message === REQUEST_ID_REUSED) done({ ok: true, value: { takenZxid: zxid } });
         else done({ ok: false, code, message, retryAfterMs });
       },
@@ -137,7 +140,7 @@ export class LockNodeCreator {
     );
   }
 
-  /** If the close fails, the session expires. */
+  /** Closes the session. Errors are ignored, because the session then expires. */
   private close(session: SessionKey): void {
     this.ports.engine.closeSession(session, () => undefined);
   }

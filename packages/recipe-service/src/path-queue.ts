@@ -21,10 +21,10 @@ export interface DetailedList {
 
 type ReadCallback = (result: Result<QueueSnapshot>) => void;
 
-/** Rate limit for listings. Each child costs a few microseconds, so a pause proportional to the queue length bounds the CPU share. */
+/** Limits the CPU time spent on listing children: after each listing, pause for 1 ms per this many children. */
 const CHILDREN_PER_PAUSE_MS = 200;
 const PAGE_CHILDREN = 10_000;
-/** Waiters call again immediately, so the watch is kept this long after the last one unsubscribes. */
+/** How long the watch is kept after the last waiter unsubscribes. Waiters usually call again immediately. */
 const WATCH_KEPT_MS = 2_000;
 const RELIST_INTERVAL_MS = 5_000;
 const DETAILS_KEPT_MS = 1_000;
@@ -136,8 +136,8 @@ export class PathQueue {
     let hasEnded = false;
     const watch = this.ports.engine.openWatch(call, {
       send: (response) => {
-        // The first response has no events and marks the start of the watch. Later empty responses trigger an occasional listing, because a
-        // reader that has lost READ receives no events.
+        // The first response has no events and marks the start of the watch. Later empty responses occasionally trigger a listing, which
+        // detects a lost READ permission: in that case no events would arrive.
         const hasEvents = decodeWatchResponse(response)?.events.length !== 0;
         const isOld = this.ports.clock.nowMs() - this.listedMs >= RELIST_INTERVAL_MS;
         if (hasEnded || (this.isWatching && !hasEvents && !isOld)) return;

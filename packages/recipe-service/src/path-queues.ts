@@ -14,7 +14,7 @@ export interface QueueView {
 interface Reader {
   readonly key: string;
   readonly who: CallerAuth;
-  /** True if the reader has all identities of each of its callers. */
+  /** True if the queue is read with all of the caller's identities rather than a subset. */
   readonly isOwn?: boolean;
 }
 
@@ -40,7 +40,7 @@ export class PathQueues {
   read(path: string, zxid: number, who: CallerAuth, done: (result: Result<QueueView>) => void): void {
     // An access policy can deny one caller a path that all others may read, so anonymous sharing is unsafe.
     if (this.ports.engine.policyZxid !== 0 || who.caller?.authorization !== undefined) {
-      // The queue outlives this call, so it keeps the verified identities: the password may change meanwhile.
+      // The queue outlives this call and the password may change, so store the verified identities instead of the credentials.
       this.ports.engine.authenticate(who.caller, who.credentials, (result) => {
         if (result.ok) this.readAs(ownReader(who, result.value), path, zxid, done);
         else done(result);

@@ -19,12 +19,12 @@ export class QueueSnapshot extends LockQueue {
     return this.nodes[this.byPrefix.get(prefix) ?? -1]?.name ?? null;
   }
 
-  /** Whether both have the same lock nodes. */
+  /** Returns true if both snapshots have the same lock nodes. */
   isSame({ nodes, exists }: QueueSnapshot): boolean {
     return exists === this.exists && nodes.length === this.nodes.length && nodes.every(({ name }, at) => name === this.nodes[at]?.name);
   }
 
-  /** Returns how many nodes must be deleted before the node with this prefix holds, or null if there is no such node. */
+  /** Returns how many nodes must be deleted before the node with this prefix gets the lock, or null if there is no such node. */
   aheadOf(prefix: string): number | null {
     const at = this.byPrefix.get(prefix);
     return at === undefined ? null : this.ahead(at);

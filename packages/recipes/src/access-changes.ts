@@ -2,12 +2,15 @@ import { ErrorCode } from '@grove/client';
 import type { GroveClient } from '@grove/client';
 import { hasCode } from './errors';
 
-/** A session whose last watch fired while hidden is not notified of the next grant, so a denied path is also polled. */
+/**
+ * Polling interval for an unreadable path. Polling is needed because only sessions with a watch are notified of access changes, and the
+ * last watch may have fired while its event was hidden.
+ */
 const DENIED_POLL_MS = 1_000;
 
 /**
- * Calls `onReadable` if events of `path` may have been hidden by an access change, as soon as the path is readable. Calls `onDenied` each
- * time it is found unreadable. Returns a function that stops both.
+ * Re-reads `path` after each access change, which may have hidden watch events. Calls `onReadable` as soon as the read is permitted, and
+ * `onDenied` each time it is denied. Returns a function that stops the checks.
  */
 export function afterAccessChange(client: GroveClient, path: string, onReadable: () => void, onDenied?: () => void): () => void {
   let timer: NodeJS.Timeout | undefined;

@@ -21,7 +21,7 @@ export function boundedStart<T extends { ready(): Promise<T> }>(
 ): Promise<T> {
   return boundedCall(path, options, (signal) => {
     const recipe = create();
-    // The caller already has its error. If stopping fails, the session's end cleans up.
+    // The caller has already received its error. If `stop` fails, the recipe is cleaned up when the session ends.
     signal.addEventListener('abort', () => void stop(recipe).catch(() => undefined), { once: true });
     return recipe.ready();
   });

@@ -25,7 +25,7 @@ export class Cache implements AsyncDisposable {
   private readonly listeners = new Set<(change: CacheChange) => void>();
   private watch: WatchHandle | null = null;
   private isLoaded = false;
-  /** Another load was requested after the last one began. */
+  /** True if a reload was requested after the most recent load began. */
   private isStale = false;
   private removeAccessListener = (): void => undefined;
   private readonly closing = new AbortController();
@@ -161,7 +161,7 @@ export class Cache implements AsyncDisposable {
       removeWatch(watch);
       throw error;
     }
-    // The previous watch has kept the visible copy current until now.
+    // Remove the previous watch only now, because it kept the old contents up to date during the reload.
     removeWatch(this.watch);
     this.watch = watch;
     const changes = this.znodes.changesTo(next);
@@ -197,7 +197,7 @@ export class Cache implements AsyncDisposable {
   }
 }
 
-/** The listener is removed at once. The replica's confirmation is not awaited, because the cluster may be down. */
+/** Removes the watch without waiting for the replica's response, because the cluster may be down. The listener is removed immediately. */
 function removeWatch(watch: WatchHandle | null): void {
   watch?.remove().catch(() => undefined);
 }

@@ -71,7 +71,7 @@ export class CachedZnodes {
   /** Stores a znode and returns the change, or null if the cached version is at least as new. */
   put(path: string, data: Uint8Array, stat: Stat): CacheChange | null {
     const previous = this.byPath.get(path) ?? null;
-    // Writes of one multi share a zxid.
+    // Compare versions too, because all writes of one multi have the same zxid.
     if (previous !== null && (previous.mzxid > stat.mzxid || (previous.mzxid === stat.mzxid && previous.version >= stat.version)))
       return null;
     const znode = new CachedZnode(path, data, stat.version, stat.czxid, stat.mzxid);

@@ -48,7 +48,7 @@ export async function doubleBarrier<T>(
   } finally {
     await membership.release();
   }
-  // The timeout starts again, so that the duration of the work does not count.
+  // Restart the timeout, so that the time spent in `work` does not count against it.
   const leaving = new Deadline(path, options);
   try {
     const { signal } = leaving;

@@ -16,8 +16,7 @@ export interface Leader {
 }
 
 /**
- * Campaigns for leadership until `lead` completes while still leader. If leadership is lost first, `lead` should stop, and the campaign
- * restarts.
+ * Campaigns for leadership and runs `lead`. If leadership is lost before `lead` completes, `lead` should stop, and the campaign restarts.
  */
 export async function elect<T>(
   sessions: Sessions,

@@ -96,7 +96,7 @@ export class Hold implements AsyncDisposable {
   private checkSession(): void {
     if (this.isLost) return;
     const { state } = this.client;
-    // The cluster admits the next holder before it responds to a close.
+    // Treat a pending close as a loss: the cluster grants the lock to the next waiter before it responds to the close.
     if (isSessionEnded(state) || this.client.closing.aborted) this.lose('session over');
     else if (state !== 'CONNECTED' && state !== 'CONNECTING') this.lose('in doubt');
   }

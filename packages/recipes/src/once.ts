@@ -49,7 +49,7 @@ export async function once<T>(sessions: Sessions, path: string, work: (hold: Hol
   });
 }
 
-/** Like the wait for the lock, the first read continues in a new session if the current one ends. */
+/** Reads the recorded result, and retries in a new session if the current one ends. */
 async function resultInAnySession(sessions: Sessions, path: string, signal: AbortSignal): ReturnType<typeof resultOf> {
   for (;;) {
     try {

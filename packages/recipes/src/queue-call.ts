@@ -5,7 +5,7 @@ import type { Sessions } from './sessions';
 import { Deadline, abortable } from './waiting';
 import type { WaitOptions } from './waiting';
 
-/** Bounds the waits of one call on a queue by the caller's signal, the timeout and `close()`. */
+/** Cancels the waits of one queue call when the caller's signal is aborted, the timeout elapses or `close()` is called. */
 export class QueueCall {
   /** Aborted with the error that the call rejects with. */
   readonly signal: AbortSignal;
@@ -37,8 +37,8 @@ export class QueueCall {
   }
 
   /**
-   * Waits for the writes that follow the work on the item at `path`. A call that has been aborted or has timed out still waits while its session
-   * is confirmed, so that a graceful shutdown does not repeat finished work.
+   * Waits for the writes that record the outcome of the item at `path`. The wait continues after an abort or timeout, as long as the
+   * session is confirmed, so that a graceful shutdown does not cause a finished item to be processed again.
    */
   async waitAfterWork(client: GroveClient, path: string, writes: Promise<void>): Promise<void> {
     const lost = new AbortController();

@@ -28,11 +28,11 @@ export interface ClaimRequest {
   /** The entry's record as last read. The claim fails if it has changed. */
   readonly previous: AttemptRecord | undefined;
   readonly yieldTo: string | null;
-  /** False for a worker without permission for `attempts/`. */
+  /** Whether the attempt is recorded. False if the worker has no permission for `attempts/`. */
   readonly isRecorded: boolean;
 }
 
-/** One attempt at one entry: the ephemeral znode in `taken/`, and the record in `attempts/`. */
+/** A worker's claim on a queue entry. It consists of an ephemeral znode in `taken/` and an attempt record in `attempts/`. */
 export class Claim {
   private isCompleted = false;
 
@@ -52,7 +52,7 @@ export class Claim {
     const data = JSON.stringify(attempts);
     const create = { type: 'create', sequential: false, parents: true, ...(sessions.acl !== undefined && { acl: sessions.acl }) } as const;
     const parts: MultiPartInput[] = [{ ...create, path: znode, data: null, kind: 'ephemeral' }];
-    // Recorded with the claim, so that an attempt counts even if the worker crashes.
+    // Write the attempt record atomically with the claim, so that the attempt is counted even if the worker crashes.
     if (isRecorded && previous === undefined) parts.push({ ...create, path, data, kind: 'persistent' });
     else if (isRecorded && previous !== undefined) parts.push({ type: 'setData', path, data, version: previous.stat.version });
     try {
@@ -66,7 +66,7 @@ export class Claim {
     }
   }
 
-  /** Removes the entry, in the session that claimed it: the write fails if another worker may have the entry. */
+  /** Removes the entry from the queue. Uses the session that claimed it, so the write fails if the claim was lost. */
   async complete(): Promise<void> {
     const { hold, record } = this;
     try {
@@ -83,7 +83,10 @@ export class Claim {
     }
   }
 
-  /** Starts the backoff, unless a later attempt has changed the record. Never rejects: the caller reports the failure of the work. */
+  /**
+   * Records the backoff after a failed attempt, unless a later attempt has changed the record. Never rejects, because the caller reports
+   * the handler's error instead.
+   */
   async backOff(delayMs: number): Promise<void> {
     const { record } = this;
     if (record === null || delayMs === 0) return;
@@ -91,14 +94,15 @@ export class Claim {
     await retryThrottled(this.sessions, () => this.client.setData(record.path, data, { version: record.version })).catch(() => undefined);
   }
 
-  /** Deletes the record and releases the claim, for a record that belongs to no entry. */
+  /** Deletes a stale attempt record, whose entry no longer exists, and releases the claim. */
   async discard(): Promise<void> {
     if (this.record !== null) await this.client.delete(this.record.path, { version: this.record.version }).catch(() => undefined);
     await this.release();
   }
 
   async release(): Promise<void> {
-    // After completion the znode is gone. Its name may already be in use again, if the directory was replaced.
+    // Completion has already deleted the claim's znode. Do not delete it again: if the directory was replaced, another claim may have the
+    // same name.
     if (this.isCompleted) this.hold.recall();
     else await this.hold.release();
   }

@@ -4,15 +4,16 @@ import { endsSession, hasCode } from './errors';
 import type { Sessions } from './sessions';
 import { createWithParents, retryThrottled } from './znodes';
 
-/** Number of queues per session whose check is cached. */
+/** The maximum number of cached directory checks per session. */
 const CACHED_QUEUES_MAX = 1_000;
 
-/** By session and queue path. Concurrent calls share one check, which keeps their puts in order. */
+/** Directory checks, by session and queue path. Concurrent calls share one check, which keeps their `put` operations in order. */
 const checks = new WeakMap<GroveClient, Map<string, Promise<void>>>();
 
 /**
- * Makes a queue's `entries/` and `taken/` persistent, because kazoo creates them once and assumes that they stay. Their ancestors then always
- * have a child, so they are not reaped even if they are containers. A container that is not empty is checked again by the next call.
+ * Makes a queue's `entries/` and `taken/` persistent znodes, because kazoo creates them once and assumes that they always exist. This also
+ * keeps their ancestors from being deleted as empty containers. A directory that is a non-empty container cannot be converted yet, so the
+ * next call checks it again.
  */
 export function ensureDirectories(sessions: Sessions, client: GroveClient, queuePath: string): Promise<void> {
   const cache = checks.get(client) ?? new Map<string, Promise<void>>();
@@ -25,7 +26,7 @@ export function ensureDirectories(sessions: Sessions, client: GroveClient, queue
     },
     (error: unknown) => {
       cache.delete(queuePath);
-      // Grove's own workers do not depend on the directories, so a refusal does not fail the call.
+      // Only kazoo needs persistent directories, so a rejected request does not fail the call.
       if (!(error instanceof GroveError) || endsSession(error)) throw error;
     },
   );
@@ -45,7 +46,7 @@ async function makePersistent(sessions: Sessions, client: GroveClient, path: str
   } catch (error) {
     if (hasCode(error, ErrorCode.NOAUTH)) return 'done';
     if (hasCode(error, ErrorCode.NODEEXISTS, ErrorCode.NOTEMPTY, ErrorCode.BADVERSION)) return 'check again';
-    // Reaped since it was read.
+    // The container was deleted automatically after it was read.
     if (hasCode(error, ErrorCode.NONODE)) return makePersistent(sessions, client, path);
     throw error;
   }
@@ -54,12 +55,12 @@ async function makePersistent(sessions: Sessions, client: GroveClient, path: str
 /** Atomically replaces an empty container by a persistent znode with the same data and ACL. */
 async function replaceContainer(sessions: Sessions, client: GroveClient, path: string): Promise<void> {
   const [{ acl }, { data, noData, stat }] = await Promise.all([client.getAcl(path), client.getData(path)]);
-  // Without ADMIN permission, digests are masked. A copy of that ACL would lock their users out.
+  // Without ADMIN permission, the digests in the ACL are masked. Copying a masked ACL would lock those users out.
   const isMasked = acl.some(({ identity }) => identity.scheme === 'digest' && identity.id.endsWith(':x'));
   if (isMasked || stat.kind !== 'container') return;
   await retryThrottled(sessions, () =>
     client.multi([
-      // A waiting kazoo worker sets its watch again after a child event, but not after the deletion of the directory.
+      // Trigger a child event first: a waiting kazoo worker renews its watch after a child event, but not after the directory is deleted.
       { type: 'create', path: `${path}/replacing`, data: null, kind: 'persistent', sequential: false },
       { type: 'delete', path: `${path}/replacing`, version: null },
       { type: 'delete', path, version: stat.version },

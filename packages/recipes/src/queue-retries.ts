@@ -6,9 +6,9 @@ import type { TakeOptions } from './queue-options';
 export interface Attempts {
   /** Number of attempts that have started. */
   readonly count: number;
-  /** Backoff, counted from the record's modification time. */
+  /** The backoff in milliseconds, counted from the record's modification time. */
   readonly delayMs: number;
-  /** The first untried entry at the time of the last claim. It goes before the retry. */
+  /** The first entry that had never been attempted when this entry was last claimed. That entry is taken before this one is retried. */
   readonly yieldTo: string | null;
 }
 
@@ -16,16 +16,19 @@ export interface AttemptRecord extends Attempts {
   readonly stat: Pick<Stat, 'czxid' | 'mzxid' | 'mtimeMs' | 'version'>;
 }
 
-/** A record that is further in the future than this was written by a leader whose clock ran ahead. */
+/**
+ * If a record's timestamp is more than this far in the future, it was written by a leader whose clock was ahead, and its backoff is
+ * ignored.
+ */
 const CLOCK_SKEW_MS_MAX = 60_000;
 
-/** Invalid fields read as their defaults, so that a corrupted record does not block the queue. */
+/** Decodes an attempt record. Invalid fields get their default values, so that a corrupted record does not block the queue. */
 export function decodeAttempts(data: Uint8Array): Attempts {
   let fields: Partial<Record<keyof Attempts, unknown>> = {};
   try {
     fields = { ...(JSON.parse(textOf(data)) as object) };
   } catch {
-    // Not JSON.
+    // Invalid JSON: use the defaults.
   }
   const natural = (value: unknown): number => (typeof value === 'number' && Number.isSafeInteger(value) && value > 0 ? value : 0);
   const { count, delayMs, yieldTo } = fields;
@@ -43,8 +46,9 @@ export function remainingBackoffMs({ delayMs, stat }: AttemptRecord, leaderMs: n
 }
 
 /**
- * Returns the order in which to claim `available`, which is in queue order. Backoff alone does not prevent starvation if failing takes longer
- * than the backoff. So retries take turns, the least recently attempted first, and each lets one untried entry pass.
+ * Returns the order in which to claim the `available` entries, which are given in queue order. Backoff alone does not prevent starvation if
+ * a failing attempt takes longer than its backoff. Retries are therefore ordered least recently attempted first, and each one yields to one
+ * entry that has never been attempted.
  */
 export function claimOrder(available: readonly string[], records: ReadonlyMap<string, AttemptRecord>): readonly string[] {
   const lastAttempt = (name: string): number => records.get(name)?.stat.mzxid ?? 0;

@@ -33,7 +33,7 @@ export class TakenItem {
     /** The item's data. */
     readonly data: Uint8Array,
     private readonly hold: Hold,
-    /** 1 for the first attempt at this item. Attempts whose worker crashed count too; those of kazoo workers do not. */
+    /** The attempt number, starting at 1. It includes attempts whose worker crashed, but not attempts by kazoo workers. */
     readonly attempt: number,
   ) {}
 
@@ -58,7 +58,7 @@ interface ClaimedItem {
   readonly data: Uint8Array;
 }
 
-/** How long a sample of the leader's clock is used. Clocks drift, and the leader may change. */
+/** How long a sample of the leader's clock stays valid. It must be refreshed because clocks drift and the leader may change. */
 const CLOCK_VALID_MS = 60_000;
 
 /**
@@ -137,7 +137,7 @@ export class Queue {
       }
       const completed = claim.complete().finally(() => claim.release());
       await call.waitAfterWork(client, hold.path, completed);
-      // A container directory may be empty now.
+      // If a queue directory is still a container, it may be empty now and can be made persistent.
       await call.wait(ensureDirectories(this.sessions, client, this.path)).catch(() => undefined);
       return result;
     });
@@ -240,7 +240,7 @@ export class Queue {
     return { retryInMs };
   }
 
-  /** Returns null if another worker has the entry or has completed it. */
+  /** Claims an entry. Returns null if another worker has already claimed or completed it. */
   private async claim(client: GroveClient, request: ClaimRequest): Promise<ClaimedItem | null> {
     const claim = await Claim.create(this.sessions, client, request);
     if (claim === null) return null;
@@ -253,12 +253,12 @@ export class Queue {
       await claim.release();
       throw error;
     }
-    // The record is older than the entry: names repeat after `entries/` has been created again.
+    // The record belongs to an earlier entry with the same name. Names are reused after `entries/` is recreated.
     await claim.discard();
     return this.claim(client, { ...request, previous: undefined });
   }
 
-  /** Deletes the records of entries that a client without attempt records, such as kazoo, has consumed. */
+  /** Deletes the attempt records of entries that were consumed by a client that does not maintain such records, such as kazoo. */
   private removeOrphans(client: GroveClient, records: ReadonlyMap<string, AttemptRecord>, inUse: ReadonlySet<string>): void {
     for (const name of records.keys()) {
       if (inUse.has(name)) continue;

@@ -19,7 +19,7 @@ import { Registration } from './register';
 import type { RecipeEvent, Sessions } from './sessions';
 import type { WaitOptions } from './waiting';
 
-/** A function that runs while a hold is held. It should stop when `hold.signal` is aborted. */
+/** A function that runs while a lock, permit or leadership is held. It should stop when `hold.signal` is aborted. */
 export type Work<T> = (hold: Hold) => Promise<T> | T;
 
 /**

@@ -40,7 +40,7 @@ export class Registration implements AsyncDisposable {
 
   /** Replaces the instance's data. Later re-registrations also use the new data. */
   async update(data: DataInput | null): Promise<void> {
-    // Invalid data must not be kept: every later registration would fail.
+    // Validate the data before storing it. Invalid data would make every later registration fail.
     if (data !== null) bytesOf(data, `the data of ${this.path}`);
     this.data = data;
     const { at } = this;
@@ -65,7 +65,7 @@ export class Registration implements AsyncDisposable {
     return this.remove();
   }
 
-  /** Uses a new name each time, so that it cannot collide with a znode of an expiring session. */
+  /** Creates the instance's znode with a new name, so that it cannot collide with the znode of an expiring session. */
   private async create(client: GroveClient): Promise<void> {
     this.at = null;
     const { data } = this;

@@ -11,7 +11,7 @@ import { abortable } from './abortable';
 export interface SessionsPorts {
   /** Opens a session. May reject early if `signal` is aborted. */
   open(signal?: AbortSignal): Promise<GroveClient>;
-  /** May resolve early if `signal` is aborted. */
+  /** Sleeps for `ms` milliseconds. May resolve early if `signal` is aborted. */
   sleep(ms: number, signal?: AbortSignal): Promise<void>;
 }
 
@@ -111,7 +111,7 @@ async function waitForZxid(client: GroveClient, zxid: number): Promise<void> {
   try {
     await client.exists('/', { minZxid: zxid });
   } catch (error) {
-    // A read that fails with NOAUTH has also waited for the zxid.
+    // NOAUTH is acceptable: the replica waits for the zxid before it checks permissions.
     if (!(error instanceof GroveError && error.code === ErrorCode.NOAUTH)) throw error;
   }
 }

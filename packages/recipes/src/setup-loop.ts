@@ -21,7 +21,7 @@ export class SetupLoop {
     this.ready = new Promise((resolve, reject) => void this.run(resolve, reject));
   }
 
-  /** Requests another setup, because the result of the previous one is gone. */
+  /** Runs the setup function again, for use when the state that it created has been lost. */
   rerun(): void {
     this.isRerunRequested = true;
     this.wake();

@@ -8,7 +8,7 @@ import { abortable } from './abortable';
 
 export { abortable };
 
-/** With `timeoutMs: 0`, a call still needs responses from the cluster. This bounds the wait for them. */
+/** How long a call with `timeoutMs: 0` waits for responses from the cluster. */
 const NO_WAIT_RESPONSE_MS = 2_000;
 
 /** Timeout and cancellation options for calls that wait. */
@@ -95,7 +95,8 @@ export interface WatchedRead {
   /** Null if the znode does not exist, in which case no watch is set. */
   readonly node: { readonly data: Uint8Array; readonly stat: Stat } | null;
   /**
-   * Resolves at the next change, or with `dataChanged` if an access change may have hidden one. Never settles if the session ends first.
+   * Resolves with the type of the next change. Also resolves, with `dataChanged`, after an access change that may have hidden an event.
+   * Never settles if the session ends first.
    */
   readonly changed: Promise<WatchEventType>;
 }

@@ -93,7 +93,7 @@ function isTemporaryRefusal(error: unknown): boolean {
   return hasCode(error, ErrorCode.NOAUTH, ErrorCode.NOTREADONLY, ErrorCode.THROTTLEDOP);
 }
 
-/** An abandoned lock node would block every later contender for as long as its session lives. */
+/** Retries the deletion with backoff. A leftover lock node would block all later waiters for as long as its session lives. */
 async function retryRemoval(sessions: Sessions, client: GroveClient, path: string): Promise<void> {
   for (let delayMs = REMOVAL_RETRY_MS_MIN; ; delayMs = Math.min(REMOVAL_RETRY_MS_MAX, delayMs * 2)) {
     await sessions.sleep(delayMs);

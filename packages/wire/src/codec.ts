@@ -48,7 +48,10 @@ export function encodeWatchRequest(request: WatchRequest): Uint8Array {
   }).finish();
 }
 
-/** Also returns null for an unknown event type, because dropping it could widen the filter. */
+/**
+ * Returns null if the input is malformed or has an unknown event type. Ignoring such a type could leave the list empty, which means all
+ * types.
+ */
 export function decodeWatchRequest(bytes: Uint8Array): WatchRequest | null {
   return orNull(() => {
     const message = v1.WatchRequest.decode(bytes);

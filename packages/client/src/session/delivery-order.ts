@@ -3,8 +3,8 @@ import type { ItemHold, SessionResponseVisitor } from '@grove/wire';
 import type { ClientClock } from './ports';
 
 /**
- * How a response is consumed: by a callback; by a promise returned directly from a client method (all of which settle at the same depth);
- * or later, through a generator or chained promise.
+ * How a response reaches the application: through a callback; through a promise returned directly from a client method (all such promises
+ * take the same number of microtasks to settle); or later, through a generator or chained promise.
  * @internal
  */
 export type AnswerTaker = 'callback' | 'promise' | 'generator';
@@ -24,9 +24,9 @@ export class DeliveryOrder implements ItemHold {
   isHeld = false;
   /** The zxid of delivered items whose continuations may still be pending; null if there are none. */
   private awaitedZxid: number | null = null;
-  /** True if all such items are responses to directly returned promises. */
+  /** True if all delivered items with pending continuations are responses to promises returned directly from a client method. */
   private isSameDepth = true;
-  /** Queued steps, the first of which has started. Each returns true when it is complete. */
+  /** Queued delivery steps. Only the first has started. Each step returns true when it is complete. */
   private readonly waiting: (() => boolean)[] = [];
 
   constructor(private readonly clock: ClientClock) {}
@@ -39,7 +39,7 @@ export class DeliveryOrder implements ItemHold {
 
   /** Records the delivery of an item that the program may await. */
   markDelivered(zxid: number, isSameDepth: boolean): void {
-    // Without this hook, all consumers are callbacks.
+    // A clock without `afterContinuations` implies that all consumers are callbacks, so there is nothing to wait for.
     if (this.clock.afterContinuations === undefined) return;
     this.awaitedZxid = this.awaitedZxid === null || this.awaitedZxid === zxid ? zxid : MULTIPLE_ZXIDS;
     if (!isSameDepth) this.isSameDepth = false;

@@ -2,7 +2,7 @@ import { errorName } from '@grove/wire';
 
 const PATH_CHARS_SHOWN = 1_024;
 
-/** Keeps the cause of an error visible after a very long path. */
+/** Truncates a very long path, so that the rest of the error message stays visible. */
 function abbreviated(path: string): string {
   return path.length > PATH_CHARS_SHOWN ? `${path.slice(0, 100)}… (${path.length} characters)` : path;
 }

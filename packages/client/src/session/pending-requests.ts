@@ -4,7 +4,7 @@ import type { AnswerTaker } from './delivery-order';
 import { RETAINED_BYTES_MIN } from './buffer-views';
 
 const noBytes: Uint8Array = new Uint8Array(0);
-/** Results above this size get their own copy instead of sharing one. */
+/** The maximum size of a result that is decoded from a shared copy of the frame, in bytes. */
 const COPIED_BYTES_MAX = RETAINED_BYTES_MIN / 4;
 
 /**
@@ -22,7 +22,7 @@ export class Answer {
   /** A copy of part of the frame, starting at `copyStart`. */
   private copy = noBytes;
   private copyStart = 0;
-  /** True if the last result of `resultToKeep` does not reference the frame. */
+  /** True if the last value returned by `resultToKeep` was decoded from a copy, so it does not reference the frame. */
   isKept = false;
   private resultField = 0;
   private resultStart = 0;
@@ -44,7 +44,7 @@ export class Answer {
       this.resultField === OperationField.getData && resultEnd - resultStart <= COPIED_BYTES_MAX && frame.length > RETAINED_BYTES_MIN;
     if (!this.isKept) return this.result();
     if (resultStart < this.copyStart || resultEnd > this.copyStart + this.copy.length) {
-      // Buffer's own `slice` would return a view.
+      // Copy with Uint8Array's `slice`, because Buffer's `slice` returns a view.
       this.copy = Uint8Array.prototype.slice.call(frame, resultStart, resultStart + RETAINED_BYTES_MIN);
       this.copyStart = resultStart;
     }
@@ -88,7 +88,7 @@ export type RequestCallback = (answer: Answer) => void;
 export abstract class PendingRequest implements OperationSlice {
   /** True for setWatches requests, which the session rebuilds after a reconnect instead of resending. */
   readonly isInternal: boolean = false;
-  /** The oneof field of a Request, tag included: buffer[start, end). */
+  /** The encoded operation (the oneof field of a Request, including its tag) is buffer[start, end). */
   buffer = noBytes;
   start = 0;
   end = 0;
@@ -103,7 +103,7 @@ export abstract class PendingRequest implements OperationSlice {
   constructor(
     readonly type: OperationType,
     readonly isWrite: boolean,
-    /** 0 or 1 local, 2 linearizable. */
+    /** The read consistency: 0 or 1 for local, 2 for linearizable. */
     readonly consistency: number,
     readonly minZxid: number,
     readonly taker: AnswerTaker,
@@ -147,7 +147,7 @@ const COMPACT_AT = 1024;
  * belongs to the head of the queue.
  */
 export class PendingRequests {
-  /** Slots before `head` are cleared so that completed requests can be collected before compaction. */
+  /** The requests. Slots before `head` are cleared so that completed requests can be garbage collected before the array is compacted. */
   private list: (PendingRequest | undefined)[] = [];
   private head = 0;
   private nextToSend = 0;

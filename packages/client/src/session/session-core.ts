@@ -39,7 +39,7 @@ interface ConnectionAttempt {
   acceptedAtMs: number;
   /** The replica has no leader. */
   isReadOnly: boolean;
-  /** The replica answered a request, or a ping while no request was waiting. Accepting the session is not enough. */
+  /** True once the replica has responded to a request, or to a ping while no request was pending. Accepting the session does not count. */
   hasServed: boolean;
   lastFrameAtMs: number;
   pingId: number;
@@ -79,7 +79,7 @@ export class SessionCore implements SessionResponseVisitor {
   private readonly rotation: EndpointRotation;
   private readonly order: DeliveryOrder;
   private readonly listeners = new Set<StateListener>();
-  /** State changes waiting to be reported to listeners. The first is being reported now. */
+  /** Queue of state changes to report to listeners. The first element is the one currently being reported. */
   private readonly changes: { readonly state: SessionState; readonly previous: SessionState }[] = [];
   private currentState: SessionState = 'CONNECTING';
   private attempt: ConnectionAttempt | null = null;
@@ -253,8 +253,8 @@ export class SessionCore implements SessionResponseVisitor {
     if (attempt?.isStarted !== true) return;
     const { builder, pending, options } = this;
     const nowMs = this.ports.clock.nowMs();
-    // Hold back writes if the session may have expired, for example after a process pause. The replica may not know yet, and the caller may
-    // have lost its locks.
+    // Delay writes if the session may have expired, for example after a process pause. The replica may not know of the expiry yet, and the
+    // caller may have lost its locks.
     const isOutdated = !attempt.isReadOnly && this.confirmation.mayHaveExpired(nowMs);
     if (isOutdated) this.updateState(nowMs);
     for (;;) {
@@ -332,7 +332,7 @@ export class SessionCore implements SessionResponseVisitor {
     if (this.end !== null) return;
     const nowMs = this.ports.clock.nowMs();
     if (attempt.hasServed) this.unusableSinceMs = nowMs;
-    // Time on an idle connection that ended before its first ping counts as neither usable nor unusable.
+    // If an idle connection ended before its first ping, do not count its duration toward `giveUpAfterMs`.
     else if (attempt.isStarted && this.pending.size === 0) this.unusableSinceMs += nowMs - attempt.acceptedAtMs;
     if (!attempt.hasServed && this.giveUpIfOverdue(nowMs)) return;
     this.updateState();
@@ -371,7 +371,8 @@ export class SessionCore implements SessionResponseVisitor {
   onStarted(started: SessionStarted): void {
     const attempt = this.attempt;
     if (attempt === null || attempt.isStarted) return;
-    // Opening a session does not send `lastZxid`, so check here that a leaderless replica is not behind what the client has seen (P4).
+    // The request that opens a session does not include `lastZxid`, so check here that a leaderless replica is not behind what the client
+    // has seen (P4).
     if (started.readOnly && started.zxid < this.lastZxid) {
       this.onLost(`${attempt.endpoint} has no leader and is at zxid ${started.zxid}, but the client has seen ${this.lastZxid}`);
       return;
@@ -385,7 +386,7 @@ export class SessionCore implements SessionResponseVisitor {
       this.secret = new Uint8Array(started.sessionSecret);
     }
     if (!started.readOnly) {
-      // Each skipped generation is an attach that has already been applied and can no longer move the session.
+      // Each skipped generation accounts for one unanswered attach request that was applied, and so can no longer take over the session.
       this.unansweredAttaches = Math.max(0, this.unansweredAttaches - Math.max(0, started.generation - this.generation - 1));
       this.generation = started.generation;
     }
@@ -502,7 +503,7 @@ export class SessionCore implements SessionResponseVisitor {
         return;
       case ErrorCode.MARSHALLINGERROR:
       case ErrorCode.UNIMPLEMENTED:
-        // Resending the same bytes would fail the next stream too.
+        // Do not reconnect: the server would reject the same bytes again.
         this.finish('CLOSED', code, message);
         return;
       case ErrorCode.BADARGUMENTS:

@@ -21,7 +21,10 @@ export class Confirmation {
   private confirmedAtMs: number | null = null;
   timeoutMs = 0;
 
-  /** Records a response to a request sent at `sentAtMs`, which reported a confirmation that was `ageMs` old. */
+  /**
+   * Records a confirmation. `sentAtMs` is when the request was sent, and `ageMs` is the age of the leader's confirmation according to the
+   * response.
+   */
   confirm(sentAtMs: number, ageMs: number): void {
     const atMs = sentAtMs - ageMs;
     if (this.confirmedAtMs === null || atMs > this.confirmedAtMs) this.confirmedAtMs = atMs;

@@ -82,7 +82,9 @@ export class WatchRegistry {
   private lastReplayedZxid = 0;
   /** The number of outstanding SetWatches requests for persistent watches. */
   private unanswered = 0;
-  /** The replay for persistent watches covered all events up to this zxid. Later duplicates are meant only for one-shot watches. */
+  /**
+   * Events up to this zxid have already been replayed to persistent watches. If they are replayed again, they go only to one-shot watches.
+   */
   private replayedUpToZxid = 0;
 
   addOneShot(kind: OneShotKind, path: string, listener: WatchListener): void {
@@ -194,7 +196,8 @@ export class WatchRegistry {
     putPersistent('persistentPaths', 'persistent', this.persistent);
     putPersistent('persistentRecursivePaths', 'persistentRecursive', this.recursive);
     this.unanswered = lists.length;
-    // Start a new request: one-shot watches need no history and must not fail with COMPACTED along with persistent ones.
+    // Put one-shot watches in a separate request. They need no history, so they must not be lost if the persistent watches fail with
+    // COMPACTED.
     bytes = PATH_BYTES_PER_REQUEST;
     put('dataPaths', this.oneShot.data.keys());
     put('existsPaths', this.oneShot.exists.keys());

@@ -49,7 +49,7 @@ export interface AccessRole {
 export interface AccessUser {
   /** The user name: 1 to 128 letters, digits or `_ . @ / -`. */
   readonly name: string;
-  /** A random ID that logins are bound to, so that recreating a removed user does not revive its logins. */
+  /** A random ID. Logins are bound to it, so old logins do not become valid again if a removed user is recreated. */
   readonly id: string;
   /** The password hash, as `$scrypt$ln=…,r=8,p=…$SALT$HASH`. */
   readonly password: string;
@@ -69,7 +69,10 @@ export interface AccessPolicy {
   readonly rules: readonly AccessRule[];
 }
 
-/** Captures the log2 cost, parallelism, salt and hash. The bounds limit one verification to 64 MiB. */
+/**
+ * Matches a password hash and captures the log2 cost, parallelism, salt and hash. The accepted ranges limit one verification to 64 MiB of
+ * memory.
+ */
 export const PASSWORD_HASH = /^\$scrypt\$ln=(1[0-6]),r=8,p=([1-5])\$([A-Za-z0-9+/]{22})\$([A-Za-z0-9+/]{43})$/;
 /** The scrypt parameters for new hashes: 32 MiB of memory and three passes. */
 export const PASSWORD_COST = { ln: 15, p: 3 } as const;

@@ -56,7 +56,7 @@ export function writeAcl(writer: ByteWriter, field: number, acl: Acl): void {
   const begin = writer.beginMessage(field);
   writer.integerField(1, acl.rights);
   writeIdentity(writer, 2, acl.identity);
-  // Set `no_rights` to mark 0 as intentional. From a generated client, 0 may be an omitted field.
+  // Set `no_rights` to show that a value of 0 is intentional. Protobuf cannot otherwise distinguish 0 from an omitted field.
   writer.booleanField(3, acl.rights === 0);
   writer.endMessage(begin);
 }

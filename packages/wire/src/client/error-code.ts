@@ -113,5 +113,8 @@ export function grpcStatusOf(code: number): number {
   return name === undefined ? GrpcStatus.UNKNOWN : grpcStatusByName[name];
 }
 
-/** The message of BADARGUMENTS for a request id that another operation has used. It is part of applied results, so it must not change. */
+/**
+ * The BADARGUMENTS message for a request ID that another operation has already used. It is stored in replicated results, so it must not
+ * change.
+ */
 export const REQUEST_ID_REUSED = 'the request id was used for another operation';

@@ -4,7 +4,7 @@ import { pathOfPart } from './unary';
 
 const PATH = (1 << 3) | 2;
 
-/** Operations whose first field is not a path. For addAuth, it is a secret. */
+/** Operations whose first field is not a path. The first field of addAuth is a secret and must not be exposed. */
 const withoutPath: ReadonlySet<number> = new Set([
   OperationField.close,
   OperationField.addAuth,

@@ -113,7 +113,10 @@ const multiReadPartReaders: readonly ((reader: ByteReader) => ReadPart)[] = [
   (reader) => ({ type: 'exists', path: readPath(reader) }),
 ];
 
-/** Reads the repeated parts in field 1. A part without a known operation fails; if a part has several, the last one wins. */
+/**
+ * Reads the repeated parts in field 1. Decoding fails if a part has no known operation. If a part has several operations, the last one is
+ * used.
+ */
 function readParts<Part>(reader: ByteReader, readers: readonly ((reader: ByteReader) => Part)[]): Part[] {
   const parts: Part[] = [];
   while (reader.next()) {

@@ -260,7 +260,7 @@ export function encodeOperationInto(operation: Operation, slice: OperationSlice)
   const bytes = FIELDS_BYTES + ('data' in operation ? operation.data.length : 0);
   // Also replace an oversized buffer, so that small operations do not keep it alive.
   if (writer.byteLength + bytes > SHARED_BYTES || writer.bufferSize > SHARED_BYTES) writer.renew(Math.max(bytes, SHARED_BYTES));
-  // This skips any partial output of an earlier operation that failed to encode.
+  // Start at the end of the buffer, after any partial output left by an operation that failed to encode.
   const start = writer.byteLength;
   const field = OperationField[operation.type];
   if (operation.type === 'create' || operation.type === 'delete' || operation.type === 'setData') {

@@ -33,7 +33,7 @@ export interface HoldRequest {
 const HoldStateNumber = { queued: 1, held: 2, lost: 3 } as const;
 
 export type HoldResponse =
-  /** `ahead` is the number of callers that must leave first. `holder` is the first holder's data. */
+  /** `ahead` is the number of callers that must leave the queue before the lock is granted. `holder` is the first holder's data. */
   | { readonly state: 'queued'; readonly token: number; readonly ahead: number; readonly holder: Uint8Array; readonly znode: string }
   /** `validMs` counts from when the request was sent. */
   | { readonly state: 'held'; readonly token: number; readonly validMs: number; readonly znode: string }

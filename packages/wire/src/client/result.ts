@@ -131,7 +131,7 @@ function readDeleteResult(reader: ByteReader): ResultOf<'delete'> {
 }
 
 function readDataResult(reader: ByteReader): ResultOf<'getData'> {
-  // Creating a view dominates the cost here, so create the empty one only if it is needed.
+  // Allocating a typed array is the main cost here, so allocate an empty one only if the data field is absent.
   let data: Uint8Array | null = null;
   let stat: Stat | null = null;
   let noData = false;

@@ -15,7 +15,7 @@ import type { EncodedEventDetails } from './watch';
 export interface RequestView {
   id: number;
   sequence: number;
-  /** 0 or 1 local, 2 linearizable. */
+  /** The read consistency: 0 or 1 for local, 2 for linearizable. */
   consistency: number;
   minZxid: number;
   /** An OperationField value; 0 if the operation is missing or unknown. */
@@ -196,7 +196,10 @@ const writerPool = new WriterPool();
 
 /** Builds frames of ordered items; see SessionResponse in proto/grove/v1/coordination.proto. */
 export class SessionResponseBuilder {
-  /** Null while the builder is empty. A server can have 10,000 builders, few of which have pending items at once. */
+  /**
+   * Borrowed from the pool; null while the builder is empty. A server can have 10,000 builders, but only a few have pending items at any
+   * time.
+   */
   private writer: ByteWriter | null = null;
 
   get byteLength(): number {

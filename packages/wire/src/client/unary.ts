@@ -59,7 +59,10 @@ export interface SplitUnaryRequest extends Required<CallOptions> {
 }
 
 const NO_CREDENTIALS: readonly Credential[] = [];
-/** Bounds decoding. It exceeds every server limit, so a truncated list is still rejected as too long. */
+/**
+ * The maximum number of credentials decoded. It exceeds every server limit, so a list truncated to this length is still rejected as too
+ * long.
+ */
 const CREDENTIALS_READ_MAX = 1_000;
 
 /** Reads the fields of a CallOptions message to its end. */

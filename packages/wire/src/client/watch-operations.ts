@@ -52,7 +52,7 @@ export interface SetWatchesOperation {
   readonly childPaths: readonly string[];
   readonly persistentPaths: readonly string[];
   readonly persistentRecursivePaths: readonly string[];
-  /** Resume within a partly delivered zxid. If absent, resume after `relativeZxid`. */
+  /** The position from which to resume if only some events of a zxid were delivered. If absent, resume after `relativeZxid`. */
   readonly cursor?: Uint8Array;
   /** Persistent watches with options, in addition to those listed by path. */
   readonly persistentWatches?: readonly AddWatchOperation[];
@@ -112,7 +112,7 @@ export function readAddWatch(reader: ByteReader): AddWatchOperation {
   const types: WatchEventType[] = [];
   const addType = (): void => {
     const name = eventTypeName(reader.int32());
-    // Dropping an unknown type could widen the filter.
+    // Reject an unknown event type. Ignoring it could leave the list empty, which means all types.
     if (name === undefined) reader.fail();
     else types.push(name);
   };

@@ -74,7 +74,7 @@ export interface WatchRequest {
   readonly withPreviousData?: boolean;
   /** The maximum interval between responses; 0 or absent for the server's default. */
   readonly bookmarkIntervalMs?: number;
-  /** Allow a replica that has no leader or has not caught up since it started. */
+  /** Allow the watch on a replica that has no leader or has not caught up since it started. */
   readonly allowReadOnly?: boolean;
   readonly sessionId: number;
   readonly sessionSecret: Uint8Array;

@@ -1,7 +1,7 @@
 import { decodeUtf8 } from './utf8';
 
 const TWO_POW_28 = 0x10000000;
-/** 2^53 / 2^28. If bits 28 to 55 reach this value, the integer is not safe. */
+/** Equals 2^53 / 2^28. If bits 28 to 55 of a varint are at least this value, it is not a safe integer. */
 const MIDDLE_LIMIT = 0x2000000;
 const TWO_POW_32 = 0x100000000;
 
@@ -145,7 +145,7 @@ export class ByteReader {
     return value | 0;
   }
 
-  /** sint32 (zigzag). */
+  /** Reads a zigzag-encoded sint32. */
   zigzag(): number {
     const value = this.int32();
     return (value >>> 1) ^ -(value & 1);

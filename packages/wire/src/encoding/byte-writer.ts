@@ -5,7 +5,7 @@ const TWO_POW_28 = 0x10000000;
 const TWO_POW_31 = 0x80000000;
 /** Up to this length, a byte loop is faster than creating a view for `set`. */
 const COPY_LOOP_MAX = 32;
-/** A buffer shrinks to its initial size after it has been under 1/SHRINK_BELOW full SHRINK_AFTER times in a row. */
+/** The buffer shrinks to its initial size after SHRINK_AFTER consecutive `take` calls that each used less than 1/SHRINK_BELOW of it. */
 const SHRINK_BELOW = 8;
 const SHRINK_AFTER = 64;
 
@@ -104,7 +104,7 @@ export class ByteWriter {
     this.buffer[this.position++] = value;
   }
 
-  /** An unsigned varint, 0 ≤ value < 2^53. */
+  /** Writes an unsigned varint. Requires 0 ≤ value < 2^53. */
   varint(value: number): void {
     this.reserve(8);
     const buffer = this.buffer;
@@ -198,7 +198,7 @@ export class ByteWriter {
     this.fixed32(value);
   }
 
-  /** Omits an empty value. */
+  /** Writes a bytes field, unless the value is empty. */
   bytesField(field: number, value: Uint8Array): void {
     if (value.length > 0) this.presentBytesField(field, value);
   }
@@ -210,7 +210,7 @@ export class ByteWriter {
     this.append(value, start, end);
   }
 
-  /** Omits an empty string. */
+  /** Writes a string field, unless the string is empty. */
   stringField(field: number, text: string): void {
     if (text.length > 0) this.presentStringField(field, text);
   }

@@ -12,7 +12,7 @@ import type { CallOptions } from '../client/unary';
 export interface SessionsQuery {
   /** 0 selects all sessions. */
   readonly sessionId: number;
-  /** If empty, sessions without ephemeral znodes are included. */
+  /** Selects only sessions that own an ephemeral znode at or below this path. If empty, no filter is applied. */
   readonly owningBelow: string;
   /** 0 requests a full page. */
   readonly limit: number;
@@ -33,7 +33,7 @@ export interface SessionDetails {
   readonly silentMs: number | null;
   /** The number of outstanding requests on the session's stream to the queried replica. */
   readonly outstandingRequests: number;
-  /** The number of watches on that stream. */
+  /** The number of watches on the session's stream to the queried replica. */
   readonly watches: number;
   /** The number of ephemeral znodes that the session owns, limited to the `owningBelow` subtree if that is set. */
   readonly ephemerals: number;

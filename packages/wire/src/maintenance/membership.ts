@@ -78,7 +78,7 @@ export interface MembershipChange {
   readonly observing?: readonly MemberAddress[];
   /** Observers to promote to voters once they have caught up. */
   readonly promoting?: readonly number[];
-  /** Voters to remove in the same step that promotes the last learner. */
+  /** Voters to remove at the moment when the last pending learner is promoted to voter. */
   readonly replacing?: readonly number[];
   /** Evaluate the change without applying it. Default: false. */
   readonly dryRun?: boolean;
@@ -104,7 +104,10 @@ const StateField = { replica: 1, heard: 2, behind: 3 } as const;
 const INTEGER = 0;
 const BYTES = 2;
 
-/** The maximum number of list elements decoded. It exceeds the number of replica IDs, so a truncated list is still rejected. */
+/**
+ * The maximum number of list elements decoded. It exceeds the number of valid replica IDs, so a list truncated to this length is still
+ * rejected.
+ */
 const LIST_LENGTH_MAX = 100;
 
 const NO_CALL: Required<CallOptions> = {
@@ -213,7 +216,7 @@ export function decodeMembershipChange(
   };
 }
 
-/** Rejects a nested dry run, which bounds the recursion depth. */
+/** Decodes a dry-run request. A dry run nested in another is rejected, which bounds the recursion depth. */
 function decodeDryRun(bytes: Uint8Array, call: Required<CallOptions>): ReturnType<typeof decodeMembershipChange> {
   const reader = new ByteReader(bytes);
   while (reader.next()) {
@@ -224,7 +227,7 @@ function decodeDryRun(bytes: Uint8Array, call: Required<CallOptions>): ReturnTyp
   return asked === null ? null : { change: { ...asked.change, dryRun: true }, call };
 }
 
-/** A repeated int32, packed or not. */
+/** Reads a repeated int32 field, in packed or unpacked encoding. */
 function readNumbers(reader: ByteReader, into: number[]): void {
   if (reader.key % 8 === INTEGER && into.length < LIST_LENGTH_MAX) into.push(reader.int32());
   else if (reader.key % 8 === BYTES) {

@@ -88,7 +88,7 @@ export function encodeSavedSnapshotHeader(header: SavedSnapshotHeader): Uint8Arr
   writer.integerField(HeaderField.sessions, header.sessions);
   writer.stringField(HeaderField.cluster, header.cluster);
   writer.stringField(HeaderField.clusterId, header.clusterId);
-  // Write empty IDs too: the empty ID denotes the bootstrapped cluster.
+  // Write empty IDs too, because an empty ID identifies the original, bootstrapped cluster.
   for (const id of header.earlierClusterIds) writer.presentStringField(HeaderField.earlierClusterIds, id);
   writer.integerField(HeaderField.featureLevel, header.featureLevel);
   const listed = new ByteReader(encodeMembership({ members: header.members, version: 0, featureLevel: 0 }));

@@ -194,10 +194,10 @@ export function visitBlockBody(body: Uint8Array, count: number, visitor: BlockBo
   while (reader.next()) visitor.onEntry(reader.origin, reader.entry);
 }
 
-/** Copies the encoded groups once. */
+/** Encodes a block body. The already encoded groups are copied only once. */
 export function encodeBlockBody(timeMs: number, groups: readonly Uint8Array[], clockOffsetMs: number | null = null): Uint8Array {
   const time = new ByteWriter(16);
-  // Must precede the timestamp, because the reader stops scanning there.
+  // The clock offset must precede the timestamp, because the reader stops scanning at the timestamp.
   if (clockOffsetMs !== null) time.presentIntegerField(3, clockOffsetMs);
   time.integerField(1, timeMs);
   let length = time.byteLength;

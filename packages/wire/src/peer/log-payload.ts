@@ -124,7 +124,7 @@ export function decodeSessionAuthenticated(buffer: Uint8Array, start = 0, end: n
   return reader.failed ? null : { identities };
 }
 
-/** The version of an expired container or TTL znode that the leader inspected. */
+/** Identifies an expired container or TTL znode, in the state in which the leader inspected it. */
 export interface ReapedZnode {
   readonly path: string;
   readonly czxid: number;

@@ -7,7 +7,7 @@ import type { AppendMessage, MessageOf, SnapshotMessage } from './peer-message';
 
 const shared = new ByteWriter(256);
 
-/** Encodes oneof member `field` from the shared writer's contents followed by `tailLength` bytes written by `tail`. */
+/** Encodes oneof member `field`. Its content is the bytes in the shared writer, followed by `tailLength` bytes that `tail` writes. */
 function wrap(field: number, tailLength: number, tail: (writer: ByteWriter) => void): Uint8Array {
   const length = shared.byteLength + tailLength;
   // The extra 16 bytes cover the tag, the length and the writer's reserve for a final varint.
@@ -25,7 +25,7 @@ function fieldLength(bytes: Uint8Array): number {
 }
 
 function noTail(): void {
-  // No tail.
+  // Writes nothing.
 }
 
 export function encodeAppend(message: AppendMessage): Uint8Array {

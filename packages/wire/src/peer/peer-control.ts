@@ -29,7 +29,7 @@ const NONE = new Uint8Array(0);
 export function writeHello(writer: ByteWriter, hello: PeerHello): void {
   writer.integerField(1, hello.replica);
   const { clusterId } = hello.lineage ?? BOOTSTRAP_LINEAGE;
-  // Append the cluster ID to the name, so that versions without cluster IDs also see a different cluster.
+  // Append the cluster ID to the cluster name, so that older versions, which have no cluster ID field, also detect a mismatch.
   writer.stringField(2, clusterId === '' ? hello.cluster : `${hello.cluster}#${clusterId}`);
   writer.stringField(3, hello.incarnation);
   writer.integerField(4, hello.featureLevel);
@@ -459,7 +459,7 @@ export function decodeOneof<T>(bytes: Uint8Array, lastField: number, readMemberA
       reader.skip();
       continue;
     }
-    // Give the member its own reader, with `key` set so that the callback can select the member type.
+    // Give the oneof member its own reader, with `key` set so that the callback can determine the member's type.
     const length = reader.length();
     const member = new ByteReader(bytes, reader.position, reader.position + length);
     member.key = reader.key;

@@ -3,7 +3,7 @@
  * are views of the received bytes.
  */
 
-/** The progress of a data directory, used to detect a rollback. */
+/** Counters that record how far a data directory has advanced. Peers use them to detect that it was replaced with an older copy. */
 export interface VolumeAge {
   readonly starts: number;
   readonly term: number;
@@ -16,7 +16,7 @@ export interface PeerHello {
   readonly cluster: string;
   readonly incarnation: string;
   readonly featureLevel: number;
-  /** A random ID per process start. Absent or empty in older versions. */
+  /** A random ID, generated each time the process starts. Absent or empty in older versions. */
   readonly process?: string;
   /** Absent or null if unknown. */
   readonly volumeAge?: VolumeAge | null;
@@ -30,7 +30,7 @@ export interface PeerHello {
 export interface Lineage {
   /** The random ID assigned when the cluster was recovered or restored; empty for a bootstrapped cluster. */
   readonly clusterId: string;
-  /** The IDs of the clusters that this one was recovered or restored from, including the empty ID. */
+  /** The IDs of the clusters that this one was recovered or restored from. The original, bootstrapped cluster has an empty ID. */
   readonly earlierClusterIds: readonly string[];
 }
 
@@ -82,7 +82,7 @@ export type ControlMessage =
       readonly valuesWanted: boolean;
       /** True if the reporter has no watches, so commit notifications may be delayed slightly. */
       readonly commitsUnhurried: boolean;
-      /** The highest level that the reporter supports; 0 in versions without feature levels. */
+      /** The highest feature level that the reporter supports; 0 in versions without feature levels. */
       readonly featureLevel: number;
       /** The reporter's resource pressure, as bit flags. */
       readonly shortage: number;
@@ -106,7 +106,7 @@ export type ControlMessage =
       readonly clientAddress: string;
       /** The last challenge received from the recipient; 0 for none. */
       readonly proof: number;
-      /** The highest level that the sender supports; 0 in versions without feature levels. */
+      /** The highest feature level that the sender supports; 0 in versions without feature levels. */
       readonly featureLevel: number;
     }
   | {
@@ -116,11 +116,11 @@ export type ControlMessage =
       readonly formed: boolean;
       readonly initialConfig: Uint8Array;
       readonly version: number;
-      /** Set by a leader; 0 for none. By echoing it, the recipient shows that it listens on its configured address. */
+      /** A challenge from the leader; 0 for none. The recipient echoes it to prove that it listens on its configured address. */
       readonly challenge: number;
-      /** The highest level that all initial members support; 0 if unknown. */
+      /** The highest feature level that all initial members support; 0 if unknown. */
       readonly featureLevel: number;
-      /** Adopted by a joining replica. */
+      /** The cluster's current and earlier IDs, which a joining replica adopts. */
       readonly lineage: Lineage;
     }
   | {

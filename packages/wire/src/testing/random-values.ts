@@ -38,7 +38,9 @@ export function randomValues(seed: number) {
   const quota = () => ({ countHard: limit(), countSoft: limit(), bytesHard: limit(), bytesSoft: limit() });
   const limit = (): number => pick([-1, 0, 1, 2 ** 40, Number.MAX_SAFE_INTEGER], -1);
   const filled = (): Uint8Array => Uint8Array.from({ length: 1 + below(30) }, () => below(256));
-  /** May be combined with non-empty data. The codec preserves that, and validation happens later. */
+  /**
+   * The `noData` flag may be generated together with non-empty data. The codec must preserve that combination, which is validated later.
+   */
   const noData = (): { noData?: true } => some({ noData: true as const });
   const create = () => ({
     type: 'create' as const,
