@@ -35,7 +35,7 @@ export function bytesOf(data: DataInput, what: string): Uint8Array {
   if (ArrayBuffer.isView(data)) return new Uint8Array(data.buffer, data.byteOffset, data.byteLength);
   if (isBuffer(data)) return new Uint8Array(data);
   throw new TypeError(
-    `${what} is ${nameOf(data)}; pass a string (stored as UTF-8), a Buffer, another typed array or an ArrayBuffer ('' for empty data, null for none, JSON.stringify(value) for a value)`,
+    `${what} is ${nameOf(data)}; pass a string (stored as UTF-8), a Buffer, another typed array or an ArrayBuffer ('' for empty data, null for no data, JSON.stringify(value) for other values)`,
   );
 }
 

@@ -60,7 +60,7 @@ export class SessionStream implements ClientConnection {
         onMessage: (frame) => {
           if (!this.isClosed) events.onFrame(frame);
         },
-        onFault: (fault, bytes) => this.handleClose(`a message of ${bytes} bytes is ${fault}`),
+        onFault: (fault, bytes) => this.handleClose(`rejected a message of ${bytes} bytes: ${fault}`),
         onEnd: () => this.handleClose('the stream ended'),
         // Defer the report: if the whole connection was lost, `onClosed` runs first and reports the actual cause.
         onLost: () => queueMicrotask(() => this.handleClose('the stream was reset')),

@@ -102,7 +102,7 @@ export class HoldCall implements QueueListener {
     const kind = request.kind ?? 'exclusive';
     const other = order.nodes.find((node) => !canSharePath(kind, node));
     if (other !== undefined) {
-      const message = `${request.path} is in use for another kind (${other.kind}) and cannot be used for ${kind}`;
+      const message = `${request.path} is in use by another kind of lock (${other.kind}) and cannot be used for kind ${kind}`;
       this.fail({ ok: false, code: ErrorCode.BADARGUMENTS, message });
       return;
     }

@@ -560,7 +560,7 @@ export class SessionCore implements SessionResponseVisitor {
       nowMs - attempt.startedAtMs >= Math.max(this.options.attemptTimeoutMs, timeoutMs / 3)
     ) {
       // Try another replica, which may have a leader.
-      this.onLost(`${attempt.endpoint}: has no leader`);
+      this.onLost(`${attempt.endpoint}: the replica has no leader`);
       return;
     }
     const silenceMs = Math.min(this.options.silenceMsMax, timeoutMs / 3);
