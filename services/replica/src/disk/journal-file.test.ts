@@ -235,7 +235,7 @@ test('S54 after the first error, nothing is written and every call fails with it
   const calls = writeBy((_fd, _bytes, _at, _length, _offset, done) => process.nextTick(done, new Error('EIO: i/o error, write'), 0));
   await expect(write(file, filled(JOURNAL_PAGE_BYTES), 0)).rejects.toThrow('EIO');
   expect(calls).toHaveBeenCalledTimes(1);
-  // The disk has recovered, but must not be used.
+  // The disk works again, but the failed journal must not write to it.
   jest.restoreAllMocks();
   const later = jest.spyOn(fs, 'write');
   await expect(write(file, filled(JOURNAL_PAGE_BYTES), JOURNAL_PAGE_BYTES)).rejects.toThrow('EIO');

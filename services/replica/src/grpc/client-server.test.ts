@@ -176,7 +176,7 @@ describe('client server', () => {
       [ErrorCode.NOTEMPTY, GrpcStatus.FAILED_PRECONDITION, 'NOTEMPTY'],
       [ErrorCode.BADARGUMENTS, GrpcStatus.INVALID_ARGUMENT, 'BADARGUMENTS'],
       [ErrorCode.OPERATIONTIMEOUT, GrpcStatus.DEADLINE_EXCEEDED, 'OPERATIONTIMEOUT'],
-      // Never UNAVAILABLE, because middleware retries that status.
+      // This code must never map to UNAVAILABLE, because middleware automatically retries that status.
       [ErrorCode.OUTCOMEUNKNOWN, GrpcStatus.UNKNOWN, 'OUTCOMEUNKNOWN'],
     ])('code %i becomes status %i with an ErrorInfo that names %s, path and zxid', async (code, status, reason) => {
       engine.answer = () => encodeAnswer({ zxid: 9, code, message: 'because', retryAfterMs: 0 });

@@ -256,7 +256,7 @@ describe('JSON over HTTP', () => {
     test('rejects an unknown method, and a unary content type for a streaming method', async () => {
       expect((await ask('Nothing', '{}')).status).toBe(501);
       const { body } = await ask('Watch', '', { 'content-type': 'application/proto' });
-      // The message shows a header that can be copied, followed by the alternatives.
+      // The error message shows a Content-Type header that can be copied, followed by the other supported content types.
       expect(body.toString()).toMatch(/use \\"Content-Type: application\/json\\" \(.*application\/connect\+proto are/);
     });
 

@@ -49,7 +49,7 @@ export class RequestAdmission {
 
   /**
    * Writes the current request to the engine's frame, or queues a local reply. Returns false if the connection must be closed.
-   * `isReadOnly` means that the replica serves only reads. `hasSession` is false if such a replica serves a client without a session.
+   * `isReadOnly` is true if the replica is in read-only mode. `hasSession` is false if the client is served in that mode without a session.
    */
   admit(writer: ByteWriter, size: number, nowMs: number, isReadOnly: boolean, hasSession: boolean): boolean {
     const { requests, pending } = this;
@@ -60,7 +60,8 @@ export class RequestAdmission {
       return true;
     }
     if (view.type === OpCode.closeSession && !hasSession) {
-      // There is no session, so only close the connection. With a session, closing is a write, which a read-only replica rejects.
+      // The client has no session, so only the connection needs to be closed. Closing a session would be a write, which a read-only replica
+      // rejects.
       pending.push(view.xid, view.type, ReplySource.hereAtLast, 0, size, nowMs, null);
       return true;
     }

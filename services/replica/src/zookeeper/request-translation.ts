@@ -166,7 +166,7 @@ export class RequestTranslation {
         this.note = this.reader.buffer.slice(view.path.start, view.path.end);
         return this.path(writer, OperationField.sync);
       case OpCode.getEphemerals:
-        // In ZooKeeper, the root matches all paths, as an empty prefix does in Grove.
+        // In ZooKeeper, the prefix "/" matches all paths. Grove uses an empty prefix for that.
         if (this.isRoot()) view.path.end = view.path.start;
         return this.path(writer, OperationField.getEphemerals);
       case OpCode.getAllChildrenNumber:
@@ -258,8 +258,8 @@ export class RequestTranslation {
     const isEphemeral = flags === CreateFlag.ephemeral || flags === CreateFlag.ephemeralSequential;
     const isSequential =
       flags === CreateFlag.persistentSequential || flags === CreateFlag.ephemeralSequential || flags === CreateFlag.ttlSequential;
-    // Encode an invalid mode or TTL as a TTL znode without a TTL. The tree then rejects it in the same order as ZooKeeper would, relative
-    // to other checks and to other operations of a multi.
+    // Encode an invalid create mode or TTL as a TTL znode with no TTL value, which the tree rejects. Leaving the rejection to the tree
+    // preserves ZooKeeper's error order relative to other checks and to other operations of a multi.
     const isInvalid = flags < CreateFlag.persistent || flags > CreateFlag.ttlSequential || (!isTtl && view.ttlMs >= 0);
     const operation = writer.beginMessage(field);
     this.range(writer, CreateField.path, view.path);
@@ -314,8 +314,8 @@ export class RequestTranslation {
   }
 
   /**
-   * Returns true if ACL entries without permissions should be dropped, because the feature level does not support them yet and other
-   * entries remain. The ACL then grants the same access and never becomes empty.
+   * Returns true if ACL entries without permissions should be dropped. This is the case if the cluster's feature level does not support
+   * them yet and the ACL has other entries. Dropping them does not change the access that the ACL grants.
    */
   private shouldDropEmptyEntries(): boolean {
     const { view, acl } = this;

@@ -19,7 +19,7 @@ const NOTHING = new Uint8Array(0);
 
 /** Translates an encoded grove.v1 result directly into the body of a ZooKeeper reply. */
 export class ResultTranslation {
-  /** True if a part of the multiRead that was written last did not fit into the response. */
+  /** True if the most recently written multiRead reply has a result that did not fit into the response. */
   isIncomplete = false;
   private readonly stat = newStat();
 

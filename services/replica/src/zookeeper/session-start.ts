@@ -19,7 +19,7 @@ export function sessionStart(request: ConnectRequest): Uint8Array | null {
   const start = new SessionRequestBuilder();
   const allowReadOnly = request.readOnly === true;
   if (request.sessionId === 0n) {
-    // To the engine, 0 means the default timeout, whereas ZooKeeper raises 0 to the minimum.
+    // The engine treats a timeout of 0 as a request for the default, but ZooKeeper uses the minimum timeout. Passing 1 selects the minimum.
     start.open(Math.max(1, request.timeoutMs), allowReadOnly);
   } else {
     start.attach(Number(request.sessionId), new Uint8Array(request.password), Math.max(0, request.lastZxidSeen), allowReadOnly);

@@ -34,7 +34,7 @@ export class ServerStatistics {
   bytesReceived = 0;
   bytesSent = 0;
   readonly latency = new LatencySummary();
-  /** Number of connect requests. `reset` clears neither this nor the rejection counts. */
+  /** Number of connect requests. `reset` does not clear this count or the rejection counts. */
   connectRequests = 0;
   private readonly refusals: Record<ZooKeeperRefusal, number> = { too_many: 0, too_many_of_address: 0, tls_handshake: 0, auth_failed: 0 };
 
