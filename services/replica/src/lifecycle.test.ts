@@ -237,7 +237,7 @@ describe('lifecycle', () => {
   test.each([
     ['serves', 2, true],
     ['has had no leader for a while', 0, false],
-  ])('an early client is served once the replica %s', async (_when, leader, ready) => {
+  ])('a client that connects during startup is served once the replica %s', async (_when, leader, ready) => {
     await replica.stop();
     const late = new FakeEngine();
     late.state = { ...late.state, ready: false, leader };

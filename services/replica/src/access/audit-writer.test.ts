@@ -67,7 +67,7 @@ test('records lost to a failing or slow disk are counted in the metric and in th
   expect(lines.length + lost).toBe(5_000);
 });
 
-test('a flood of denials is counted and does not displace writes or other addresses', async () => {
+test('a flood of denied requests is counted and does not crowd out records of writes or of other addresses', async () => {
   const logger = new SilentLogger();
   const audit = await AuditWriter.open({ file: null, bytesMax: 0 }, logger, () => undefined);
   const refusal = { ...write('x'.repeat(4_000)), code: -102 };

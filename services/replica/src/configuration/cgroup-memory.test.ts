@@ -13,7 +13,7 @@ test('reads the limit of a parent slice in cgroup v2', () => {
   ).toEqual({ own: Infinity, inherited: 5000 });
 });
 
-test('ignores the soft limit of cgroup v1 and reads that of a hidden parent', () => {
+test('with cgroup v1, ignores the soft limit and reads the limit of a parent cgroup that the container cannot see', () => {
   expect(
     limitsOf({
       '/proc/self/cgroup': '4:memory:/ecs/task/c\n0::/\n',

@@ -80,7 +80,7 @@ test.each<[string, Changes]>([
   expect(found(changes)).toEqual([expected]);
 });
 
-test('a few slow fsyncs are not reported, even if the total is small', () => {
+test('a few slow fsyncs are not reported, even if they are a large share of all fsyncs', () => {
   expect(found({ recent: { ...healthy.recent, syncs: 20, slowSyncs: 4 } })).toEqual([]);
 });
 

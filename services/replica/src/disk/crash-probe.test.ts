@@ -41,7 +41,7 @@ test.each([
   ['log/stretch-2', 'log'],
   ['snapshots', 'snapshots'],
 ])(
-  'a table in %s that aborts RocksDB sets aside only the %s store, under an unused name',
+  'if a table in %s crashes RocksDB, only the %s store is moved aside, to an unused name',
   async (database, store) => {
     const dataDir = interrupted(database);
     mkdirSync(join(dataDir, `${store}.corrupt-2`, 'earlier'), { recursive: true });

@@ -6,6 +6,6 @@ jest.mock('node:fs', () => ({
   statfs: (_path: string, done: (error: null, stats: object) => void) => done(null, { type: 0, bsize: 2 ** 20, frsize: 4_096, bavail: 10 }),
 }));
 
-test('counts free blocks in fragments, not in the I/O size', async () => {
+test('computes free space from the fragment size, not the preferred I/O size', async () => {
   expect(await new Promise((resolve) => diskSpace(tmpdir()).freeBytes(resolve))).toBe(40_960);
 });

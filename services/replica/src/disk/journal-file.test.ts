@@ -89,7 +89,7 @@ test('a truncated file is padded with zeros and keeps its content except for the
   }
 });
 
-test('S12 interrupted padding leaves the file short or its header cleared', async () => {
+test('S12 if zero-padding is interrupted, the file is still too short or its header is cleared', async () => {
   const real = fs.write as unknown as WriteCall;
   for (let pieces = 0; ; pieces++) {
     const path = newPath();
@@ -191,7 +191,7 @@ test('a write that makes no progress is an error', async () => {
     return [await open(path), direct];
   }
 
-  test('replace buffered writes if they succeed', async () => {
+  test('a successful direct write is not repeated as a buffered write', async () => {
     const path = newPath();
     const [file, direct] = await openWhere(false, path);
     const calls = jest.spyOn(fs, 'write');
@@ -201,7 +201,7 @@ test('a write that makes no progress is an error', async () => {
     expect(readFileSync(path).subarray(0, pages.length).equals(pages)).toBe(true);
   });
 
-  test('are skipped if the file cannot be opened with O_DIRECT', async () => {
+  test('buffered writes are used if the file cannot be opened with O_DIRECT', async () => {
     const path = newPath();
     const [file] = await openWhere(true, path);
     await write(file, pages, 0);
@@ -209,7 +209,7 @@ test('a write that makes no progress is an error', async () => {
     expect(readFileSync(path).subarray(0, pages.length).equals(pages)).toBe(true);
   });
 
-  test('fall back permanently after the device rejects one, without losing that write', async () => {
+  test('after the device rejects a direct write, that write and all later ones are buffered', async () => {
     const path = newPath();
     const [file, direct] = await openWhere(false, path);
     const real = fs.write as unknown as WriteCall;

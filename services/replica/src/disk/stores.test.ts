@@ -234,7 +234,7 @@ onJournal('the journal beside them', () => {
     await close(stores);
   });
 
-  test('those blocks are missing if the journal is not read', async () => {
+  test('blocks that are only in the journal are missing if the log is opened without the journal', async () => {
     const { dataDir, blocks } = await abandoned('unread');
     const stores = await openStores(dataDir);
     const opened = await openLog(stores);
@@ -298,7 +298,7 @@ describe('a segmented log', () => {
     ['lacks CURRENT', true, remove(/^CURRENT$/)],
     ['lacks its manifest', true, remove(/^MANIFEST/)],
     ['has an invalid CURRENT', true, (stretch: string) => writeFileSync(join(stretch, 'CURRENT'), 'nonsense')],
-  ])('opens if a closed segment %s; damaged: %s', async (name, damaged, harm) => {
+  ])('opens the log if a closed segment %s (damage reported: %s)', async (name, damaged, harm) => {
     const dataDir = join(folder, name);
     cpSync(intact, dataDir, { recursive: true });
     harm(join(dataDir, 'log', 'stretch-1'));

@@ -28,7 +28,7 @@ describe("a pod's data directory", () => {
     expect(readdirSync(dataDir)).toEqual(['log', 'witness']);
   });
 
-  it('keeps only the newest data of a replica that left, and none if space is low', () => {
+  it('keeps only the latest archived data after the replica leaves the cluster, and none if disk space is low', () => {
     fill('one');
     const first = leave(0, 1_000) ?? '';
     expect(readdirSync(join(first, 'log'))).toEqual(['one']);
@@ -42,7 +42,7 @@ describe("a pod's data directory", () => {
     expect(readdirSync(dataDir)).toEqual([]);
   });
 
-  it('awaits the initial member count only while it is empty', () => {
+  it('is marked for bootstrap only if it is empty', () => {
     volume.prepareBootstrap();
     expect(volume.initialMemberCount).toBe(0);
     volume.initialMemberCount = 3;
