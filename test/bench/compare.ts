@@ -14,8 +14,9 @@ const TURN_MS = { underLoad: 200, alone: 50 };
 const WARM_UP = workload('warm-up', 100, 0.5, { sessions: 30, outstanding: 100 });
 
 /**
- * Resolves differences of a few percent between Grove variants. Throughput on a shared machine varies by 15% from second to second, so the
- * targets alternate several times per second. `server cpu` is counted throughout and so includes deferred work.
+ * Measures differences of a few percent between Grove variants. Throughput on a shared machine varies by 15% from second to second, so the
+ * targets alternate several times per second. `server cpu` is measured over the entire run, so it includes work that a server defers past
+ * its own time slice.
  */
 export const compareSuite: Suite = {
   summary: 'throughput relative to the first target, in alternating time slices; min and max bound a 95% interval',

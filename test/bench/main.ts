@@ -36,7 +36,7 @@ function contextOf(options: BenchOptions): SuiteContext {
   const broken = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM'] as const) {
     process.on(signal, () => {
-      // On a second signal, exit immediately. The reaper kills the servers, but their data remains.
+      // On a second signal, exit immediately. The reaper process kills the servers, but their data directories are left behind.
       if (broken.signal.aborted) process.exit(EXIT_FAILED);
       broken.abort(new Error('interrupted'));
     });

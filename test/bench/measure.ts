@@ -6,7 +6,10 @@ import type { Figures } from './suite';
 import { SERVERS, type RunningTarget } from './targets/target';
 import { ZNODES, znodePaths, type Workload } from './workloads';
 
-/** An election invalidates a measurement that targets the leader or a follower. This is the maximum number of attempts. */
+/**
+ * Maximum number of attempts at a measurement. A measurement that targets the leader or a follower is repeated if an election occurs during
+ * it.
+ */
 const ATTEMPTS = 3;
 
 export interface MeasureOptions {

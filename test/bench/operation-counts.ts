@@ -186,7 +186,7 @@ function countGenericMessages(counts: OperationCounts): () => void {
 function generatedTypes(namespace: unknown): GeneratedType[] {
   if ((typeof namespace !== 'object' && typeof namespace !== 'function') || namespace === null) return [];
   const own = isGeneratedType(namespace) ? [namespace] : [];
-  // Types may hold nested ones; enums are plain numbers.
+  // Message types may contain nested types. Enum members are plain numbers and are skipped.
   return [...own, ...Object.values(namespace).flatMap(generatedTypes)];
 }
 

@@ -200,8 +200,8 @@ async function oneRound(fault: Fault, target: RunningTarget, figures: Figures, g
 }
 
 /**
- * Records one round. Injecting a fault takes a few milliseconds: writes sent during that time are ignored, but recovery is timed from its
- * start.
+ * Records the results of one round. Injecting a fault takes a few milliseconds: writes sent during the injection are ignored, but recovery
+ * time is measured from the start of the injection.
  */
 function note(
   figures: Figures,

@@ -17,7 +17,7 @@ const LAG_WINDOW_MS = 5_100;
 const LAG_POLL_MS = 1_000;
 const WRITE_MS = 8_000;
 const QUICK_WRITE_MS = 3_000;
-/** Time for several snapshots of a million znodes on a slow disk. */
+/** Maximum number of write runs while waiting for a snapshot. Allows for several snapshots of a million znodes on a slow disk. */
 const SNAPSHOT_RUNS_MAX = 12;
 const RESTART_MS_MAX = 120_000;
 const RESTARTS = 5;

@@ -19,7 +19,10 @@ const PROBE_BYTES = 4_096;
 const STEPS_PER_SECOND = 1_000 / STEP_MS;
 const LOAD = workload('write', 100, 0, { sessions: 30, outstanding: 100 });
 
-/** Runs at full load for minutes and reports the slowest seconds, with disk latency and elections as possible causes. */
+/**
+ * Runs at full load for several minutes and reports the one-second intervals with the lowest throughput. Also reports disk latency and
+ * elections, which are possible causes.
+ */
 export const steadySuite: Suite = {
   summary: 'sustained writes with snapshots: slowest seconds relative to the median, elections and raw fdatasync latency',
   targets: ['grove', 'zookeeper', 'etcd'],
@@ -99,7 +102,7 @@ class DiskProbe {
   }
 }
 
-/** Sums the steps into seconds, dropping a final partial second. */
+/** Sums the per-step response counts into per-second counts, dropping a final partial second. */
 function secondsOf(steps: readonly number[]): number[] {
   const seconds: number[] = [];
   for (let at = 0; at + STEPS_PER_SECOND <= steps.length; at += STEPS_PER_SECOND) {

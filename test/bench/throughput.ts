@@ -10,7 +10,7 @@ const SECONDS = 5;
 const QUICK_SECONDS = 1.5;
 const ROUNDS = 3;
 const WARM_UP_SHARE = 0.4;
-/** JIT compilation of three JVMs takes many seconds on two cores. */
+/** The warm-up is long because JIT compilation in three JVMs takes many seconds on two cores. */
 const WARM_UP_MS = 30_000;
 const QUICK_WARM_UP_MS = 4_000;
 /** Ratios are relative to the first of these targets that is measured. */
@@ -90,7 +90,7 @@ function measureInTurn(
     const figures = new Figures(suite, say);
     for (const one of workloads) {
       for (let round = 1; round <= rounds; round++) {
-        // Alternate the order, so that one target's dirty pages do not always affect the same successor.
+        // Reverse the order every other round, so that the dirty pages left by one target do not always slow down the same next target.
         for (const target of round % 2 === 1 ? running : [...running].reverse()) {
           figures.round = round;
           try {

@@ -23,7 +23,7 @@ const MIXES = [
   { label: 'write', readShare: 0 },
 ] as const;
 
-/** Many deep pipelines measure throughput. A single outstanding request measures latency. */
+/** Many sessions with many outstanding requests measure throughput. A single outstanding request measures latency. */
 const SHAPES: readonly Pick<Workload, 'sessions' | 'outstanding' | 'at'>[] = [
   { sessions: 30, outstanding: 100 },
   { sessions: 300, outstanding: 10 },

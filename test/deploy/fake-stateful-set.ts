@@ -84,7 +84,7 @@ export class FakeStatefulSet {
     });
   }
 
-  /** Stops a pod with SIGTERM and fails if SIGKILL is needed after the grace period. Pass another signal to emulate node loss. */
+  /** Stops a pod with SIGTERM, and fails if it has not exited by the end of the grace period. Pass another signal to emulate node loss. */
   async end(ordinal: number, signal: NodeJS.Signals = 'SIGTERM'): Promise<ExitStatus | null> {
     const replica = this.running.get(ordinal);
     if (replica === undefined) return null;

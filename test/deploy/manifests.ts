@@ -45,7 +45,7 @@ interface ObjectsByKind {
   readonly RoleBinding: IRoleBinding;
 }
 
-/** Returns the object with this kind and name. The schema test justifies the cast. */
+/** Returns the object with this kind and name. The cast is safe because another test validates the manifests against the schema. */
 export function manifest<Kind extends keyof ObjectsByKind>(kind: Kind, name: string): ObjectsByKind[Kind] {
   const found = readManifests().find(({ object }) => object.kind === kind && object.metadata.name === name);
   if (found === undefined) throw new Error(`no ${kind} ${name} in ${folder}`);

@@ -2,10 +2,10 @@ import { setTimeout as passed } from 'node:timers/promises';
 import type { AlternateJob, JobReport } from './job';
 import { openLoad, type Load } from './run';
 
-/** Warm-up per destination. A new workload makes V8 recompile. */
+/** Warm-up time per destination, because V8 recompiles hot code when the workload changes. */
 const WARM_UP_MS = 2_000;
 
-/** Loads one destination at a time in the order A B B A, so that changes in machine speed affect all equally. */
+/** Sends load to one destination at a time, in the order A B B A, so that changes in machine speed affect all destinations equally. */
 export function alternate(job: AlternateJob, report: (news: JobReport) => void): Promise<JobReport> {
   return new Promise((resolve, reject) => {
     const work = async (): Promise<JobReport> => {

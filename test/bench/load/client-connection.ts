@@ -48,7 +48,7 @@ class ClientConnection implements LoadConnection {
     this.client.getChildren(path).then(this.answered, this.failed);
   }
 
-  /** The client flushes automatically. */
+  /** Does nothing, because the client flushes automatically. */
   flush(): void {
     return undefined;
   }

@@ -33,7 +33,7 @@ const ITEM_EVENT = tag(3, BYTES);
 const ITEM_ENDED = tag(6, BYTES);
 const CODE_TAG = tag(3, VARINT);
 
-/** Matches packages/client. */
+/** The same receive window as in packages/client. */
 const RECEIVE_WINDOW_BYTES = 4 * 1024 * 1024;
 const MESSAGE_BYTES_MAX = 2 ** 31 - 1;
 const DAY_MS = 86_400_000;
@@ -250,7 +250,7 @@ interface Requests {
   readonly writes: readonly Buffer[];
 }
 
-/** Encoded once for all sessions. */
+/** Cache of encoded requests, shared by all sessions. */
 const requests = new WeakMap<ZnodeSet, Requests>();
 
 function requestsOf(znodes: ZnodeSet): Requests {

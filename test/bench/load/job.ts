@@ -88,7 +88,7 @@ export interface LoadResult {
   readonly longestGapMs: number;
   /** Responses per interval of STEP_MS. */
   readonly steps: readonly number[];
-  /** CPU that the generator used. */
+  /** CPU time used by the generator, in milliseconds. */
   readonly cpuMs: number;
 }
 
@@ -110,7 +110,7 @@ export type JobReport =
   /** Indexed by round, then destination. */
   | { readonly type: 'alternated'; readonly rounds: readonly (readonly { readonly operations: number; readonly ms: number }[])[] }
   | { readonly type: 'probing' }
-  /** A write sent after the `next` command succeeded. */
+  /** Reported when a write that was sent after the `next` command has succeeded. */
   | { readonly type: 'recovered' }
   | { readonly type: 'probed'; readonly accepted: readonly ProbedWrite[] }
   | { readonly type: 'step'; readonly name: WatchersStep; readonly values: readonly number[] }

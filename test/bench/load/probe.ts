@@ -143,7 +143,7 @@ class EndpointProbe {
     });
   }
 
-  /** Makes each unary call on its own lane, so that a hung call does not block others. */
+  /** Makes each unary call on its own LoadConnection, so that a hung call does not block the others. */
   private call(): void {
     const sentMs = nowOfMachineMs();
     const events = {

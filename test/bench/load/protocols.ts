@@ -32,7 +32,7 @@ export function connectTo(
   return CONNECT[protocol](endpoint, znodes, events, entry);
 }
 
-/** Unary calls are unordered, so each slot of the request window gets its own lane. */
+/** Unary calls can complete out of order, so each concurrent request gets its own LoadConnection (a lane). */
 export function lanesOf(
   protocol: Protocol,
   sessions: number,

@@ -151,7 +151,7 @@ interface Requests {
   readonly writes: readonly Buffer[];
 }
 
-/** Encoded once for all sessions. */
+/** Cache of encoded requests, shared by all sessions. */
 const requests = new WeakMap<ZnodeSet, Requests>();
 
 function requestsOf(znodes: ZnodeSet): Requests {
@@ -174,7 +174,7 @@ function requestsOf(znodes: ZnodeSet): Requests {
 function connectRequest(): Buffer {
   const request = Buffer.alloc(4 + 45);
   request.writeInt32BE(45, 0);
-  // Protocol version 0, last zxid seen 0, then the timeout; session id 0: a new session; 16 bytes of password; not read-only.
+  // Fields: protocol version (0), last zxid seen (0), timeout, session ID (0 for a new session), 16-byte password, read-only flag (false).
   request.writeInt32BE(SESSION_TIMEOUT_MS, 4 + 12);
   request.writeInt32BE(16, 4 + 24);
   return request;

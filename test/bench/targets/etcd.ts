@@ -12,7 +12,7 @@ import { SERVERS, hostOf, type Target, type TlsFiles } from './target';
 const BINARY = process.env['GROVE_BENCH_ETCD'] ?? 'etcd';
 const START_MS = 30_000;
 const ASK_MS = 2_000;
-/** A long run would exceed the default quota of 2 GB. */
+/** Backend quota for etcd, raised because a long run would exceed the default of 2 GB. */
 const QUOTA_BYTES = 8 * 2 ** 30;
 
 interface EtcdStatus {

@@ -57,7 +57,7 @@ export class Namespaces {
     const holders: ChildProcess[] = [];
     try {
       for (const server of SERVERS) {
-        // The holder prints a line once the namespace exists, then runs until standard input closes.
+        // This process keeps the namespace alive. It prints a line once the namespace exists, then runs until its standard input closes.
         const holder = spawn('unshare', ['--net', 'sh', '-c', 'ip link set lo up && echo here && exec cat'], {
           stdio: ['pipe', 'pipe', 'inherit'],
         });

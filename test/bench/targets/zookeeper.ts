@@ -12,8 +12,8 @@ const START_MS = 60_000;
 const ZXIDS_PER_EPOCH = 2 ** 32;
 
 /**
- * ZooKeeper with default settings, including forceSync, except for no per-address connection limit, no admin server, and the heap size from
- * zkServer.sh.
+ * ZooKeeper with default settings, including forceSync. The exceptions: the per-address connection limit and the admin server are disabled,
+ * and the heap size is the one that zkServer.sh uses.
  */
 export const zookeeper: Target = {
   name: 'zookeeper',

@@ -99,7 +99,10 @@ export class FakeKubernetes {
     }
   }
 
-  /** Waits until the desired number of pods are ready on the latest template and are exactly the cluster's members, all voting. */
+  /**
+   * Waits until the desired number of pods are ready and use the latest template, and the cluster's members are exactly those pods, all as
+   * voters.
+   */
   async settled(): Promise<void> {
     const { replicas } = this.api;
     await until(`${replicas} pods are ready and are voters`, SETTLED_WITHIN_MS, async () => {
