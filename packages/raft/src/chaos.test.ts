@@ -26,7 +26,7 @@ describe('seeded random faults', () => {
       const result: ChaosResult = new Chaos(settings(seed)).run();
       for (const [name, count] of Object.entries<number>({ ...result })) total[name] = (total[name] ?? 0) + count;
     }
-    // Every kind of event must have occurred, or the run did not test it.
+    // Every kind of event must have occurred at least once. Otherwise the run did not cover it.
     expect(Object.entries(total).filter(([, count]) => count === 0)).toEqual([]);
   });
 

@@ -72,7 +72,7 @@ describe('commit', () => {
       cluster.settle();
       // Both followers have the entry only in memory, so it must not be acknowledged.
       expect(cluster.at(1).appliedBodies).toEqual([]);
-      // One follower's sync and the leader's form a majority.
+      // Once one follower has synced, it forms a majority with the leader.
       cluster.sync(2);
       cluster.settle();
       expect(cluster.at(1).appliedBodies).toEqual(['acknowledged']);
@@ -205,7 +205,8 @@ describe('a replica with a damaged log', () => {
     const cluster = new TestCluster();
     cluster.start(3, undefined, true);
     cluster.elect(1);
-    // The no-op arrived before it was committed. Only heartbeats reported its commit, which is not sufficient.
+    // The no-op arrived before it was committed. Its commit was reported only by heartbeats, which are not enough to mark the log as
+    // repaired.
     expect(cluster.at(3).raft).toMatchObject({ commitIndex: 1, damaged: true });
     cluster.advance(200);
     expect(cluster.at(3).raft.damaged).toBe(false);

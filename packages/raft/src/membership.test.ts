@@ -292,7 +292,7 @@ describe('membership', () => {
     const replaced = change(cluster.at(1).raft.config, (members) =>
       members.map((one) => (one.id === 3 ? member(3, false, 'second-volume') : one)),
     );
-    // It cannot become a voter immediately, since that would remove one voter and add another.
+    // The wiped replica cannot become a voter immediately, since that would remove one voter and add another in a single change.
     const atOnce = change(replaced, (members) => members.map((one) => ({ ...one, voter: true })));
     expect(notes(cluster.input(1, { type: 'proposeConfig', config: atOnce }))).toContain('change one voter at a time');
     cluster.lose = ({ to, message }) => to === 3 && message.type === 'append';

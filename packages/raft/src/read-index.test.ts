@@ -149,7 +149,7 @@ describe('read index', () => {
     cluster.settle();
     if (stopped === undefined) throw new Error('gone');
     cluster.replicas.set(1, stopped);
-    // On resuming, it still considers itself the leader and gets a read before any message.
+    // After resuming, the old leader still considers itself the leader and receives a read before any peer message.
     cluster.lose = () => false;
     cluster.input(1, { type: 'readIndex', token: 1 });
     expect(old.raft.role).toBe('leader');

@@ -12,13 +12,13 @@ export const SUBTREE_DELETIONS_MAX = 10_000;
 /** Maximum total size of the read results in one multi. They are stored until the client acknowledges them. */
 export const MULTI_READ_BYTES_MAX = 1024 * 1024;
 /**
- * Size of a session's unacknowledged responses above which its writes are rejected. A session is a single snapshot record, which must fit
- * in one peer message.
+ * A session's writes are rejected while its unacknowledged responses exceed this many bytes. A session is stored as a single snapshot
+ * record, which must fit in one peer message.
  */
 export const STORED_ANSWER_BYTES_MAX = 8 * 1024 * 1024;
 /**
- * Size of all sessions' unacknowledged responses above which a multi with reads is rejected. Only such a response can be much larger than
- * its request.
+ * A multi that contains reads is rejected while the unacknowledged responses of all sessions exceed this many bytes. Only such a multi can
+ * have a response that is much larger than its request.
  */
 export const ALL_STORED_ANSWER_BYTES_MAX = 512 * 1024 * 1024;
 /** Maximum size of a page of children. A page with a single child may be larger. */
@@ -27,5 +27,5 @@ export const PAGE_BYTES_MAX = 512 * 1024;
 export const PAGE_CHILDREN_MAX = 10_000;
 /** Maximum size of a list result. Leaves room for the response and frame fields within the 3 MiB limit on client messages. */
 export const LIST_BYTES_MAX = 3 * 1024 * 1024 - 1024;
-/** A container that never had a child is deleted after this time. ZooKeeper keeps it by default. */
+/** A container that never had a child is deleted after this many milliseconds. By default, ZooKeeper never deletes such a container. */
 export const UNUSED_CONTAINER_MS_MAX = 600_000;

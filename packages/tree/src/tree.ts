@@ -389,7 +389,7 @@ export class Tree implements TreeApi {
           this.applyWrite(zxid, entry, outcome);
         }
         if (outcome.repeated && outcome.code === ErrorCode.OK && this.callers.readsHidden(entry)) {
-          // NOAUTH would wrongly imply that the write was not applied.
+          // Return OUTCOMEUNKNOWN rather than NOAUTH, which would wrongly imply that the write was not applied.
           this.reject(zxid, ErrorCode.OUTCOMEUNKNOWN, outcome, 'it was done, but its answer holds what the caller may no longer read');
         }
         return;
@@ -432,7 +432,7 @@ export class Tree implements TreeApi {
     requestIds.hashOperation(entry.sessionId, entry.caller, buffer, entry.operationStart, entry.operationEnd, hash);
     if (!requestIds.find(requestId)) {
       this.applyWrite(zxid, entry, outcome);
-      // If the write was a duplicate by sequence number, its response is stored in the session and is not in the encoder.
+      // Skip a write that was a duplicate by sequence number: its response is stored in the session, not in the encoder.
       if (!outcome.repeated) {
         requestIds.append(this.state.timeMs - this.clockOffsetMs, requestId, hash, outcome.code, this.encoder.words, outcome.answer.length);
       }

@@ -30,7 +30,7 @@ export interface Outcome {
   repeated: boolean;
 }
 
-/** The caller of a read. It is authorized with both the session's identities and these. */
+/** The caller of a read. The read is authorized with both the session's identities and those in `identities`. */
 export interface ReadCaller {
   /** 0 for a caller without a session. */
   readonly sessionId: number;
@@ -54,8 +54,8 @@ export interface Principal {
   /** True if the caller logged in as a user that has since been removed. */
   readonly isRevoked: boolean;
   /**
-   * True if the user who opened the session with a unary call has been removed. Checked only before an entry is logged, never when it is
-   * applied.
+   * True if the session was opened with a unary call by a user who has since been removed. Checked before an entry is appended to the log,
+   * never when it is applied.
    */
   readonly isOpenerRemoved: boolean;
   /** Token expiry in milliseconds since the Unix epoch, or Infinity if there is no token. */
@@ -133,7 +133,7 @@ export interface SessionView {
 /** The ephemeral znodes of one session. */
 export interface OwnedEphemerals {
   readonly count: number;
-  /** The first of their paths, in creation order. */
+  /** Paths of the first of these znodes, in creation order. May contain fewer than `count`. */
   readonly paths: readonly string[];
 }
 
@@ -201,7 +201,7 @@ export interface TreeMemory {
 
 /** Target sizes for the caches, in bytes. */
 export interface CacheLimits {
-  /** Infinity leaves the history unchanged. */
+  /** Target size of the change history. Infinity disables shrinking. */
   readonly historyBytes: number;
   /** Limit on the ACLs that only the history still references. */
   readonly historyAclBytes: number;
@@ -251,7 +251,7 @@ export interface TreeApi {
   mayRead(acl: number, caller: ReadCaller): boolean;
 
   readonly callers: CallersApi;
-  /** Local to a replica. The auditor receives denied reads, and the writes applied while auditing is enabled. */
+  /** Audit settings, which are not replicated. The auditor receives denied reads, and the writes applied while auditing is enabled. */
   readonly audit: { auditor: Auditor | null; isEnabled: boolean };
 
   /** Returns the quota limits that are currently exceeded, for metrics and warnings. Iterates over all quotas. */
@@ -263,7 +263,10 @@ export interface TreeApi {
   currentValue(path: string): ZnodeValue | null;
   /** Estimates memory usage. The cost grows with each MiB of paths and data, so avoid calling it on the hot path. */
   memory(): TreeMemory;
-  /** Drops the oldest cache contents. Call it periodically: the history keeps the changes made since the previous call. */
+  /**
+   * Drops the oldest cache entries to meet `limits`. Call it periodically. Changes made since the previous call are never dropped from the
+   * history.
+   */
   shrinkCaches(limits: CacheLimits): void;
   /** Does a bounded amount of memory defragmentation. Call it several times per second. */
   compact(): void;
@@ -277,9 +280,9 @@ export interface TreeApi {
   readonly sessionCount: number;
   /** Timestamp of the last applied entry, in milliseconds since the Unix epoch: its log time plus `clockOffsetMs`. */
   readonly lastTimeMs: number;
-  /** Added to the log time that `apply` receives to give timestamps. 0 until a clock correction. */
+  /** Offset in milliseconds that converts the log time passed to `apply` into a timestamp. 0 until the clock is corrected. */
   readonly clockOffsetMs: number;
-  /** The feature level, which every member supports. 0 until it is first raised. */
+  /** The cluster's current feature level. Every member supports it. 0 until it is first raised. */
   readonly featureLevel: number;
   /** Returns the digest of the replicated state at `appliedZxid`, as 16 hexadecimal digits. */
   digest(): string;
@@ -291,8 +294,8 @@ export interface TreeApi {
   sessionSecretMatches(id: number, secretHash: Uint8Array): boolean;
   forEachSession(visit: (session: SessionView) => void): void;
   /**
-   * Returns the session's ephemeral znodes at or under a path (empty for all), with at most `max` paths. With a path, it visits all of the
-   * session's ephemeral znodes. Without one, it visits only those returned.
+   * Returns the session's ephemeral znodes at or under the path `below` (empty for all), listing at most `max` paths. Filtering by path
+   * scans all of the session's ephemeral znodes; without a filter, only the returned znodes are visited.
    */
   ephemeralsOf(sessionId: number, below: string, max: number): OwnedEphemerals;
   /** Returns and clears the session changes since the last call. If there are none, returns a shared empty array. */

@@ -14,14 +14,14 @@ const never = (): boolean => false;
 
 /** Bit flags for the kinds of watch that one watcher has on one path. */
 const KindBit = { data: 1, exists: 2, child: 4, persistent: 8, persistentRecursive: 16 } as const;
-/** The kinds that report on the znode itself, and those that report on its children. */
+/** Masks of the watch kinds that report changes to the znode itself (OF_ZNODE) and to its children (OF_CHILDREN). */
 const OF_ZNODE = KindBit.data | KindBit.exists | KindBit.persistent | KindBit.persistentRecursive;
 const OF_CHILDREN = KindBit.child | KindBit.persistent;
 const ONE_SHOT = KindBit.data | KindBit.exists | KindBit.child;
 const KIND_MASK = 31;
 /**
- * The options of the two persistent kinds share the word with the kind bits. Each has a 4-bit event type mask (0 means all types) and the
- * `RequestedValues` bits.
+ * The options of the two persistent watch kinds are stored in the same word as the kind bits. Each kind has a 4-bit event type mask (0
+ * means all types) and the `RequestedValues` bits.
  */
 const OPTION_MASK = 63;
 const WANTED_SHIFT = 4;
@@ -67,7 +67,7 @@ export class WatchTable<W> implements WatchTableApi<W> {
   private readonly byWatcher = new Map<W, Watcher>();
   private watches = 0;
   private watchesInZooKeeper = 0;
-  /** Ancestors are checked only while this is nonzero. */
+  /** Number of recursive watches. If it is 0, the ancestors of a changed path need not be checked. */
   private recursiveWatches = 0;
   /** Recipients of the current event, each with the combined `RequestedValues` bits of its triggered watches. */
   private readonly recipients = new Map<W, number>();

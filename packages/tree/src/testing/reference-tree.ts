@@ -188,7 +188,7 @@ export class ReferenceTree {
     session.connectionIdentities = unique(identities);
   }
 
-  /** Expires sessions. A session that has attached since its generation in `generations` survives. */
+  /** Expires sessions, except those that have reattached since the generation recorded for them in `generations`. */
   expire(zxid: number, timeMs: number, ids: readonly number[], generations: readonly number[]): void {
     this.begin(zxid, timeMs);
     for (const [n, id] of ids.entries()) if (this.sessions.get(id)?.generation === generations[n]) this.end(id);

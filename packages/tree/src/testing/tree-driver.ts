@@ -118,7 +118,7 @@ export class TreeDriver {
     this.timeMs += 1;
     if (this.countOrigin) this.origin = { ...this.origin, number: this.origin.number + 1 };
     this.tree.apply(this.zxid, this.timeMs, this.origin, entry, outcome);
-    // Overwrite the buffer, so that the digest exposes any view that the tree retained.
+    // Overwrite the buffer after the call. If the tree kept a reference to it instead of a copy, the digest will show that.
     buffer.fill(0xee);
     const bytes = outcome.answer.slice();
     return {
