@@ -82,7 +82,7 @@ describe('append on the follower', () => {
     expect(cluster.at(1).raft.commitIndex).toBe(2);
   });
 
-  it('does not assume that the log matches because it is long enough (§3.5)', () => {
+  it("does not assume that its log matches the leader's just because it is long enough (§3.5)", () => {
     const cluster = clusterWithLog(
       chainOf([
         [1, 1],
@@ -121,7 +121,7 @@ describe('append on the follower', () => {
     expect(cluster.at(1).raft.lastIndex).toBe(5);
   });
 
-  it('keeps later blocks when a duplicate append ends earlier (§3.5)', () => {
+  it('keeps later blocks if a duplicate append covers only earlier ones (§3.5)', () => {
     const blocks = chainOf([
       [1, 1],
       [1, 1],
@@ -228,7 +228,7 @@ describe('append on the follower', () => {
     expect(cluster.at(1).raft.lastIndex).toBe(0);
   });
 
-  it('S10 throws instead of appending a gap to the local log (ZK-4925)', () => {
+  it('S10 throws instead of appending a block that would leave a gap in the local log (ZK-4925)', () => {
     const gappy: BlockSealer = {
       ...testSealer,
       seal: (prev, ...rest) => ({ ...testSealer.seal(prev, ...rest), firstIndex: prev.index + 2, lastIndex: prev.index + 2 }),
@@ -248,7 +248,7 @@ describe('append on the follower', () => {
     expect(() => new Raft(options, testSealer, { ...start, hardState, blocks: [a, c] }, 0)).toThrow(/does not follow index 1/);
   });
 
-  it('S10 throws instead of sending a gap (ZK-4925)', () => {
+  it('S10 throws instead of sending non-contiguous blocks (ZK-4925)', () => {
     const cluster = new TestCluster({ options: { logCacheBytes: 1 } });
     cluster.elect(1);
     cluster.crash(3);

@@ -19,8 +19,8 @@ function findViolation(injected: Partial<ChaosSettings>): string | null {
   return null;
 }
 
-describe('seeded random faults', () => {
-  it('violate no Raft guarantee and leave a working cluster', () => {
+describe('a cluster under seeded random faults', () => {
+  it('violates no Raft guarantee and recovers after the faults end', () => {
     const total: Record<string, number> = {};
     for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
       const result: ChaosResult = new Chaos(settings(seed)).run();
@@ -30,7 +30,7 @@ describe('seeded random faults', () => {
     expect(Object.entries(total).filter(([, count]) => count === 0)).toEqual([]);
   });
 
-  it('expose an injected bug that reports unsynced writes as durable (§3.8)', () => {
+  it('fails the checks if an injected bug reports unsynced writes as durable (§3.8)', () => {
     expect(findViolation({ skipSync: true })).toMatch(/lacks the committed|conflicting block|remove committed|stale read|matched/);
   });
 });

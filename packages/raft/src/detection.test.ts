@@ -87,7 +87,7 @@ describe('a connection reset from the leader', () => {
     expect(cluster.at(2).raft.role).toBe('leader');
   });
 
-  it('yields to the first candidate, but is not blocked by one that cannot win', () => {
+  it('yields to the first candidate, but is not blocked by a candidate that cannot win', () => {
     const cluster = withoutLeader();
     const asked = { type: 'vote', term: 2, preVote: true, lastIndex: 1, lastTerm: 1, transfer: false } as const;
     expect(sentOf(cluster.receive(2, 3, asked), 'voteReply')).toMatchObject([{ granted: true }]);
@@ -237,7 +237,7 @@ describe('a hung disk', () => {
     expect(old.notes.join()).not.toContain('transferring leadership');
   });
 
-  it('S24 on a follower does not block commits', () => {
+  it('S24 does not block commits if it occurs on a follower', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     cluster.hungDisks.add(3);

@@ -12,7 +12,7 @@ describe('check-quorum', () => {
     expect(leader.notes.join()).toContain('stepped down: only 1 of 3 voters responded');
   });
 
-  it('keeps a leader to which a bare majority responds', () => {
+  it('keeps a leader in place while a bare majority responds', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     cluster.lose = (message) => message.to === 3 || message.from === 3;

@@ -104,7 +104,7 @@ describe('membership', () => {
     expect(refused(configOfIds([1, 2, 3]))).toContain('is not committed yet');
   });
 
-  it('accepts a change of addresses only', () => {
+  it('accepts a change that modifies only addresses', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     expect(notes(cluster.input(1, { type: 'proposeConfig', config: moved(cluster, [2]) }))).toBe('');
