@@ -15,7 +15,7 @@ const pauseMs = 100;
 /** Refresh interval for the members' addresses. */
 const addressRefreshMs = 10_000;
 
-/** Errors after which another replica may succeed, or the outcome of a write is unknown. */
+/** Errors that allow a retry: either another replica may succeed, or the outcome of a write is unknown. */
 const retryableErrors = new Set(['CONNECTIONLOSS', 'OPERATIONTIMEOUT', 'THROTTLEDOP', 'OUTCOMEUNKNOWN', 'NOTREADONLY']);
 
 /** An RPC from the page. */
@@ -36,7 +36,7 @@ interface ProxiedResponse {
   readonly content: Buffer | IncomingMessage;
 }
 
-/** Proxies RPCs to the replica that responded last, and fails over to the next one. */
+/** Proxies RPCs to the replica that responded most recently. If that replica fails, switches to the next one. */
 export class ClusterProxy {
   private readonly endpoints: readonly string[];
   private readonly credentials: readonly Credential[];

@@ -2,7 +2,9 @@ import { createHash, timingSafeEqual } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
 import type { ErrorResponse } from './error-response';
 
-/** Error name for a missing or invalid access token. The page uses it to distinguish this from an error of the cluster. */
+/**
+ * Error name for a missing or invalid access token. The page uses it to distinguish a token failure from errors returned by the cluster.
+ */
 export const noToken = 'NOTOKEN';
 
 /**

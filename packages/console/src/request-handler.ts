@@ -4,7 +4,7 @@ import type { RequestGuard } from './request-guard';
 import type { PageFile } from './page-files';
 import { sendError } from './error-response';
 
-/** Fits the largest znode data in base64, with headroom for a multi. */
+/** Maximum request body size. It fits the largest znode data in base64, with headroom for a multi. */
 const bodyBytesMax = 16 * 1024 * 1024;
 
 const callPath = /^(?:\/replica\/([1-9]))?\/(grove\.v1\.[A-Za-z]+)\/([A-Za-z]+)$/;

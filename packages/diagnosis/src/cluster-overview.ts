@@ -10,7 +10,7 @@ export interface ClusterOverview {
   readonly leader: number;
   /** IDs of the leader and the members that are caught up with it. */
   readonly heard: readonly number[];
-  /** Replicas that, by the last poll, had not applied what was committed at the first poll. */
+  /** Lagging replicas: at the last poll, they still had not applied the entries that were already committed at the first poll. */
   readonly behind: readonly Lag[];
 }
 
@@ -24,7 +24,7 @@ export interface ClusterFinding extends Omit<Finding, 'ofCluster'> {
   readonly replicas: readonly number[];
 }
 
-/** The caller computes `behind` from a second poll. */
+/** Combines the replicas' responses into an overview. The caller finds the lagging replicas (`behind`) by polling a second time. */
 export function overviewOf(asked: readonly ProbedReplica[], behind: readonly Lag[] = []): ClusterOverview {
   const answering = asked.filter(isResponding);
   const furthest = [...answering].sort((one, other) => other.status.appliedIndex - one.status.appliedIndex);

@@ -46,7 +46,7 @@ function busiestFirst(rates: readonly Rate[]): Rate[] {
   return [...rates].sort((one, other) => other.reads + other.writes - one.reads - one.writes);
 }
 
-/** Rounds to an integer from 100 up, and to two significant digits below that. */
+/** Rounds values of 100 or more to an integer, and smaller values to two significant digits. */
 export function roundedRate(value: number): string {
   return value >= 100 ? String(Math.round(value)) : String(Number(value.toPrecision(2)));
 }

@@ -3,8 +3,8 @@ import { createServer } from 'node:net';
 export const host = '127.0.0.1';
 
 /**
- * With the default base port, replica 1 serves the ZooKeeper protocol on 2181, the standard port. With any other, replica N uses base port
- * + 40 + N.
+ * With the default base port, replica 1 serves the ZooKeeper protocol on the standard port, 2181. With any other base port, replica N
+ * serves it on base port + 40 + N.
  */
 export const defaultBasePort = 7400;
 const zooKeeperBasePort = 2180;

@@ -2,7 +2,10 @@ import { createServer, type Server } from 'node:net';
 import { firstPortInUse, host, type ClusterLayout } from './addresses';
 import { StartError } from './start-error';
 
-/** Below the ephemeral port ranges of Linux and macOS, so that no outgoing connection takes the port of a stopped replica. */
+/**
+ * Base ports are chosen below the ephemeral port ranges of Linux and macOS, so that an outgoing connection cannot take the port of a
+ * stopped replica.
+ */
 const basePortMin = 12_000;
 const basePortMax = 32_000;
 /** Size of one cluster's port range. */

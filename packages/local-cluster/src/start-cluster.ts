@@ -120,7 +120,10 @@ class RunningCluster implements LocalCluster, ClusterContext {
   }
 }
 
-/** Removes `GROVE_*` settings and the test runner's Node.js options, so that test replicas behave the same on every machine. */
+/**
+ * Returns the environment without `GROVE_*` settings and the test runner's Node.js options, so that test replicas behave the same on every
+ * machine.
+ */
 function isolatedEnvironment(): NodeJS.ProcessEnv {
   const isForeign = (name: string): boolean => name.startsWith('GROVE_') || name === 'NODE_OPTIONS' || name === 'NODE_V8_COVERAGE';
   return Object.fromEntries(Object.entries(process.env).filter(([name]) => !isForeign(name)));

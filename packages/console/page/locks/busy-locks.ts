@@ -14,7 +14,10 @@ export interface BusyLocks {
   readonly isComplete: boolean;
 }
 
-/** Returns the most contended locks. Ephemeral ownership is replicated, so any replica can serve the request. */
+/**
+ * Returns the most contended locks. Any replica can serve the request, because the owners of ephemeral znodes are part of the replicated
+ * state.
+ */
 export async function busiestLocks(): Promise<BusyLocks> {
   const paths: string[] = [];
   let sessions = 0;

@@ -14,7 +14,7 @@ export interface Holder {
 export interface Queue {
   /** In queue order. */
   readonly holders: readonly Holder[];
-  /** Total number of holders and waiters, including those beyond the limit. */
+  /** Total number of holders and waiters, including those omitted from `holders` because of `HOLDERS_MAX`. */
   readonly count: number;
 }
 

@@ -32,7 +32,7 @@ const comparisons: Readonly<Record<Sorting, (one: KnownSession, other: KnownSess
   owns: (one, other) => one.ephemerals - other.ephemerals,
 };
 
-/** A session with no known activity sorts as idle for the longest time. */
+/** Returns the idle time used for sorting. A session with no known activity sorts as the one that has been idle longest. */
 function silence({ silentMs }: KnownSession): number {
   return silentMs ?? Number.MAX_SAFE_INTEGER;
 }

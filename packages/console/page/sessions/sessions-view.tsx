@@ -11,7 +11,10 @@ import { useSessions } from './use-sessions';
 
 const DEBOUNCE_MS = 300;
 
-/** The Sessions view. A `rest` of `/17` opens that session, and `/of/10.0.0.7` searches for that client address. */
+/**
+ * The Sessions view. `rest` is the remainder of the URL fragment: `/17` opens session 17, and `/of/10.0.0.7` searches for that client
+ * address.
+ */
 export function SessionsView({ rest }: { readonly rest: string }): JSX.Element {
   const opened = /^\/\d+$/.test(rest) ? Number(rest.slice(1)) : 0;
   const [search, setSearch] = useState('');
@@ -60,7 +63,7 @@ function pathIn(search: string): string {
   return path.startsWith('/') ? path : '';
 }
 
-/** Returns the text after it has stopped changing. */
+/** Debounces the text: returns a new value only after the text has stopped changing. */
 function useDebounced(text: string): string {
   const [settled, setSettled] = useState(text);
   useEffect(() => {

@@ -9,7 +9,7 @@ export interface VisibleRows {
   readonly scrolling: RefObject<HTMLDivElement | null>;
   readonly onScroll: () => void;
   readonly first: number;
-  /** Exclusive. */
+  /** Index after the last rendered row. */
   readonly end: number;
 }
 

@@ -10,7 +10,7 @@ import { isEphemeral, type ChildrenPage, type Stat } from './znode';
 
 const namesShown = 5;
 
-/** The state of the znode that the user is asked to confirm. */
+/** The state of the znode that is shown when the user is asked to confirm the deletion. */
 interface DeletePreview {
   readonly stat: Stat;
   /** Number of descendants. */
@@ -39,7 +39,7 @@ export function DeleteDialog({ path, onClose }: { readonly path: string; readonl
     setError(null);
     setDeleting(true);
     try {
-      // The confirmation covers only what the dialog showed, so check for changes first.
+      // The user confirmed only the state that the dialog showed, so first check that it has not changed.
       const now = await readPreview(path);
       if (signal.aborted) return;
       const isMore = now.count > seen.count || now.stat.czxid !== seen.stat.czxid || now.stat.version !== seen.stat.version;

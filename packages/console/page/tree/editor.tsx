@@ -162,7 +162,7 @@ function isJsonText({ data = '' }: Znode): boolean {
   return /^\s*[[{]/.test(text) && isJson(text);
 }
 
-/** A stable ref callback, so it focuses on mount and not on every render. */
+/** Focuses an element on mount. As a module-level ref callback, this does not run again on every render. */
 function focusOnce(element: HTMLElement | null): void {
   element?.focus();
 }

@@ -7,7 +7,10 @@ const pageSize = 2_000;
 const namesPageSize = 10_000;
 /** Number of parents read in parallel. */
 const parentsAtOnce = 4;
-/** From this many children on, first check whether they are all leaves. Listing children without their stats is about ten times faster. */
+/**
+ * For a znode with at least this many children, first check whether they are all leaves. If so, they can be listed without their stats,
+ * which is about ten times faster.
+ */
 const longList = 500;
 
 /** The results of one search step. */

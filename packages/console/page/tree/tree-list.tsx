@@ -90,7 +90,7 @@ export function TreeList({ selected }: { readonly selected: string }) {
       ArrowLeft: () => (isOpen ? tree.close(active) : move(tree.rows.indexOf(parentOf(active)))),
       Enter: () => go('tree', active),
       ' ': () => tree.toggle(active),
-      // These shortcuts act on the open znode, so the first key press opens the focused row.
+      // These shortcuts act on the open znode. If another row has the focus, the first key press opens that row instead.
       ...(active !== (selected || '/') && Object.fromEntries(['e', 'n', 'Delete'].map((key) => [key, () => go('tree', active)]))),
     };
     const step = steps[event.key];

@@ -7,7 +7,7 @@ import { TreeRows } from './tree-rows';
 import type { ChildrenPage, Stat } from './znode';
 
 const pageSize = 10_000;
-/** Browsers cannot render an element much taller than this many rows. */
+/** Maximum number of children to load. Browsers cannot render an element much taller than this many rows. */
 const childrenMax = 400_000;
 /** Size of the stat cache. Stats of visible rows are reloaded on demand. */
 const cachedStatsMax = 5_000;

@@ -20,7 +20,10 @@ interface GetAclResponse {
   readonly zxid?: string;
 }
 
-/** The znode is polled, because a dedicated watch would use one of the six connections that the browser allows for all tabs. */
+/**
+ * The znode is polled rather than watched, because a watch would occupy one of the six connections per server that the browser shares among
+ * all tabs.
+ */
 const pollIntervalMs = 250;
 
 /** Live view of a znode's data, stat and ACL. */
