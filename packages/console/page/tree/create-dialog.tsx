@@ -9,7 +9,7 @@ import { childOf } from './paths';
 /** Ephemeral znodes are not offered, because the page has no session. */
 const kinds = {
   NODE_KIND_PERSISTENT: 'Persistent: exists until deleted',
-  NODE_KIND_CONTAINER: 'Container: deleted some time after its last child',
+  NODE_KIND_CONTAINER: 'Container: deleted automatically some time after its last child is deleted',
   NODE_KIND_TTL: 'TTL: deleted if not modified within its time to live',
 } as const;
 

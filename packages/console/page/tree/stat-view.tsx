@@ -7,7 +7,7 @@ import type { Acl, Stat } from './znode';
 
 const kinds: Readonly<Record<string, string>> = {
   NODE_KIND_EPHEMERAL: 'Ephemeral: deleted when its session ends',
-  NODE_KIND_CONTAINER: 'Container: deleted some time after its last child',
+  NODE_KIND_CONTAINER: 'Container: deleted automatically some time after its last child is deleted',
   NODE_KIND_TTL: 'TTL',
 };
 
