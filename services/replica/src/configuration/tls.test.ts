@@ -46,11 +46,11 @@ function accepted(args: readonly string[], environment: Record<string, string> =
 }
 
 describe('TLS settings', () => {
-  test('default to plaintext', () => {
+  test('connections use plaintext by default', () => {
     expect(accepted([])).toMatchObject({ client: { tls: null, tlsRequire: false }, peer: { tls: null } });
   });
 
-  test('read the files named by flags and environment variables', () => {
+  test('certificates are read from the files named by flags and environment variables', () => {
     const both = accepted([...clientTls, ...clientCa, ...peerTls], { GROVE_CLIENT_TLS_REQUIRE: 'true' });
     expect(both.client).toMatchObject({ tls: { cert: serverTls.cert, key: serverTls.key, ca: clients.cert }, tlsRequire: true });
     expect(both.peer.tls).toMatchObject(replicaTls);
@@ -80,14 +80,14 @@ describe('TLS settings', () => {
       /--client-tls-ca: .* contains no PEM certificate/,
     ],
     ['a password as superuser', ['--superuser-digest', 'super:hunter2'], /^--superuser-digest must be USER:HASH/],
-  ])('report a one-line error without secrets for %s', (_case, args, expected) => {
+  ])('a one-line error without secrets is reported for %s', (_case, args, expected) => {
     const result = readConfiguration([...enough, ...args], {}, '', '0');
     if (result.type !== 'mistake') throw new Error(result.type);
     expect(result.message).toMatch(expected);
     expect(result.message).not.toMatch(/\n|hunter2|BEGIN/);
   });
 
-  test('require a boolean environment variable to be true or false', () => {
+  test('a boolean environment variable must be true or false', () => {
     expect(readConfiguration(enough, { GROVE_CLIENT_TLS_REQUIRE: 'yes' }, '', '0')).toMatchObject({
       type: 'mistake',
       message: expect.stringMatching(/^GROVE_CLIENT_TLS_REQUIRE='yes' is invalid\. Expected true or false/) as unknown,

@@ -71,7 +71,7 @@ describe('three replicas with mutual TLS', () => {
 
   const isReady = async ({ httpPort }: BoundPorts): Promise<boolean> => (await fetch(`http://127.0.0.1:${httpPort}/readyz`)).ok;
 
-  test('bootstrap and accept writes, but exclude a replica with an untrusted certificate', async () => {
+  test('the replicas bootstrap a cluster and accept writes, but reject a replica with an untrusted certificate', async () => {
     peerPorts = [await freePort(), await freePort(), await freePort()];
     members = peerPorts.map((port, index) => `${index + 1}=127.0.0.1:${port}`).join(',');
     const third = await start(3, foreign);

@@ -197,7 +197,7 @@ describe('peers', () => {
       await old.engine.until(() => standings(old).includes('copy'));
     });
 
-    test('a peer whose version lacks Identify is accepted under the old rules', async () => {
+    test('a peer running an older version without the Identify RPC is still accepted', async () => {
       const b = judging(2, 'b');
       const before = new Server();
       const port = await new Promise<number>((resolve) =>
@@ -279,7 +279,7 @@ describe('peers', () => {
     for (const channel of ['append', 'snapshot']) expect(metrics).toContain(`grove_peer_resets_total{channel="${channel}"} 1\n`);
   });
 
-  test('a peer that dials in is dialed back immediately, regardless of the backoff', async () => {
+  test('an incoming connection from a peer triggers an immediate outgoing connection, regardless of the backoff', async () => {
     const a = new Shell(1, 'grove', null, { ...settings, redialMsMax: 60_000 });
     open.push(a);
     const b = shell(2);
@@ -382,7 +382,7 @@ describe('peers', () => {
     }
   });
 
-  test('a peer that dials with grpc-js is accepted, or rejected with a message', async () => {
+  test('an incoming connection from a grpc-js client is accepted, or rejected with an error message', async () => {
     const b = shell(2);
     const port = await b.server.listen('127.0.0.1', 0);
     const dial = (
@@ -416,7 +416,7 @@ describe('peers', () => {
     await b.engine.until(() => b.engine.resets.length === 1);
   });
 
-  test('a peer that listens with grpc-js is dialed, and redialed after a rejection', async () => {
+  test('connects to a peer that runs a grpc-js server, and reconnects after being rejected', async () => {
     const heard: Buffer[] = [];
     let isWelcome = false;
     const server = new Server({ 'grpc.max_receive_message_length': -1 });

@@ -18,13 +18,13 @@ describe('certificate expiry', () => {
     [0.25, 'ok: valid until 2026-12-23T12:00:00Z (6 hours), warning: expires in less than 21 days'],
     [0, 'warning: expired at 2026-12-23T06:00:00Z (0 minutes ago), new connections fail'],
     [-1.5, 'warning: expired at 2026-12-21T18:00:00Z (1 day ago), new connections fail'],
-  ])('is reported with %d days left', (days, expected) => {
+  ])('the expiry status is reported with %d days left', (days, expected) => {
     const tls = clients.issue('CN=server', clients.cert, until(days));
     const certificates = new CertificateManager(tls, null, new SilentLogger(), () => nowMs);
     expect(certificates.lines()).toEqual([`[+]client certificate ${expected}`]);
   });
 
-  test('is the earliest in the chain, using the newest certificate of a renewed CA', () => {
+  test('a chain expires with its earliest-expiring certificate, and a renewed CA counts with its newest certificate', () => {
     const own = peers.issue('CN=replica', peers.cert, until(500));
     expect(chainExpiryMs(own)).toBe(nowMs + 100 * dayMs);
     expect(chainExpiryMs({ ...own, ca: clients.cert })).toBe(nowMs + 500 * dayMs);
@@ -32,7 +32,7 @@ describe('certificate expiry', () => {
     expect(chainExpiryMs({ cert: Buffer.concat([own.cert, peers.cert]), key: own.key, ca: null })).toBe(nowMs + 100 * dayMs);
   });
 
-  test('has one metric series per configured certificate', async () => {
+  test('the expiry metric has one series per configured certificate', async () => {
     const peer = peers.issue('CN=replica', peers.cert, until(30));
     for (const [client, expected] of [
       [null, ['peer']],
@@ -49,7 +49,7 @@ describe('certificate expiry', () => {
     }
   });
 
-  test('is logged daily before expiry, immediately on expiry and hourly afterwards', () => {
+  test('a warning is logged daily before expiry, immediately on expiry and hourly afterwards', () => {
     jest.useFakeTimers({ now: nowMs, doNotFake: ['setImmediate', 'nextTick'] });
     const logger = new SilentLogger();
     const certificates = new CertificateManager(null, peers.issue('CN=replica', peers.cert, until(23.5)), logger);

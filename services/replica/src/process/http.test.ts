@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { HttpEndpoints, type HttpSources } from './http';
 
-test('idle connections at the limit do not make a probe fail', async () => {
+test('a health probe succeeds even if idle connections have reached the connection limit', async () => {
   const endpoints = new HttpEndpoints({} as HttpSources, 2);
   const port = await endpoints.listen('127.0.0.1', 0);
   const oldest = connect(port, '127.0.0.1').resume();

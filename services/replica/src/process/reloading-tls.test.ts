@@ -58,7 +58,7 @@ describe('certificate reloading', () => {
     ]);
   });
 
-  test('applies files that are written one at a time together', async () => {
+  test('if the files are written one at a time, applies them together', async () => {
     const { tls, write, settle, logger } = begin();
     const after = next.issue('CN=after');
     write({ cert: after.cert.subarray(0, 200) });
@@ -113,7 +113,7 @@ describe('certificate reloading', () => {
     expect(tls.cert).toEqual(tomorrow.cert);
   });
 
-  test('logs a temporarily missing file, and ignores unchanged files when it returns', async () => {
+  test('logs a temporarily missing file, and does not reload if it reappears unchanged', async () => {
     const { tls, paths, write, settle, logger } = begin();
     rmSync(paths.key);
     await settle();
@@ -124,7 +124,7 @@ describe('certificate reloading', () => {
     expect([tls.cert, logger.lines.length]).toEqual([old.cert, 1]);
   });
 
-  test('reloads a changed CA bundle by itself', async () => {
+  test('reloads if only the CA bundle changed', async () => {
     const { tls, write, settle, logger } = begin();
     const both = Buffer.concat([authority.cert, next.cert]);
     write({ ca: both });

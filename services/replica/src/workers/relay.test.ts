@@ -65,7 +65,7 @@ describe('a relayed call', () => {
     expect(written).toHaveBeenCalledTimes(1);
   });
 
-  test.each(['aborted', 'its worker is lost'])('closes once and receives no more messages when %s', async (how) => {
+  test.each(['aborted', 'its worker is lost'])('closes once and receives no more messages (%s)', async (how) => {
     const { inner, replica, client, handler } = await opened();
     client.onMessage(Buffer.of(1));
     client.onClose();

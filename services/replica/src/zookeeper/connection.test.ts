@@ -24,7 +24,7 @@ import {
 serveEachTest();
 
 describe('requests', () => {
-  test('in one chunk reach the engine as one frame, in order', async () => {
+  test('requests that arrive in one chunk reach the engine as one frame, in order', async () => {
     const { client, stream } = await connectWithSession();
     void client.requests([
       { type: 'create', path: '/a', data: null, acl: OPEN, flags: 0 },
@@ -38,7 +38,7 @@ describe('requests', () => {
     expect(describeRequests(stream)).toEqual(['create 1', 'getData 2', 'setData 3', 'ping 2']);
   });
 
-  test('split across chunks are reassembled', async () => {
+  test('requests split across chunks are reassembled', async () => {
     const { client, stream } = await connectWithSession();
     const bytes: number[] = [];
     const conversation = new TestConnection((piece) => bytes.push(...piece));
@@ -51,7 +51,7 @@ describe('requests', () => {
     expect(describeRequests(stream)).toEqual(['delete 1', 'getAcl 2', 'whoAmI 3']);
   });
 
-  test('are answered with their xids, and every ping is answered', async () => {
+  test('each reply carries the xid of its request, and every ping is answered', async () => {
     const { client, stream } = await connectWithSession();
     const replies = client.requests([
       { type: 'delete', path: '/a', version: -1 },
@@ -73,7 +73,7 @@ describe('requests', () => {
     ]);
   });
 
-  test('that are answered locally keep their position in the order', async () => {
+  test('replies generated without the engine are still sent in request order', async () => {
     const { client, stream } = await connectWithSession();
     const replies = client.requests([
       { type: 'delete', path: '/a', version: -1 },
@@ -93,7 +93,7 @@ describe('requests', () => {
     ]);
   });
 
-  test('for reconfig run in order, block later requests and return the new configuration', async () => {
+  test('a reconfig runs in request order, blocks later requests and returns the new configuration', async () => {
     await server.close(0);
     await serve('--zookeeper-reconfig');
     const { client, stream } = await connectWithSession();
@@ -139,7 +139,7 @@ describe('requests', () => {
     expect(client.received.slice(1).map(({ what }) => what)).toEqual(['reply', 'event', 'reply', 'reply']);
   });
 
-  test('that remove the connected replica return the remaining members', async () => {
+  test('a reconfig that removes the connected replica returns the remaining members', async () => {
     await server.close(0);
     await serve('--zookeeper-reconfig');
     const { client, stream } = await connectWithSession();
@@ -153,7 +153,7 @@ describe('requests', () => {
     expect(describeRequests(stream)).toEqual([]);
   });
 
-  test('for reconfig fail if the cluster rejects them or they are invalid', async () => {
+  test('a reconfig fails if it is invalid or the cluster rejects it', async () => {
     await server.close(0);
     await serve('--zookeeper-reconfig');
     const { client, stream } = await connectWithSession();
@@ -177,7 +177,7 @@ describe('requests', () => {
     expect(describeRequests(stream)).toEqual([]);
   });
 
-  test('have replies that keep their order relative to watch events', async () => {
+  test('replies keep their order relative to watch events', async () => {
     const { client, stream } = await connectWithSession();
     void client.request({ type: 'delete', path: '/a', version: -1 });
     await engine.until(() => stream.frames.length > 0);
@@ -194,7 +194,7 @@ describe('requests', () => {
     ]);
   });
 
-  test('above the limit stay unread until earlier ones are answered', async () => {
+  test('requests above the outstanding request limit are not read until earlier ones are answered', async () => {
     await server.close(0);
     await serve('--outstanding-max-requests', '4');
     const { client, stream } = await connectWithSession();
@@ -214,7 +214,7 @@ describe('requests', () => {
     ['with a truncated header', [0, 0, 0, 7, 0, 0, 0, 1, 0, 0, 0]],
     ['with a truncated auth packet', [0, 0, 0, 8, 0, 0, 0, 1, 0, 0, 0, OpCode.auth]],
     ['with an excessive length', [0x7f, 0xff, 0xff, 0xff]],
-  ])('%s close the connection after earlier requests are executed', async (_name, bytes) => {
+  ])('invalid input (%s) closes the connection after earlier requests are executed', async (_name, bytes) => {
     const { client, stream } = await connectWithSession();
     const before: Uint8Array[] = [];
     void new TestConnection((piece) => before.push(piece)).requests([{ type: 'delete', path: '/a', version: -1 }, { type: 'ping' }]);
@@ -224,7 +224,7 @@ describe('requests', () => {
     expect(stream.isDisconnected).toBe(true);
   });
 
-  test('with a truncated body get an error, and the connection stays open', async () => {
+  test('a request with a truncated body gets an error, and the connection stays open', async () => {
     const { client, stream } = await connectWithSession();
     client.socket.write(Uint8Array.of(0, 0, 0, 12, 0, 0, 0, 9, 0, 0, 0, 4, 0, 0, 0, 99));
     const told = await client.until(({ what }) => what === 'reply');
@@ -233,14 +233,14 @@ describe('requests', () => {
     await engine.until(() => describeRequests(stream).length > 0);
   });
 
-  test('of an unknown type close the connection', async () => {
+  test('a request of an unknown type closes the connection', async () => {
     const { client } = await connectWithSession();
     const reply = await client.request({ type: 'deleteContainer', path: '/a' });
     expect(reply?.error).toBe(ErrorCode.UNIMPLEMENTED);
     await client.until(({ what }) => what === 'closed');
   });
 
-  test('of an unknown type are not confused with a known type that has the same low 16 bits', async () => {
+  test('an unknown request type is not confused with a known type that has the same low 16 bits', async () => {
     const { client } = await connectWithSession();
     const told: Buffer[] = [];
     client.socket.removeAllListeners('data').on('data', (piece: Buffer) => told.push(piece));
@@ -250,7 +250,7 @@ describe('requests', () => {
     expect([...Buffer.concat(told)]).toEqual([0, 0, 0, 16, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 50, 255, 255, 255, 250]);
   });
 
-  test('for closeSession are answered before the connection closes', async () => {
+  test('closeSession is answered before the connection closes', async () => {
     const { client, stream } = await connectWithSession();
     const reply = client.request({ type: 'closeSession' });
     await engine.until(() => stream.frames.length > 0);
@@ -263,7 +263,7 @@ describe('requests', () => {
     expect(await client.until(() => false)).toEqual({ what: 'closed' });
   });
 
-  test('cause an internal error if the engine responds out of order', async () => {
+  test('an out-of-order response from the engine causes an internal error', async () => {
     const { client, stream } = await connectWithSession();
     void client.request({ type: 'whoAmI' });
     await engine.until(() => stream.frames.length > 0);
@@ -278,7 +278,7 @@ describe('credentials', () => {
     proof: Uint8Array.from(Buffer.from('bob:secret')),
   });
 
-  test('with the digest scheme go to the session, and the reply has no zxid', async () => {
+  test('digest credentials are added to the session, and the reply has no zxid', async () => {
     const { client, stream } = await connectWithSession();
     const reply = client.request(auth('digest'));
     await engine.until(() => stream.frames.length > 0);
@@ -287,13 +287,13 @@ describe('credentials', () => {
     expect(await reply).toMatchObject({ xid: Xid.auth, zxid: 0, error: 0 });
   });
 
-  test('with the ip scheme are accepted without the engine', async () => {
+  test('an auth request with the ip scheme is accepted without involving the engine', async () => {
     const { client } = await connectWithSession();
     expect(await client.request(auth('ip'))).toMatchObject({ xid: Xid.auth, zxid: 0, error: 0 });
   });
 
   test.each(['x509', 'sasl', 'world', 'auth', 'kerberos', ''])(
-    'with the unauthenticated scheme "%s" are rejected, and the connection closes',
+    'an auth request with the scheme "%s" is rejected, and the connection closes',
     async (scheme) => {
       const { client, stream } = await connectWithSession();
       expect(await client.request(auth(scheme))).toMatchObject({ xid: Xid.auth, zxid: 0, error: ErrorCode.AUTHFAILED });
@@ -302,7 +302,7 @@ describe('credentials', () => {
     },
   );
 
-  test('sent with an unsupported SASL mechanism are rejected, and the connection closes', async () => {
+  test('an unsupported SASL mechanism is rejected, and the connection closes', async () => {
     const { client } = await connectWithSession();
     expect(await client.request({ type: 'sasl', token: new Uint8Array(3) })).toMatchObject({ error: ErrorCode.AUTHFAILED });
     await client.until(({ what }) => what === 'closed');
@@ -371,7 +371,7 @@ test('requests pipelined after the connect request are answered in order, locall
   ]);
 });
 
-test('replies before a malformed packet are delivered in order, even to a slow reader', async () => {
+test('replies to requests that precede a malformed packet are delivered in order, even to a slow reader', async () => {
   const { client, stream } = await connectWithSession();
   client.socket.pause();
   const data = new Uint8Array(1_000_000).fill(5);
@@ -478,13 +478,13 @@ test('responses produced during request processing count as backlog immediately'
 });
 
 describe('closing', () => {
-  test('by the client is reported to the engine', async () => {
+  test('a client disconnect is reported to the engine', async () => {
     const { client, stream } = await connectWithSession();
     client.socket.destroy();
     await engine.until(() => stream.isDisconnected);
   });
 
-  test('by the engine happens after earlier replies are sent', async () => {
+  test('if the engine ends the stream, the connection closes after earlier replies are sent', async () => {
     const { client, stream } = await connectWithSession();
     sendFromEngine(stream, (builder) => {
       builder.event(3, '/a', 60);
@@ -496,7 +496,7 @@ describe('closing', () => {
   });
 });
 
-test('happens immediately without a leader, unless the client accepts read-only mode', async () => {
+test('without a leader, the connection closes immediately unless the client accepts read-only mode', async () => {
   engine.state = { ...engine.state, ready: false };
   const client = await dial();
   void client.connect().catch(() => undefined);
@@ -508,7 +508,7 @@ test('happens immediately without a leader, unless the client accepts read-only 
   expect(await connected).toMatchObject({ readOnly: true });
 });
 
-test('happens if the leader is lost while a session starts', async () => {
+test('the connection closes if the leader is lost while a session starts', async () => {
   const client = await dial();
   void client.connect().catch(() => undefined);
   const stream = await streamOf(0);
@@ -550,7 +550,7 @@ describe('without capacity for writes', () => {
   });
 });
 
-test('with a declared client buffer, oversized data is rejected and an oversized response is an error', async () => {
+test('with --zookeeper-buffer-max-bytes, oversized data is rejected and an oversized response becomes an error', async () => {
   await server.close(0);
   await serve('--zookeeper-buffer-max-bytes', '1048575');
   const { client, stream } = await connectWithSession();

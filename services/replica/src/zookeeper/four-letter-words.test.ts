@@ -19,7 +19,7 @@ describe('four-letter words', () => {
     return text;
   }
 
-  test('srvr works by default, disabled commands report that, and unknown words get no response', async () => {
+  test('srvr is enabled by default, a disabled command returns a notice, and an unknown command gets no response', async () => {
     await connectWithSession();
     const words = (await ask('srvr')).split('\n').map((line) => line.replace(/:.*/, ''));
     expect(words).toEqual([
