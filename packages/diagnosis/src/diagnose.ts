@@ -64,7 +64,7 @@ function* leadership(cluster: ClusterOverview): Iterable<ClusterFinding> {
       ? {
           severity: 'problem',
           name: 'cut-off',
-          problem: `this replica has no leader although others follow replica ${leader}, so it can serve only reads at best`,
+          problem: `this replica has no leader although others follow replica ${leader}, so it cannot serve writes`,
           remedy: `check its log to see why it cannot reach ${peerOf(members, leader)} (network, firewall or peer certificate). If another machine has replaced it, stop it`,
           replicas: [replica],
         }
@@ -190,7 +190,7 @@ function lag({ behind }: ClusterOverview): ClusterFinding[] {
   return behind.map(({ replica, entries }) => ({
     severity: 'warning',
     name: 'replica-behind',
-    problem: `this replica is ${entries} entries behind what was committed seconds ago, so its clients read stale data and it adds no fault tolerance`,
+    problem: `this replica is ${entries} entries behind the commit index of a few seconds ago, so its clients read stale data and it adds no fault tolerance`,
     remedy: 'check whether it is catching up (APPLIED in `grove status`). If not, its disk, CPU or network is too slow',
     replicas: [replica],
   }));
@@ -255,7 +255,7 @@ function* notExamined({ asked }: ClusterOverview): Iterable<ClusterFinding> {
       yield {
         severity: 'note',
         name: 'not-examined',
-        problem: `this replica's version has no health checks, so ${notChecked}`,
+        problem: `this replica runs an older version that has no health checks, so ${notChecked}`,
         remedy: 'upgrade it; until then, monitor its metrics',
         replicas: [replica],
       };

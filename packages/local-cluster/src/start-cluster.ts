@@ -34,7 +34,7 @@ export async function startCluster(options: ClusterOptions = {}): Promise<LocalC
     const ports = existing === null ? await claimFreePorts(replicas) : await claimPorts(existing, options.zooKeeper === true);
     if (ports === null) {
       throw new StartError(
-        `a port of the cluster in ${dataDir} is in use (base port ${existing?.basePort}): check whether the cluster is already running`,
+        `cannot start the cluster stored in ${dataDir}, because one of its ports is in use (base port ${existing?.basePort}): check whether the cluster is already running`,
       );
     }
     const cluster = new RunningCluster(options, replicas, dataDir, ports);

@@ -54,7 +54,7 @@ async function pollProgress({ terminal, endpoints }: Context, replicas: readonly
     }
     if (absent.length === waiting.length) terminal.progress(`${names} not connected yet …`);
     else if (behind === copying.from)
-      terminal.progress(`${names} receiving the state; ${behind.toLocaleString('en-US')} log entries behind`);
+      terminal.progress(`${names} receiving the cluster state; ${behind.toLocaleString('en-US')} log entries behind`);
     else copying.progress.reach(copying.from - behind);
     await sleep(POLL_INTERVAL_MS);
   }

@@ -6,7 +6,7 @@ import { CliError } from '../errors/cli-error';
 import { json } from '../output/format';
 
 export const FENCING_WARNING =
-  "The session's locks pass to the next waiters immediately, while the previous holder may still be running. Only fencing tokens protect a resource from it.";
+  "The session's locks pass to the next waiters immediately, while the previous holder may still be running. Only fencing tokens protect a resource from late writes by that holder.";
 
 /** Closes another client's session. */
 export async function closeSession(context: Context, sessionId: number): Promise<void> {

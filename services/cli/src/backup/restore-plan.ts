@@ -64,7 +64,7 @@ export function kindCheck({ state }: RestoreRequest, path: string): TargetCheck 
     kind === 'persistent' || kind === state.stat(path)?.kind
       ? null
       : new CliError(
-          `${target} is of kind ${kind}, unlike in the backup, so the restored data could be deleted automatically. Delete it, then run the command again`,
+          `${target} is of kind ${kind} in the cluster but not in the backup, so the restored data could be deleted automatically. Delete that znode, then run the command again`,
         );
 }
 

@@ -72,7 +72,7 @@ export class SequenceCounters {
         if (raised === 'missing') return;
         if (raised === 'refused') {
           note(
-            `the sequence counter of ${path || 'the root'} in the target remains ${left} behind the source: no permission to create and delete children there`,
+            `the sequence counter of ${path || 'the root'} in the target remains ${left} lower than in the source, because raising it requires permission to create and delete children`,
           );
           return;
         }
