@@ -221,7 +221,7 @@ describe('replies', () => {
   test.each<[Stat['kind'], Partial<Stat>, number]>([
     ['persistent', {}, 0],
     ['ephemeral', { ownerSessionId: 2 ** 45 + 3 }, 2 ** 45 + 3],
-    // ZooKeeper encodes these two kinds in ephemeralOwner only in its own log.
+    // ZooKeeper encodes container and TTL status in ephemeralOwner only internally, not in replies to clients.
     ['container', {}, 0],
     ['ttl', { ttlMs: 2 ** 40 - 1 }, 0],
   ])('ephemeralOwner of a %s znode is its owning session, if any', (kind, stat, owner) => {
