@@ -22,7 +22,7 @@ test.each<ZooKeeperRequest>([
   expect(await replyTo(request, ErrorCode.THROTTLEDOP)).toBeNull();
 });
 
-test('an oversized list closes the connection', async () => {
+test('a list result that is too large (LISTTOOLONG) closes the connection', async () => {
   expect(await replyTo({ type: 'getEphemerals', path: '/' }, ErrorCode.LISTTOOLONG)).toBeNull();
 });
 
@@ -46,7 +46,7 @@ describe('a multiRead of two 600 kB znodes', () => {
     expect((await replyTo(request, 0, { type: 'multiRead', results }))?.error).toBe(ErrorCode.CONNECTIONLOSS);
   });
 
-  test('returns CONNECTIONLOSS above a declared client buffer', async () => {
+  test('returns CONNECTIONLOSS if the response exceeds --zookeeper-buffer-max-bytes', async () => {
     await server.close(0);
     await serve('--zookeeper-buffer-max-bytes', '1048575');
     expect((await replyTo(request, 0, { type: 'multiRead', results: [read, read] }))?.error).toBe(ErrorCode.CONNECTIONLOSS);

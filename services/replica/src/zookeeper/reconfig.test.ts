@@ -11,7 +11,7 @@ const asked = (of: Partial<Reconfig>) =>
 const four = { replica: 4, peerAddress: 'h4:7420', clientAddress: 'h4:7410' };
 const five = { replica: 5, peerAddress: '[::1]:7421', clientAddress: 'c5:7411' };
 
-test("converts joining and leaving servers, with Grove's ports", () => {
+test("converts the joining and leaving server lists, and maps ZooKeeper ports to Grove's ports", () => {
   expect(asked({ joining: 'server.4=h4:7420:7999:participant;2181', leaving: '2, 3' })).toEqual({
     version: null,
     joining: [four],
@@ -55,7 +55,7 @@ test.each([
   ['a full list that makes a voter an observer', { members: 'server.3=h3:7420:7999:observer;2181' }],
   ['a full list that adds an observer', { members: 'server.5=h5:7420:7999:observer;2181' }],
   ['several addresses', { joining: 'server.4=h4:7420:7999|h5:7420:7999;2181' }],
-] satisfies [string, Partial<Reconfig>][])('%s: is valid in ZooKeeper, so it is rejected only after the permission check', (_what, of) => {
+] satisfies [string, Partial<Reconfig>][])('%s: an unsupported change that ZooKeeper would accept is rejected only after the permission check', (_what, of) => {
   expect(asked(of)).toBe(UNSUPPORTED_CHANGE);
 });
 

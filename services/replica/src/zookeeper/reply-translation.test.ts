@@ -191,7 +191,7 @@ describe('replies', () => {
     expect(replyTo(type, encodeAnswer({ zxid: 2 ** 45, code: 0, result }), note)).toEqual({ zxid: 2 ** 45, error: 0, result: expected });
   });
 
-  test('an error is only a header, with a code that ZooKeeper clients know', () => {
+  test('an error reply has only a header, with an error code that ZooKeeper clients recognize', () => {
     for (const [code, told] of [
       [ErrorCode.NONODE, -101],
       [ErrorCode.QUOTAEXCEEDED, -1],

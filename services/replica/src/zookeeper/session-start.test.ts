@@ -35,7 +35,7 @@ describe('a connect request', () => {
     });
   });
 
-  test('from a client older than 3.4 gets a response in the old format', async () => {
+  test('a client older than ZooKeeper 3.4 gets a connect response in the old format', async () => {
     const client = await dial();
     const connected = client.connect({ readOnly: null });
     sendFromEngine(await streamOf(0), (builder) => builder.started(STARTED));
@@ -52,7 +52,7 @@ describe('a connect request', () => {
     expect([response.sessionId, [...response.password]]).toEqual([77n, [...SECRET]]);
   });
 
-  test('for an expired session gets a timeout of 0, and the connection closes', async () => {
+  test('a connect request for an expired session gets a timeout of 0, and the connection closes', async () => {
     const client = await dial();
     const connected = client.connect({ sessionId: 77n, password: SECRET });
     const { sink } = await streamOf(0);
@@ -69,14 +69,14 @@ describe('a connect request', () => {
     ['a 64-bit ZooKeeper session ID', { sessionId: 0x1000_0000_0000_0001n, password: SECRET }],
     ['a negative id', { sessionId: -1n, password: SECRET }],
     ['a password of another length', { sessionId: 5n, password: SECRET.subarray(1) }],
-  ])('with %s is reported as expired without calling the engine', async (_name, request) => {
+  ])('a connect request with %s gets a session-expired response without involving the engine', async (_name, request) => {
     const client = await dial();
     expect((await client.connect(request)).timeoutMs).toBe(0);
     await client.until(({ what }) => what === 'closed');
     expect(engine.streams).toHaveLength(0);
   });
 
-  test('with a zxid from the future closes the connection and leaves no session', async () => {
+  test("a connect request with a zxid newer than the replica's closes the connection and leaves no session", async () => {
     const client = await dial();
     void client.connect({ lastZxidSeen: 51 }).catch(() => undefined);
     const stream = await streamOf(0);
@@ -86,7 +86,7 @@ describe('a connect request', () => {
     expect(stream.isDisconnected).toBe(true);
   });
 
-  test('must arrive within the minimum session timeout', async () => {
+  test('the connect request must arrive within the minimum session timeout', async () => {
     await server.close(0);
     await serve('--session-timeout-min-ms', '100');
     const client = await dial();
@@ -100,7 +100,7 @@ describe('a connect request', () => {
     ['an empty packet', [0, 0, 0, 0]],
     ['an ordinary request', [0, 0, 0, 8, 0, 0, 0, 1, 0, 0, 0, 11]],
     ['HTTP', [...Buffer.from('GET / HTTP/1.1\r\n\r\n')]],
-  ])('that is %s closes only its own connection', async (_name, bytes) => {
+  ])('a connect request that is %s closes only its own connection', async (_name, bytes) => {
     const { client: other, stream } = await connectWithSession();
     const client = await dial();
     client.socket.write(Uint8Array.from(bytes));
