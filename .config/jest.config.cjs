@@ -9,22 +9,8 @@ const shared = {
   rootDir,
   testEnvironment: 'node',
   // Every access to a global in jest's sandbox goes through a slow interceptor. These globals become module variables instead.
-  sandboxInjectedGlobals: [
-    'Math',
-    'Number',
-    'String',
-    'Array',
-    'Object',
-    'Map',
-    'Set',
-    'JSON',
-    'Uint8Array',
-    'Int32Array',
-    'Uint32Array',
-    'Float64Array',
-    'DataView',
-    'BigInt',
-  ],
+  // Typed arrays must stay global, because test/bench/guard.test.ts replaces them to count allocations.
+  sandboxInjectedGlobals: ['Math', 'Number', 'String', 'Array', 'Object', 'Map', 'Set', 'JSON', 'BigInt'],
   modulePathIgnorePatterns: ['<rootDir>/dist/', '<rootDir>/.*/dist/', '<rootDir>/.grove/'],
   moduleNameMapper: {
     '^@grove/(replica|cli)/dist/(.*)$': '<rootDir>/services/$1/src/$2',

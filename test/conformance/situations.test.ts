@@ -222,10 +222,8 @@ describe('THROTTLEDOP', () => {
     const session = world.session();
     const watch = (path: string) => session.do(encodeOperation({ type: 'addWatch', path, mode: 'persistent' }));
     expect([watch('/1').code, watch('/2').code]).toEqual(['OK', 'OK']);
-    const none = { dataPaths: [], existsPaths: [], childPaths: [], persistentRecursivePaths: [] };
     const refused = [
       watch('/3'),
-      session.do(encodeOperation({ type: 'setWatches', relativeZxid: 0, ...none, persistentPaths: ['/3'] })),
       session.do(encodeOperation({ type: 'getData', path: '/p', watch: true })),
     ];
     for (const answer of refused) {
@@ -234,6 +232,10 @@ describe('THROTTLEDOP', () => {
     }
     // Setting the same watch again does not count against the limit.
     expect(watch('/1').code).toBe('OK');
+    // Clients ignore a failed setWatches, so it ends the stream instead.
+    const none = { dataPaths: [], existsPaths: [], childPaths: [], persistentRecursivePaths: [] };
+    const restored = session.do(encodeOperation({ type: 'setWatches', relativeZxid: 0, ...none, persistentPaths: ['/3'] }));
+    expect(restored).toMatchObject({ code: 'THROTTLEDOP', ended: true });
   });
 });
 

@@ -1,7 +1,9 @@
 import { code, page, table } from './markdown.mjs';
 
 export async function metricsPage(load) {
-  const metrics = load('packages/telemetry').createMetrics(() => null);
+  const { createMetrics, declareCertificateExpiry } = load('packages/telemetry');
+  const metrics = createMetrics(() => null);
+  declareCertificateExpiry(metrics.registry, () => []);
   const families = await metrics.registry.getMetricsAsJSON();
   metrics.stop();
   const rows = families

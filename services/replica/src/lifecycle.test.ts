@@ -11,6 +11,7 @@ import type { Stores } from './disk/stores';
 import { Replica, type BoundPorts } from './lifecycle';
 import { FakeEngine } from './testing/fake-engine.testkit';
 import { SilentLogger } from './testing/silent-logger.testkit';
+import { version } from './version';
 
 /** Returns stores that the fake engine never uses. */
 function idleStores(): Stores {
@@ -95,7 +96,7 @@ describe('lifecycle', () => {
       watches: 2,
       sessions: 4,
       connections: 3,
-      version: '0.1.0',
+      version,
       pid: process.pid,
     });
   });

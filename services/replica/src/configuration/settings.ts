@@ -419,7 +419,7 @@ export const settingGroups = {
       0,
       0,
       Number.MAX_SAFE_INTEGER,
-      "Memory limit for the data, in bytes. At the limit, the cluster rejects writes that add data until some is deleted. 0 derives the limit from available memory: the container's memory limit, or otherwise half of the machine's memory.",
+      "Memory limit for the data, in bytes. At the limit, the cluster rejects writes that add data until some is deleted. 0 uses 65% of what remains of the available memory after 200 MiB of overhead. The available memory is the container's limit, or else half of the machine's memory.",
     ),
     'log-cache-bytes': number(
       engine.logCacheBytes,

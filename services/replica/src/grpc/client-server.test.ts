@@ -31,6 +31,7 @@ import { readConfiguration, type Configuration } from '../configuration/configur
 import { SystemClock } from '../process/clock';
 import { FakeEngine } from '../testing/fake-engine.testkit';
 import { ClientServer } from './client-server';
+import { version } from '../version';
 
 const identity = (bytes: Buffer): Buffer => bytes;
 const path = (method: string): string => `/grove.v1.CoordinationService/${method}`;
@@ -300,7 +301,7 @@ describe('client server', () => {
         replica: 1,
         maxFrameBytes: 2_000_000,
         featureLevel: 1,
-        version: '0.1.0',
+        version,
         maxSessions: 1_234,
         maxWatchesPerSession: 10_000_000,
         maxPendingBytes: 128 * 1024 * 1024,

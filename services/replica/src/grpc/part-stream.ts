@@ -45,7 +45,7 @@ export class PartStream implements PartSink {
     this.call.fail(callFailure({ code, message, path: '', zxid: 0, retryAfterMs }));
   }
 
-  onGone(): void {
+  onClose(): void {
     if (this.timer !== null) clearTimeout(this.timer);
     if (this.hasEnded) return;
     this.hasEnded = true;

@@ -248,10 +248,10 @@ describe('reflection', () => {
     const script = `
       const { Client, credentials, Metadata } = require('@grpc/grpc-js');
       const { GrpcServer } = require(${JSON.stringify(join(__dirname, '..', '..', 'dist', 'grpc', 'grpc-server.js'))});
-      const { Reflection } = require(${JSON.stringify(join(__dirname, '..', '..', 'dist', 'grpc', 'reflection.js'))});
+      const { ReflectionService } = require(${JSON.stringify(join(__dirname, '..', '..', 'dist', 'grpc', 'reflection.js'))});
       const same = (bytes) => bytes;
       const server = new GrpcServer(${JSON.stringify(options)}, null, 'none', 10);
-      new Reflection(server);
+      new ReflectionService(server);
       server.listen('127.0.0.1', 0).then((port) => {
         const client = new Client('127.0.0.1:' + port, credentials.createInsecure());
         const stream = client.makeBidiStreamRequest('/${v1}/ServerReflectionInfo', same, same, new Metadata(), {});

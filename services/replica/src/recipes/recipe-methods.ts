@@ -53,7 +53,7 @@ function followMethod(holding: RecipeService, limit: StreamLimit, metrics: Metri
     return {
       onClose: () => {
         limit.release();
-        stream.onGone();
+        stream.onClose();
       },
     };
   });

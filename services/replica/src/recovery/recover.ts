@@ -118,7 +118,7 @@ async function readDataDirectory({ engine }: Configuration, folder: string, outp
     const progress = (applied: number, all: number): void => {
       if (Date.now() - reportedMs < 1_000) return;
       reportedMs = Date.now();
-      output.progress(`applied ${applied} of ${all} log entries`);
+      output.progress(`replaying the log: ${applied} of ${all} entries so far …`);
     };
     readDataDir(engine, ports, progress, done);
   });
