@@ -15,7 +15,10 @@ const GET_AND_WATCH: Operation = { type: 'getData', path: '/guarded', watch: tru
 const ROUNDS = 6;
 const PIPELINED = 16;
 const READS = 32;
-/** Exceeding the upper margin is a regression. Falling below the lower one means that the expected value is outdated. */
+/**
+ * Margins for byte totals. A total above the upper margin is a regression. A total below the lower margin means that the expected value is
+ * outdated.
+ */
 const BYTES_MORE = 1.02;
 const BYTES_LESS = 0.9;
 
@@ -25,7 +28,7 @@ function world(at: Place, watchers = 0) {
   const cluster = new CountedCluster(3);
   cluster.start();
   cluster.untilReady();
-  // Run past the maximum session timeout. After that, values are retained only if a watch requests them.
+  // Advance past the maximum session timeout. After that, the change history retains znode data only if a watch requests values.
   cluster.clock.run(41_000);
   const leader = cluster.leader?.id ?? 0;
   const replica = at === 'leader' ? leader : (leader % 3) + 1;
@@ -46,7 +49,7 @@ function world(at: Place, watchers = 0) {
   return { cluster, client, watching, settle };
 }
 
-/** Counts one write on an otherwise idle cluster. */
+/** Counts the work done for one write on an otherwise idle cluster. */
 function singleWrite(at: Place): OperationCounts {
   const { cluster, client, settle } = world(at);
   return least(() =>
@@ -57,7 +60,7 @@ function singleWrite(at: Place): OperationCounts {
   );
 }
 
-/** Counts one write while a watch on another znode requests values. */
+/** Counts the work done for one write while a watch on another znode requests values. */
 function singleWriteWithValues(): OperationCounts {
   const { cluster, client, settle } = world('leader');
   client.do({ type: 'addWatch', path: '/else', mode: 'persistent', withData: true, withPreviousData: true });
@@ -70,7 +73,7 @@ function singleWriteWithValues(): OperationCounts {
   );
 }
 
-/** Counts `PIPELINED` sequential writes on the leader. */
+/** Counts the work done for `PIPELINED` sequential writes on the leader. */
 function consecutiveWrites(watched: boolean): OperationCounts {
   const { cluster, client, settle } = world('leader');
   const leader = cluster.leader?.id ?? 0;
@@ -90,7 +93,7 @@ function consecutiveWrites(watched: boolean): OperationCounts {
   });
 }
 
-/** Counts `PIPELINED` writes sent in one frame, in total. */
+/** Counts the total work done for `PIPELINED` writes sent in one frame. */
 function pipelinedWrites(at: Place): OperationCounts {
   const { cluster, client, settle } = world(at);
   return least(() => {
@@ -138,8 +141,8 @@ function expectBytes(counts: OperationCounts, expected: Partial<ByteCounts>): vo
   expect(found).toEqual(Object.fromEntries(near));
 }
 
-// The tail marker and the store are written later, in batches. The in-memory disk copies journal and store writes once more, and
-// checksumming copies a long block once.
+// The tail marker and the key-value store are written later, in batches. The copied bytes include one extra copy of each journal and store
+// write, made by the in-memory disk, and one copy of each long block, made while checksumming.
 describe('cost of a 1 KiB write on three replicas', () => {
   test('a single write on the leader: two appends, two acknowledgements, two commit notifications, one fsync per replica, two deferred callbacks', () => {
     const counts = singleWrite('leader');

@@ -16,7 +16,7 @@ const HOST_DEPENDENT_ALERTS = 'GroveSlowDisk|GroveEventLoopLate|GroveDiskFilling
 const WAIT_MS = 30_000;
 const MINUTE = 60;
 
-/** `firing` maps a second of the recording to the alerts expected then. */
+/** `firing` maps a time in the recording, in seconds, to the alerts that must be firing at that time. */
 function expectAlerts(cluster: GroveCluster, recorded: RecordedSeries, firing: ReadonlyMap<number, readonly string[]>): void {
   const file = recorded.writeTest(join(cluster.folder, 'alerts'), firing, HOST_DEPENDENT_ALERTS);
   const { status, stdout, stderr } = spawnSync('promtool', ['test', 'rules', file], { encoding: 'utf8' });

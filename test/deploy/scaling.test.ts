@@ -96,7 +96,7 @@ describe('kubectl scale', () => {
       await until(`the leader has polled the API, ${manner}`, WITHIN_MS, () => api.requests > requests + 1);
     }
     await voters(3);
-    // A restart needs no API.
+    // A replica can restart without the Kubernetes API.
     await set.end(0);
     set.start(0);
     await set.waitReady(0);

@@ -5,7 +5,7 @@ import { mutated } from './mutation';
 import { SeededRandom } from '@grove/test-kit';
 import type { Target } from './target';
 
-/** CPU time limit per input. Wall-clock time would cause false positives on a busy machine. */
+/** CPU time limit per input. A wall-clock limit would cause false positives on a busy machine. */
 const INPUT_CPU_MS_MAX = 3_000;
 /** Maximum memory growth per seed. */
 const HELD_BYTES_MAX = 512 * 1024 * 1024;

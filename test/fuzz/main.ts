@@ -17,9 +17,9 @@ Feeds mutated encodings to every parser of untrusted input. Inputs are determine
 
 Exit codes: 0 no findings, 1 findings, 2 usage error.`;
 
-/** Inputs per entry point and seed. */
+/** Number of inputs sent to each entry point per seed. */
 const SOCKET_INPUTS = 64;
-/** Limit per target; further findings are usually duplicates. */
+/** Maximum number of findings per target; further findings are usually duplicates. */
 const FINDINGS_MAX = 3;
 
 function wholeNumber(name: string, text: string | undefined, initial: number): number {

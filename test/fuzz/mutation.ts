@@ -1,6 +1,6 @@
 import type { SeededRandom } from '@grove/test-kit';
 
-/** Longer inputs are slower and add no coverage. */
+/** Maximum input size. Longer inputs are slower and add no coverage. */
 const INPUT_BYTES_MAX = 64 * 1024;
 
 /** Byte sequences that commonly break decoders: boundary values, oversized lengths, unterminated varints and unusual tags. */

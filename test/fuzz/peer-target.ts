@@ -16,8 +16,8 @@ interface CapturedMessage {
 
 /**
  * Sends corrupted messages from members and non-members to three running engines on virtual time. Consensus trusts members, so a corrupted
- * member message may crash a replica, but only through a consensus invariant check; the replica is then restarted. A non-member must never
- * cause a crash. Afterwards the cluster must be available, consistent, and retain all acknowledged writes.
+ * message from a member may crash a replica, but only through a consensus invariant check; the replica is then restarted. A message from a
+ * non-member must never cause a crash. Afterwards the cluster must be available and consistent, and must retain all acknowledged writes.
  */
 export const peerTarget: Target = {
   name: 'engine-peers',

@@ -19,7 +19,7 @@ export class Crowd {
     return this.clients.reduce((count, { state }) => count + (state === 'CONNECTED' ? 1 : 0), 0);
   }
 
-  /** Opens the sessions in batches. Only reconnection is measured. */
+  /** Opens the sessions in batches. This step is not timed; only reconnection is. */
   async open(count: number): Promise<void> {
     while (this.clients.length < count) {
       for (let n = 0; n < OPENED_AT_ONCE && this.clients.length < count; n += 1) this.clients.push(this.begin());

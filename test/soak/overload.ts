@@ -23,7 +23,8 @@ const STALL_MS_MAX = 300;
 const SMALL_WRITE_MS_MAX = 3_000;
 const MIB = 1024 * 1024;
 /**
- * Maximum memory growth per replica and stage: the limit on unread frames across all clients, plus the same again for connection overhead.
+ * Maximum memory growth per replica in each overload scenario: the limit on unread frames across all clients, doubled to allow for
+ * connection overhead.
  */
 const GROWTH_MIB_MAX = 512;
 const SLOW_READERS = 100;

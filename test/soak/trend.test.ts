@@ -2,7 +2,7 @@ import { trendOf, type Sample } from './trend';
 
 const MIB = 1024 * 1024;
 
-/** Half an hour, a sample every five seconds. */
+/** Returns 30 minutes of samples, one every five seconds. */
 function run(valueAt: (seconds: number, n: number) => number): Sample[] {
   return Array.from({ length: 360 }, (_, n) => ({ atSeconds: n * 5, value: valueAt(n * 5, n) }));
 }

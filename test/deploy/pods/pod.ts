@@ -19,7 +19,7 @@ export interface PodOptions {
   readonly logFile: string;
 }
 
-/** The kubelet's restart backoff after a container's second exit. It doubles with each further exit. */
+/** The kubelet's delay before restarting a container that has exited for the second time. The delay doubles with each further exit. */
 const BACK_OFF_MS = 10_000;
 
 /** An emulated pod. Its container restarts whenever it exits. A deleted pod is replaced by a new instance. */

@@ -8,7 +8,10 @@ const TIMEOUT_S = 1;
 const FAILURES = 3;
 const SUCCESSES = 1;
 
-/** Emulates a kubelet probe, with a new connection per attempt. Reports whenever consecutive results reach the manifest's threshold. */
+/**
+ * Emulates a kubelet probe, with a new connection per attempt. Reports a result once the number of consecutive successes or failures
+ * reaches the manifest's threshold.
+ */
 export class Probe {
   private stopped = false;
   private last: boolean | null = null;

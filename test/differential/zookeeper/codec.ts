@@ -2,8 +2,8 @@ import { JuteReader, JuteWriter } from './jute';
 import { CREATE_FLAGS, type Acl, type Create, type MultiPart, type MultiReadPart, type Operation } from './operation';
 
 /**
- * The client side of ZooKeeper's protocol, implemented independently of the codec under test. The real ZooKeeper in the comparison
- * validates it.
+ * The client side of ZooKeeper's protocol, implemented independently of Grove's codec. Running it against the real ZooKeeper in the
+ * comparison also validates this implementation.
  */
 export const OP = {
   create: 1,

@@ -7,7 +7,10 @@ const NAMES = ['a', 'b', 'c'] as const;
 const OPEN: readonly Acl[] = [{ rights: 31, scheme: 'world', id: 'anyone' }];
 const USERS = [userOf('one', '1'), userOf('two', '2')] as const;
 const BUILT_IN_PATHS = ['/', '/zookeeper', '/zookeeper/quota'] as const;
-/** Paths that both servers reject in writes. They are not used in reads, where the responses differ; a script covers that. */
+/**
+ * Invalid paths that both servers reject in writes. Generated reads do not use them, because the servers' responses differ; a scripted
+ * scenario covers that case.
+ */
 const BAD_PATHS = ['/./x', '/a//b', '/x/', 'x', '/x\u0001', '/x/..'] as const;
 const FAR_BACK = 40;
 
@@ -185,7 +188,7 @@ export class StepGenerator {
     return choice < 0.98 ? this.newPath() : this.random.pick(BUILT_IN_PATHS);
   }
 
-  /** Returns a path below the base, or an invalid one, so that later seeds are unaffected. */
+  /** Returns either a path below the base znode or an invalid path, so that writes cannot affect later seeds. */
   private pathToWrite(): string {
     const path = this.path();
     return this.chance(0.02) ? this.random.pick(BAD_PATHS) : path.startsWith(this.base) ? path : this.base;

@@ -63,7 +63,10 @@ export type Operation =
   | { readonly op: 'addWatch'; readonly path: string; readonly mode: number }
   | { readonly op: 'removeWatches'; readonly path: string; readonly type: number }
   | { readonly op: 'checkWatches'; readonly path: string; readonly type: number }
-  /** Uses the zxid seen `seenBack` responses ago. `old` selects the original request, which has no persistent watches. */
+  /**
+   * Sends the zxid that the session had seen `seenBack` responses ago. If `old` is true, uses setWatches instead of setWatches2, so
+   * persistent watches are omitted.
+   */
   | { readonly op: 'setWatches'; readonly lists: WatchLists; readonly seenBack: number; readonly old: boolean }
   | { readonly op: 'addAuth'; readonly scheme: string; readonly auth: string }
   | { readonly op: 'whoAmI' }

@@ -231,7 +231,8 @@ export const scripts: readonly Script[] = [
 ];
 
 /**
- * Time-dependent scenarios, for servers that check for expiry every 500 ms. Events can arrive between any two steps, so these run unfenced.
+ * Time-dependent scenarios, for servers that check for expiry every 500 ms. Events can arrive between any two steps, so they are collected
+ * only by `listen` steps.
  */
 export const timedScripts: readonly Script[] = [
   {

@@ -3,7 +3,7 @@
  * so only equality and order are compared.
  */
 export class ZxidMap {
-  /** Ascending on both sides. */
+  /** Pairs of corresponding zxids, sorted in ascending order of both values. */
   private readonly pairs: { readonly reference: bigint; readonly subject: bigint }[] = [];
 
   /** Records that both zxids identify the same change. Returns the conflict with earlier pairs, or null. */
