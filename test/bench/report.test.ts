@@ -28,7 +28,7 @@ describe('benchmark result rows', () => {
     expect(readRows(file)).toEqual([recovery, now]);
   });
 
-  test('does not overwrite a file with other contents', () => {
+  test('does not overwrite a file that contains something other than benchmark rows', () => {
     writeFileSync(file, '{"mine": 1}');
     expect(() => mergeRows(file, [])).toThrow('contains no benchmark rows');
   });

@@ -45,7 +45,7 @@ describe('three replicas with the environment from the manifests', () => {
     }
   });
 
-  it('leave a tenth pod running but unused, and it reports why', async () => {
+  it('do not admit a tenth pod, which keeps running and reports the reason', async () => {
     set.start(9);
     const answer = await until('it answers', 10_000, () => fetch(set.url(9, readinessPath)));
     expect({ code: answer.status, text: await answer.text() }).toEqual({

@@ -12,7 +12,7 @@ function noise(n: number): number {
   return (((Math.imul(n + 1, 0x9e3779b1) >>> 0) % 2001) - 1000) / 1000;
 }
 
-test('S48 noisy usage that levels off in the first half is flat', () => {
+test('S48 noisy usage that levels off in the first half is not reported as growth', () => {
   const resident = run((seconds, n) => (Math.min(seconds, 600) / 600) * 200 * MIB + 10 * MIB * noise(n));
   expect(trendOf(resident, false, 4 * MIB)).toMatchObject({ grows: false });
 });
@@ -27,7 +27,7 @@ test('S48 detects a small leak under a large garbage collection sawtooth', () =>
   expect(trendOf(heap, false, 4 * MIB).grows).toBe(false);
 });
 
-test('S48 negligible or statistically insignificant growth is flat', () => {
+test('S48 negligible or statistically insignificant growth is not reported', () => {
   expect(
     trendOf(
       run((seconds) => 200 * MIB + (seconds / 1800) * MIB),
