@@ -17,7 +17,7 @@ import {
 import type { ZooKeeperEvent, ZooKeeperRequest, ZooKeeperResult } from '@grove/zookeeper-wire';
 
 const SESSION_TIMEOUT_MS = 30_000;
-/** Generous, because only the server's memory limits the size of a list of children. */
+/** Maximum response size. It is large because only the server's memory limits the size of a list of children. */
 const PACKET_BYTES_MAX = 256 * 1024 * 1024;
 const CLOSE_MS = 1_000;
 
