@@ -26,7 +26,7 @@ test('a canceled watch does not keep the connection in the error state', () => {
   expect(connection.get().trouble).toBe('');
 });
 
-test('reports the console server as the cause until it responds again', () => {
+test('keeps reporting an unreachable console server as the error until that server responds again', () => {
   recordFailure('cannot reach the console server', true);
   watchInterrupted(watch, 'the response was interrupted');
   expect(connection.get()).toMatchObject({ trouble: 'cannot reach the console server', isConsoleGone: true });

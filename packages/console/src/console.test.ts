@@ -107,7 +107,7 @@ describe('replica selection', () => {
   const notReady = (_: RecordedRequest, response: Parameters<typeof json>[0]): void =>
     json(response, 503, { code: 'unavailable', message: 'CONNECTIONLOSS: no leader' });
 
-  test('fails over from a replica that is down or not ready, and stays with the new one', async () => {
+  test('fails over from a replica that is down or not ready, and sends later calls to the new replica', async () => {
     const [down, waiting, good] = [await fakeReplica(value), await fakeReplica(notReady), await fakeReplica(value)];
     await down.stop();
     open.splice(open.indexOf(down), 1);

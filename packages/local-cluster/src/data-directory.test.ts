@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { readClusterLayout } from './data-directory';
 
 test.each(['{"replicas": "3", "basePort": 7410}', '{"Replicas": 3, "basePort": 7410}', 'null', ''])(
-  'cluster.json with %j is an error',
+  'rejects a cluster.json that contains %j',
   (text) => {
     const folder = mkdtempSync(join(tmpdir(), 'grove-local-'));
     try {

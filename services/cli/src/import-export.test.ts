@@ -22,10 +22,10 @@ function contentsOf(root: string): Record<string, string> {
   return Object.fromEntries(below.map(([path, { data }]) => [path.slice(root.length), Buffer.from(data).toString()]));
 }
 
-describe('names that are too long for a file', () => {
+describe('znode names that are too long for the file system', () => {
   const long = 'n'.repeat(256);
 
-  test('survive export and import, as do paths that are too long', async () => {
+  test('export and import preserve overlong znode names and paths', async () => {
     for (const name of [long, `${long}/child`, `${long}/${long}`, `${long}2`, 'ä'.repeat(128), 'm'.repeat(255)]) {
       await client.create(`/app/${name}`, `data of ${name}`);
     }
@@ -43,7 +43,7 @@ describe('names that are too long for a file', () => {
     ['deleted', (file) => rmSync(file), 1],
     ['truncated', (file) => writeFileSync(file, '/nnn'), 1],
     ['saved by a Windows editor', (file) => writeFileSync(file, `\ufeff/${long}\r\n`, 'utf16le'), 0],
-  ])('are imported exactly or not at all if the path file was %s', async (_, change, code) => {
+  ])('import either restores the exact name or imports nothing if the .path file was %s', async (_, change, code) => {
     await client.create(`/app/${long}`, 'x');
     await grove.run(['export', '/app', grove.folder]);
     change(join(grove.folder, readdirSync(grove.folder).find((name) => name.endsWith('.path')) ?? ''));
@@ -55,7 +55,7 @@ describe('names that are too long for a file', () => {
 test.each<[string, (path: string) => void]>([
   ['file', (path) => writeFileSync(path, 'imported')],
   ['directory', (path) => mkdirSync(path)],
-])('import --force writes nothing if a %s has the name of an ephemeral znode', async (_, make) => {
+])('import --force writes nothing if a local %s has the same name as an ephemeral znode in the target', async (_, make) => {
   await client.create('/app/b', 'alive', { ephemeral: true });
   writeFileSync(join(grove.folder, 'a'), 'imported');
   make(join(grove.folder, 'b'));

@@ -20,7 +20,7 @@ test('list prints the members and the membership version', async () => {
   });
 });
 
-test("add, move and remove send the version they read and the caller's credentials", async () => {
+test("member add, move and remove send the current membership version and the caller's credentials", async () => {
   expect((await grove('add', '4=h4:7420', '5=[::1]:7421/c5:9000')).out).toContain('4        awaited  h4:7420');
   expect((await grove('move', '3=n3:7420')).code).toBe(0);
   expect((await grove('remove', '4', '5')).code).toBe(0);
@@ -58,7 +58,7 @@ test('adds and promotes observers, demotes voters, and replaces voters', async (
   expect(made.server.changes).toHaveLength(4);
 });
 
-test('at a terminal, add waits until the replica has caught up, and Ctrl-C stops only the waiting', async () => {
+test('at a terminal, member add waits until the replica has caught up, and Ctrl-C stops the wait without undoing the change', async () => {
   const { server } = made;
   const add = (replica: number, options: RunOptions): Promise<RunResult> =>
     made.run(['member', 'add', `${replica}=h${replica}:7420`], { person: 'plain', ...options });
@@ -95,7 +95,7 @@ test('a dry run prints the outcome and the lag, and exits with 1 if the change w
   expect(made.server.membership.version).toBe(7);
 });
 
-test('raise requests the given feature level, or the highest by default', async () => {
+test('member raise requests the given feature level, or the highest level by default', async () => {
   expect((await grove('raise', '3')).err).toContain('feature level 3\n');
   await grove('raise');
   expect(made.server.changes.map(({ featureLevel }) => featureLevel)).toEqual([3, -1]);

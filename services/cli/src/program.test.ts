@@ -28,7 +28,7 @@ test('--version prints the package version', async () => {
 describe('data from standard input', () => {
   const bytes = Uint8Array.of(0, 255, 10, 13, 128);
 
-  test('is not read implicitly: set fails if stdin may have data, and leaves the znode unchanged', async () => {
+  test('set without a data argument fails and leaves the znode unchanged if stdin is a pipe or a file', async () => {
     await grove(['create', '/a', 'kept']);
     const refused = await grove(['set', '/a'], { stdin: 'x\n' });
     expect(refused.code).toBe(2);
@@ -45,7 +45,7 @@ describe('data from standard input', () => {
     expect(await grove(['create', '/b'], { stdin: 'x' })).toEqual(ok('/b\n'));
   });
 
-  test('is stored byte for byte if the data argument is "-"', async () => {
+  test('stores stdin byte for byte if the data argument is "-"', async () => {
     await grove(['create', '/a', '-'], { stdin: bytes });
     expect([...(server.znodes.get('/a')?.data ?? [])]).toEqual([...bytes]);
     await grove(['set', '/a', '']);
@@ -127,7 +127,7 @@ describe('subcommands', () => {
     expect(await watching).toEqual(ok('30  data changed  /w  now "new"  before "old"\n31  deleted  /w  before (no longer held)\n'));
   });
 
-  test('an ephemeral znode is held until Ctrl-C', async () => {
+  test('create --ephemeral keeps the znode until Ctrl-C', async () => {
     let interrupt = (): void => {};
     const interrupted = new Promise<void>((resolve) => (interrupt = resolve));
     const holding = grove(['create', '-e', '/e'], { interrupted });
@@ -278,7 +278,7 @@ describe('import and export', () => {
     expect(contents(join(folder, 'second'))).toEqual(written);
   });
 
-  test('export rejects a path that is a single file', async () => {
+  test('export rejects a znode that would become a single file instead of a directory', async () => {
     await grove(['create', '/file', 'data']);
     expect(await grove(['export', '/file', join(folder, 'x')])).toMatchObject({
       code: 1,

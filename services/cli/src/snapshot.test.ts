@@ -103,7 +103,7 @@ describe('grove snapshot save', () => {
   test.each([
     ['that does not support snapshots', null, 'UNIMPLEMENTED'],
     ['that fails midway', { breaksAfter: 1 }, 'CONNECTIONLOSS'],
-  ])('leaves nothing behind if there is only a replica %s', async (_what, how, name) => {
+  ])('leaves no file behind if the only replica is one %s', async (_what, how, name) => {
     made.server.snapshot = how === null ? null : { ...snapshotOf(sample()), ...how };
     const ran = await snapshot(['save', file]);
     expect(ran).toMatchObject({
@@ -115,7 +115,7 @@ describe('grove snapshot save', () => {
     expect(readdirSync(made.folder)).toEqual([]);
   });
 
-  test('Ctrl-C leaves nothing behind', async () => {
+  test('leaves no file behind after Ctrl-C', async () => {
     made.server.snapshot = { ...snapshotOf(sample()), stopsAfter: 2 };
     let interrupt = (): void => {};
     const saving = snapshot(['save', file], { interrupted: new Promise<void>((resolve) => (interrupt = resolve)) });
@@ -125,7 +125,7 @@ describe('grove snapshot save', () => {
     expect(readdirSync(made.folder)).toEqual([]);
   });
 
-  test('- writes the backup to standard output and the summary to standard error', async () => {
+  test('with "-" as the file, writes the backup to standard output and the summary to standard error', async () => {
     const ran = await snapshot(['save', '-', '--json']);
     expect(ran.out).toMatch(/^Grove backup/);
     expect(JSON.parse(ran.err)).toMatchObject({ file: '-', znodes: 13 });
@@ -260,7 +260,7 @@ describe('grove snapshot restore', () => {
     expect(saved('/app')).toMatchObject({ data: 'top' });
   });
 
-  test('rejects an existing target by default, fills it with --missing-only, and overwrites it with --force', async () => {
+  test('rejects an existing target by default, adds missing znodes with --missing-only, and overwrites with --force', async () => {
     await made.run(['create', '/app', 'mine']);
     await made.run(['create', '/app/config', 'mine']);
     await made.run(['create', '/app/new', 'mine']);
@@ -280,7 +280,7 @@ describe('grove snapshot restore', () => {
     expect(saved('/app/new')).toMatchObject({ data: 'mine' });
   });
 
-  test('never writes into an ephemeral znode that has the name of a persistent one', async () => {
+  test('never restores the data of a persistent znode into an ephemeral znode at the same path', async () => {
     const client = await made.connect();
     await client.create('/app', 'mine');
     await client.create('/app/config', 'alive', { ephemeral: true });
@@ -291,7 +291,7 @@ describe('grove snapshot restore', () => {
     await client.close();
   });
 
-  test('--missing-only skips the subtree of a znode whose name an ephemeral znode has taken', async () => {
+  test('--missing-only skips a subtree if an ephemeral znode exists at its path', async () => {
     const client = await made.connect();
     await client.create('/app', 'alive', { ephemeral: true });
     const completed = await snapshot(['restore', file, '/app', '--missing-only']);

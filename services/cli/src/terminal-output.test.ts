@@ -82,7 +82,7 @@ describe('watch', () => {
     );
   });
 
-  test('prints the time to a pipe with -t', async () => {
+  test('with -t, prints timestamps even if the output is a pipe', async () => {
     expect(await watching({}, '-t')).toMatch(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z {2}30 {2}created {2}\/w {2}now "G\/8="\n/);
   });
 });

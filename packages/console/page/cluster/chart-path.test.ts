@@ -10,7 +10,7 @@ test.each([
   expect(scaleMax(values)).toBeCloseTo(max, 9);
 });
 
-test('a line ends at the right edge and has a gap for missing samples', () => {
+test('a chart line ends at the right edge and has a gap where samples are missing', () => {
   const points = [
     { atMs: 0, value: 0 },
     { atMs: 2_000, value: 10 },

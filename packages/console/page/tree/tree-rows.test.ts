@@ -55,7 +55,7 @@ test('a truncated list of children is marked incomplete and drops its recorded d
   expect(paths(tree)).toEqual(['/', '/a', '/b']);
 });
 
-test('reloading children keeps the remaining ones expanded', () => {
+test('reloading the children of a znode keeps expanded children expanded if they still exist', () => {
   const tree = treeOf({ '/': ['a', 'b'], '/a': ['x'], '/b': ['y'] });
   tree.clear('/');
   tree.addPage('/', ['b'], 9);

@@ -26,6 +26,6 @@ test.each<[string, Buffer, string]>([
   expect(() => parseJsonFile(bytes, 'parts.json')).toThrow(message);
 });
 
-test('a repeated comment, and a key that is repeated with the same value, are accepted', () => {
+test('accepts duplicate comment keys, and duplicate keys that have the same value', () => {
   expect(parseJsonFile(Buffer.from('{"//": "a", "//": "b", "op": 1, "op": 1}'), 'parts.json')).toEqual({ '//': 'b', op: 1 });
 });

@@ -24,6 +24,6 @@ test.each<[string, Record<string, unknown>]>([
   ['delete', { data: '', ephemeral: false, acl: null, ttlMs: 0 }],
   ['get', { version: null }],
   ['set', { comment: 'a', _comment: 'b', description: 'c', id: 7, '//': 'd', 'x-owner': 'e', encoding: 'UTF-8' }],
-])('%s ignores %j, which cannot change the result', (op, fields) => {
+])('a %s operation ignores the fields %j, because they cannot change the result', (op, fields) => {
   expect(parseMulti([{ op, path: '/a', ...fields }])).toEqual(parseMulti([{ op, path: '/a' }]));
 });

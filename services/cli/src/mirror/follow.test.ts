@@ -67,7 +67,7 @@ describe('sequence counters', () => {
       [...target.znodes.keys()].map((path) => [path, source.countOf(path)]),
     );
 
-  test('match the source after catching up, using several writes if needed, and a second run changes nothing', async () => {
+  test("raises the target's sequence counters to match the source, in several writes if needed; a second run changes nothing", async () => {
     target.raisesAtOnce = 10;
     await follow(options());
     same();
@@ -77,7 +77,7 @@ describe('sequence counters', () => {
     expect(target.contents).toEqual(source.contents);
   });
 
-  test('advance while following, even for children created and deleted between two reads', async () => {
+  test('keeps raising sequence counters while following changes, even for children created and deleted between two reads', async () => {
     const copy = following();
     await copy.inStep();
     for (let n = 0; n < 5; n++) source.create(`/c/next-${n}`);
@@ -98,7 +98,7 @@ describe('sequence counters', () => {
     expect(target.countOf('/c')).toBe(39);
   });
 
-  test('are kept if ahead, wrap around with the source, and produce a note if raising them is denied', async () => {
+  test('never lowers a sequence counter, handles wraparound, and prints a note if permission to raise a counter is denied', async () => {
     target = new MemoryTree({ '': 'root', '/a': '1', '/c': '' });
     target.counts.set('/c', 100);
     source.counts.set('/a', 3);
@@ -131,7 +131,7 @@ describe('mirroring', () => {
     expect(tally).toMatchObject({ znodes: 6, bytes: 7, written: 6, ephemerals: 1, leftAlone: 0 });
   });
 
-  test('reports a znode whose path is an ephemeral znode in the target', async () => {
+  test('reports a znode that cannot be copied because the target has an ephemeral znode at the same path', async () => {
     target.create('', 'root');
     target.create('/a', 'alive', 'ephemeral');
     expect((await follow(options())).tally.occupied).toEqual(['/a']);
@@ -270,7 +270,7 @@ describe('mirroring', () => {
     expect(target.contents['/c']).toBe('');
   });
 
-  test('without recursive watches, copies once by comparing until nothing differs', async () => {
+  test('if the source has no recursive watches, a one-time copy repeats the comparison until nothing differs', async () => {
     source.hasWatches = false;
     await expect(follow(options({ once: false }))).rejects.toThrow('requires recursive watches (ZooKeeper 3.6 or later)');
     let reads = 0;
@@ -281,7 +281,7 @@ describe('mirroring', () => {
     expect(target.contents).toEqual(source.contents);
   });
 
-  test('reports an interruption before catching up, and the last zxid if the source is lost while stopping', async () => {
+  test('reports an error if interrupted before catching up, and reports the last copied zxid if the source fails during shutdown', async () => {
     source.beforeRead = () => copy.interrupt();
     const copy = following();
     await expect(copy.ended).rejects.toThrow(Interrupted);

@@ -28,6 +28,6 @@ test.each([
   ['"a\\', true],
   ["'a\\", false],
   ['a\\\\', false],
-])('%s is continued on the next line: %s', (line, isContinued) => {
+])('detects whether the line %s continues on the next line (expected: %s)', (line, isContinued) => {
   expect(readLine(line).isContinued).toBe(isContinued);
 });
