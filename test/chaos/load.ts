@@ -89,7 +89,7 @@ export class Load {
       return new UnaryCaller(endpoints, by === 'unary' ? null : SESSION_TIMEOUT_MS, recorder, random.fork());
     }
     if (by !== 'readOnly') return new RecordedClient(endpoints, SESSION_TIMEOUT_MS, recorder);
-    // Connect to a single replica. Given a choice, the client would move to one that has a leader.
+    // Connect to a single replica. With several endpoints, the client would switch to a replica that has a leader.
     return new RecordedClient([random.pick(endpoints)], SESSION_TIMEOUT_MS, recorder, { allowReadOnly: true });
   }
 

@@ -122,7 +122,7 @@ export class RecordedClient implements WorkloadClient {
         resolve(recorded);
       };
       if (operation.type === 'close') {
-        // The library returns code 0 for a close even if the session was already gone, so `close()` records it differently.
+        // The library returns code 0 for a close even if the session had already ended, so a close must be recorded through `close()`.
         throw new Error('use close() to close a session');
       }
       core.submit(operation.type, isWrite(operation), encodeOperation(asBytes(operation)), linearizable ? 2 : 0, minZxid, onAnswer);

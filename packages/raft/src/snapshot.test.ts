@@ -4,7 +4,7 @@ import { effectsOf, sends, sentOf } from './testing/expect';
 import { testSealer } from './testing/sealer';
 import type { Block, Effect, Input, LogPosition, Message } from './types';
 
-/** Replica 3 is down while 20 blocks are written and compacted into a snapshot of four chunks. */
+/** Returns a cluster in which replica 3 was down while 20 blocks were written and compacted into a snapshot of four chunks. */
 function behind(options = {}): TestCluster {
   const cluster = new TestCluster({ options });
   cluster.elect(1);
@@ -27,7 +27,7 @@ function chunkOf(chunk: number, at = endOf(first)): Message {
   return { type: 'snapshotChunk', term: 2, meta: { ...at, config: configOfIds([1, 2, 3]) }, chunk, chunks: 3, data: new Uint8Array(1) };
 }
 
-/** An empty replica 3 that receives from replica 1. The test supplies the disk's responses. */
+/** Returns an empty replica 3 that receives messages from replica 1. The test supplies the results of disk operations. */
 function receiver(): {
   readonly raft: Raft;
   readonly step: (input: Input) => readonly Effect[];
@@ -134,7 +134,7 @@ describe('snapshots', () => {
     cluster.advance(200);
     for (let count = 0; count < 5; count++) cluster.propose(`more ${count}`, 1);
     cluster.settle();
-    // Use the same chunk count, so that it cannot distinguish the two snapshots.
+    // Give both snapshots the same chunk count, so that the count cannot be used to tell them apart.
     cluster.at(1).takeSnapshot(cluster.nowMs, 4, 0);
     const stored: number[] = [];
     cluster.watch = (_, effect) => {

@@ -56,7 +56,7 @@ describe('elections', () => {
     cluster.crash(1);
     cluster.start(1);
     expect(sentOf(cluster.receive(1, 3, vote(5, 0, 0)), 'voteReply')).toMatchObject([{ granted: false }]);
-    // Control: if the vote is erased, a second one is granted in the same term.
+    // Control case: if the vote is erased from the disk, a second vote is granted in the same term.
     const disk = cluster.disks.get(1);
     if (disk === undefined) throw new Error('no disk');
     cluster.crash(1);

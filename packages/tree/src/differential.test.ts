@@ -63,7 +63,7 @@ class Comparison {
       this.generations.set(id, (this.generations.get(id) ?? 0) + random.below(2));
     } else if (dice < 14) {
       if (random.below(2) === 0) {
-        // Like an old leader's list, this one may be stale.
+        // This list of expired znodes may be stale, like one sent by a former leader.
         driver.reap(this.seenReapable);
         reference.reap(driver.zxid, driver.timeMs, this.seenReapable);
         reaped += this.seenReapable.length;

@@ -53,7 +53,7 @@ export type Line =
       readonly atMs: number;
       /** Marks a unary call, which is unordered relative to the client's other calls. */
       readonly unary?: true;
-      /** Identical for all attempts of a call, including retries sent after a response was received. */
+      /** The request ID. It is the same for all attempts of a call, including retries sent after a response was received. */
       readonly requestId?: string;
       /** Identities (`scheme:id`) that the call authenticates in addition to those of its session. */
       readonly identities?: readonly string[];

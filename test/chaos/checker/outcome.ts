@@ -22,7 +22,7 @@ const REFUSED: ReadonlySet<number> = new Set([
 
 export function writeStatusOf(call: Call): WriteStatus {
   if (call.answer === null || call.answer.code === ErrorCode.OUTCOMEUNKNOWN) return 'unknown';
-  // A close that finds its session already gone does not reveal when the session ended.
+  // If a close finds that its session has already ended, the response does not reveal when the session ended.
   return REFUSED.has(call.answer.code) ? 'refused' : 'applied';
 }
 

@@ -141,8 +141,8 @@ class Replay {
   }
 
   /**
-   * Explains changes at a zxid that no acknowledged write has. The cause is a write without a response, the end of a session, or the
-   * reaper.
+   * Accounts for changes observed at a zxid that belongs to no acknowledged write. They must come from a write that got no response, the
+   * end of a session, or the expiry of container and TTL znodes.
    */
   private applyUnanswered(zxid: number, observed: readonly ObservedChange[]): void {
     const call = this.unknown.take(observed, (client) => !this.sessionEnds.has(this.sessionOf.get(client) ?? 0));

@@ -66,7 +66,7 @@ function nextChoice<State, Input, Output>(
   state: State,
   from: number,
 ): { readonly operation: number; readonly state: State } | null {
-  // An operation that was called after another completed cannot be ordered before it.
+  // An operation that started after another one completed cannot be ordered before that one.
   let firstAnswer = Infinity;
   for (const [at, { answer, call }] of operations.entries()) {
     if (call > firstAnswer) break;

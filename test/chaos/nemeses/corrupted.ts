@@ -3,7 +3,7 @@ import { join, relative } from 'node:path';
 import type { SeededRandom } from '@grove/test-kit';
 import { follower, waitVoting, type Nemesis } from '../nemesis';
 
-/** Files that a replica reads back. Excludes RocksDB's info log, options and lock files. */
+/** Matches the files that a replica reads back. Excludes RocksDB's info log, options and lock files. */
 const IS_DATA = /\.sst$|\.log$|^MANIFEST|^CURRENT$|^witness|^journal$/;
 
 /** Returns the non-empty data files, sorted so that the order is independent of the file system. */

@@ -7,7 +7,10 @@ import type { Nemesis } from '../nemesis';
 /** With less free space than this, a replica rejects client writes and a leader transfers leadership. */
 export const DISK_RESERVE_BYTES = 24 * 1024 * 1024;
 const CHUNK = Buffer.alloc(64 * 1024);
-/** Free space is polled every two seconds, and a preallocated log takes longer to run out of space. */
+/**
+ * How long to wait for a replica to detect a full disk. Free space is polled every two seconds, and a preallocated log takes longer to run
+ * out of space.
+ */
 const DETECTION_TIMEOUT_MS = 30_000;
 
 /** Fills the file system until only `leftBytes` remain free, or completely if `leftBytes` is 0. */

@@ -220,7 +220,7 @@ describe('multi', () => {
     driver.tree.applyNoop((driver.zxid += 1));
     expect(driver.tree.recomputeDigest()).toBe(driver.tree.digest());
     expect(driver.changes()).toEqual(changes);
-    // The timestamp is part of the state, so compare with a tree that applied a clock entry instead.
+    // The timestamp is part of the state, so compare with a second tree that applied a clock entry in place of the failed multi.
     const other = populatedTree();
     other.driver.entry(EntryKind.clock, NO_DATA);
     expect(driver.tree.digest()).toBe(other.driver.tree.digest());

@@ -295,7 +295,7 @@ test('a read reports how many rows it examined', () => {
   expect(rowsOf({ type: 'getData', path: '/p', watch: false })).toBe(0);
   expect(rowsOf({ type: 'getChildren', path: '/p', watch: false })).toBe(8);
   expect(rowsOf(page('/p', { pageSize: 5 }))).toBe(5);
-  // A bogus token as old as the parent scans all newer children. An older token scans none.
+  // A forged page token as old as the parent causes a scan of all newer children. An even older token causes no scan.
   const { zxid } = driver.create('/q');
   driver.create('/q/a');
   driver.create('/q/b');

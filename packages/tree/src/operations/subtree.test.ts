@@ -157,7 +157,7 @@ describe('subtree deletion', () => {
     const before = driver.changes();
     expect(driver.write(operation).code).toBe(code);
     expect(driver.changes()).toEqual(before);
-    // With the permission, the next check determines the result.
+    // If the caller has the permission, the next check determines the result.
     const next = code !== ErrorCode.NOAUTH ? code : 'path' in operation && operation.path === '/open' ? 0 : ErrorCode.NONODE;
     expect(driver.write(operation, { caller: [OWNER] }).code).toBe(next);
     expect(driver.tree.recomputeDigest()).toBe(driver.tree.digest());

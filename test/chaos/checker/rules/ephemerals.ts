@@ -11,9 +11,9 @@ export function checkExpiries(history: History, replayed: ReplayResult, report: 
   for (const { client, session, timeoutMs, calls } of history.clients.values()) {
     const end = replayed.sessionEnds.get(session);
     if (end?.isExpiry !== true) continue;
-    // The observer saw the expiry after it happened, so this time is an upper bound.
+    // The observer sees an expiry only after it happens, so this time is an upper bound on the expiry time.
     const seen = history.changes.find(({ zxid }) => zxid === end.zxid);
-    // The leader received each acknowledged write no earlier than it was sent.
+    // The leader cannot have received a write before it was sent, so the latest send time is a lower bound on the last contact.
     const heardMs = calls.reduce(
       (latest, call) => (isWrite(call.operation) && writeStatusOf(call) === 'applied' ? Math.max(latest, call.atMs) : latest),
       0,

@@ -2,7 +2,7 @@ import { describe, type History } from '../history';
 import { writeStatusOf } from '../outcome';
 import type { Report } from '../report';
 
-/** The server writes the znodes under this path from quota limits, so their data is not unique. */
+/** The server generates the data of the znodes under this path from quota limits, so that data is not unique. */
 const QUOTAS = '/zookeeper/quota/';
 
 /** Rule "exactly once": the unique data of a write appears at most once, and exactly once if the write was acknowledged. */

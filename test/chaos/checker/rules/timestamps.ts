@@ -2,8 +2,8 @@ import { type History, type Outcome } from '../history';
 import type { Report } from '../report';
 
 /**
- * Returns how often timestamps may step back. From feature level 4, cluster time follows the clocks of a majority, so it can step back
- * after a majority's clocks jump, and again after they are corrected. A minority's clocks must have no such effect.
+ * Returns how many times timestamps are allowed to go backwards. From feature level 4, cluster time follows the clocks of a majority, so it
+ * can go backwards after those clocks jump, and again after they are corrected. A clock jump on a minority must have no such effect.
  */
 function allowedSteps({ lines }: History): number {
   const replicas = lines.find((line) => line.type === 'run')?.replicas ?? 1;

@@ -38,8 +38,8 @@ export function checkWatches(history: History, replayed: ReplayResult, report: R
 }
 
 /**
- * Returns the first call after position `after` whose response shows `zxid`, or null. A session receives no events for the changes that its
- * own close causes.
+ * Returns the first call after position `after` whose response reflects the change at `zxid`, or null. A session receives no events for the
+ * changes caused by its own close.
  */
 function firstCallShowing(client: ClientHistory, after: number, zxid: number): Call | null {
   return (
