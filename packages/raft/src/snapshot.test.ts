@@ -46,7 +46,7 @@ function receiver(): {
 }
 
 describe('snapshots', () => {
-  it('catch up a follower that needs compacted blocks, after which replication resumes (§5)', () => {
+  it('bring a follower that needs compacted blocks up to date, after which replication resumes (§5)', () => {
     const cluster = behind();
     cluster.start(3);
     cluster.advance(500);

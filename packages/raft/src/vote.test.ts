@@ -168,7 +168,7 @@ describe('elections', () => {
     expect(cluster.at(1).raft).toMatchObject({ role: 'follower', term: 9, leader: null });
   });
 
-  it('notify a leader of an older term that it is deposed (§3.3)', () => {
+  it('notify the leader of an older term that it has been deposed (§3.3)', () => {
     const cluster = new TestCluster();
     cluster.receive(2, 3, vote(9, 0, 0));
     const effects = cluster.receive(2, 1, { type: 'heartbeat', term: 3, commitIndex: 0, round: 1 });
@@ -269,7 +269,7 @@ describe('elections', () => {
     expect(commits).toEqual([3, 3, 3]);
   });
 
-  it("ignore a non-member that claims the leader's term, and throw if a member does", () => {
+  it("ignore a non-member that claims to lead the current leader's term, and throw if a member makes that claim", () => {
     const cluster = new TestCluster();
     const leader = cluster.elect(1);
     cluster.settle();

@@ -80,7 +80,7 @@ describe('values of changes', () => {
     return found;
   };
 
-  it('are recorded for each change, including the parts of a multi unless it fails', () => {
+  it('are recorded for each change, including each part of a successful multi, but not for a failed multi', () => {
     const { tree, apply } = newTree();
     const set = (data: string): Operation & { type: 'setData' } => ({ type: 'setData', path: '/a', data: bytes(data), version: null });
     expect(apply(create('/a', 'one'))).toBe(0);

@@ -91,7 +91,7 @@ describe('permissions', () => {
   it.each([
     [0, ErrorCode.INVALIDACL],
     [Feature.emptyRights, ErrorCode.OK],
-  ])('an ACL entry without permissions grants nothing and can form an ACL by itself: feature level %i', (level, code) => {
+  ])('an ACL entry without permissions grants nothing and may be the only entry of an ACL: feature level %i', (level, code) => {
     const driver = new TreeDriver();
     driver.raiseFeatureLevel(level);
     driver.create('/p');
@@ -164,7 +164,7 @@ describe('permissions', () => {
     expect(aclOf(driver, '/zookeeper/config', as())).toEqual(['1 world:anyone']);
   });
 
-  it("NOAUTH comes after NONODE for the znode whose ACL is checked, and before the operation's other errors", () => {
+  it("NOAUTH is checked after NONODE (for the znode whose ACL applies) and before the operation's other errors", () => {
     const driver = new TreeDriver();
     driver.create('/p', { acl: [grant(READ, 'world:anyone')] });
     expect(driver.write(create('/none/x')).code).toBe(ErrorCode.NONODE);
@@ -316,7 +316,7 @@ describe('the limit on ACL evaluation per operation', () => {
   }
   const subtree = { ...remove('/deep'), subtree: true };
 
-  it('rejects a subtree deletion with too many ACLs, which succeeds when split up', () => {
+  it('rejects a subtree deletion that involves too many ACLs, but allows the same deletion in smaller parts', () => {
     expect(driver.write(subtree, by(CERTIFICATE)).code).toBe(ErrorCode.BADARGUMENTS);
     audit(driver);
     expect(driver.write({ ...remove('/deep/0'), subtree: true }, by(CERTIFICATE)).code).toBe(ErrorCode.OK);
@@ -365,7 +365,7 @@ describe('the limit on ACL evaluation per operation', () => {
 });
 
 describe('S48 ACL memory', () => {
-  it('stays small after many successive ACLs', () => {
+  it('stays small after an ACL is replaced many times', () => {
     const state = new TreeState({ ...TEST_LIMITS, historyMaxBytes: 2000 });
     const driver = new TreeDriver(new Tree({ ...TEST_LIMITS, historyMaxBytes: 2000 }, state));
     driver.create('/x');
@@ -485,7 +485,7 @@ describe('session identities', () => {
     audit(driver);
   });
 
-  it('include superuser status from addAuth only if the attached replica is configured for it', () => {
+  it('include superuser status from addAuth only if the replica that the session is attached to has that superuser configured', () => {
     const driver = new TreeDriver();
     const sessionId = driver.open();
     const isRoot = (): boolean => {

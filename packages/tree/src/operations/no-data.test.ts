@@ -164,7 +164,7 @@ describe('by feature level', () => {
     return { driver, codes, digest: driver.tree.digest(), chunks };
   }
 
-  it('below the level, responses, state and snapshot are byte-identical to the first release', () => {
+  it('below the required feature level, responses, state and snapshot are byte-identical to those of the first release', () => {
     const { driver, codes, digest, chunks } = written(0);
     expect(codes).toEqual([0, 0, 0, 0, 0, ErrorCode.INVALIDACL, 0]);
     expect(dataOf(driver, '/none')).toBe(0);
@@ -176,7 +176,7 @@ describe('by feature level', () => {
     ]);
   });
 
-  it('at the level, the snapshot format preserves null data, and both formats can be loaded', () => {
+  it('at the required feature level, snapshots preserve null data, and both snapshot formats can be loaded', () => {
     for (const [level, format] of [
       [0, SnapshotFormat.first],
       [1, SnapshotFormat.first],
@@ -193,7 +193,7 @@ describe('by feature level', () => {
     }
   });
 
-  it('a znode stored as empty before the level was raised stays empty', () => {
+  it('a znode stored with empty data before the feature level was raised keeps empty data', () => {
     const driver = driverAt(0);
     driver.write(create('/a', true));
     driver.raiseFeatureLevel(Feature.absentData);

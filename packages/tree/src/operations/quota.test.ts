@@ -74,7 +74,7 @@ describe('quotas', () => {
     audit(driver);
   });
 
-  it('cost the same to set on a small and a large subtree', () => {
+  it('cost the same to set on a large subtree as on a small one', () => {
     const driver = populatedTree();
     for (let n = 0; n < 5_000; n += 1) driver.create(`/q/n${n}`, { data: bytes(2) });
     const rows = jest.spyOn(ZnodeColumns.prototype, 'get');
@@ -100,7 +100,7 @@ describe('quotas', () => {
     audit(driver);
   });
 
-  it('reject any create that exceeds a hard count limit, and nothing else', () => {
+  it('reject any create that exceeds a hard count limit, but allow all other writes', () => {
     const driver = populatedTree();
     driver.write(limit('/q', { countHard: 5 }));
     expect(driver.create('/q/x/y/z', { parents: true }).code).toBe(ErrorCode.QUOTAEXCEEDED);

@@ -93,7 +93,7 @@ describe('pages of children', () => {
     expect(driver.read(page('/p', { pageToken: nextPageToken })).rows).toBe(0);
   });
 
-  it('include data and Stat on request, but only the name of a child without READ', () => {
+  it('include data and Stat on request, but only the name for a child that the caller may not read', () => {
     const driver = new TreeDriver();
     driver.create('/p');
     driver.create('/p/open', { data: utf8Bytes('one') });

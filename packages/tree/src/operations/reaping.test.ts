@@ -70,7 +70,7 @@ describe('znode kinds', () => {
 });
 
 describe('expiry', () => {
-  it('a childless TTL znode expires after its TTL, which child changes do not refresh (as in ZooKeeper)', () => {
+  it('a childless TTL znode expires after its TTL, and changes to its children do not extend the TTL (as in ZooKeeper)', () => {
     const driver = new TreeDriver();
     driver.write(create('/t', 'ttl', { ttlMs: 1000 }));
     driver.write(create('/parent', 'ttl', { ttlMs: 1000 }));

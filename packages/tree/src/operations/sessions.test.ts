@@ -6,7 +6,7 @@ import { Tree } from '../tree';
 const ephemeral = { kind: 'ephemeral' } as const;
 
 describe('opening and attaching', () => {
-  it('a new session has the zxid of its entry as ID, and generation 1', () => {
+  it('a new session starts at generation 1 and uses the zxid of its log entry as its ID', () => {
     const driver = new TreeDriver();
     const id = driver.open(1, 4000);
     expect(driver.tree.session(id)).toMatchObject({ id, timeoutMs: 4000, generation: 1, lastSequence: 0 });
@@ -32,7 +32,7 @@ describe('opening and attaching', () => {
     expect(driver.tree.sessionSecretMatches(99, secretHashOf(1))).toBe(false);
   });
 
-  it('a session keeps no view of the message or chunk that it came from', () => {
+  it('a session keeps no reference to the message or snapshot chunk that it was read from', () => {
     const driver = new TreeDriver();
     const id = driver.open(1);
     // The driver has overwritten the input buffer by now.
@@ -341,7 +341,7 @@ describe('origins', () => {
 });
 
 describe('feature level and clock', () => {
-  it('the level never decreases, and a clock entry changes only the time', () => {
+  it('the feature level never decreases, and a clock entry changes only the time', () => {
     const driver = new TreeDriver();
     driver.raiseFeatureLevel(3);
     driver.raiseFeatureLevel(2);

@@ -112,7 +112,7 @@ test('cached results are invalidated when a row is reused or the policy changes'
   expect(read('/b')).toBe('OK');
 });
 
-test("a deny rule does not admit a digest identity, and another caller's rule removes no permission", () => {
+test("a deny rule does not authenticate a digest identity, and a rule for another caller removes no permission", () => {
   const driver = treeWithRules([
     { path: '/c', who: 'auth:', allow: ['delete'] },
     { path: '/c/z', who: 'digest:bob:HASH', deny: ['read'] },
@@ -122,7 +122,7 @@ test("a deny rule does not admit a digest identity, and another caller's rule re
   expect(codes).toEqual([ErrorCode.NOAUTH, 0]);
 });
 
-test('filtering is bounded: hidden children are not scanned, and a multi fails if its rules cost too much', () => {
+test('filtering work is bounded: hidden children are not scanned, and a multi fails if evaluating its rules takes too many steps', () => {
   const many = treeWithRules([3, 250, 251].map((n) => ({ path: `/t/${n}`, who, allow: ['read'] })));
   for (let n = 0; n < 500; n += 1) many.create(`/t/${n}`, { parents: true }, ROOT);
   const { result, rows } = many.read({ type: 'getChildren', path: '/t', watch: false, pageSize: 9 }, READER);
@@ -138,7 +138,7 @@ const PATHS = NAMES.flatMap((top) => [top, ...NAMES.flatMap((middle) => [top + m
 const covers = (above: string, path: string): boolean => above === '/' || `${path}/`.startsWith(`${above}/`);
 
 test.each(Array.from({ length: 25 }, (_, seed) => seed))(
-  'S47 random rules %i: a caller reads exactly what they allow, and no response depends on hidden znodes',
+  'S47 random rules (seed %i): a caller can read exactly what the rules allow, and no response depends on hidden znodes',
   (seed) => {
     const random = new SeededRandom(seed);
     const rules: AccessRule[] = [
