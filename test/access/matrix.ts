@@ -5,7 +5,7 @@ import type { OperationName } from './protocol-clients';
 
 const who = 'role:team';
 
-/** The table's columns. Each is a subtree /m/NAME. In `listed`, the znodes' own ACLs allow only reads. */
+/** The columns of the table. Each names a subtree, /m/NAME. In the `listed` subtree, the ACLs of the znodes allow only reads. */
 export const areas = ['none', 'read', 'write', 'create', 'delete', 'admin', 'all', 'noWrite', 'denied', 'listed'] as const;
 
 export const rules: readonly AccessRule[] = [

@@ -1,6 +1,6 @@
 import type { GroveCluster } from '../cluster/grove-cluster';
 
-/** A third-party client, with a program that checks its guarantees. */
+/** A third-party client library and the test program that exercises it. */
 export interface ForeignClient {
   readonly name: string;
   /** Whether it is fast enough for `npm test`: it runs in seconds and downloads little or nothing. */

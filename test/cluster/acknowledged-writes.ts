@@ -8,7 +8,7 @@ const OVERHEAD_BYTES = 200;
 
 export interface WriteLoadOptions {
   readonly endpoints: readonly string[];
-  /** Stops the load if `stop` is never called. */
+  /** Aborting this signal stops the load, in case `stop` is never called. */
   readonly closed: AbortSignal;
   /** An existing znode under which the load writes. */
   readonly root: string;

@@ -9,7 +9,7 @@ import { FatalProbeError, until } from './until';
 const START_MS = 30_000;
 const STOP_MS = 20_000;
 const STATUS_MS = 2_000;
-/** Set by the jest configuration for tests with short-lived replicas. */
+/** Extra Node.js arguments for replicas. The jest configuration sets them for tests with short-lived replicas. */
 const NODE_ARGS = (globalThis as { replicaNodeArgs?: readonly string[] }).replicaNodeArgs ?? [];
 
 /** The fields of the `/status` response that tests use. */
@@ -40,9 +40,12 @@ export interface ReplicaStatus {
 export interface GroveClusterOptions {
   /** Used in the name of the cluster's directory. */
   readonly name: string;
-  /** Default 3. */
+  /** The number of replicas. Default: 3. */
   readonly replicas?: number;
-  /** Number of initial members, which `startAll` starts. Each other replica is configured with these and itself. Default: all. */
+  /**
+   * The number of initial members, which `startAll` starts. Every other replica is configured with the initial members plus itself.
+   * Default: all replicas.
+   */
   readonly founders?: number;
   /** Extra flags for every replica, keyed by name without the leading dashes. */
   readonly flags?: Readonly<Record<string, string | number>>;

@@ -19,7 +19,7 @@ import { repositoryRoot } from './repository';
 const SOURCE = join(repositoryRoot, 'test', 'integration', 'fsync-shim', 'fsync-shim.c');
 const LIBRARY = join(repositoryRoot, '.grove', 'test', 'fsync-shim.so');
 
-/** The files that a replica's environment passes to the preloaded library (fsync-shim.c). */
+/** The files used by the preloaded library (fsync-shim.c). Their paths are passed in the replica's environment. */
 export interface ShimFiles {
   readonly record: string;
   readonly fault: string;
@@ -129,7 +129,7 @@ function readSyncedStates(record: string): Map<string, SyncedState> {
   return safe;
 }
 
-/** Records a synchronous write. Earlier overwrites inside its range must no longer be undone; those outside it still must. */
+/** Records a synchronous write. Its range is now durable, so a simulated power loss undoes only earlier overwrites outside that range. */
 function noteSynced(part: SyncedState, from: number, to: number): void {
   part.length = Math.max(part.length, to);
   part.overwritten = part.overwritten

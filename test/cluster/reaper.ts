@@ -2,8 +2,8 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { Socket } from 'node:net';
 
 /**
- * Kills leftover servers however the test run ends, including by kill -9. The reaper is a separate process that reads pids from stdin and
- * kills them when stdin closes.
+ * The script of the reaper, a separate process that reads pids from stdin and kills them when stdin closes. This cleans up leftover servers
+ * even if the test run is killed with SIGKILL.
  */
 const SCRIPT = `
   const pids = new Set();

@@ -11,7 +11,7 @@ export const REPLICA_MODULES = join(repositoryRoot, 'services', 'replica', 'dist
 const REMEDY = 'run `node .config/scripts/setup.mjs`';
 let checked: string | undefined;
 
-/** Returns the problem and its remedy if the bundle is missing or older than the compiler output, otherwise null. */
+/** Returns an error message if the bundle is missing or older than the compiler output; otherwise null. */
 export function whyNotRunnable(): string | null {
   checked ??= check();
   return checked === '' ? null : checked;

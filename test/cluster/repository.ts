@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, mkdtempSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-/** The repository root. It is found by search because this file runs both from source (jest) and from test/dist. */
+/** The repository root. It is found by searching parent directories, because this file runs both from source (jest) and from test/dist. */
 export const repositoryRoot = findRoot(__dirname);
 
 function findRoot(from: string): string {

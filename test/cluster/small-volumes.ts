@@ -16,8 +16,8 @@ const NAMESPACE_METHODS = [
 export type NamespaceMethod = (typeof NAMESPACE_METHODS)[number];
 
 /**
- * Mounts small tmpfs file systems that are visible only to processes started with `launcher`. The mounts are in a mount namespace that
- * disappears however the test run ends. The test process accesses them through /proc.
+ * Mounts small tmpfs file systems that are visible only to processes started with `launcher`. The mounts are in a private mount namespace,
+ * so they disappear even if the test run is killed. The test process accesses them through /proc.
  */
 export class SmallVolumes {
   private constructor(

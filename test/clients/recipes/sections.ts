@@ -9,16 +9,16 @@ interface Worker {
 }
 
 /**
- * The resource that the lock protects. Workers report each enter, write and leave, and wait for a reply, so the order recorded here is the
- * real order.
+ * Simulates the resource that the lock protects. Workers report each time they enter a critical section, write or leave, and then wait for
+ * a reply, so the recorded order is the real order.
  */
 export class CriticalSections {
   entered = 0;
-  /** The longest interval between two entries. */
+  /** The longest interval between the starts of two critical sections, in milliseconds. */
   longestGapMs = 0;
-  /** Writes rejected for a stale fencing token. */
+  /** The number of writes rejected because of a stale fencing token. */
   refused = 0;
-  /** Critical sections whose holder detected in time that it had lost the lock. */
+  /** The number of critical sections in which the worker noticed, before writing, that it had lost the lock. */
   late = 0;
   readonly faults: string[] = [];
   /** Whether to require strict mutual exclusion, which holds if no worker is paused. */
@@ -52,7 +52,7 @@ export class CriticalSections {
     });
   }
 
-  /** Pauses the next worker that enters, before it writes. */
+  /** Pauses the next worker that enters a critical section, before it writes. */
   stopHolder(): Promise<ChildProcess> {
     return new Promise((resolve) => {
       this.stopped = (child) => {

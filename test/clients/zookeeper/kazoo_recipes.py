@@ -238,13 +238,13 @@ def reconnects(zk):
 
 def missed_while_away(zk):
     """A change made while disconnected is seen after reconnecting."""
-    lone = client(timeout=10.0, servers=sys.argv[1])  # One server, because kazoo tries its whole host list.
+    lone = client(timeout=10.0, servers=sys.argv[1])  # Use a single server, because kazoo would otherwise fail over to another host.
     zk.create("/m", b"0")
     data, lists = [], []
     current(lone).DataWatch("/m", lambda value, stat: data.append(value))
     lone.ChildrenWatch("/m", lambda names: lists.append(list(names)))
     hosts_of = lone.hosts
-    lone.hosts = [("127.0.0.1", 1)]  # A closed port keeps the client disconnected.
+    lone.hosts = [("127.0.0.1", 1)]  # Point the client at a closed port so that it stays disconnected.
     lone._connection._socket.shutdown(socket.SHUT_RDWR)
     until("away", lambda: not lone.connected)
     zk.set("/m", b"1")

@@ -243,7 +243,7 @@ final class CuratorRecipes {
             }
         }
         DistributedAtomicLong number = new DistributedAtomicLong(one, "/number", new ExponentialBackoffRetry(10, 5));
-        // Use a write, because a plain read could be stale.
+        // Read the counter by incrementing it, because a plain read could be stale.
         AtomicValue<Long> all = number.increment();
         check(all.succeeded() && all.postValue() == 21, all.postValue());
         SharedCount first = new SharedCount(one, "/shared", 7);

@@ -28,7 +28,7 @@ const (
 	outstanding = 100
 )
 
-// raw is a codec that passes bytes through.
+// raw is a gRPC codec that passes bytes through unchanged.
 type raw struct{}
 
 func (raw) Name() string                     { return "proto" }

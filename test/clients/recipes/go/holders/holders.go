@@ -14,7 +14,8 @@ import (
 func Of(replicas []grove.RecipeServiceClient, path string, limit int32) iter.Seq[[]*grove.Holder] {
 	return func(yield func([]*grove.Holder) bool) {
 		for next := 0; ; next++ {
-			// The timeout fails over from a hung replica. The next stream starts with the current list.
+			// The timeout triggers a failover if the replica hangs. The next stream starts with the current
+			// list.
 			ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 			stream, err := replicas[next%len(replicas)].FollowHolders(ctx, &grove.FollowHoldersRequest{Path: path, Limit: limit})
 			for err == nil {
