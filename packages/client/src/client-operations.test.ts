@@ -97,7 +97,7 @@ describe('paginated children', () => {
     expect(await failureOf(client.children('/none').next())).toMatchObject({ name: 'NONODE', path: '/none' });
   });
 
-  test('sets one watch, with the first page', async () => {
+  test('sets the watch only once, when it fetches the first page', async () => {
     for await (const page of client.getChildrenPages('/p', { pageSize: 10, watch: () => undefined })) expect(page.zxid).toBeGreaterThan(0);
     expect([...server.tree.watches]).toEqual([`${client.sessionId} children /p`]);
   });

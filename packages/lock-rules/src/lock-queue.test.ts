@@ -16,17 +16,17 @@ test.each([
   expect(tags.map((_tag, at) => queue.blocker(at)?.sequence ?? -1)).toEqual(blockers);
 });
 
-test('the order survives the wrap of sequence numbers, and ignores other children', () => {
+test('keeps the order when sequence numbers wrap, and ignores children that are not lock nodes', () => {
   const queue = new LockQueue(['c-lock--2147483647', 'done', 'b-lock--2147483648', 'a-lock-2147483647', 'lock-12']);
   expect(queue.nodes.map(({ name }) => name[0])).toEqual(['a', 'b', 'c']);
   expect([queue.indexOf('b-lock--2147483648'), queue.indexOf('done')]).toEqual([1, -1]);
 });
 
-test.each(['exclusive', 'read', 'write', 'semaphore', 'instance'] as const)('the name of kind %s parses back', (kind) => {
+test.each(['exclusive', 'read', 'write', 'semaphore', 'instance'] as const)('parses a lock node name generated for kind %s', (kind) => {
   expect(parseLockNode(`x-${nameTag(kind, 7)}0000000003`)).toMatchObject({ kind, permits: kind === 'semaphore' ? 7 : 1, sequence: 3 });
 });
 
-test("kazoo's nodes share a path with every lock, but not with a semaphore", () => {
+test('kazoo lock nodes can share a path with any kind of lock except a semaphore', () => {
   const { nodes } = queueOf(['__lock__']);
   expect((['exclusive', 'read', 'write', 'semaphore'] as const).map((kind) => nodes.every((node) => canSharePath(kind, node)))).toEqual([
     true,

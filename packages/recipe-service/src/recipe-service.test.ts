@@ -108,7 +108,7 @@ describe('a lock', () => {
     expect(world.children('/')).toEqual(['zookeeper']);
   });
 
-  test('with 1,000 waiters, a release causes a few listings and an immediate response only to the next holder', () => {
+  test('with 1,000 waiters, a release lists the children only a few times and wakes only the next holder', () => {
     const world = new RecipeTestCluster();
     const wait = (id: string) => ({ id, call: world.hold(1, { id, timeoutMs: 40_000, waitMs: 20_000 }) });
     let callers = Array.from({ length: 1_000 }, (_, at) => wait(idOf(`w${at}`)));
@@ -151,7 +151,7 @@ describe('other kinds', () => {
     expect(world.held(2, { id: idOf('c'), kind: 'semaphore', permits: 2 })).toMatchObject({ state: 'held' });
   });
 
-  test('instances hold concurrently and can update their data', () => {
+  test('several service instances can be registered at once and can update their data', () => {
     const world = new RecipeTestCluster();
     for (const name of ['a', 'b'])
       expect(world.held(1, { id: idOf(name), kind: 'instance', data: bytes(name) })).toMatchObject({ state: 'held' });
@@ -238,7 +238,7 @@ describe('FollowHolders', () => {
     expect(world.holding(2).pathsInUse).toBe(0);
   });
 
-  test('fails, as do waiting Hold calls, when the replica loses its leader', () => {
+  test('fails when the replica loses its leader, and so do waiting Hold calls', () => {
     const world = new RecipeTestCluster();
     world.held(1, { timeoutMs: 40_000 });
     world.cluster.clock.until(() => world.cluster.leader !== undefined);

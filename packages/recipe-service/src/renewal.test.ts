@@ -4,7 +4,7 @@ import { RecipeTestCluster, idOf, tokenOf } from './recipe-cluster.testkit';
 const NO_BYTES = new Uint8Array(0);
 const znodeOf = (response: HoldResponse): string => (response.state === 'lost' ? '' : response.znode);
 
-test.each([0, 10, 200, 1_000])('P12 the renewal %i ms after the lock node was deleted returns LOST', (delayMs) => {
+test.each([0, 10, 200, 1_000])('P12 a renewal %i ms after the lock node was deleted returns LOST', (delayMs) => {
   const world = new RecipeTestCluster();
   const held = world.held(1, {});
   world.held(1, { token: tokenOf(held) });
@@ -23,7 +23,7 @@ test('P12 a replica that has not applied the deletion does not return HELD', () 
   expect(world.answerOf(world.hold(stale, { token: tokenOf(held) }))).toMatchObject({ ok: false, code: ErrorCode.CONNECTIONLOSS });
 });
 
-test('P12 a znode that was created again under the name of the lock node does not renew the lock', () => {
+test('P12 renewal fails if the lock node was deleted and recreated with the same name', () => {
   const world = new RecipeTestCluster();
   const held = world.held(1, {});
   const path = znodeOf(held);
@@ -60,7 +60,7 @@ test('a lock node whose path would exceed the limit is rejected, not reported as
 describe('missing parents', () => {
   const logged = (world: RecipeTestCluster): number => world.cluster.leader?.engine?.status().appliedIndex ?? NaN;
 
-  test('up to 100 are created, and more are rejected without a log entry', () => {
+  test('creates up to 100 missing parents, and rejects a deeper path without writing to the log', () => {
     const world = new RecipeTestCluster();
     const before = logged(world);
     for (const depth of [102, 3_000]) expect(world.refused({ path: '/a'.repeat(depth) }).code).toBe(ErrorCode.BADARGUMENTS);
@@ -68,7 +68,7 @@ describe('missing parents', () => {
     expect(world.held(1, { path: '/a'.repeat(101) }).state).toBe('held');
   });
 
-  test('are no longer created after the caller disconnects', () => {
+  test('stops creating parents after the caller disconnects', () => {
     const world = new RecipeTestCluster();
     const before = logged(world);
     const call = world.hold(1, { path: '/a'.repeat(100) });

@@ -74,7 +74,7 @@ test.each<[string, CallerAuth, (closed: Closed) => void, number]>([
     ({ world }) => world.cluster.clock.run(3_000 - world.cluster.clock.nowMs),
     ErrorCode.AUTHFAILED,
   ],
-])('a holder is rejected, renews nothing and loses the lock after %s', (_, who, revoke, code) => {
+])('renewals are rejected and the holder loses the lock after %s', (_, who, revoke, code) => {
   const closed = restrictedCluster();
   const { world } = closed;
   const token = tokenOf(world.held(1, {}, who));
@@ -89,7 +89,7 @@ test.each<[string, CallerAuth, (closed: Closed) => void, number]>([
   expect(world.held(2, { id: idOf('b') }, ROOT).state).toBe('held');
 });
 
-test('a session from OpenSession grants nothing, and expires after its user is removed although KeepAlive is called', () => {
+test('a session from OpenSession grants no permissions, and expires despite KeepAlive calls after its user is removed', () => {
   const { world, change, resultOf, engine } = restrictedCluster();
   const opened = resultOf<{ sessionId: number; sessionSecret: Uint8Array }>((done) => engine.openSession(TIMEOUT_MS, done, ANN.caller));
   if (!opened.ok) throw new Error(opened.message);

@@ -10,7 +10,7 @@ test.each([
   ['is running', 10_000_100, 400],
   ['has ended', 10_000_600, 0],
   ['was recorded by a clock that ran two hours ahead', 2_800_000, 0],
-])('the remainder of a backoff that %s', (_, leaderMs, expected) => {
+])('computes the remaining time of a backoff that %s', (_, leaderMs, expected) => {
   const record = { count: 2, delayMs: 500, yieldTo: null, stat: { czxid: 1, mzxid: 2, mtimeMs: 10_000_000, version: 1 } };
   expect(remainingBackoffMs(record, leaderMs)).toBe(expected);
 });

@@ -243,7 +243,7 @@ describe('session termination', () => {
     expect(core.state).toBe('CLOSED');
   });
 
-  test('reattaches after its own delayed attach moves the session, but yields to another client', () => {
+  test('reattaches if its own delayed attach takes over the session, but closes if another client does', () => {
     const { transport, clock, submit, core, answers, connect } = setUp();
     connect();
     submit(set('/a'), 'a');
@@ -282,7 +282,7 @@ describe('session termination', () => {
     ['a request', true, false, true],
     ['no request', false, false, true],
     ['requests that are answered', true, true, false],
-  ])('giveUpAfterMs with replicas that accept the session and drop it, and %s', (_name, sends, isAnswered, givesUp) => {
+  ])('applies giveUpAfterMs when replicas accept the session and then disconnect: %s', (_name, sends, isAnswered, givesUp) => {
     const { transport, clock, submit, core, connect } = setUp({ giveUpAfterMs: 5_000 });
     for (let attempt = 0; attempt < 60 && core.ending === null; attempt++) {
       if (sends) submit(read('/a'), 'a');
@@ -642,7 +642,7 @@ describe('a replica without a leader', () => {
     expect(states).toEqual(['CONNECTED_READ_ONLY', 'CONNECTING', 'CONNECTED']);
   });
 
-  test('S45 receives neither writes with an unknown outcome nor the requests after them', () => {
+  test('S45 is not sent writes with an unknown outcome, or any requests queued after them', () => {
     const { transport, clock, submit, connect, answers } = setUp({ allowReadOnly: true });
     connect();
     submit(set('/a'), 'a');
@@ -686,7 +686,7 @@ describe('a replica without a leader', () => {
     expect(answers).toEqual(['read:0@10', 'again:0@10']);
   });
 
-  test('is abandoned after a while in search of a replica with a leader', () => {
+  test('is abandoned after a delay so that the client can look for a replica with a leader', () => {
     const { transport, clock } = setUp({ allowReadOnly: true });
     transport.last.started(readOnly).flush();
     for (let passedMs = 0; passedMs < 2_000; passedMs += 100) {
