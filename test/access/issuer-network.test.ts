@@ -73,7 +73,7 @@ test('a replica fetches keys through HTTPS_PROXY, accepts a 20 KB token, and kee
     await restart();
     expect(await call(token)).toEqual(accepted);
 
-    // A reachable issuer overrides the saved keys. This start also bypasses the proxy.
+    // Keys from a reachable issuer replace the saved keys. This time the replica also starts without the proxy.
     isDown = false;
     signer = new TestSigner(url);
     env.NO_PROXY = 'example.org, 127.0.0.0/8';

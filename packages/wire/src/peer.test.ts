@@ -145,7 +145,7 @@ describe.each(streams)('messages of the $name stream', ({ messages, encode, deco
     const read: unknown = generated.decode(encode(message as never));
     const member = (read as Record<string, unknown>)[type];
     expect(member).toBeDefined();
-    // The generated code's field order decodes to the same message.
+    // The generated code may order fields differently, but its output must decode to the same message.
     expect(decode(generated.encode(read as never).finish())).toEqual(message);
   });
 

@@ -5,7 +5,7 @@ import { pause, until } from '../../cluster/until';
 import { withCluster } from '../../cluster/with-cluster';
 import { languages, type Programs } from './programs';
 
-/** The programs fail over from a hung replica after 10 s. The rest is slack for a busy machine. */
+/** Time limit for a program to see the latest configuration: 10 s to fail over from a hung replica, plus a margin for a busy machine. */
 const CURRENT_WITHIN_MS = 15_000;
 
 const found = languages();

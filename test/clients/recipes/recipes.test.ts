@@ -10,9 +10,9 @@ const SECTIONS = 200;
 const WORK_MS = 5;
 const END_MS = 120_000;
 const STOPS = 3;
-/** Calls time out after 1.5 s. A release and the next acquire may both hit the hung replica. */
+/** The longest expected stall: a release and the next acquire may each time out (1.5 s) on the hung replica. */
 const STALL_MS = 3_000;
-/** Slack for a busy machine. */
+/** Extra time allowed for a busy machine. */
 const SLACK_MS = 500;
 
 const found = languages();

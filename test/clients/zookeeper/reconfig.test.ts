@@ -12,7 +12,7 @@ const PASSWORD = 'super:secret';
 const python = ['/usr/bin/python3', 'python3'].find((file) => spawnSync(file, ['-c', 'import kazoo']).status === 0);
 const shell = installedZooKeeper();
 
-/** The cluster reserves ports for this replica and never starts it, so the members dial no address outside the test. */
+/** The ID of a spare replica. Its ports are reserved but it is never started, so members never connect to an address outside the test. */
 const SPARE = 4;
 
 /** Returns the line that adds the spare replica as server `id`, and the line that /zookeeper/config must then contain. */
