@@ -12,7 +12,7 @@ import { ways } from './protocol-clients';
 const TOKEN_SECONDS = 10;
 const ROTATIONS = 4;
 
-test('valid tokens keep working while a real issuer rotates its keys, and a session is notified if its token expires without a replacement', async () => {
+test('tokens stay valid while a real issuer rotates its keys, and a session is notified if its token expires without being renewed', async () => {
   const program = join(repositoryRoot, 'test', 'access', 'issuer.mjs');
   const child = fork(program, [String(TOKEN_SECONDS)], { stdio: ['ignore', 'ignore', 'ignore', 'ipc'], execArgv: [] });
   const [issuer] = (await once(child, 'message')) as [string];

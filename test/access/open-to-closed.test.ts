@@ -69,7 +69,7 @@ test('FollowHolders rejects a denied caller even if the holders are cached for a
   for (const { reader } of streams) await reader?.cancel();
 });
 
-test('after access close, only policy rules grant access', async () => {
+test('after `grove access close`, only policy rules grant access', async () => {
   await admin('access', 'role', 'add', 'billing', 'user:app');
   await admin('access', 'grant', '/billing', 'role:billing', 'all');
   await admin('access', 'close');
@@ -104,7 +104,7 @@ test('import copies sasl ACL entries, and they match the user with the same name
   expect(await call('GetAcl', { path: '/billing/copy' }, app)).toMatchObject({ acl: [{ identity: { scheme: 'sasl', id: 'app' } }] });
 });
 
-test('access apply accepts the output of access show, and invalid changes leave the policy unchanged', async () => {
+test('`grove access apply` accepts the output of `grove access show`, and an invalid change leaves the policy unchanged', async () => {
   const shown = await admin('access', 'show', '--json');
   expect(shown).not.toContain('scrypt');
   await admin('access', 'apply', fileOf('policy.json', shown));

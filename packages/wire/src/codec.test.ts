@@ -28,7 +28,7 @@ function plain(value: unknown): unknown {
   return value;
 }
 
-test.each(seeds)('operations of seed %d round-trip, including through the generated code', (seed) => {
+test.each(seeds)('random operations round-trip, including through the generated code (seed %d)', (seed) => {
   for (const operation of randomValues(seed).operations()) {
     const bytes = wire.encodeOperation(operation);
     expect(wire.decodeOperation(bytes)).toEqual(operation);
@@ -107,7 +107,7 @@ test('unknown kinds, watcher types and parts are rejected, except that a Stat re
   expect(wire.decodeResult('exists', v1.ExistsResponse.encode({ stat: {} }).finish())).toMatchObject({ stat: { kind: 'persistent' } });
 });
 
-test.each(seeds)('responses of seed %d round-trip, including through the generated code', (seed) => {
+test.each(seeds)('random responses round-trip, including through the generated code (seed %d)', (seed) => {
   const { results, id, int32 } = randomValues(seed);
   for (const result of results()) {
     const zxid = id();
@@ -173,7 +173,7 @@ describe('client frames', () => {
     return { calls, whole };
   }
 
-  test.each(seeds)('are visited in the documented order, regardless of field order (seed %d)', (seed) => {
+  test.each(seeds)('frame fields are visited in the documented order, regardless of their encoded order (seed %d)', (seed) => {
     const { operations, id } = randomValues(seed);
     const builder = new wire.SessionRequestBuilder();
     const expected: unknown[][] = [];
@@ -201,7 +201,7 @@ describe('client frames', () => {
     expect(walk(reencode(v1.SessionRequest, frame))).toEqual({ calls: [['open', 4000, allowReadOnly]], whole: true });
   });
 
-  test('an unknown operation has field 0', () => {
+  test('an unknown operation is reported with field number 0', () => {
     const request = new wire.ByteWriter();
     request.integerField(1, 4);
     request.presentBytesField(63, Uint8Array.of(1));
@@ -290,7 +290,7 @@ describe('unary calls', () => {
     allowReadOnly: true,
   };
 
-  test.each(seeds)('split into the same operation bytes as on the Session stream (seed %d)', (seed) => {
+  test.each(seeds)('a unary request yields the same operation bytes as a Session stream request (seed %d)', (seed) => {
     for (const operation of randomValues(seed).operations()) {
       if (!isUnary(operation.type)) continue;
       const kind = operation.type;
@@ -416,14 +416,14 @@ describe('block bodies', () => {
     return { groups, entries: JSON.parse(JSON.stringify(entries)) as Seen['entries'] };
   }
 
-  test.each(seeds)('are decoded entry by entry, including when written by the generated code (seed %d)', (seed) => {
+  test.each(seeds)('block bodies are decoded entry by entry, including those written by the generated code (seed %d)', (seed) => {
     const { groups, entries } = sample(seed);
     const body = wire.encodeBlockBody(1234, groups);
     expect(JSON.parse(JSON.stringify(walk(body, entries.length)))).toEqual({ times: [1234], entries });
     expect(JSON.parse(JSON.stringify(walk(reencode(log.BlockBody, body), entries.length)))).toEqual({ times: [1234], entries });
   });
 
-  test('yield every counted entry despite corruption, with NOOPs for unreadable ones', () => {
+  test('a corrupted block body still yields the declared number of entries, with NOOPs for unreadable ones', () => {
     const { groups, entries } = sample(7);
     const body = wire.encodeBlockBody(1234, groups);
     const { below } = randomValues(8);
@@ -456,7 +456,7 @@ describe('block bodies', () => {
     expect(walked.slice(1)).toEqual(intact.slice(1));
   });
 
-  test('a group without origin, entries or numbers is malformed', () => {
+  test('an entry group without an origin, entries or entry numbers is malformed', () => {
     for (const group of [
       {},
       { originReplica: 1, originEpoch: 1, firstNumber: 1 },
@@ -468,7 +468,7 @@ describe('block bodies', () => {
 });
 
 describe('log payloads', () => {
-  test('round-trip, including through the generated code', () => {
+  test('payloads round-trip, including through the generated code', () => {
     const secretHash = new Uint8Array(32).fill(5);
     const identities = ['ip:127.0.0.1', 'x509:CN=a'];
     const opening = { timeoutMs: 4000, secretHash, identities };
@@ -494,7 +494,7 @@ describe('log payloads', () => {
     expect(wire.decodeFeatureLevelRaised(reencode(log.FeatureLevelRaised, raised))).toEqual({ level: 2 });
   });
 
-  test('decode to null if truncated', () => {
+  test('a truncated payload decodes to null', () => {
     const expired = wire.encodeSessionsExpired({ sessionIds: [1, 2 ** 50], generations: [1, 7] });
     for (let length = 1; length < expired.length; length++) expect(wire.decodeSessionsExpired(expired.subarray(0, length))).toBeNull();
   });
@@ -593,7 +593,7 @@ describe('messages that use the generated code', () => {
     expect(wire.decodeServerInfo(wire.encodeServerInfo(info))).toEqual(info);
   });
 
-  test('reject an ID above 2^53, an unknown event type and malformed bytes', () => {
+  test('decoding rejects an ID above 2^53, an unknown event type and malformed bytes', () => {
     expect(wire.decodeKeepAliveRequest(v1.KeepAliveRequest.encode({ sessionId: 2 ** 53 }).finish())).toBeNull();
     expect(wire.decodeWatchRequest(Uint8Array.of(0x22, 1, 9))).toBeNull();
     expect(wire.decodeServerInfo(Uint8Array.of(0xff))).toBeNull();

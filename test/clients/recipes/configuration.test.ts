@@ -12,7 +12,7 @@ const found = languages();
 const run = found.length === 0 ? describe.skip : describe;
 
 run(`configuration that is always current, from generated stubs (${found.map(([name]) => name).join(', ')})`, () => {
-  test('stays consistent and monotonic while replicas are killed or hang', async () => {
+  test('readers never see an inconsistent or older configuration while replicas are killed or hang', async () => {
     await withCluster({ name: 'configuration' }, async (cluster) => {
       const client = await connect({ endpoints: cluster.endpoints() });
       for (const path of ['/config', '/config/color', '/config/size']) await client.create(path, '0');

@@ -101,7 +101,7 @@ run(`a lock of 25 lines from generated stubs (${found.map(([name]) => name).join
     240_000,
   );
 
-  test('is lost by a paused holder, which detects the loss before its next step', async () => {
+  test('a paused holder loses the lock and detects the loss before its next step', async () => {
     await withCluster({ name: 'lock-stopped', flags: { 'session-timeout-default-ms': 4_000 } }, async (cluster) => {
       const sections = new CriticalSections(60);
       sections.isStrict = false;

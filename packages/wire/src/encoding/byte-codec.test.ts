@@ -84,7 +84,7 @@ describe('integers', () => {
     expect(new ByteReader(writer.take()).fixed32()).toBe(0xfedcba98);
   });
 
-  test('fails on an eleven-byte or truncated varint', () => {
+  test('fails on a varint that is truncated or eleven bytes long', () => {
     for (const bytes of [new Array<number>(11).fill(0x80), [0x80], [0xff, 0xff], []]) {
       const reader = new ByteReader(Uint8Array.from(bytes));
       expect(reader.integer()).toBe(0);
