@@ -12,7 +12,7 @@ function lockHolder(made: TestCluster, replica: TestReplica): TestClient {
   return client;
 }
 
-/** Returns the codes with which the stream has ended. */
+/** Opens a Watch stream and returns the array that receives its end code. */
 function watch({ engine }: TestReplica): number[] {
   const codes: number[] = [];
   const call = { path: '/', recursive: true, startCursor: new Uint8Array(0), types: [], minZxid: 0 };

@@ -494,7 +494,7 @@ describe('a cluster of engines', () => {
     watch(3, cursor);
     made.clock.until(() => responses.flatMap(({ events }) => events).length >= 100);
     expect(responses.flatMap(({ events }) => events.map(({ path }) => path))).toEqual(wanted);
-    // A response's zxid covers its own events.
+    // A response's zxid is at least the zxid of its last event.
     for (const { events, zxid } of responses) expect(zxid).toBeGreaterThanOrEqual(events[events.length - 1]?.zxid ?? 0);
   });
 

@@ -24,7 +24,7 @@ import type { FlushScheduler } from './flush-scheduler';
 export interface BlockEvents {
   onConfigApplied(config: ClusterConfig, index: number, term: number): void;
   onLevelApplied(index: number, term: number): void;
-  /** Called after a run of blocks is applied, with the time that took. */
+  /** Called after a batch of blocks is applied, with the time spent applying them. */
   onBlocksApplied(durationMs: number): void;
 }
 
@@ -129,7 +129,7 @@ export class WritePath implements LogEvents, ApplyEvents {
     });
   }
 
-  /** Cached, because every block needs them. */
+  /** Returns the voter IDs. The result is cached because it is needed for every block. */
   private voterIds(): readonly ReplicaId[] {
     const { config } = this.consensus.raft;
     if (this.voters?.config !== config) this.voters = { config, ids: votersOf(config) };
@@ -173,7 +173,7 @@ export class WritePath implements LogEvents, ApplyEvents {
   }
 
   onCommitNotices(): void {
-    // If nothing is waiting to be proposed, no append in this tick will carry the commit index.
+    // Send commit notices now if nothing is waiting to be proposed, because no append in this tick will carry the commit index.
     if (this.proposer.bytesWaiting === 0 && !this.forwarder.isGathering) this.consensus.sendCommitNotices();
     else this.turn.wantFlush();
   }
@@ -193,7 +193,7 @@ export class WritePath implements LogEvents, ApplyEvents {
   // Applying and responding.
 
   onTimestamp(timeMs: number, term: number): void {
-    // A timestamp from an earlier term may predate a downtime of any length.
+    // Ignore timestamps from earlier terms: the cluster may have been down for any length of time since then.
     if (term === this.consensus.raft.term && this.leader.id !== null) this.logClock.observe(timeMs);
   }
 

@@ -110,7 +110,7 @@ test('S08 a follower below half its disk reserve stops appending, still votes, a
   expect(stranded.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
   made.clock.run(10_000);
 
-  // The full replica's vote elects the replica that has the complete log.
+  // The replica with the full disk still votes, which elects the replica that has the complete log.
   made.replica(leader).crash();
   made.clock.until(() => made.leader?.id === third);
   made.replica(full).freeBytes = 1e12;

@@ -15,7 +15,7 @@ const creation = (path: string, options: Partial<CreateOperation> = {}): CreateO
   ...options,
 });
 
-// Replica 1 has the low limit, the others have the default.
+// Replica 1 has a low path length limit; the others have the default.
 const cluster = new TestCluster(3);
 let strict: TestClient;
 let lenient: TestClient;
@@ -52,7 +52,7 @@ test('an existing path above the limit stays usable', () => {
   const path = pathOf(5 * LIMIT);
   expect(lenient.do(create(path)).code).toBe(0);
   expect(strict.do({ type: 'getData', path, watch: true }, { linearizable: true }).code).toBe(0);
-  // Clients that ensure a path rely on NODEEXISTS.
+  // Clients that create a path if it is missing rely on NODEEXISTS.
   expect(strict.do(create(path)).code).toBe(ErrorCode.NODEEXISTS);
   expect(strict.do({ type: 'setData', path, data: NO_DATA, version: null }).code).toBe(0);
   expect(strict.do({ type: 'delete', path, version: null }).code).toBe(0);

@@ -5,7 +5,7 @@ import { TestClient, TestCluster, create } from '../testing/test-cluster';
 const LIMIT = 2_000_000;
 const LARGE_READ: Operation = { type: 'exists', path: '/'.padEnd(100_000, 'p'), watch: false };
 
-/** Linearizable reads and writes wait as long as the test does not advance the clock. */
+/** Starts a cluster in which linearizable reads and writes stay pending until the test advances the clock. */
 function start() {
   const cluster = new TestCluster(3, { maxBacklogBytes: LIMIT });
   cluster.start();

@@ -22,7 +22,7 @@ const get: Operation = { type: 'getData', path: '/app', watch: false };
 const set = (path: string, data: Uint8Array = encodeUtf8('new')): Operation => ({ type: 'setData', path, data, version: null });
 const policyOf = (rules: readonly AccessRule[]) =>
   encodePolicy({ anonymous: false, users: [], roles: [{ name: 'admin', members: ['oidc:boss'] }], rules });
-/** A fake token is its own expiry time on the cluster's clock. */
+/** Creates a fake token whose content is its expiry time on the cluster's clock. */
 const tokenUntil = (ms: number | 'unknown') => ({ scheme: 'bearer', credential: encodeUtf8(String(ms)) });
 
 function closed(rules: readonly AccessRule[], seed = 1) {

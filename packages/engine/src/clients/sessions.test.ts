@@ -178,7 +178,7 @@ describe('session lifecycle', () => {
     watcher.do(create('/e'));
     const clients = Array.from({ length: 450 }, () => new TestClient(made).open(leader, 4_000));
     made.clock.until(() => clients.every(({ sessionId }) => sessionId > 0));
-    // Most sessions have one ephemeral znode. Two together exceed the limit for one entry.
+    // Most sessions have one ephemeral znode. Two sessions have so many that together they exceed the limit for one expiry entry.
     for (const [n, client] of clients.entries()) {
       const count = n === 10 || n === 20 ? 1_500 : 1;
       const parts = Array.from({ length: count }, (_, at) => create(`/e/${n}-${at}`, '', 'ephemeral') as MultiPart);

@@ -43,7 +43,7 @@ test("a replica that is removed and added again continues forwarding its clients
   made.untilReady();
   expect(client.attach(out.id).do(create('/after')).code).toBe(0);
   made.untilConverged();
-  // If the state had lost this replica's entry number, every forward would be a gap and be resent forever.
+  // If the state had lost this replica's last entry number, every forwarded write would look like a gap and be resent forever.
   expect(out.engine?.status().commitIndex).toBeLessThan(40);
   made.clock.until(() => out.engine?.status().config.members.every(({ voter }) => voter) === true);
   made.assertHealthy();

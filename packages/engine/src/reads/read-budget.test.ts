@@ -161,7 +161,7 @@ test('P2 P6 setWatches replays a long history over several ticks from one state,
   expect(answered).toEqual([set, setMore, read, write].map((id) => `answer ${id}`));
   // The other client's write was applied after the replay, and its event precedes the response that shows it.
   expect(client.received.indexOf('created /many/other')).toBeLessThan(client.received.indexOf(`answer ${write}`));
-  // A watch set by one setWatches must not fire before the next finishes, or that one would replay the same event.
+  // A watch set by one setWatches request must not fire before the next request finishes, or the next request would replay the same event.
   expect(client.received.indexOf('created /many/other')).toBeGreaterThan(client.received.indexOf(`answer ${setMore}`));
   expect(mostTold).toBeLessThanOrEqual(READ_WORK_PER_TURN);
   made.untilConverged();

@@ -44,7 +44,7 @@ function compacted(size: number): { readonly made: TestCluster; readonly write: 
   return { made, write };
 }
 
-// The number below the first real format stands in for an older one.
+// Use the number below the first real format to simulate an older format.
 test.each([
   ['older', 2],
   ['newer', 9],

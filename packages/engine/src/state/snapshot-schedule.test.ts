@@ -64,7 +64,7 @@ class Scheduled {
     );
   }
 
-  /** Simulates `seconds` seconds, in each of which `entries` entries take `ms` to apply. */
+  /** Simulates `seconds` seconds. In each second, `entries` entries are applied, which takes `ms` milliseconds. */
   run(seconds: number, entries: number, ms: number): this {
     for (let second = 0; second < seconds; second += 1) {
       this.nowMs += 1_000;
@@ -77,7 +77,7 @@ class Scheduled {
 }
 
 test('takes a snapshot once replay would take a second, within a CPU budget of a tenth of a core', () => {
-  // Replay at startup is assumed to run at less than half the speed.
+  // Replay at startup is assumed to run at less than half the speed of normal applying.
   expect(new Scheduled().run(20, 1_000, 40).takenAt).toEqual([10_000, 20_000]);
   // At most one snapshot every 5 s.
   expect(new Scheduled().run(16, 1_000, 900).takenAt).toEqual([5_000, 10_000, 15_000]);

@@ -50,7 +50,8 @@ describe.each(losses)('all snapshots %s after log compaction', (_, lose) => {
     for (const id of [1, 2, 3]) made.replica(id).crash();
     lose(made.replica(lost));
     made.clock.run(10);
-    // An acknowledged write may exist only on the leader and this replica, whose vote would elect the third replica without it.
+    // An acknowledged write may exist only on the leader and this replica. If this replica voted, it could elect the third replica, which
+    // lacks that write.
     made.replica(lost).start();
     made.replica(other).start();
     made.clock.run(5_000);

@@ -86,7 +86,8 @@ test.each<[string, (path: string) => Operation, number]>([
   (_, operation, length) => {
     const { client, memoryBytes } = start();
     watchMany(client, 50_000, (n) => operation(pathOf(n, length)));
-    // Measures what a disconnect frees. Over the longer time that adding takes, V8 also frees what earlier tests left behind.
+    // Measure the memory freed by a disconnect. Measuring while watches are added would be inaccurate, because V8 also collects garbage
+    // from earlier tests during that time.
     const before = { reported: memoryBytes(), heap: heapBytes() };
     client.disconnect();
     const reportedFreed = before.reported - memoryBytes();
