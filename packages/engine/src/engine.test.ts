@@ -149,7 +149,7 @@ describe('a cluster of engines', () => {
     made.assertHealthy();
   });
 
-  test('P2: a frame or a drain signal received during a setWatches replay waits until the replay ends', () => {
+  test('P2: a frame or a drain signal that arrives during a setWatches replay is processed after the replay ends', () => {
     const made = cluster(1);
     const writer = new TestClient(made).open(1);
     const { zxid } = writer.do(create('/many'));
@@ -215,7 +215,7 @@ describe('a cluster of engines', () => {
     made.untilConverged();
   });
 
-  test('S33: sessions that only ping or read on a follower survive a leader change, and a silent one expires with its ephemeral znodes', () => {
+  test('S33: sessions that only ping or read on a follower survive a leader change; an inactive session expires and its ephemeral znodes are deleted', () => {
     const made = cluster();
     const leader = leaderOf(made);
     const follower = followerOf(made);
@@ -511,7 +511,7 @@ describe('a cluster of engines', () => {
     expect(ends).toEqual([ErrorCode.BADARGUMENTS]);
   });
 
-  test('disconnects a client that never acknowledges responses before they fill the replicated state', () => {
+  test('disconnects a client that never acknowledges responses, so that stored responses cannot fill the replicated state', () => {
     const made = cluster(1);
     const client = new TestClient(made).open(1, 40_000);
     made.clock.until(() => client.sessionId > 0);

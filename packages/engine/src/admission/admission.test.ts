@@ -82,7 +82,7 @@ test('limits the number of ACL entries', () => {
   }
 });
 
-test('rejects unary call options wherever they would be logged', () => {
+test('rejects unary call options in any position that would be written to the log', () => {
   const operation = (field: number, content: (writer: ByteWriter) => void): Uint8Array => {
     const writer = new ByteWriter();
     const begin = writer.beginMessage(field);

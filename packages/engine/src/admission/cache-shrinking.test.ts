@@ -44,7 +44,7 @@ test.each<[string, (n: number) => Operation]>([
   expect(client.details.filter((details) => details.dataAbsent === true || details.previousDataAbsent === true)).toEqual([]);
 });
 
-test('data can fill the limit while a watch wants values, and writes resume after it is deleted', () => {
+test('data can reach the memory limit while a watch requests values, and writes resume after the data is deleted', () => {
   const { cluster, client, status } = start();
   client.do({ type: 'addWatch', path: '/', mode: 'persistentRecursive', withData: true });
   let count = 0;

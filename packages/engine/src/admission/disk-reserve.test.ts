@@ -64,7 +64,7 @@ test('S08 expires sessions and their ephemeral znodes when the disks are full', 
   expect(other.do({ type: 'exists', path: '/e', watch: false }).code).toBe(ErrorCode.NONODE);
 });
 
-test('S08 a leader low on disk space transfers leadership if another voter has space, and a leader remains if none has', () => {
+test('S08 a leader that is low on disk space transfers leadership to a voter with space; if no voter has space, the cluster still has a leader', () => {
   const made = cluster();
   const first = leaderId(made);
   const [full = 0, free = 0] = [1, 2, 3].filter((id) => id !== first);

@@ -30,7 +30,7 @@ test.each([
   ['two', [LIMIT, LIMIT, 0]],
   ['all', [LIMIT, LIMIT, LIMIT]],
 ])(
-  '%s of three replicas at the memory limit: all reject writes that add data, across a leader change and a restart, until data is deleted',
+  'with %s of three replicas at the memory limit, all replicas reject writes that add data until data is deleted, even after a leader change and a restart',
   (_, limits) => {
     const made = cluster(limits);
     const client = new TestClient(made).open(3);

@@ -64,7 +64,7 @@ test('the default limit rejects a 1 MB name and accepts a 10 kB name', () => {
   expect(lenient.do(create(pathOf(10_000))).code).toBe(0);
 });
 
-test('the default accepts a multi and a multiRead with as many parts as fit into a ZooKeeper request', () => {
+test('the default limit accepts a multi and a multiRead with as many parts as fit in a ZooKeeper request', () => {
   const checks = Array.from({ length: 58_000 }, () => ({ type: 'check', path: '/', version: null }) as const);
   expect(lenient.do({ type: 'multi', parts: checks }).code).toBe(0);
   const reads = Array.from({ length: 69_900 }, () => ({ type: 'getData', path: '/' }) as const);

@@ -30,7 +30,7 @@ function until(made: TestCluster, limitMs: number, done: () => boolean): number 
 }
 
 describe('ten thousand sessions', () => {
-  test('S59 all reattach after their replica crashes without expiring, and all receive the event for one change', () => {
+  test('S59 all sessions reattach without expiring after their replica crashes, and all receive the event for one change', () => {
     const { made, leader, follower } = cluster();
     const clients = Array.from({ length: SESSIONS }, () => new TestClient(made).open(follower, TIMEOUT_MS));
     let waiting = clients;
@@ -114,7 +114,7 @@ describe('fairness between sessions', () => {
     expect(greedy.answers.map(({ id }) => id)).toEqual([...greedy.answers].map(({ id }) => id).sort((a, b) => a - b));
   });
 
-  test("S57 a session with the maximum in flight does not make other sessions' writes wait for all of its own", () => {
+  test("S57 a session with the maximum number of writes in flight does not make other sessions wait for all of those writes", () => {
     const { made, follower } = cluster();
     const greedy = new TestClient(made).open(follower, TIMEOUT_MS);
     const small = new TestClient(made).open(follower, TIMEOUT_MS);

@@ -18,7 +18,7 @@ function start() {
   return { cluster, engine, client, memoryBytes: () => engine.status().memoryBytes };
 }
 
-test('queued reads of a session are counted and bounded in bytes', () => {
+test('the memory used by the queued reads of a session is counted and limited', () => {
   const { cluster, client, memoryBytes } = start();
   const before = memoryBytes();
   let last = 0;
@@ -45,7 +45,7 @@ test('small reads between large writes are not rejected', () => {
   expect(client.answers.filter(({ code }) => code !== 0)).toEqual([]);
 });
 
-test('frames sent before their sessions start are bounded across sessions', () => {
+test('the memory used by frames that arrive before a session starts is limited across all sessions', () => {
   const { cluster, memoryBytes } = start();
   const before = memoryBytes();
   const clients = Array.from({ length: 5 }, () => new TestClient(cluster).open(1, 40_000));
@@ -58,7 +58,7 @@ test('frames sent before their sessions start are bounded across sessions', () =
   expect(memoryBytes()).toBe(before);
 });
 
-test('waiting unary reads are bounded in bytes', () => {
+test('the memory used by waiting unary reads is limited', () => {
   const { cluster, engine, memoryBytes } = start();
   const before = memoryBytes();
   const call = { operation: encodeOperation(LARGE_READ), sessionId: 0, sessionSecret: new Uint8Array(0), linearizable: true, minZxid: 0 };

@@ -8,7 +8,7 @@ function expiryOf(...sessions: readonly (readonly [number, number])[]): SessionE
   return expiry;
 }
 
-test('an inactive session is reported as due once, and not before its timeout', () => {
+test('an inactive session is reported as expired exactly once, and not before its timeout', () => {
   const expiry = expiryOf([1, 4000], [2, 8000]);
   expect(expiry.due(3999)).toEqual([]);
   expect(expiry.due(4200)).toEqual([1]);
@@ -35,7 +35,7 @@ test("extends a session's deadline by up to one timeout while its replica is sil
   expect(expiry.due(9300)).toEqual([1]);
 });
 
-test('a removed session is never due, an added one is', () => {
+test('a session that is no longer tracked never expires, but a newly added session does', () => {
   const expiry = expiryOf([1, 4000]);
   expiry.remove(1);
   expiry.add(3, 4000, 1, 500);

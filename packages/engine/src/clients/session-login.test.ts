@@ -68,7 +68,7 @@ test.each<[string, Operation, number]>([
   ['an ACL change of a watched znode', { type: 'setAcl', path: '/app/a', acl: OPEN, aversion: null }, 1],
   ['an ACL change elsewhere', { type: 'setAcl', path: '/other', acl: OPEN, aversion: null }, 0],
   ['a write', set('/app/a'), 0],
-])('%s is reported as an access change only if it can hide events, live and after a move', (_name, change, count) => {
+])('%s is reported as an access change only if it can hide events, both live and after the session moves to another replica', (_name, change, count) => {
   const { root, bearer } = closed([ALL]);
   for (const path of ['/app/a', '/other']) root.do(create(path));
   const [live, moved] = [bearer(), bearer()];
@@ -128,7 +128,7 @@ test('ends a stream that does not authenticate if anonymous access is disabled',
   expect(client.ended?.message).toContain('anonymous access is disabled');
 });
 
-test('S47 a hidden child neither fires nor consumes a watch on its parent, live or in setWatches', () => {
+test('S47 a child hidden by the access policy neither fires nor consumes a watch on its parent, live or in setWatches', () => {
   const { root, bearer } = closed([ALL, HIDDEN]);
   const [live, moved] = [bearer(), bearer()];
   const { zxid: relativeZxid } = live.do({ type: 'getChildren', path: '/app', watch: true });

@@ -1,6 +1,6 @@
 import { SessionReports } from './session-reports';
 
-test('a confirmation is dated to when the report was sent', () => {
+test('a session confirmation is timestamped with the time at which the report was sent', () => {
   const reports = new SessionReports(() => true);
   reports.recordActivity(7);
   const report = reports.take(100);
@@ -50,7 +50,7 @@ test('a confirmation for an ended session leaves no state behind', () => {
   expect(reports.confirmedAt(7)).toBeUndefined();
 });
 
-test('S34 a refused session keeps its old confirmation time, and its waiter is called after a later report', () => {
+test('S34 a session that the leader refuses to confirm keeps its old confirmation time, and its waiter is called after a later report', () => {
   const reports = new SessionReports(() => true);
   const called: number[] = [];
   for (const id of [7, 8]) {

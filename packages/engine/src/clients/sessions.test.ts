@@ -111,7 +111,7 @@ describe('overload', () => {
     made.assertHealthy();
   });
 
-  test('S58 bounds the abandoned session starts while there is no leader, and serves clients once there is one', () => {
+  test('S58 limits the number of abandoned session starts while there is no leader, and serves clients once a leader is elected', () => {
     const made = cluster(3, { maxSessions: 100 });
     const leader = made.leader?.id ?? 0;
     const [one, other] = made.replicas.map(({ id }) => id).filter((id) => id !== leader);
@@ -341,7 +341,7 @@ describe('session lifecycle', () => {
   });
 });
 
-describe('read-only', () => {
+describe('read-only mode', () => {
   test('a partitioned replica serves read-only clients, rejects their writes, and disconnects them when a leader returns', () => {
     const made = cluster();
     const [host = 0, other = 0] = followersOf(made);
@@ -384,7 +384,7 @@ describe('read-only', () => {
     made.assertHealthy();
   });
 
-  test('is not offered for a wrong secret or to a client that has seen a newer zxid', () => {
+  test('read-only mode is not offered to a client that has a wrong secret or has seen a newer zxid', () => {
     const made = cluster();
     const [host = 0] = followersOf(made);
     const client = new TestClient(made).open(host, 10_000);
@@ -401,7 +401,7 @@ describe('read-only', () => {
     expect([thief.readOnly, client.readOnly]).toEqual([false, false]);
   });
 
-  test('is not entered during a short period without a leader', () => {
+  test('read-only mode is not entered during a short period without a leader', () => {
     const made = cluster();
     const [host = 0] = followersOf(made);
     made.replica(leaderOf(made)).crash();

@@ -108,7 +108,7 @@ test("logs a write with its caller's hashed identities and its request ID", () =
   expect(entry?.caller).toEqual(['ip:10.0.0.1', expect.stringMatching(/^digest:ann:[A-Za-z0-9+/]{27}=$/)]);
 });
 
-test('S45 resubmits a write with an unknown outcome if it has a request ID and time left, and otherwise reports OUTCOMEUNKNOWN', () => {
+test('S45 resubmits a write with an unknown outcome if it has a request ID and its deadline has not passed; otherwise reports OUTCOMEUNKNOWN', () => {
   const { calls, call, submitted, answers, clock } = setUp();
   call(removal, { requestId, caller });
   call(removal);

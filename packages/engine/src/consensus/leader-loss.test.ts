@@ -17,7 +17,7 @@ describe("a deposed leader's unreplicated entries", () => {
   test.each([
     ['it keeps running', false],
     ['it restarts', true],
-  ])('S06 leave nothing in memory after truncation, if %s (ZK-2845)', (_name, restarts) => {
+  ])('S06 truncated entries leave nothing in memory if %s (ZK-2845)', (_name, restarts) => {
     const { made, leader, others } = cluster();
     const term = made.leader?.engine?.status().term ?? 0;
     const client = new TestClient(made).open(leader, 40_000);
@@ -51,7 +51,7 @@ describe("a deposed leader's unreplicated entries", () => {
     made.assertHealthy();
   });
 
-  test('S06 are proposed again, not dropped as duplicates, if the same replica is re-elected', () => {
+  test('S06 truncated entries are proposed again, not dropped as duplicates, if the same replica is re-elected', () => {
     const { made, leader, others } = cluster();
     const client = new TestClient(made).open(leader, 40_000);
     client.do(create('/before'));
@@ -111,7 +111,7 @@ describe('a paused leader that receives a request before learning that it was de
 });
 
 describe('a blocked event loop', () => {
-  test.each(['leader', 'follower'])('S56 for 200 ms on the %s causes no election and loses no session or request', (role) => {
+  test.each(['leader', 'follower'])('S56 blocking the %s for 200 ms causes no election and loses no session or request', (role) => {
     const { made, leader, others } = cluster();
     const paused = role === 'leader' ? leader : (others[0] ?? 0);
     const term = made.leader?.engine?.status().term;
@@ -130,7 +130,7 @@ describe('a blocked event loop', () => {
     made.assertHealthy();
   });
 
-  test('S56 for 2 s on the leader causes an election, the old leader steps down, and no session expires', () => {
+  test('S56 blocking the leader for 2 s causes an election; the old leader steps down and no session expires', () => {
     const { made, leader, others } = cluster();
     const here = new TestClient(made).open(leader, 4_000);
     const there = new TestClient(made).open(others[0] ?? 0, 4_000);

@@ -31,7 +31,7 @@ test.each([
   ['with the same start count as the last known process', identity('b', 5, 9, 99)],
   ['with a term below the one it led', identity('b', 6, 6, 99)],
   ['that lacks acknowledged entries', identity('b', 6, 9, 79)],
-])('S61 detects a rolled-back data directory, across any number of restarts: one %s', (_, older) => {
+])('S61 detects a rolled-back data directory after any number of restarts: a directory %s', (_, older) => {
   const memory = new RollbackDetector();
   memory.isRolledBack(2, identity('a', 5, 6, 50), 0);
   memory.onLed(2, 7);

@@ -1,6 +1,6 @@
 import { CommitInterest } from './commit-interest';
 
-test('allows delayed commit notices only if no watch exists or was set since the last report', () => {
+test('allows delayed commit notices only if there are no watches and none was set since the last report', () => {
   let watches = 0;
   let reports = 0;
   const interest = new CommitInterest(

@@ -60,7 +60,7 @@ describe('the apply loop', () => {
     expect(told).toEqual(['config of 1', 'applied 1']);
   });
 
-  test('drops blocks of the old log beyond an installed snapshot', () => {
+  test('discards blocks of the old log that extend beyond an installed snapshot', () => {
     const loop = new ApplyLoop(newTree(), LOG_ORIGIN, [], clock, silent);
     const stale: Block[] = [];
     for (let at = 1; at <= 4; at += 1) {

@@ -56,7 +56,7 @@ test('writes succeed when a replica ID moves to another data directory and back'
 });
 
 test.each([0, -HOUR_MS])(
-  'writes succeed when a replica ID returns to a process that kept running (clock offset of the other: %i ms)',
+  'writes succeed when a replica ID is reassigned to its original process, which kept running (clock offset of the other process: %i ms)',
   (wallOffsetMs) => {
     const { testCluster: made, leader, follower } = cluster();
     writes(made, follower, '/first');
@@ -114,7 +114,7 @@ test('an epoch exceeds all epochs in the state and those of earlier starts', () 
   expect(other).not.toBe(epochAbove({ ...volume, boots: 1 }, 5_000));
 });
 
-test('an epoch is the format time plus the start count in the normal case, as in older versions', () => {
+test('an epoch is normally derived from the creation time of the data directory and the start count, as in older versions', () => {
   const incarnation = 'loyw3v28-0001020304050607';
   let last = epochOf(incarnation, 1);
   for (let boots = 2; boots < 5; boots += 1) {

@@ -148,7 +148,7 @@ test('builds no block while too much of the log is unapplied', () => {
   expect(blocks).toEqual([1]);
 });
 
-test('accepts a group after a gap whose entries an earlier leader committed', () => {
+test('accepts a group that follows a gap if an earlier leader committed the missing entries', () => {
   const { made, state } = proposer();
   made.add(group(1, 1, 21, 2));
   expect(made.add(group(1, 1, 24, 3))).toEqual({ taken: false, expected: 23 });

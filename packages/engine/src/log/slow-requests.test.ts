@@ -49,7 +49,7 @@ test('reports a read that waits for an earlier write, but not a fast read', () =
   expect(follower.slowRequests).toHaveLength(2);
 });
 
-test('reports ten of many slow requests and counts the rest', () => {
+test('reports only the first ten slow requests of a burst and counts the rest', () => {
   const { cluster, follower } = running();
   cluster.hold('append');
   const operation = encodeOperation({ type: 'setData', path: '/a', data: new Uint8Array(1), version: null });

@@ -27,7 +27,7 @@ function restart(made: TestCluster, replica: TestReplica, featureLevel: number):
 
 const levels = (made: TestCluster) => made.replicas.map(({ engine }) => engine?.status().featureLevel);
 
-test('a new cluster starts at the highest level, before the first write', () => {
+test('a new cluster is raised to the highest feature level before the first write', () => {
   const made = new TestCluster(3);
   made.start();
   made.untilReady();
@@ -37,7 +37,7 @@ test('a new cluster starts at the highest level, before the first write', () => 
   expect(levels(made)).toEqual([FEATURE_LEVEL_NEWEST, FEATURE_LEVEL_NEWEST, FEATURE_LEVEL_NEWEST]);
 });
 
-test('a new cluster with one older replica starts and stays at the older level', () => {
+test('a new cluster with one older replica starts and stays at the older feature level', () => {
   const made = new TestCluster(3);
   made.replica(2).overrides = { featureLevel: BEFORE };
   made.start();
@@ -48,7 +48,7 @@ test('a new cluster with one older replica starts and stays at the older level',
   expect(levels(made)).toEqual([0, 0, 0]);
 });
 
-test('the level is raised on request once every member supports it, and a downgrade works until then', () => {
+test('the feature level is raised on request once every member supports it, and a downgrade works until then', () => {
   const { made } = olderCluster();
   const [first, second, third] = made.replicas as [TestReplica, TestReplica, TestReplica];
   restart(made, first, FEATURE_LEVEL_NEWEST);
@@ -71,7 +71,7 @@ test('the level is raised on request once every member supports it, and a downgr
   made.assertHealthy();
 });
 
-test('after the level is raised, the previous version rejects the data directory without modifying it', () => {
+test('after the feature level is raised, the previous version rejects the data directory without modifying it', () => {
   const { made } = olderCluster();
   for (const replica of made.replicas) restart(made, replica, FEATURE_LEVEL_NEWEST);
   awaitSuccess(made, requestChange(made.replica(1), raise()));
@@ -88,7 +88,7 @@ test('after the level is raised, the previous version rejects the data directory
   made.assertHealthy();
 });
 
-test('an older replica that was down during the raise stops replicating at that entry, and the leader logs it', () => {
+test('an older replica that was down when the feature level was raised stops replicating at that entry, and the leader logs a warning', () => {
   const { made } = olderCluster();
   for (const replica of made.replicas) restart(made, replica, FEATURE_LEVEL_NEWEST);
   const away = made.replicas.find((replica) => replica !== made.leader) as TestReplica;
@@ -107,7 +107,7 @@ test('an older replica that was down during the raise stops replicating at that 
   made.assertHealthy();
 });
 
-test('the level is not raised while a member is unreachable', () => {
+test('the feature level is not raised while a member is unreachable', () => {
   const { made } = olderCluster();
   for (const replica of made.replicas) restart(made, replica, FEATURE_LEVEL_NEWEST);
   const away = made.replicas.find((replica) => replica !== made.leader) as TestReplica;

@@ -22,7 +22,7 @@ describe("a second process with a voter's ID", () => {
     ['with its own address while the voter is up', 'double', 'stop that process'],
     ['while the voter is down', 'r', 'unreachable at the registered address'],
     ['with its own address while the voter is down', 'double', 'grove member move'],
-  ])('%s does not take its vote', (where, host, words) => {
+  ])('a duplicate process started %s does not take over the vote', (where, host, words) => {
     const { testCluster: made, leader, follower, other } = cluster();
     const volume = volumeOf(made, follower);
     const double = made.duplicate(follower, 'double:7420');
@@ -75,7 +75,7 @@ describe("a second process with a voter's ID", () => {
   });
 });
 
-test('a member on a new machine is admitted after it is moved, and the leader logs that remedy until then', () => {
+test('a member on a new machine is admitted after its address is updated; until then the leader logs how to update it', () => {
   const { testCluster: made, leader, follower } = cluster();
   follower.crash();
   const fresh = made.replaced(follower);

@@ -165,7 +165,7 @@ test.each([0, 1])('removing the leader succeeds if only one of two voters accept
   expect(made.leader).not.toBe(silent);
 });
 
-test('S21 shrinks to one voter, which cannot be removed, and grows again with old and empty data directories', () => {
+test('S21 a cluster shrinks to one voter, which cannot be removed, and grows again with both old and empty data directories', () => {
   const { testCluster: made, leader, follower, other } = cluster();
   awaitSuccess(made, requestChange(leader, { leaving: [follower.id] }));
   awaitSuccess(made, requestChange(leader, { leaving: [other.id] }));
@@ -357,7 +357,7 @@ test.each([
   made.assertHealthy();
 });
 
-test('a paused leader that handles a request first on resuming does not crash, and applies the retry', () => {
+test('a paused leader does not crash if it handles a request immediately after resuming, and applies the retried request', () => {
   const { testCluster: made, leader, follower } = cluster();
   made.clock.run(1_000);
   const { term } = leader.engine?.status() ?? { term: 0 };
@@ -534,7 +534,7 @@ test('a follower learns of its removal from the next leader if the leader crashe
   expect(follower.logLines.some((line) => line.includes('was removed from the cluster'))).toBe(true);
 });
 
-test('a change lost with its leader is applied two leaders later, even if the membership changed in between', () => {
+test('a change that is lost when its leader fails is applied after two leader changes, even if the membership changed in between', () => {
   const { testCluster: made, leader, other } = cluster(5);
   made.hold('append');
   const asked = requestChange(leader, { joining: [address(6)] });
@@ -642,7 +642,7 @@ test('a change fires a watch on /zookeeper/config', () => {
 });
 
 test.each(['its old data directory', 'an empty data directory'])(
-  'a replica that was down while the leader and the addresses changed finds the cluster, with %s',
+  'a replica that was down while the leader and the addresses changed finds the cluster when it starts with %s',
   (what) => {
     const { testCluster: made, leader, follower } = cluster(5);
     const initialMembers = made.options(follower.id).initialMembers;

@@ -22,7 +22,7 @@ test('a replica that was removed while down is notified whenever it reconnects',
   expect(leader.engine?.status()).toMatchObject({ removed: false, ready: true });
 });
 
-test("a replica's own membership calls need no superuser", () => {
+test('membership calls that a replica makes itself do not require a superuser', () => {
   const { testCluster: made, follower, other } = cluster();
   const leaving = { leaving: [other.id] };
   expect(() => awaitSuccess(made, requestChange(follower, leaving, ordinaryCaller))).toThrow('superuser');

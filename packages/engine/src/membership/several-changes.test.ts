@@ -56,7 +56,7 @@ test('removes two of five voters at once, including the leader that receives the
   expect(new TestClient(made).open(stays[1]?.id ?? 0).do(create('/on')).code).toBe(0);
 });
 
-test('S29 an observer serves clients and is promoted only on request, not after a move or a wipe', () => {
+test('S29 an observer serves clients and is promoted only on request, not after its address changes or its data directory is wiped', () => {
   const { testCluster: made, follower } = cluster();
   expect(awaitSuccess(made, requestChange(follower, { observing: [address(4)] })).members[3]).toMatchObject({
     voter: false,

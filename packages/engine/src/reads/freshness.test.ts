@@ -191,7 +191,7 @@ describe('an idle Watch stream', () => {
     expect(gaps).toEqual([5_000, 500, 2_000, 60_000]);
   });
 
-  test('is ended by a partitioned replica without further bookmarks, and resumes from its cursor', () => {
+  test('an idle stream on a partitioned replica ends without further bookmarks, and resumes from its cursor', () => {
     const made = cluster();
     const cut = (leaderOf(made) % 3) + 1;
     const watched = watch(made, cut, { bookmarkIntervalMs: 500 });

@@ -107,7 +107,7 @@ test('P2 slow reads do not see a later write of their session, even if it commit
   made.assertHealthy();
 });
 
-test('rejects excess reads before a write of the same session, so that they cannot block applying indefinitely', () => {
+test('rejects excess reads queued before a write of the same session, so that they cannot block the apply loop indefinitely', () => {
   const { made, leader, slow } = world;
   const client = new TestClient(made).open(leader, TIMEOUT_MS);
   const other = new TestClient(made).open(leader, TIMEOUT_MS);

@@ -172,7 +172,7 @@ test('P11: a mismatch between two replicas is reported, but both keep running', 
   expect(made.replicas.every(({ engine }) => engine?.status().ready)).toBe(true);
 });
 
-test('P11: a leader that differs from the only other live replica does not send its state to the third', () => {
+test('P11: a leader whose digest differs from that of the only other running replica sends no snapshot to the third replica', () => {
   const made = cluster(3, { snapshotEveryEntries: 3_000, logKeepEntries: 10 });
   const wrong = leaderOf(made);
   const [lagging, correct] = made.replicas.filter((replica) => replica !== wrong);

@@ -63,7 +63,7 @@ function expectStop(made: TestCluster, replica: TestReplica, remedy: string): vo
   }
 }
 
-test('a sole voter without its log stops with instructions and writes nothing', () => {
+test('a sole voter that lost its log exits with recovery instructions and writes nothing', () => {
   const { testCluster: made, leader } = cluster(1);
   write(made, '/a');
   made.clock.run(200);
@@ -75,7 +75,7 @@ test('a sole voter without its log stops with instructions and writes nothing', 
   expect(leader.log.dump()).toEqual([]);
 });
 
-test('a sole voter with a hole in its log stops with instructions', () => {
+test('a sole voter with a gap in its log exits with recovery instructions', () => {
   const { testCluster: made, leader } = cluster(1);
   write(made, '/a');
   made.clock.run(200);
@@ -84,7 +84,7 @@ test('a sole voter with a hole in its log stops with instructions', () => {
   expectStop(made, leader, 'intact part of the data, run `grove-replica recover`');
 });
 
-test('the last voter of a cluster that has shrunk stops, although its settings name three members', () => {
+test('the last voter of a cluster that has shrunk exits if its log is lost, although its settings list three members', () => {
   const { testCluster: made, leader, follower, other } = cluster();
   for (const removed of [follower, other]) {
     outcome(made, requestChange(leader, { leaving: [removed.id] }));

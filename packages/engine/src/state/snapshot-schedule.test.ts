@@ -94,7 +94,7 @@ test('always takes a snapshot at the entry and byte thresholds', () => {
   expect(long.run(2, 1, 0).takenAt).toEqual([2_000]);
 });
 
-test('under disk pressure, keeps one snapshot and takes another if it frees log space and fits', () => {
+test('under disk pressure, keeps only one snapshot, and takes a new one if that frees log space and fits on the disk', () => {
   const short = new Scheduled().run(10, 1, 40);
   expect(short.takenAt).toEqual([10_000]);
   short.shortage = { freeBytes: 100 * MIB };

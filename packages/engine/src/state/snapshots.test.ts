@@ -76,7 +76,7 @@ test('discards the snapshots of a diverged state at any stage of writing, withou
   expect(whole).toBeGreaterThan(0);
 });
 
-test('writes two slices per tick, so a chunk spans several ticks', () => {
+test('writes two slices of a snapshot per event loop iteration, so a chunk takes several iterations', () => {
   const SLICES = 10;
   const queue = new CallbackQueue();
   const kv = new MemoryKeyValueStore({ schedule: queue.schedule, random: () => 0.5 });

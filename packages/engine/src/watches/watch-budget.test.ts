@@ -82,7 +82,7 @@ test.each<[string, (path: string) => Operation, number]>([
   ['a read', exists, 200],
   ['addWatch', addWatch, 60],
 ])(
-  'the reported memory matches the heap that watches take: %s',
+  'the reported watch memory matches the actual heap usage: %s',
   (_, operation, length) => {
     const { client, memoryBytes } = start();
     watchMany(client, 50_000, (n) => operation(pathOf(n, length)));

@@ -156,7 +156,7 @@ describe('S39 resuming from any reported cursor delivers exactly the remaining e
     }
   }
 
-  test('if one entry fills several responses', () => {
+  test('resumes correctly if one entry fills several responses', () => {
     const watched = new Watched(4 * 1024 * 1024);
     const paths = Array.from({ length: 10 }, (_, n) => `/${'n'.repeat(60_000)}${n}`);
     watched.apply(create('/first'));
@@ -167,7 +167,7 @@ describe('S39 resuming from any reported cursor delivers exactly the remaining e
     expectExact(watched, seen, ['/first', ...paths]);
   });
 
-  test("if many streams share one tick's budget and some advance only partly", () => {
+  test("resumes correctly if many streams share one tick's budget and some advance only partly", () => {
     const watched = new Watched(4 * 1024 * 1024);
     const paths = Array.from({ length: 1_100 }, (_, n) => `/n${n}`);
     for (const path of paths) watched.apply(create(path));

@@ -90,7 +90,7 @@ test('a Watch stream waits for a session that this replica does not know yet', (
 });
 
 describe('an entry with very many changes', () => {
-  test('P6, S39: is delivered over several ticks, and no response or pong shows it before its events', () => {
+  test('P6, S39: a large entry is delivered over several ticks, and no response or pong reflects it before its events are sent', () => {
     const made = cluster();
     const { owner, watcher } = manyEphemerals(made);
     owner.add({ type: 'close' });
@@ -156,7 +156,7 @@ describe('an entry with very many changes', () => {
 });
 
 describe('event values', () => {
-  test('are included on request, on both kinds of stream and in a replay', () => {
+  test('values are included on request, in session streams, Watch streams and replays', () => {
     const made = cluster();
     const writer = new TestClient(made).open(1, 40_000);
     const watcher = new TestClient(made).open(2, 40_000);
