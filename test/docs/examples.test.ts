@@ -1,8 +1,10 @@
 /**
  * Runs the examples of the manual against one replica. Each example starts with an empty tree. An example that cannot run here must be
- * preceded by `<!-- not run: REASON -->`. A `prints: TEXT` comment in an example asserts a line of its output.
+ * preceded by `<!-- not run: REASON -->`. A `prints: TEXT` comment in an example asserts a line of its output. The examples of
+ * a procedure depend on each other, so they run as one script, with a cluster of their own.
  */
 import { execFile, spawnSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
@@ -12,17 +14,34 @@ import * as client from '@grove/client';
 import { startCluster, startReplica, type LocalCluster } from '@grove/local-cluster';
 import * as recipes from '@grove/recipes';
 import { transformSync } from '@swc/core';
+import { freePorts } from '../cluster/ports';
 import { repositoryRoot } from '../cluster/repository';
 import { parseExamples, readExamples, type Example } from './examples';
 
+const pagesIn = (path: string): string[] =>
+  readdirSync(join(repositoryRoot, path))
+    .filter((name) => name.endsWith('.md'))
+    .map((name) => `${path}/${name}`);
+
 const pages = [
   'README.md',
-  'docs/concepts.md',
-  ...readdirSync(join(repositoryRoot, 'docs', 'guides')).map((name) => `docs/guides/${name}`),
+  ...['docs', 'docs/guides', 'docs/operations'].flatMap(pagesIn),
   'docs/reference/limits.md',
   'docs/reference/zookeeper-differences.md',
 ];
+
+/** Level-2 sections whose examples run as one script. */
+const procedures = {
+  drill: { page: 'docs/operations/disaster-recovery.md', section: 'Recovery drill' },
+  secure: { page: 'docs/operations/access-control.md', section: 'Secure a cluster' },
+  save: { page: 'docs/operations/backup.md', section: 'Save a backup' },
+  restore: { page: 'docs/operations/backup.md', section: 'Restore a subtree' },
+};
+
+const runnableExamples = (page: string): Example[] => readExamples(page).filter(({ skipReason }) => skipReason === null);
+
 const hasCurl = spawnSync('curl', ['--version']).status === 0;
+const hasOpenssl = spawnSync('openssl', ['version']).status === 0;
 
 let replica: LocalCluster;
 let grove: recipes.Recipes;
@@ -56,14 +75,14 @@ async function runTypeScript(code: string): Promise<string> {
 }
 
 /** Runs a shell script in an empty directory and fails on the first failing command. Returns its standard output. */
-async function runShell(code: string): Promise<string> {
+async function runShell(code: string, endpoints: readonly string[] = replica.endpoints, timeout = 50_000): Promise<string> {
   const env = {
     PATH: [join(repositoryRoot, 'node_modules', '.bin'), process.env['PATH']].join(delimiter),
-    GROVE_ENDPOINTS: replica.endpoints.join(','),
+    GROVE_ENDPOINTS: endpoints.join(','),
   };
   // Outside the repository, npx would search the registry for `grove`.
   const script = code.replaceAll('npx grove', 'grove');
-  const { stdout } = await promisify(execFile)('bash', ['-euo', 'pipefail', '-c', script], { cwd: directory, env, timeout: 50_000 });
+  const { stdout } = await promisify(execFile)('bash', ['-euo', 'pipefail', '-c', script], { cwd: directory, env, timeout });
   return stdout;
 }
 
@@ -89,7 +108,8 @@ describe('examples in the manual', () => {
   });
 
   for (const page of pages) {
-    for (const example of readExamples(page).filter(({ skipReason }) => skipReason === null)) {
+    for (const example of runnableExamples(page)) {
+      if (Object.values(procedures).some((procedure) => procedure.page === page && procedure.section === example.section)) continue;
       const name = `${page}:${example.line} ${example.heading}`;
       if (hasCurl || !example.code.includes('curl ')) test(name, () => check(example));
       else test.skip(`${name} (needs curl)`, () => undefined);
@@ -104,6 +124,90 @@ describe('examples in the manual', () => {
   ])('an example fails if it %s', async (_, markdown, error) => {
     await expect(Promise.all(parseExamples(markdown).map(check))).rejects.toThrow(error);
   });
+});
+
+describe('procedures in the manual', () => {
+  const SCRIPT_TIMEOUT_MS = 240_000;
+  const TEST_TIMEOUT_MS = SCRIPT_TIMEOUT_MS + 20_000;
+
+  beforeEach(() => {
+    directory = mkdtempSync(join(tmpdir(), 'grove-procedure-'));
+  });
+  afterEach(() => rmSync(directory, { recursive: true }));
+
+  const stepsOf = ({ page, section }: { page: string; section: string }): string[] =>
+    runnableExamples(page)
+      .filter((example) => example.section === section)
+      .map(({ code }) => code);
+
+  /** Runs the steps in one shell, and stops its background jobs even if a step fails. Returns the standard output. */
+  function runSteps(steps: readonly string[], endpoints: string[]): Promise<string> {
+    const prologue = ['export TMPDIR=$PWD', `trap 'kill $(jobs -p) 2> /dev/null || true; wait' EXIT`];
+    return runShell([...prologue, ...steps].join('\n'), endpoints, SCRIPT_TIMEOUT_MS);
+  }
+
+  /**
+   * Reserves ports in the layout of `grove start`: replica N uses the base port plus 10 + N for clients, and plus 20 + N, 30 + N and 40 + N
+   * for its other listeners.
+   */
+  async function reservePorts(replicas: number): Promise<{ basePort: number; endpoints: string[] }> {
+    const [basePort = 0] = await freePorts(41 + replicas);
+    return { basePort, endpoints: Array.from({ length: replicas }, (_, index) => `127.0.0.1:${basePort + 11 + index}`) };
+  }
+
+  /** Returns a step that runs `code`, which ends with `grove start`, in the background until the cluster has a data directory. */
+  function inBackground(code: string, basePort: number): string {
+    const start = code.replace(/^grove start/m, `exec grove start --base-port ${basePort} --no-console`);
+    return `(\n${start}\n) >&2 &\nuntil [ -d .grove ]; do kill -0 $!; sleep 0.1; done`;
+  }
+
+  test(
+    'the recovery drill recovers a znode after the loss of two of three replicas',
+    async () => {
+      const { basePort, endpoints } = await reservePorts(3);
+      // The drill writes its ports both as numbers (7521) and as a prefix followed by the replica number (752$1).
+      const steps = stepsOf(procedures.drill).map((code) =>
+        code.replaceAll(/\b75([123])(\d|\$1)/g, (_, tens: string, replicaNumber: string) => `$((${basePort} + ${tens}0 + ${replicaNumber}))`),
+      );
+      const output = await runSteps(steps, endpoints);
+      expect(output).toContain('The write failed, as expected.');
+      expect(output.match(/survived/g)).toHaveLength(2);
+    },
+    TEST_TIMEOUT_MS,
+  );
+
+  (hasOpenssl ? test : test.skip)(
+    'a secured cluster lets a team write only to its own subtree, and rejects anonymous callers (needs openssl)',
+    async () => {
+      const { basePort, endpoints } = await reservePorts(3);
+      const [start = '', ...steps] = stepsOf(procedures.secure);
+      const output = await runSteps([inBackground(start, basePort), 'grove --tls-ca client.crt --timeout 60 sync', ...steps], endpoints);
+      expect(output.match(/^Denied, as expected\.$/gm)).toHaveLength(2);
+    },
+    TEST_TIMEOUT_MS,
+  );
+
+  test(
+    'a deleted subtree is restored from a backup',
+    async () => {
+      const { basePort, endpoints } = await reservePorts(1);
+      const digest = createHash('sha1').update('admin:PASSWORD').digest('base64');
+      const save = stepsOf(procedures.save).map((code) =>
+        code.replace(/^export GROVE_ENDPOINTS=.*/m, '').replace('--dir /backup', '--dir backup'),
+      );
+      const steps = [
+        inBackground(`export GROVE_SUPERUSER_DIGEST=admin:${digest}\ngrove start --replicas 1`, basePort),
+        'mkdir backup',
+        'grove --timeout 60 create /app saved',
+        ...save,
+        'grove deleteall /app',
+        ...stepsOf(procedures.restore),
+        'echo "data: $(grove get /app)"',
+      ];
+      expect(await runSteps(steps, endpoints)).toContain('data: saved');
+    },
+    TEST_TIMEOUT_MS,
+  );
 });
 
 test('a "not run" comment applies only to the next block', () => {

@@ -8,6 +8,8 @@ export interface Example {
   readonly line: number;
   /** The nearest heading above the block. */
   readonly heading: string;
+  /** The nearest level-2 heading above the block. */
+  readonly section: string;
   readonly language: string;
   readonly code: string;
   /** The reason from a `<!-- not run: REASON -->` comment before the block, or null if the block must be run. */
@@ -22,15 +24,18 @@ const illustrations = new Set(['mermaid', 'text', 'json', 'yaml']);
 export function parseExamples(markdown: string): Example[] {
   const examples: Example[] = [];
   let heading = '';
+  let section = '';
   for (const match of markdown.matchAll(/^#+ (?<title>[^\n]*)|^(?<indent> *)```(?<language>[^\n]*)\n(?<body>.*?)^\k<indent>```$/gms)) {
     const { title, indent = '', language = '', body = '' } = match.groups ?? {};
     if (title !== undefined) heading = title;
+    if (match[0].startsWith('## ')) section = heading;
     if (title !== undefined || illustrations.has(language)) continue;
     const before = markdown.slice(0, match.index);
     const code = body.replaceAll(new RegExp(`^${indent}`, 'gm'), '');
     examples.push({
       line: before.split('\n').length,
       heading,
+      section,
       language,
       code,
       skipReason: /<!-- not run: (\S.*) -->\s*$/.exec(before)?.[1] ?? null,
