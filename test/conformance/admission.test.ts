@@ -52,7 +52,7 @@ describe('BADARGUMENTS: minZxid is ahead of the cluster', () => {
 describe('BADARGUMENTS: unary call options inside a stream write or a sub-operation', () => {
   const world = newWorld();
   const session = world.session();
-  /** `call`, field 15, with a session's id: 2 bytes of tag and length, 2 of content. */
+  /** Appends the `call` field (field 15) with a session ID: 2 bytes for the tag and length, and 2 bytes of content. */
   const withOptions = (operation: Operation): Uint8Array => {
     const whole = encodeOperation(operation);
     const content = whole.subarray(3);

@@ -14,7 +14,7 @@ export interface Case {
   readonly unary: Code;
   /** Other errors that apply to the request but are checked later. */
   readonly before: readonly Code[];
-  /** The unary call is made in a session of its own. */
+  /** If true, the unary call is made in a new session. */
   readonly inSession: boolean;
 }
 
@@ -26,7 +26,7 @@ export const DATA_LIMIT = TOO_LARGE.length - 1;
 /** The open ACL: `world:anyone`, all permissions. */
 export const OPEN: readonly Acl[] = [{ rights: 31, identity: { scheme: 'world', id: 'anyone' } }];
 
-/** Two znodes and four bytes, the root of the subtree included. */
+/** A quota of two znodes and four bytes, including the root of the subtree. */
 export const QUOTA: Quota = { countHard: 2, countSoft: -1, bytesHard: 4, bytesSoft: -1 };
 
 type Create = Extract<Operation, { readonly type: 'create' }>;
@@ -65,7 +65,7 @@ export function line(call: Operation, stream: Code, what: string, more: More = {
   };
 }
 
-/** Encodes the request. `way` replaces `$` in its paths, so that the stream and unary variants do not collide. */
+/** Encodes the request. Each `$` in its paths is replaced with `way`, so that the stream and unary variants use different znodes. */
 export function encoded(call: Operation, way: string): Uint8Array {
   const named = <T extends object>(value: T): T =>
     Object.fromEntries(

@@ -30,20 +30,20 @@ const inStream =
  * Errors caused by the state of the cluster or session, and the operations that they apply to. The comments name the files that test them.
  */
 const situations: Partial<Record<Code, readonly Applies[]>> = {
-  // situations.test.ts, and for addAuth and close admission.test.ts
+  // Tested in situations.test.ts; for addAuth and close, in admission.test.ts.
   SESSIONEXPIRED: [() => true],
   SESSIONMOVED: [(_, way) => way === 'stream'],
   GAP: [(operation, way) => way === 'stream' && isWrite(operation)],
   MARSHALLINGERROR: [(operation) => operation !== 'sync' && operation !== 'close'],
   THROTTLEDOP: [(operation, way) => way === 'stream' || isWrite(operation)],
-  // On a stream, after the response was acknowledged: admission.test.ts.
+  // On a stream, this occurs after the response was acknowledged. Tested in admission.test.ts.
   OUTCOMEUNKNOWN: [(operation) => isWrite(operation) && operation !== 'close'],
   OPERATIONTIMEOUT: [(operation, way) => way === 'unary' && !isWrite(operation)],
   // Unary calls: admission.test.ts.
   CONNECTIONLOSS: [() => true],
   AUTHFAILED: [(_, way) => way === 'unary', inStream('addAuth')],
   NOTREADONLY: [(_, way) => way === 'stream'],
-  // permissions.test.ts, and for the quotas situations.test.ts
+  // Tested in permissions.test.ts; for quota operations, in situations.test.ts.
   NOAUTH: [
     oneOf('create', 'delete', 'setData', 'multi', 'exists', 'getData', 'getChildren', 'getAllChildrenNumber', 'setAcl', 'getAcl'),
     oneOf('setQuota', 'removeQuota', 'listQuotas'),

@@ -51,7 +51,7 @@ export const extensionCases: readonly Case[] = [
   ),
   line(create('/$sealed', { acl: [acl('world', 'anyone', 0)] }), 'OK', 'an ACL that grants nothing'),
 
-  // With parents.
+  // Creating missing parents.
   line(create('/$a/b/c', { parents: true }), 'OK', 'missing parents are created'),
   line(create('/$a-/b/c-', { parents: true, sequential: true }), 'OK', 'parents of a sequential znode'),
   line(create('/p/c', { parents: true }), 'NODEEXISTS', 'parents: the target already exists'),
@@ -140,7 +140,7 @@ export const extensionCases: readonly Case[] = [
     'too many sub-operations',
   ),
 
-  // Watches of the stream.
+  // Watch operations, which require a session stream.
   line({ type: 'addWatch', path: '/$w', mode: 'persistent' }, 'OK', 'missing znode', { unary: 'UNIMPLEMENTED' }),
   line({ type: 'addWatch', path: '/$w', mode: 'persistentRecursive' }, 'OK', 'recursive', { unary: 'UNIMPLEMENTED' }),
   line({ type: 'addWatch', path: 'x', mode: 'persistent' }, 'BADARGUMENTS', 'path: no slash', { unary: 'UNIMPLEMENTED' }),

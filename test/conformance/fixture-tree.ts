@@ -8,7 +8,7 @@ const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 export function createFixtureTree(world: ConformanceHarness): Session {
   const owner = world.session();
   const operations: Operation[] = [
-    // Has version 1 and a child, so version-0 checks and deletes fail.
+    // This znode has version 1 and a child, so a check or delete with version 0 fails.
     create('/p', { data: bytes('zero') }),
     create('/p/c'),
     setData('/p', null, bytes('one')),

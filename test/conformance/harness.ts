@@ -30,7 +30,7 @@ export interface SentOptions {
   readonly minZxid?: number;
 }
 
-/** Fields of the oneof `operation` below this one take a sequence number. */
+/** Operations with a field number below this value are writes, which need a sequence number. */
 const FIRST_READ_FIELD = 32;
 
 /** An in-process cluster on virtual time. A test case takes about a millisecond. */

@@ -5,8 +5,8 @@ import { createFixtureTree } from './fixture-tree';
 import { ConformanceHarness } from './harness';
 
 /**
- * Requests to which several errors apply must return the first in the specified order of checks. The caller is anonymous, and locked znodes
- * belong to `ann`. Sub-operations of a multi follow the same order as standalone operations.
+ * If several errors apply to a request, it must return the first one in the specified order of checks. The caller is anonymous, and locked
+ * znodes belong to `ann`. Sub-operations of a multi follow the same order as standalone operations.
  */
 const ANN = 'CN=ann';
 const locked: readonly Acl[] = [{ rights: 31, identity: { scheme: 'x509', id: ANN } }];

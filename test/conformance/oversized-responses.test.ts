@@ -5,7 +5,7 @@ import { ConformanceHarness } from './harness';
 /** Responses that exceed the message size. A listing over 3 MiB requires paging; multi and multiRead have their own limits. */
 const world = new ConformanceHarness();
 const owner = world.session();
-/** Few names, each just below the path limit. */
+/** The listing uses few names, each just below the path length limit. */
 const LONG_NAME_BYTES = 16_000;
 const NAMES = 200;
 const QUOTA_NAME_BYTES = 3_900;
@@ -45,7 +45,7 @@ const tooLong: readonly (readonly [string, Operation])[] = [
 
 describe.each(ways)('%s', (way) => {
   test.each(tooLong)('LISTTOOLONG: %s', (_, operation) => {
-    // Watches require a stream. A unary call that requests one fails with that error first.
+    // Watches require a stream. A unary call that requests a watch would fail for that reason before the size check.
     const asked = way === 'unary' && operation.type === 'getChildren' ? { ...operation, watch: false } : operation;
     expect(ask(way, asked)).toMatchObject({ code: 'LISTTOOLONG', ended: false, result: null });
   });

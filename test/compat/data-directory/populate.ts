@@ -3,7 +3,7 @@ import type { GroveClient } from '@grove/client';
 
 type Client = typeof ClientPackage;
 
-/** The short TTL has already expired when the reaper first runs. */
+/** The short TTL is chosen so that its znode has expired by the time the reaper first runs. */
 const TTL_MS = { long: 2 ** 40 - 1, short: 1 } as const;
 const LARGE_BYTES = 300_000;
 

@@ -128,7 +128,8 @@ test.each(RELEASES)(
       steps.map(({ args, expected = 0 }) => [args.join(' '), expected]),
     );
     for (const command of [released, commandNow]) {
-      // A released command cannot read backups of a later feature level, so it gets a cluster that was upgraded but not raised.
+      // A released CLI cannot read backups of a later feature level, so it runs against an upgraded cluster whose feature level was not
+      // raised.
       const needsOwnLevel = command === released && steps.some(({ args }) => args.includes('inspect'));
       const now = needsOwnLevel
         ? await runAll(steps, command, releasedProgram(commit, ReleasedFile.replica), REPLICA_PROGRAM)

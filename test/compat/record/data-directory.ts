@@ -83,7 +83,7 @@ export async function recordDataDirectories(
     await admin.create('/watched', new Uint8Array(0));
     await nextChanges(stream, 1);
     const cursor = Buffer.from(stream.cursor).toString('base64');
-    // Write sequentially, which is how most log entries arise.
+    // Write one request at a time, because that is how most log entries are produced.
     for (let n = 0; n < CHANGES / 3; n++) {
       await admin.create(`/watched/${n}`, Buffer.from(`${n}`));
       await admin.setData(`/watched/${n}`, Buffer.from(`${n} again`));

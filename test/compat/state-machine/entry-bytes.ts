@@ -1,8 +1,8 @@
 import { ByteReader, ByteWriter, encodeOperation, type Operation } from '@grove/wire';
 
 /**
- * A log entry, encoded here with the field numbers of proto/grove/peer/v1/log.proto. This describes what the current version may log in
- * protocol terms, independently of names in the product code.
+ * A log entry that the current version may write. It is encoded here with the field numbers of proto/grove/peer/v1/log.proto, so that the
+ * test does not depend on names in the product code.
  */
 export interface LoggedEntry {
   readonly kind: number;

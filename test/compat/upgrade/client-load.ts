@@ -13,7 +13,7 @@ const AGAIN_MAX = 100;
 
 export interface ClientLoadOptions {
   readonly endpoints: readonly string[];
-  /** Stops the load if `stop` is never called. */
+  /** Aborting this signal stops the load, in case `stop` is never called. */
   readonly closed: AbortSignal;
   /** An existing znode under which the load writes. */
   readonly root: string;
