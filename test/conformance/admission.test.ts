@@ -76,7 +76,7 @@ describe('DATATOOLARGE: a request larger than the maximum frame size', () => {
     ['setQuota', { type: 'setQuota', path: long, quota: QUOTA }],
     ['removeQuota', { type: 'removeQuota', path: long }],
     ['multi', multi(check(long))],
-  ])('unary: %s; on a stream, the frame closes the stream', (_, operation) => {
+  ])('%s: a unary call fails with DATATOOLARGE, and a stream is closed', (_, operation) => {
     expect(world.unary(encodeOperation(operation)).code).toBe('DATATOOLARGE');
     expect(world.session().do(encodeOperation(operation))).toMatchObject({ code: 'BADARGUMENTS', ended: true });
   });
@@ -110,7 +110,7 @@ describe('order of admission checks', () => {
   const large = encodeOperation(create('/wait-', { sequential: true, data: new Uint8Array(3_000) }));
   const tooLarge = encodeOperation(setData('x', null, TOO_LARGE));
 
-  test.each(unaryOperations)('unary: %s: request ID length, then AUTHFAILED, then SESSIONEXPIRED', (_, operation) => {
+  test.each(unaryOperations)('unary: %s: the request ID length is checked first, then the credentials, then the session', (_, operation) => {
     const wrong = { session: world.session(), secret: new Uint8Array(16), credentials, requestId };
     const bytes = encoded(operation, 'u');
     expect(world.unary(bytes, wrong).code).toBe('BADARGUMENTS');
@@ -118,7 +118,7 @@ describe('order of admission checks', () => {
     expect(world.unary(bytes, { session: wrong.session, secret: wrong.secret }).code).toBe('SESSIONEXPIRED');
   });
 
-  test('unary: SESSIONEXPIRED before THROTTLEDOP, before DATATOOLARGE, before BADARGUMENTS', () => {
+  test('unary: errors take precedence in the order SESSIONEXPIRED, THROTTLEDOP, DATATOOLARGE, BADARGUMENTS', () => {
     const session = world.session();
     const done: string[] = [];
     for (let n = 0; n < 2; n += 1) world.startUnary(large, {}, ({ code }) => done.push(String(code)));
@@ -138,7 +138,7 @@ describe('order of admission checks', () => {
     expect(session.do(encodeOperation(create('/door-', { sequential: true })), { sequence: 2 }).code).toBe('OK');
   });
 
-  test('stream: THROTTLEDOP before DATATOOLARGE', () => {
+  test('stream: THROTTLEDOP takes precedence over DATATOOLARGE', () => {
     const session = world.session();
     const waiting = [0, 1].map(() => session.send(encodeOperation(create('/wait-', { sequential: true }))));
     const refused = session.send(tooLarge);
@@ -200,7 +200,7 @@ describe('session operations: addAuth and close', () => {
     expect(session.do(SYNC)).toMatchObject({ code: 'SESSIONEXPIRED', ended: true });
   });
 
-  test.each(ofSession)('stream: %s: THROTTLEDOP with a delay', (_, operation) => {
+  test.each(ofSession)('stream: %s: THROTTLEDOP with a retry delay', (_, operation) => {
     const session = world.session();
     const waiting = [0, 1].map(() => session.send(encodeOperation(create('/wait-', { sequential: true }))));
     const refused = session.send(encodeOperation(operation));

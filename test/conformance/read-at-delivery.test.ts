@@ -51,7 +51,7 @@ const addWatch = (session: Session, path: string): void => {
 };
 
 describe.each(callers)('S47 events for %s', (_, identities, expected) => {
-  test('on the stream, live', () => {
+  test('live events on a session stream', () => {
     const root = newRoot();
     const session = world.session({ identities });
     expect(session.do(SYNC).code).toBe('OK');
@@ -61,7 +61,7 @@ describe.each(callers)('S47 events for %s', (_, identities, expected) => {
     expect(named(root, session.events)).toEqual(expected);
   });
 
-  test('on the stream, replayed by another replica with the ACLs in effect at each change', () => {
+  test('events replayed on a session stream by another replica use the ACLs in effect at each change', () => {
     const root = newRoot();
     const session = world.session({ identities });
     expect(session.do(SYNC).code).toBe('OK');
@@ -77,7 +77,7 @@ describe.each(callers)('S47 events for %s', (_, identities, expected) => {
     expect(named(root, session.events)).toEqual(expected);
   });
 
-  test('on a Watch stream, live and from a cursor', () => {
+  test('events on a Watch stream, both live and resumed from a cursor', () => {
     const root = newRoot();
     const open = (startCursor: Uint8Array) => {
       const opened = { events: [] as { type: string; path: string }[], cursor: startCursor, started: false };

@@ -194,14 +194,14 @@ describe('values in events', () => {
       return events;
     };
 
-    test('earlier values are absent', () => {
+    test('values written before the first watch that requests values are absent', () => {
       expect(first.events).toMatchObject([
         { dataAbsent: true, previousDataAbsent: true },
         { data: bytes('three'), previousDataAbsent: true },
       ]);
     });
 
-    test('every replica retains values after the first such watch, even across a full restart', () => {
+    test('every replica retains values after the first watch that requests them, even across a full restart', () => {
       must(session, setData('/x', null, bytes('four')));
       must(session, setData('/x', null, bytes('five')));
       const told = [

@@ -166,7 +166,7 @@ describe('Watch', () => {
     expect(watch(world, call)).toBe(code);
   });
 
-  test('BADARGUMENTS before SESSIONEXPIRED before AUTHFAILED', () => {
+  test('errors take precedence in the order BADARGUMENTS, SESSIONEXPIRED, AUTHFAILED', () => {
     const wrong = { sessionId: writer.id, credentials: [{ scheme: 'sasl', credential: new Uint8Array(0) }] };
     expect(watch(world, { ...wrong, path: 'x' })).toBe('BADARGUMENTS');
     expect(watch(world, wrong)).toBe('SESSIONEXPIRED');
@@ -202,7 +202,7 @@ describe('a partitioned or stopping replica', () => {
     expect(close(world, credentials(session), 3).code).toBe('OUTCOMEUNKNOWN');
   });
 
-  test('CONNECTIONLOSS: all calls', () => {
+  test('all calls fail with CONNECTIONLOSS on a replica that is shutting down', () => {
     const watching = { code: null as Answered | null };
     engineOf(world, 2).openWatch(
       { path: '/', recursive: true, startCursor: new Uint8Array(0), types: [], minZxid: 0 },

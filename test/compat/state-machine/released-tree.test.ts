@@ -169,7 +169,7 @@ describe.each(RELEASES)('the state machines of release $commit and of the curren
     }
   });
 
-  it('were tested with every entry kind and the errors of every component', () => {
+  it('the generated entries covered every entry kind and the errors of every component', () => {
     expect([...kindsSeen]).toEqual(expect.arrayContaining(Object.values(then.wire.EntryKind)));
     expect([...codesSeen]).toEqual(
       expect.arrayContaining([-1005, -1003, -127, -125, -118, -114, -112, -111, -110, -103, -102, -101, -8, -6, -5, 0]),

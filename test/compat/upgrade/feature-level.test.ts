@@ -12,7 +12,7 @@ const RAISE = { version: null, joining: [], leaving: [], members: null, featureL
 const ENDED_MS = 30_000;
 
 test.each(RELEASES)(
-  'the feature level rises beyond release $commit only after its replicas are upgraded; the release then rejects the data directory and leaves it intact',
+  'the feature level can exceed that of release $commit only after its replicas are upgraded; the old release then rejects the data directory and leaves it intact',
   async ({ commit, featureLevel }) => {
     const isOutdated = featureLevel < FEATURE_LEVEL_NEWEST;
     const released = releasedProgram(commit, ReleasedFile.replica);
