@@ -120,7 +120,7 @@ describe('permanent loss of two of three replicas', () => {
       renameSync(`${cluster.dataFolder(id)}.new`, cluster.dataFolder(id));
     }
     expect(cluster.isRunning(2)).toBe(true);
-    // With their new data directories, they rejoin as members.
+    // After restarting with their new data directories, the two replicas rejoin as members.
     cluster.startReplica(1);
     cluster.startReplica(3);
     await cluster.waitReady();

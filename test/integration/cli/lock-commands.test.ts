@@ -109,7 +109,8 @@ test('a command is terminated if its lock session is lost, and a leader campaign
       const runsOf = (name: string): number => linesOf(log).filter((line) => line.startsWith(`${name} `)).length;
       const leader = grove(cluster, 'elect', '/leader', '--', ...script('leader'));
       await until('the candidate is the leader', WAIT_MS, () => runsOf('leader') > 0);
-      // A busy machine can stall the leader at any time, and each stall adds a run. One is forced here, so no wait can rely on an exact count.
+      // On a busy machine, the leader can stall at any time, and each stall makes it run the command again. Force one stall here, so that
+      // later waits cannot depend on an exact number of runs.
       leader.process.kill('SIGSTOP');
       await grove(cluster, 'lock', '/leader', '--', 'true').ended;
       leader.process.kill('SIGCONT');

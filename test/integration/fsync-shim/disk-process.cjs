@@ -1,10 +1,10 @@
 /*
- * Writes in a loop until the parent kills it, and prints each acknowledged write. It writes synced RocksDB batches, a synced slot in a
- * file, and records that overwrite the pages of an O_DSYNC file.
+ * Writes in a loop until the parent process kills it, and prints each acknowledged write. It makes three kinds of write: synced RocksDB
+ * batches, synced updates of a slot in a file, and records that overwrite the pages of an O_DSYNC file.
  *
  * Usage: node disk-process.cjs DIRECTORY [pages]
- * Prints "page N", "put N" and "slot N" lines. On failure, prints "error TEXT" and exits with 1. With "pages", only the O_DSYNC file is
- * written.
+ * Prints "page N", "put N" and "slot N" lines. On failure, prints "error TEXT" and exits with code 1. With "pages", only the O_DSYNC file
+ * is written.
  */
 'use strict';
 const fs = require('node:fs');

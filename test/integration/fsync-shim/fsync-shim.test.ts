@@ -42,7 +42,10 @@ async function run(folder: string, count: number, onDone?: (n: number) => void, 
 
 type Found = { readonly keys: number; readonly unsynced: number; readonly slot: number; readonly pages: readonly number[] };
 
-/** Returns the record numbers in the overwritten file, oldest first. Each must be in the right slot and appear at both ends of it. */
+/**
+ * Returns the record numbers in the overwritten file, oldest first. Checks that each record is in the correct slot and has its number at
+ * both its start and its end.
+ */
 function readPages(folder: string): number[] {
   const bytes = readFileSync(join(folder, 'pages'));
   const places = [0, 1, 2, 3].map((place) => bytes.subarray(place * 16384, (place + 1) * 16384));

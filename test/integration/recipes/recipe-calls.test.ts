@@ -25,7 +25,7 @@ type Stub = Client & {
   FollowHolders(request: object): ClientReadableStream<Holders>;
 };
 
-/** Loaded as a third-party client would load them. */
+/** The proto definitions, loaded as a third-party client would load them. */
 const definitions = loadSync('grove/v1/recipe.proto', {
   includeDirs: [join(repositoryRoot, 'proto')],
   keepCase: true,
@@ -60,7 +60,7 @@ test('a lock over gRPC: acquiring, waiting, failover to another replica, and rej
     expect(await hold(two, { id: `${ID}-b` })).toMatchObject({ state: 'HOLD_STATE_QUEUED', ahead: 1, holder: Buffer.from('a') });
     await until('the stream reports both contenders', 10_000, () => lists.at(-1)?.count === 2);
     expect(lists.at(-1)?.holders.map(({ holds }) => holds)).toEqual([true, false]);
-    // A call that the caller abandons keeps its lock node.
+    // If the caller abandons a call, its lock node stays in the queue.
     await expect(hold(two, { id: `${ID}-b`, wait_ms: 4_000 }, 300)).rejects.toMatchObject({ code: status.DEADLINE_EXCEEDED });
     const next = hold(three, { id: `${ID}-b`, wait_ms: 4_000 });
     expect(await hold(two, { id: `${ID}-a`, token: first.token, release: true })).toMatchObject({ state: 'HOLD_STATE_LOST' });
@@ -80,7 +80,7 @@ test('a lock over gRPC: acquiring, waiting, failover to another replica, and rej
       });
     }
 
-    // A waiter on a replica that shuts down immediately gets an error, so that it can retry on another replica.
+    // If a replica shuts down, its waiters get an error immediately, so that they can retry on another replica.
     const waits = hold(three, { id: `${ID}-c`, wait_ms: 4_000 });
     await until('the waiter is queued', 10_000, () => lists.at(-1)?.count === 2);
     const [stopped] = await Promise.all([cluster.stopReplica(3), expect(waits).rejects.toMatchObject({ code: status.UNAVAILABLE })]);

@@ -2,15 +2,15 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { connectRecipes } from '@grove/recipes';
 
 /**
- * Acquires one hold of every kind, reports that, and then checks the holds in a loop that rarely yields to timers. After losing all of
- * them, prints when each last appeared to be held, and starts over.
+ * Acquires one hold of every kind (lock, leadership and so on), reports that it has them, and then checks them in a loop that rarely yields
+ * to timers. After losing all of them, prints the last time at which each appeared to be held, and starts over.
  *
  * Usage: node recipes-holder.js ENDPOINTS SESSION_TIMEOUT_MS
  */
 const [endpoints = '', sessionTimeoutMs = ''] = process.argv.slice(2);
 
 export interface HolderRecord {
-  /** When each hold last appeared to be held, or null if they are all held now. */
+  /** The last time at which each hold appeared to be valid, or null if all are currently held. */
   readonly lastHeldMs: Readonly<Record<string, number>> | null;
   readonly round: number;
 }

@@ -1,7 +1,7 @@
 import { Recipes } from '@grove/recipes';
 import { readExamples } from '../../docs/examples';
 
-// test/docs/examples.test.ts runs these examples.
+// This test checks only that the examples exist. test/docs/examples.test.ts runs them.
 test('the recipes guide has a runnable example for every recipe', () => {
   const examples = readExamples('docs/guides/recipes.md').filter(({ skipReason }) => skipReason === null);
   const code = examples.map((example) => example.code).join('');

@@ -18,7 +18,7 @@ jest.setTimeout(30_000);
 const work = (): void => undefined;
 const hangingAuth = [{ scheme: 'bearer', credential: () => new Promise<string>(() => undefined) }] as const;
 
-/** Prepares a call while the cluster is up. The returned function makes it after the cluster has stopped. */
+/** Prepares a call while the cluster is up, and returns a function that performs the call after the cluster has stopped. */
 type Wait = (grove: Recipes, path: string, endpoint: string) => Promise<() => Promise<unknown>> | (() => Promise<unknown>);
 
 const timedCalls: [string, (grove: Recipes, path: string, options: { timeoutMs?: number; signal?: AbortSignal }) => Promise<unknown>][] = [

@@ -6,7 +6,7 @@ import { withCluster } from '../../cluster/with-cluster';
 
 /** Number of writes while the follower is down. For a larger manual run, set GROVE_TEST_MISSED_WRITES=200000. */
 const MISSED_WRITES = Number(process.env['GROVE_TEST_MISSED_WRITES'] ?? 20_000);
-/** A lower bound: the znodes created by `flood` alone are larger than this. */
+/** A lower bound on the snapshot size: the znodes created by `flood` alone are larger than this. */
 const SNAPSHOT_BYTES_MIN = 100_000;
 const SNAPSHOT_EVERY = Math.floor(MISSED_WRITES / 5);
 

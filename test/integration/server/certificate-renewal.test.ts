@@ -42,8 +42,8 @@ class CertificateDirectories {
   }
 
   /**
-   * For replica 3, replaces the files one at a time, as host tools do. For the others, switches a symlink to a new directory, as Kubernetes
-   * does.
+   * Writes a replica's certificate files. For replica 3, replaces the files one at a time, as tools on an ordinary host do. For the other
+   * replicas, switches a symlink to a new directory, as Kubernetes does.
    */
   async write(id: number, side: Side, issued: Issued, authorities: readonly Authority[]): Promise<void> {
     const folder = join(this.folder, `${side}-${id}`);

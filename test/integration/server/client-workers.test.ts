@@ -83,7 +83,7 @@ onLinux(
     writeFileSync(preload, '');
     const flags = { 'client-workers': 2, 'client-connections-max': 2 };
     await withCluster({ name: 'full-workers', replicas: 1, flags, nodeArgs: ['--require', preload] }, async (cluster) => {
-      // Worker threads inherit the replica's Node.js options, so none can start after this directory is removed.
+      // Worker threads inherit the replica's Node.js options, which refer to this directory, so no worker can start after it is removed.
       rmSync(folder, { recursive: true });
       const [host = '', port] = cluster.endpoint(1).split(':');
       const sockets = [1, 2].map(() => createConnection(Number(port), host).on('error', () => undefined));

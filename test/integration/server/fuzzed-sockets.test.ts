@@ -1,7 +1,7 @@
 import { withCluster } from '../../cluster/with-cluster';
 import { describeSocketFinding, SOCKET_FLAGS, SocketFuzz } from '../../fuzz/socket-fuzz';
 
-/** Kept small because this runs with every suite. Use `npm run fuzz -- --target sockets` for more. */
+/** The number of seeds is small because this test runs in every test run. Use `npm run fuzz -- --target sockets` for more. */
 const SEEDS = 2;
 const INPUTS_EACH = 16;
 

@@ -37,7 +37,7 @@ test('a write delayed by a suspended majority is logged with a latency breakdown
     expect(slow).toMatchObject({ operation: 'create', path: '/slow', session: client.sessionId });
     expect(slow['client']).toMatch(/^127\.0\.0\.1:\d+$/);
     const parts = ['waitingMs', 'leaderMs', 'majorityMs', 'applyMs'].map((name) => Number(slow[name]));
-    // Each component is rounded.
+    // Allow a small difference, because each component of the latency is rounded.
     expect(Math.abs(parts.reduce((sum, ms) => sum + ms, 0) - Number(slow['ms']))).toBeLessThanOrEqual(3);
     await until('the collector receives the trace', WAIT_MS, () => traces.join('').includes('"/slow"'));
     await client.close();

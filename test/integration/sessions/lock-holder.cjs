@@ -1,4 +1,5 @@
-// Holds a lock like a typical application, working whenever its session is connected. Appends one line to FILE per check.
+// Holds a lock like a typical application, which does its work whenever its session is connected. Appends one line to FILE each time it
+// checks the connection.
 // Usage: node lock-holder.cjs ENDPOINTS FILE
 const { appendFileSync } = require('node:fs');
 const { connect } = require('@grove/client');

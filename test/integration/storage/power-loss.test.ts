@@ -120,8 +120,8 @@ onThisMachine('disk failure', () => {
       setFault(files, 'eio');
       await until('the replica with the failed disk exits', 5_000, () => !cluster.isRunning(leader));
       clearFault(files);
-      // The error names a write, not a sync of RocksDB or the tail marker. Only the journal is written with O_DSYNC, so it must be the
-      // source.
+      // The error refers to a write rather than a sync of RocksDB or the tail marker. It must come from the journal, which is the only file
+      // written with O_DSYNC.
       expect(readFileSync(cluster.logFile(leader), 'utf8')).toMatch(/EIO: i\/o error, write/);
       const before = load.acknowledged.size;
       await until('writes continue', 10_000, () => load.acknowledged.size > before + 20);
