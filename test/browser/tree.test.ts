@@ -229,7 +229,7 @@ describeInBrowser('the console in a browser', () => {
   );
 
   test(
-    'deletes a subtree that exceeds the limit of one write in several writes',
+    'deletes a subtree in several writes if it is too large for one',
     async () => {
       await other.create('/large');
       for (const name of ['one', 'two']) await createChildren(`/large/${name}`, 6_000);

@@ -106,7 +106,7 @@ describe.each(['without a terminal', 'at a terminal'])('grove lock %s', (where) 
     ['SIGQUIT', 'sh worker'],
     ['SIGTERM', IN_OWN_GROUP],
   ] as const)(
-    'keeps the lock after %s until `%s` in a script has stopped',
+    'after %s, keeps the lock until the worker that a script started with `%s` has exited',
     async (signal, worker) => {
       const path = `/${signal}-${where.length}-${worker.length}`;
       const job = await startJob(path, worker);
@@ -123,7 +123,7 @@ describe.each(['without a terminal', 'at a terminal'])('grove lock %s', (where) 
   );
 
   test(
-    'waits for an orphan that has cleared its environment',
+    'waits for an orphaned child process that has cleared its environment',
     async () => {
       const path = `/orphan-${where.length}`;
       const job = await startJob(path, '(env -i sh worker &)');

@@ -138,7 +138,7 @@ test('grove sessions shows the replica and ephemeral znodes of each session, and
   });
 }, 90_000);
 
-test('during an upgrade, grove check lists the replicas without diagnostics, and finally reports that the feature level can be raised', async () => {
+test('during an upgrade, grove check lists the replicas that are too old for health checks; afterwards, it reports that the feature level can be raised', async () => {
   const program = releasedProgram('8de901c', ReleasedFile.replica);
   await withCluster({ name: 'check-upgrade', program }, async (cluster) => {
     expect(await grove(cluster.endpoints(), 'sessions')).toMatchObject({

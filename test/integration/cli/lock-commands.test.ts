@@ -96,7 +96,7 @@ test('a failed lock attempt names the holder, and Ctrl-C releases the lock to th
   });
 }, 90_000);
 
-test('a command is terminated if its lock session is lost, and a leader campaigns again', async () => {
+test('a command is terminated if the session that holds its lock is lost, and grove elect then rejoins the election', async () => {
   await withCluster(
     {
       name: 'lock-lost',

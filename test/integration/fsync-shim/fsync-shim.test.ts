@@ -125,7 +125,7 @@ onThisMachine('the fsync shim', () => {
     ['eio', 'page', /EIO.*write/],
     ['nospace', 'page', /ENOSPC.*write/],
   ] as const)(
-    'reports the disk fault %s to the writer of a %s',
+    'the injected disk fault %s causes an error when writing a %s',
     async (kind, only, expected) => {
       const folder = join(root, `${kind}-${only}`);
       const output = await run(
@@ -158,7 +158,7 @@ onThisMachine('the fsync shim', () => {
   }, 60_000);
 
   test.each(['put', 'page'] as const)(
-    'a hung disk acknowledges no %s until it recovers',
+    'while the disk hangs, no %s write is acknowledged',
     async (only) => {
       const folder = join(root, `hanging-${only}`);
       let hungFrom = 0;
@@ -199,7 +199,7 @@ test('a power loss keeps a synchronous write and undoes adjacent unsynced overwr
   expect(readFileSync(file, 'utf8')).toBe('abCxEfghIJ');
 });
 
-test('a file that was never synced keeps the length reached by its O_DSYNC writes', () => {
+test('after a power loss, a file that was never synced keeps the length that its O_DSYNC writes gave it', () => {
   const folder = join(root, 'grown');
   mkdirSync(folder);
   const file = join(folder, 'pages');

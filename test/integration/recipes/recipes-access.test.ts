@@ -54,7 +54,7 @@ const mechanisms = {
 describe.each(['policy', 'acl'] as const)('access revoked by %s', (name) => {
   const { revoke, grant } = mechanisms[name];
 
-  test('a cache stops being live without access, and catches up after a grant', async () => {
+  test('a cache is no longer live after its access is revoked, and catches up after access is restored', async () => {
     const path = `/${name}-cache`;
     await admin.create(path, 'old');
     await using cache = await grove.cache(path);
@@ -67,7 +67,7 @@ describe.each(['policy', 'acl'] as const)('access revoked by %s', (name) => {
     expect(cache.get()?.text).toBe('new');
   });
 
-  test('a cache drops a child while it is hidden, restores it afterwards, and reports later changes once', async () => {
+  test('a cache drops a child that it may no longer read, restores it when access returns, and reports later changes once', async () => {
     const path = `/${name}-tree/child`;
     await admin.create(path, 'old', { parents: true });
     await using cache = await grove.cache(`/${name}-tree`);
@@ -84,7 +84,7 @@ describe.each(['policy', 'acl'] as const)('access revoked by %s', (name) => {
     expect(await grove.client.checkWatches(cache.path)).toBe(false);
   });
 
-  test('a waiter passes a barrier that was removed while hidden', async () => {
+  test('a waiter passes a barrier that was removed while the waiter had no access to it', async () => {
     const path = `/${name}-barrier`;
     await admin.create(path, '');
     const waiting = grove.barrier(path).wait({ timeoutMs: 4_000 });
@@ -96,7 +96,7 @@ describe.each(['policy', 'acl'] as const)('access revoked by %s', (name) => {
   });
 });
 
-test.each([1, 2])('a waiter acquires one of %i permits that was released while hidden', async (permits) => {
+test.each([1, 2])('a waiter acquires a permit (of %i in total) that was released while the waiter had no access to the semaphore', async (permits) => {
   const path = `/permits-${permits}`;
   const holds = await Promise.all(Array.from({ length: permits }, () => other.semaphore(path, permits)));
   const waiting = grove.semaphore(path, permits, () => 'held', { timeoutMs: 4_000 });
@@ -107,7 +107,7 @@ test.each([1, 2])('a waiter acquires one of %i permits that was released while h
   expect(await waiting).toBe('held');
 });
 
-test('a holder that loses access loses its lock, and its lock node is deleted after a grant', async () => {
+test('a holder whose access is revoked loses its lock, and its lock node is deleted after access is restored', async () => {
   const hold = await grove.lock('/held');
   await eventually(() => grove.client.checkWatches(hold.znode));
   await mechanisms.policy.revoke('/held');

@@ -74,7 +74,7 @@ describeWithKazoo('compatibility with kazoo', () => {
     beforeAll(() => grove.client.create(path, null, { parents: true }));
     afterEach(() => kazoo.call('release'));
 
-    test('kazoo waits until Grove releases', async () => {
+    test('kazoo waits until the Grove client releases the lock', async () => {
       await using hold = await grove[ours](path, { data: 'ours' });
       expect(await acquire(false)).toBe(false);
       expect(await kazoo.call('contenders')).toEqual(['ours']);
@@ -85,7 +85,7 @@ describeWithKazoo('compatibility with kazoo', () => {
       expect(await waiting).toBe(true);
     });
 
-    test('Grove waits until kazoo releases', async () => {
+    test('the Grove client waits until kazoo releases the lock', async () => {
       expect(await acquire(true)).toBe(true);
       await expect(grove[ours](path, { timeoutMs: 0 })).rejects.toThrow(WaitTimeoutError);
       const waiting = grove[ours](path, () => 'ours');
@@ -94,7 +94,7 @@ describeWithKazoo('compatibility with kazoo', () => {
     });
   });
 
-  test('readers share the lock, whichever comes first', async () => {
+  test('kazoo and Grove readers share a read lock, regardless of which acquires it first', async () => {
     const first = await grove.readLock('/locks/shared');
     expect(await kazoo.call('acquire', 'ReadLock', '/locks/shared', documentedPatterns('ReadLock'), false)).toBe(true);
     await first.release();
@@ -127,7 +127,7 @@ describeWithKazoo('compatibility with kazoo', () => {
       expect(await kazoo.call('take', path)).toBe('from python');
     }
 
-    test('items pass in both directions', async () => {
+    test('kazoo can take items that Grove put in a queue, and vice versa', async () => {
       await grove.queue('/jobs').put('from here');
       expect(await kazoo.call('take', '/jobs')).toBe('from here');
       await expectKazooWorksAfterReaping('/jobs');
@@ -135,14 +135,14 @@ describeWithKazoo('compatibility with kazoo', () => {
       expect(await grove.queue('/jobs').take(({ text }) => text)).toBe('from python');
     });
 
-    test('kazoo consumes an item that failed in Grove', async () => {
+    test('kazoo consumes an item that a Grove worker failed to process', async () => {
       await grove.queue('/failed').put('a');
       await expect(grove.queue('/failed').take(() => Promise.reject(new Error('planned')))).rejects.toThrow('planned');
       expect(await kazoo.call('size', '/failed')).toBe(1);
       expect(await kazoo.call('take', '/failed')).toBe('a');
     });
 
-    test('a queue that a worker created below a container is not reaped', async () => {
+    test('a queue that a worker created under a container znode is not deleted by container cleanup', async () => {
       await grove.client.create('/parent', null, { container: true });
       await expect(grove.queue('/parent/a/q').take(() => undefined, { timeoutMs: 100 })).rejects.toThrow(WaitTimeoutError);
       expect(await kazoo.call('size', '/parent/a/q')).toBe(0);
@@ -156,7 +156,7 @@ describeWithKazoo('compatibility with kazoo', () => {
       await expectKazooWorksAfterReaping('/drained');
     });
 
-    test('put restores directories that were reaped while kazoo used the queue', async () => {
+    test('put recreates queue directories that container cleanup deleted while kazoo was using the queue', async () => {
       await createContainerQueue('/reaped');
       await kazoo.call('put', '/reaped', 'a');
       expect(await kazoo.call('take', '/reaped')).toBe('a');

@@ -15,7 +15,7 @@ afterAll(async () => {
   await replica.stop();
 });
 
-test('lock rejects options before the work function', async () => {
+test('lock() throws if the options are passed before the work function', async () => {
   await expect(grove.lock('/swapped', {} as never, (() => 1) as never)).rejects.toThrow('work function first');
 });
 
@@ -70,7 +70,7 @@ test.each([
   expect(callsBeforeResponse).toBe(1);
 });
 
-test('once honours timeoutMs while the cluster is down', async () => {
+test('once() honors timeoutMs while the cluster is down', async () => {
   await replica.stop();
   await expect(grove.once('/o', () => 1, { timeoutMs: 50 })).rejects.toThrow(WaitTimeoutError);
 });

@@ -36,7 +36,7 @@ describe('retries', () => {
     return seen;
   }
 
-  test('an urgent item that always fails alternates with the items behind it', async () => {
+  test('retries of a high-priority item that always fails alternate with the items behind it', async () => {
     const queue = grove.queue('/retry/one');
     await queue.put('bad', { priority: 0 });
     for (const text of ['a', 'b']) await queue.put(text);
@@ -72,7 +72,7 @@ describe('retries', () => {
     expect(await childrenOf('/retry/backoff/attempts')).toEqual([]);
   });
 
-  test('an attempt counts if the session of its worker ends', async () => {
+  test("counts a failed attempt if the worker's session ends while it processes the item", async () => {
     const queue = grove.queue('/retry/crash');
     await queue.put('a');
     const other = await connectAnother();
@@ -177,7 +177,7 @@ describe('arguments', () => {
   });
 });
 
-test('a take that is aborted during its claim leaves the item to the next worker', async () => {
+test('if take() is aborted while claiming an item, the item remains available to the next worker', async () => {
   const queue = grove.queue('/aborted');
   await queue.put('a');
   const controller = new AbortController();
@@ -221,7 +221,7 @@ describe('with the cluster down', () => {
     await expect(call(grove.queue('/down/q'), { signal: AbortSignal.timeout(30) })).rejects.toMatchObject({ name: 'TimeoutError' });
   });
 
-  test('close() ends a waiting take at once', async () => {
+  test('close() immediately ends a take() that is waiting for an item', async () => {
     void closing.close();
     expect(await Promise.race([idle, sleep(1_000, 'still waiting')])).toContain('closed');
     await closing.client.close(0);
@@ -231,7 +231,7 @@ describe('with the cluster down', () => {
     await Promise.all(calls.map(([, call]) => expect(call(expiring.queue('/down/q'), { timeoutMs: 0 })).rejects.toThrow(WaitTimeoutError)));
   });
 
-  test('a take whose work is done does not wait for the cluster to return', async () => {
+  test('take() does not wait for the cluster to come back after its work function has finished', async () => {
     shutdown.abort();
     expect(await busy).toContain('HoldLostError');
   });

@@ -78,7 +78,7 @@ describe('lock', () => {
     await hold.release();
   });
 
-  test('rejects work that finishes after the lock is lost, and can be acquired again in a new session', async () => {
+  test('the call rejects if its work finishes after the lock was lost, and the lock can be acquired again in a new session', async () => {
     const events: string[] = [];
     const mine = await connectRecipes({ endpoints: grove.endpoints });
     mine.onEvent(({ type }) => events.push(type));
@@ -294,7 +294,7 @@ test('discovery returns the live instances with their latest data', async () => 
 });
 
 describe('cache', () => {
-  test('reflects the subtree and every change, and its own writes immediately', async () => {
+  test("reflects the subtree and every change to it, and shows the client's own writes immediately", async () => {
     const { client } = one;
     await client.create('/config/a/b', 'deep', { parents: true });
     const cache = await one.cache('/config');
@@ -409,7 +409,7 @@ describe('queue', () => {
   });
 });
 
-test('once runs the work in one caller and returns the result to all', async () => {
+test('once() runs the work in only one caller and returns the result to all callers', async () => {
   let times = 0;
   const work = async (): Promise<{ readonly times: number }> => {
     await sleep(10);
@@ -424,7 +424,7 @@ test('once runs the work in one caller and returns the result to all', async () 
   expect(await one.once('/once/json', () => new Date(0))).toBe('1970-01-01T00:00:00.000Z');
 });
 
-test('once continues if its session ends during the first read', async () => {
+test('once() continues if its session ends during the first read', async () => {
   const read = jest
     .spyOn(one.client, 'getData')
     .mockRejectedValueOnce(new GroveError(ErrorCode.SESSIONEXPIRED, '', 'the session has expired'));

@@ -35,7 +35,7 @@ function votersSeenBy(cluster: GroveCluster, id: number): Promise<string> {
   );
 }
 
-test('no write on the remaining replica fails while a fourth replica is added, then the leader and a dead replica are removed', async () => {
+test('writes on an unaffected replica never fail while a fourth replica is added and then the leader and a dead replica are removed', async () => {
   const options = {
     name: 'membership',
     replicas: FOUNDERS + 1,
@@ -91,7 +91,7 @@ test('no write on the remaining replica fails while a fourth replica is added, t
   });
 }, 90_000);
 
-test('no write on the remaining replica fails while one command replaces two of three voters, including the leader', async () => {
+test('writes on the remaining original replica never fail while one command replaces two of three voters, including the leader', async () => {
   const options = { name: 'replacement', replicas: FOUNDERS + 2, founders: FOUNDERS, flags: { 'superuser-digest': SUPERUSER } };
   await withCluster(options, async (cluster) => {
     const leader = await cluster.leader();

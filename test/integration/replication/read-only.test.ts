@@ -52,7 +52,7 @@ describe('a replica without a quorum', () => {
     });
   }, 90_000);
 
-  test('serves grove --read-only export, because it may hold the last copy of the data', async () => {
+  test('allows grove --read-only export on a replica without a quorum, which may hold the last copy of the data', async () => {
     await withCluster({ name: 'read-only-export' }, async (cluster) => {
       const [left = 0, ...others] = cluster.ids;
       const client = await connect({ endpoints: [cluster.endpoint(left)] });

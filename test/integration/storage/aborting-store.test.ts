@@ -46,7 +46,7 @@ async function startAndWaitForExit(cluster: GroveCluster, id: number): Promise<v
 const setAside = (cluster: GroveCluster, id: number): string[] =>
   readdirSync(cluster.dataFolder(id)).filter((name) => name.includes('.corrupt-'));
 
-test('a store that aborts RocksDB is set aside and repaired from the other replicas; a kill during startup changes nothing', async () => {
+test('a corrupted store that crashes RocksDB is moved aside and rebuilt from the other replicas, but being killed during startup does not trigger a rebuild', async () => {
   await withCluster({ name: 'aborting-store', flags: { 'snapshot-every-entries': 10 } }, async (cluster) => {
     const victim = await cluster.follower();
     const others = cluster.ids.filter((id) => id !== victim);
@@ -84,7 +84,7 @@ test('a store that aborts RocksDB is set aside and repaired from the other repli
   });
 }, 120_000);
 
-test('a sole voter whose store aborts RocksDB stops with instructions, and `recover` does not crash on the store', async () => {
+test('if a corrupted store crashes RocksDB on the only voter, the replica exits with recovery instructions, and `recover` does not crash', async () => {
   await withCluster({ name: 'aborting-sole', replicas: 1, flags: { 'snapshot-every-entries': 10 } }, async (cluster) => {
     const acknowledged = await write(cluster, 1);
     await flushAndKill(cluster, 1);

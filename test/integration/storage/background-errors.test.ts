@@ -47,7 +47,7 @@ const onThisMachine = library === null ? describe.skip : describe;
 
 onThisMachine('RocksDB table write failures', () => {
   test.each(['leader', 'follower'] as const)(
-    'S63 if a flush fails on the %s, it logs the cause and exits, the others keep serving, and it restarts with every write',
+    'S63 if a RocksDB flush fails on the %s, that replica logs the cause and exits, the others keep serving, and no write is missing after its restart',
     async (role) => {
       const envOf = (folder: string): Record<string, string> => shimEnvironment(library ?? '', shimFiles(folder));
       await withCluster({ name: `failed-flush-${role}`, env: SMALL_TABLES, envOf }, async (cluster) => {

@@ -45,7 +45,7 @@ async function expectFillAndRecovery(cluster: GroveCluster, why: Shortage, dataB
   expect([...load.failures.keys()].filter((what) => !/ (THROTTLEDOP|OUTCOMEUNKNOWN|CONNECTIONLOSS)$/.test(what))).toEqual([]);
 }
 
-test('S08 at the memory limit, all replicas reject growth and keep running, and writes resume after deletes', async () => {
+test('S08 at the memory limit, all replicas keep running but reject writes that add data, and writes resume after znodes are deleted', async () => {
   const cluster = await GroveCluster.make({ name: 'full-memory', flags: { 'memory-max-bytes': 12 * MIB, 'value-history-max-bytes': 0 } });
   try {
     cluster.startAll();

@@ -86,7 +86,7 @@ onThisMachine('power loss of all replicas at once', () => {
 });
 
 onThisMachine('disk failure', () => {
-  test('S54 a replica exits on the first failed sync, the others keep serving, and it restarts with every write', async () => {
+  test('S54 a replica exits on the first failed sync, the others keep serving, and no write is missing after its restart', async () => {
     await withPreloadedCluster('failed-sync', async (cluster) => {
       const client = new UnaryClient(cluster.endpoint(1));
       await client.create('/load');
@@ -108,7 +108,7 @@ onThisMachine('disk failure', () => {
     });
   }, 60_000);
 
-  test('S54 a replica exits on the first failed journal write, and restarts with every write', async () => {
+  test('S54 a replica exits on the first failed journal write, and no write is missing after its restart', async () => {
     await withPreloadedCluster('failed-journal', async (cluster) => {
       const client = new UnaryClient(cluster.endpoint(1));
       await client.create('/load');
