@@ -5,8 +5,8 @@ import { samples, streamOnly, writes } from './samples';
 import { ConformanceHarness, type Session } from './harness';
 
 /**
- * Tests errors that depend on the state of the cluster, session or caller, and so apply to every operation. Combinations that cannot occur
- * are tested too.
+ * Tests errors that depend on the state of the cluster, session or caller, and so apply to every operation. Also checks that each error is
+ * not returned where it does not apply.
  */
 const operations = Object.entries(samples) as [OperationType, Operation][];
 const unaryOperations = operations.filter(([type]) => !streamOnly.includes(type));

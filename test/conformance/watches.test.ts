@@ -10,7 +10,10 @@ const world = new ConformanceHarness(3, { reapIntervalMs: REAP_MS });
 const writer = world.session(undefined, 2);
 let trees = 0;
 
-/** The znodes of one test case. `n` exists unless the case creates it, and is owned by `owner` if the case closes that session. */
+/**
+ * The znodes of one test case. Znode `n` exists beforehand unless the case creates it. If the case closes a session, `n` is an ephemeral
+ * znode of `owner`.
+ */
 class WatchFixture {
   readonly root = `/t${++trees}`;
   readonly owner: Session;
