@@ -171,7 +171,7 @@ describe('UNIMPLEMENTED', () => {
     expect(world.unary(later).code).toBe('UNIMPLEMENTED');
   });
 
-  test.each(operations.filter(([type]) => streamOnly.includes(type)))('unary: %s requires a stream', (_, operation) => {
+  test.each(operations.filter(([type]) => streamOnly.includes(type)))('unary: %s fails because it requires a stream', (_, operation) => {
     expect(world.unary(encodeOperation(operation)).code).toBe('UNIMPLEMENTED');
   });
 });
@@ -180,7 +180,7 @@ describe('THROTTLEDOP', () => {
   const world = newWorld(1, { maxOutstandingRequests: 2, maxPendingBytes: 5_000, maxWatchesPerSession: 2 });
   const large = encodeOperation(create('/wait-', { sequential: true, data: new Uint8Array(3_000) }));
 
-  test.each(operations)('stream: %s over the outstanding request limit, with a retry delay', (_, operation) => {
+  test.each(operations)('stream: %s over the outstanding request limit is rejected with a retry delay', (_, operation) => {
     const session = world.session();
     // Each of these waits for the leader's disk.
     const waiting = [0, 1].map(() => session.send(encodeOperation(create('/wait-', { sequential: true }))));
@@ -218,7 +218,7 @@ describe('THROTTLEDOP', () => {
     settle();
   });
 
-  test('stream: addWatch, setWatches and a watching read over the session watch limit', () => {
+  test('stream: addWatch, setWatches and a read that sets a watch are rejected over the session watch limit', () => {
     const session = world.session();
     const watch = (path: string) => session.do(encodeOperation({ type: 'addWatch', path, mode: 'persistent' }));
     expect([watch('/1').code, watch('/2').code]).toEqual(['OK', 'OK']);
@@ -264,7 +264,7 @@ describe('NOTREADONLY', () => {
   });
 
   test.each(operations.filter(([type]) => !isWrite(type)))(
-    'stream: %s that is linearizable or requires a newer zxid',
+    'stream: %s is rejected on a read-only connection if it is linearizable or requires a newer zxid',
     (type, operation) => {
       const session = readOnly(type);
       expect(session.do(encoded(operation, 's'), { linearizable: true }).code).toBe('NOTREADONLY');
@@ -337,19 +337,19 @@ describe('without a leader', () => {
 
   const world = cutOff();
 
-  test.each(unaryOperations.filter(([type]) => isWrite(type)))('OUTCOMEUNKNOWN unary: %s may still be applied', (_, operation) => {
+  test.each(unaryOperations.filter(([type]) => isWrite(type)))('unary: %s fails with OUTCOMEUNKNOWN because it may still be applied', (_, operation) => {
     expect(world.unary(encoded(operation, 'u')).code).toBe('OUTCOMEUNKNOWN');
   });
 
-  test.each(reading)('OPERATIONTIMEOUT unary: linearizable %s', (_, operation) => {
+  test.each(reading)('unary: linearizable %s fails with OPERATIONTIMEOUT', (_, operation) => {
     expect(world.unary(encoded(operation, 'u'), { linearizable: true }).code).toBe('OPERATIONTIMEOUT');
   });
 
-  test.each(reading)('OPERATIONTIMEOUT unary: %s with an unreachable minZxid', (_, operation) => {
+  test.each(reading)('unary: %s with an unreachable minZxid fails with OPERATIONTIMEOUT', (_, operation) => {
     expect(world.unary(encoded(operation, 'u'), { minZxid: NEVER }).code).toBe('OPERATIONTIMEOUT');
   });
 
-  test.each(operations)('CONNECTIONLOSS stream: %s ends the stream before the session can expire', (type, operation) => {
+  test.each(operations)('stream: %s ends the stream with CONNECTIONLOSS before the session can expire', (type, operation) => {
     const behind = cutOffSession();
     // A request that needs a leader fails with the stream, so the client can try another replica.
     expect(behind.do(encoded(operation, 's'), { linearizable: !isWrite(type) })).toMatchObject({ code: 'CONNECTIONLOSS', ended: true });

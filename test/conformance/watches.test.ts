@@ -130,7 +130,7 @@ const expectTold = (stage: WatchFixture, events: Parameters<WatchFixture['named'
   expect(stage.named(events)).toEqual(expected);
 };
 
-describe('on the stream, live', () => {
+describe('live events on a session stream', () => {
   const watcher = world.session();
   test.each(titled)('%s, before any response that reflects the change', (_, cell) => {
     const stage = new WatchFixture(cell.change);
@@ -160,7 +160,7 @@ describe('on the stream, live', () => {
   });
 });
 
-describe('on the stream, restored on another replica after the change', () => {
+describe('watches on a session stream that are restored on another replica after the change', () => {
   test.each(titled)('%s', (_, cell) => {
     const stage = new WatchFixture(cell.change);
     const watcher = world.session();
@@ -180,7 +180,7 @@ describe('on the stream, restored on another replica after the change', () => {
   });
 });
 
-describe('on a Watch stream', () => {
+describe('events on a Watch stream', () => {
   interface Opened {
     readonly events: { type: string; path: string; zxid: number }[];
     cursor: Uint8Array;
