@@ -62,7 +62,7 @@ describe('limits', () => {
     });
   }, 60_000);
 
-  test('a subtree at the limit is deleted in one write; a larger one is left intact and the error states the number', async () => {
+  test('a subtree at the limit is deleted in one write; a larger one is left intact and the error states the limit', async () => {
     await withCluster({ name: 'limits-subtree', replicas: 1 }, async (cluster) => {
       const client = await connect({ endpoints: cluster.endpoints() });
       await client.create('/tree', Buffer.alloc(0));
