@@ -169,8 +169,8 @@ export async function runRound(options: RoundOptions): Promise<RoundResult> {
   if (smallDisk !== null) spawnSync('umount', ['--lazy', cluster.dataFolder(smallDisk)]);
   await network.close();
   const history = new History(recorder.lines);
-  // Do not check an aborted run, because the rules would mistake its missing end for data loss. The round has already failed, and its
-  // history is kept for `--check`.
+  // Do not check an aborted run: its history is incomplete, which the rules would mistake for data loss. The round has already failed, and
+  // its history is kept for `--check`.
   if (!aborted && options.locks !== true) violations.push(...check(history).map(({ rule, message }) => `${rule}: ${message}`));
   const answered = history.calls.filter(({ answer }) => answer !== null);
   if (violations.length === 0 && !options.stopped.aborted) rmSync(folder, { recursive: true, force: true });

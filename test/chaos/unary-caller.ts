@@ -172,7 +172,7 @@ export class UnaryCaller implements WorkloadClient {
     const answer = await (isTwice ? Promise.race([untilAnswered(), untilAnswered()]) : untilAnswered());
     if (answer === null || this.hasEnded) return NEVER;
     if (answer.code === ErrorCode.SESSIONEXPIRED) {
-      // After the first attempt, the outcome is unknown: an earlier attempt may have been applied.
+      // Record the error only on the first attempt. On a retry the outcome is unknown, because an earlier attempt may have been applied.
       if (attempts === 1) recorder.add({ type: 'answer', client, id, ...answer, atMs: performance.now() });
       this.end('EXPIRED');
       return answer;

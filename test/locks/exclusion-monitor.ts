@@ -27,7 +27,7 @@ export class ExclusionMonitor {
 
   constructor(
     private readonly nowMs: () => number,
-    /** The longest time that a partitioned client may take to notice an eviction. Equals its session timeout. */
+    /** Maximum time that a partitioned client may take to notice that its lock node was deleted. Equal to its session timeout. */
     private readonly noticeMs: number,
   ) {}
 

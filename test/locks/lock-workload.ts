@@ -90,7 +90,7 @@ export class LockWorkload {
         const claim = { client, znode: hold.znode, token: hold.token, isBelieved: () => hold.isHeld };
         this.counts.recipeTurns += 1;
         monitor.onClaim(claim);
-        // Sometimes hold the lock beyond the deadline for noticing an eviction.
+        // Sometimes hold the lock for longer than the time within which a client must notice an eviction.
         const workMs = environment.random() * (environment.random() < 0.1 ? 2 * LOCK_TIMEOUT_MS : 300);
         for (const endMs = environment.nowMs() + workMs; hold.isHeld && environment.nowMs() < endMs; monitor.check()) {
           await environment.sleep(WORK_STEP_MS);

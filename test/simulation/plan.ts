@@ -104,8 +104,8 @@ export interface SimulationPlan {
   /** Number of spare replicas that are not initial members and can be added later. */
   readonly latecomers: number;
   /**
-   * Interval between restarts of a replica in the other version, until the feature level is raised. Null if all replicas start at the new
-   * version.
+   * Interval between restarts that switch a replica between the old and the new version, until the feature level is raised. Null if all
+   * replicas start at the new version.
    */
   readonly upgradeEveryMs: number | null;
   /** Interval between membership requests from a second operator, or null to disable them. */
@@ -139,7 +139,7 @@ export interface SimulationPlan {
 export const ENTRIES_MIN = 500;
 export const SIMULATED_MS_MIN = 30_000;
 
-/** Kept low, because no data directory can be lost while a member is removed. */
+/** Probability that a seed includes membership changes. Kept low, because data loss faults are disabled while a member is removed. */
 const MEMBERSHIP_CHANGES_CHANCE = 0.2;
 const MEMORY_CORRUPTED_CHANCE = 0.1;
 const UPGRADES_CHANCE = 0.25;
@@ -191,7 +191,7 @@ const MEMBERSHIP_FAULTS: ReadonlySet<Fault> = new Set<Fault>(['memberAdded', 'me
 const JOURNAL_FAULTS: ReadonlySet<Fault> = new Set<Fault>(['corruptJournal', 'loseJournal']);
 
 const WRONG_CLOCK_CHANCE = 0.4;
-/** Models platforms other than Linux, which have no journal. */
+/** Probability that a seed runs without a journal, as on platforms other than Linux. */
 const NO_JOURNAL_CHANCE = 0.1;
 /** Range of the journal size in pages. Small, so that the journal wraps around often. */
 const JOURNAL_PAGES = [8, 64] as const;
@@ -217,7 +217,7 @@ export function planOf(seed: number, planted: PlantedFault | null = null): Simul
     else weights[fault] *= from.between(0.5, 2);
   }
   weights.crashInTurn = Math.max(weights.crashInTurn, 1);
-  // This fault shows only while several voters change at once, which few ordinary seeds do.
+  // This planted fault is detectable only when several voters change at once, which happens in few ordinary seeds.
   const needsJointChanges = planted === 'joint-majority-forgotten';
   const changesMembers = random.chance(MEMBERSHIP_CHANGES_CHANCE) || needsJointChanges;
   if (needsJointChanges) weights.membersSwapped *= 10;

@@ -125,7 +125,7 @@ export class SimulatedClient implements EventOwner {
   leave(): void {
     const { life, link } = this;
     life.left = true;
-    // Open the new session first. Otherwise the completion of a pending close would open a second one.
+    // Open the new session before abandoning the old one. Otherwise a pending close would complete and open a second new session.
     this.begin();
     life.core.abandon();
     link?.cut();
@@ -249,7 +249,7 @@ export class SimulatedClient implements EventOwner {
     };
   }
 
-  /** Called by the link when the session has started on a connection, before the core reads the frame. */
+  /** Called by the link when the session has started on a connection, before the session core processes the frame. */
   onStarted(started: Pick<SessionStarted, 'sessionId' | 'timeoutMs' | 'generation' | 'zxid' | 'replica' | 'readOnly'>): void {
     const { life } = this;
     const { sessionId, timeoutMs, generation, zxid, replica, readOnly } = started;

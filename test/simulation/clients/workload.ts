@@ -5,7 +5,9 @@ import type { SeededRandom } from '@grove/test-kit';
 /** Each kind of watch has its own subtree, so that no change triggers two kinds of watch in one session. */
 export const RECURSIVE_WATCH_ROOT = '/w';
 export const PERSISTENT_WATCH_ROOT = '/k';
-/** In order: recursive watches; one-shot child watches; ephemerals and child watches; quotas; private znodes. */
+/**
+ * The root znodes, used for (in order): recursive watches; one-shot child watches; ephemerals and child watches; quotas; private znodes.
+ */
 const ROOTS = ['/w', '/q', '/e', '/k', '/a'] as const;
 
 export const USERS = ['anna', 'bert', 'cleo'] as const;
@@ -196,8 +198,8 @@ export class Workload {
   }
 
   /**
-   * Returns a private ACL, which occasionally can no longer be changed by anyone. Any client can still delete the znode, through its
-   * parent's ACL.
+   * Returns a private ACL. Occasionally the ACL lets no one change it again, but any client can still delete the znode, because that is
+   * governed by the parent's ACL.
    */
   private privateAcl(): Acl[] {
     const { random } = this;

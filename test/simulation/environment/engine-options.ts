@@ -2,7 +2,7 @@ import { defaultEngineOptions, type EngineOptions } from '@grove/engine';
 import { SUPERUSER } from '../invariants/final-state';
 import type { SimulationPlan } from '../plan';
 
-/** Short enough that container and TTL znodes are deleted during a run. */
+/** Interval between scans for expired container and TTL znodes. Short enough that some are deleted during a run. */
 const REAP_INTERVAL_MS = 1_500;
 
 /** Limits small enough that queues fill up. */

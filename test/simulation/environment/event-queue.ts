@@ -26,7 +26,9 @@ export function isSimulatedEvent(timer: unknown): timer is SimulatedEvent {
   return typeof timer === 'object' && timer !== null && 'cancelled' in timer;
 }
 
-/** All times are rounded up to a multiple of this, so that events coincide and form batches as in a busy process. */
+/**
+ * All event times are rounded up to a multiple of this many milliseconds, so that events coincide and form batches as in a busy process.
+ */
 const TICK_MS = 0.25;
 
 /** A run fails as livelocked if more events than this occur at one instant. */
@@ -72,7 +74,8 @@ export class EventQueue {
       const { owner } = event;
       if (event.cancelled || (owner !== null && !owner.alive)) continue;
       if (owner !== null && owner.pausedUntilMs > event.atMs) {
-        // Keep the phase and due time, so that after the pause overdue timers run before I/O, each in order, as in Node.
+        // Keep the event's phase and original due time. When the pause ends, overdue timers then run first, followed by I/O events, as in
+        // Node.
         event.atMs = owner.pausedUntilMs;
         this.push(event);
         continue;

@@ -22,10 +22,10 @@ export class JournalOverlay implements DurableObserver {
   private readonly stored = new Map<string, Uint8Array>();
   private readonly reported = new Map<string, Uint8Array>();
   private journal: Uint8Array | null = null;
-  /** The values that journal records after the mark assign to their keys. */
+  /** The latest value of each key in the journal records that have not been merged into the store yet. */
   private above = new Map<string, Uint8Array | null>();
   private recordsAbove = 0;
-  /** Journal offset at which those records end, or −1 if there are none or other data follows them. */
+  /** Journal offset at which the unmerged records end, or −1 if there are none or other data follows them. */
   private end = -1;
   /** Keys changed by the current batch. */
   private readonly changed = new Set<string>();

@@ -350,7 +350,7 @@ export class StorePort implements KeyValueStore {
 
   batch(ops: readonly KeyValueOp[], sync: boolean, done: (error: Error | null) => void): void {
     this.effect();
-    // Values are copied only when the disk executes the batch, which exposes callers that modify a buffer before the callback.
+    // Values are copied only when the disk executes the batch. This detects callers that modify a buffer before the callback runs.
     this.store.write(
       this.owner,
       () => ops.map((op) => ({ key: keyOf(op.key), value: op.type === 'put' ? op.value.slice() : null, before: null })),

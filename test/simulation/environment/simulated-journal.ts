@@ -3,7 +3,7 @@ import { Phase, type EventOwner } from './event-queue';
 import type { SimulatedDisk } from './simulated-disk';
 
 export interface PagesWrite {
-  /** The caller's buffer. It is copied only when the disk executes the write, which exposes callers that modify it too early. */
+  /** The caller's buffer. It is copied only when the disk executes the write, in order to detect callers that modify it too early. */
   readonly pages: Uint8Array;
   readonly offset: number;
 }

@@ -346,7 +346,7 @@ export class SimulatedNetwork {
     connection.state = 'open';
     this.queue.after(0, from, Phase.io, () => {
       if (connection.peer !== peer || connection.dials !== dials) return;
-      // A peer that could not be verified because it was unreachable can now be verified.
+      // The peer is now reachable, so reset the connections on which it could not be verified earlier and verify it again.
       for (const other of this.connections.values()) {
         if (other.from === peer && other.peer === from && other.standing === 'unreached') this.hangUp(other);
       }

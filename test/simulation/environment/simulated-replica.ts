@@ -32,10 +32,10 @@ export class ReplicaProcess implements NetworkProcess {
   alive = true;
   pausedUntilMs = 0;
   engine: EngineApi | null = null;
-  /** Number of further effects before the process crashes, or null if no crash is scheduled. */
+  /** Number of port operations (effects) that remain before the process crashes, or null if no crash is scheduled. */
   endsAfterEffects: number | null = null;
   effectsThisTurn = 0;
-  /** The value that the invariants last saw. */
+  /** The applied index at the last invariant check. */
   appliedIndex = 0;
   /** Whether the invariants must be checked after this event loop iteration. */
   dirty = false;

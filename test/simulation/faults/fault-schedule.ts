@@ -205,7 +205,7 @@ export class FaultSchedule {
         return this.block([[replica.id, other.id]], `traffic from r${replica.id} to r${other.id} is blocked`);
       }
       case 'bridge': {
-        // Every replica can reach the bridge replica, but no other.
+        // All replicas can reach the bridge replica, but they cannot reach each other.
         const pairs: [number, number][] = [];
         for (const a of this.replicas) {
           for (const b of this.replicas) {

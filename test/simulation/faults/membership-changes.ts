@@ -11,7 +11,10 @@ import type { Trace } from '../trace';
 /** Interval at which the operator polls the cluster. */
 const POLL_INTERVAL_MS = 50;
 const WATCH_EVERY_MS = 200;
-/** Short enough to hit the window between a follower's first response and the first commit, which lasts one disk write. */
+/**
+ * Interval between early membership requests. Short enough to hit the window between a follower's first response and the leader's first
+ * commit, which lasts one disk write.
+ */
 const EARLY_CHANGE_INTERVAL_MS = 0.5;
 /** Time that a replica's clients may need to notice that it was added or removed. */
 const UNSETTLED_MS = 1_500;

@@ -10,7 +10,7 @@ import { SimulatedReplica, type ReplicaListener } from '../environment/simulated
 import type { Trace } from '../trace';
 import type { Report } from '../violation';
 
-/** More concurrent strays add no coverage, and each one polls the cluster continuously. */
+/** Maximum number of stray processes that run at once. More would add no coverage, and each one polls the cluster continuously. */
 const MAX_CONCURRENT_STRAYS = 2;
 const FIRST_PORT = 9_000;
 /** A no-op observer, for disks whose logs the invariants must ignore. */
@@ -92,8 +92,8 @@ export class Strays implements ReplicaListener {
   }
 
   /**
-   * Creates a stray. Its member list has either its own address or the real replica's for its ID, and correct addresses for all other
-   * replicas.
+   * Creates a stray process. Its member list has the correct addresses for all other replicas. For its own ID, the list has either the
+   * stray's address or that of the real replica.
    */
   private createStray({ id, peerAddress }: SimulatedReplica, address: string): SimulatedReplica {
     const { plan, queue, random, network, replicas } = this;

@@ -1,6 +1,6 @@
 import type { Report } from '../violation';
 
-/** About ten times the number of entries that clients submit in a run, including retries. */
+/** Maximum log length: about ten times the number of entries that clients submit in a run, including retries. */
 const ENTRIES_MAX = 8_000;
 
 /** Checks that the log does not grow without bound, for example because of a retry loop. */

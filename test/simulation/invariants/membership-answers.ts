@@ -52,8 +52,8 @@ export function checkMembershipAnswers(
 }
 
 /**
- * Removals cannot be identified individually, so this checks that a replica was not removed more often than there were unrejected requests
- * to remove it.
+ * Checks that a replica was not removed more often than requested, ignoring rejected requests. Only the counts are compared, because a
+ * removal in the log cannot be matched to its request.
  */
 function checkRemovals(
   requests: readonly MembershipRequestRecord[],

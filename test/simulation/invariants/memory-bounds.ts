@@ -24,7 +24,7 @@ interface EngineBuffers {
   } | null;
 }
 
-/** Limits are checked before admission, so they can be exceeded by one group or block. */
+/** Allowed excess over a limit. Limits are checked before admission, so one group or block of writes can exceed them. */
 const OVERSHOOT_BYTES = 512 * 1024;
 /** The watch history can exceed its limit by up to one segment. */
 const HISTORY_SEGMENT_BYTES = 64 * 1024;

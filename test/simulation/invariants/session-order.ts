@@ -20,7 +20,8 @@ export function checkSessionOrder(history: History, replayed: ReplayResult, repo
       if (entry.type !== 'answer') continue;
       const { isWrite } = entry.request;
       const { answer } = entry;
-      // A resent write that was applied before this connection started. Its response may follow those of reads resent before it.
+      // Detect a resent write that was applied before this connection started. Its response may arrive after the responses to reads that
+      // were resent before it.
       const isRepeat = isWrite && answer.zxid <= startZxid;
       if (isWrite && answer.zxid <= writeZxid) {
         report('session order', `session ${id}: a write at zxid ${answer.zxid} after one at ${writeZxid}`);

@@ -174,8 +174,9 @@ function arm(
 }
 
 /**
- * Skips a creation that was undone before the watch was restored, which is reported only if it is still in the watch history. The first
- * responses after a reconnect may belong to much older resent writes, so this uses the state at which the watch was restored.
+ * Skips the expected creation event if the znode was deleted again before the watch was restored. Such a creation is reported only if it is
+ * still in the watch history. Uses the state at which the watch was restored, because the first responses after a reconnect may belong to
+ * much older resent writes.
  */
 function skipUndoneCreation(armed: OneShotWatch, answeredZxid: number, changes: readonly ReferenceChange[]): void {
   if (armed.movedZxid === null || armed.watch !== 'exists') return;

@@ -235,7 +235,7 @@ describe('snapshots', () => {
     expect(loadWith((all) => all.splice(all.length - 3, 1))).toThrow('snapshot verification failed');
     expect(loadWith((all) => all.splice(all.length - 3, 0, all[all.length - 3] ?? new Uint8Array(0)))).toThrow('znodes');
     expect(loadWith((all) => all.splice(2, 1, (all[2] ?? new Uint8Array(0)).slice(0, -1)))).toThrow('ends');
-    // Any flipped byte must cause an error and never a different state.
+    // A flipped byte must cause a load error; it must never produce a different state.
     for (let chunk = 1; chunk < chunks.length; chunk += 3) {
       const length = chunks[chunk]?.length ?? 0;
       for (let at = 0; at < length; at += 17) {
