@@ -59,7 +59,7 @@ describe('each combination of change and watch kind', () => {
 });
 
 describe('a watcher with several watches', () => {
-  it('gets one NodeDeleted for its data and child watches, and loses both', () => {
+  it('gets a single NodeDeleted event for its data and child watches, and both watches are removed', () => {
     const table = new WatchTable<string>();
     table.add('data', '/n', 'w');
     table.add('child', '/n', 'w');

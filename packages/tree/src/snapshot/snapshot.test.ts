@@ -57,7 +57,7 @@ describe('snapshots', () => {
     expect(loaded.tree.digest()).toBe(driver.tree.digest());
   });
 
-  it('load with a smaller history limit, keeping ACLs shared by evicted records and later znodes', () => {
+  it('load under a smaller history limit without losing ACLs that evicted records share with later znodes', () => {
     const driver = new TreeDriver();
     const acl = [{ rights: 31, identity: { scheme: 'ip', id: '10.0.0.0/8' } }];
     driver.create('/kept', { acl });
@@ -197,7 +197,7 @@ describe('snapshots', () => {
     expect(loaded.tree.recomputeDigest()).toBe(loaded.tree.digest());
   });
 
-  it('report their copy-on-write bytes, and free them on release', () => {
+  it('report the size of their copy-on-write buffers, and free the buffers on release', () => {
     const driver = populated();
     const cursor = driver.tree.beginSnapshot();
     expect(() => driver.tree.beginSnapshot()).toThrow('already in progress');

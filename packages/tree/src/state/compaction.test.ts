@@ -15,7 +15,7 @@ function thinned(): TreeDriver {
   return driver;
 }
 
-test('compaction frees fragmented space for any length, during writes and a snapshot', () => {
+test('compaction makes fragmented space reusable for values of any length, even during writes and a snapshot', () => {
   const driver = thinned();
   const { tree } = driver;
   const before = tree.memory();

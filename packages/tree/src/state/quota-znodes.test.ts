@@ -66,7 +66,7 @@ test.each([
   expect(quotaZnodeOf(bytes, 1, bytes.length - 1)).toEqual(znode);
 });
 
-test('limits data above 1 KiB sets no limits', () => {
+test('a limits znode with more than 1 KiB of data sets no limits', () => {
   const bytes = utf8Bytes(`count=1,${' '.repeat(1024)}`);
   expect(limitsOf(bytes, 0, bytes.length)).toEqual(NONE);
 });
@@ -101,7 +101,7 @@ describe('quota znodes', () => {
     audit(driver);
   });
 
-  it('restore client-written stats data if the multi that created the limits fails after a read', () => {
+  it('restore the stats data that a client wrote if a multi creates the limits znode, performs a read and then fails', () => {
     const driver = populatedTree();
     driver.write(withParents(STATS, 'my own'));
     const failed = multi(create(LIMITS, hard(9)), { type: 'getData', path: STATS }, remove('/none'));
@@ -113,7 +113,7 @@ describe('quota znodes', () => {
     audit(driver);
   });
 
-  it('are ordinary znodes if their path exceeds 4,096 bytes, which is cheap to check', () => {
+  it('are treated as ordinary znodes if their path exceeds 4,096 bytes, and such paths are checked quickly', () => {
     const driver = populatedTree();
     const long = `/zookeeper/quota/${'x'.repeat(300_000)}${'/zookeeper_stats'.repeat(99)}/y`;
     const startMs = performance.now();

@@ -32,7 +32,7 @@ describe('request IDs', () => {
     audit(driver);
   });
 
-  it('also cover a failed write, a multi, and a close whose session no longer exists', () => {
+  it('also deduplicate a failed write, a multi, and a close whose session no longer exists', () => {
     const driver = new TreeDriver();
     const remove: Operation = { type: 'delete', path: '/late', version: null };
     const failed = driver.write(remove, { requestId: idOf(1) });
