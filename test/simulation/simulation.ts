@@ -53,7 +53,7 @@ import { stepClock } from './faults/wrong-clock';
 
 /** No faults are injected during this initial period, while the cluster bootstraps. */
 const BOOTSTRAP_MS = 1_500;
-/** After the faults end, the deadline for electing a leader and serving on every replica. */
+/** Time limit, after the faults end, for a leader to be elected and for every replica to serve requests. */
 const RECOVERY_MS_MAX = 15_000;
 const DRAIN_MS_MAX = 15_000;
 const WORKLOAD_MS_MAX = 90_000;

@@ -57,7 +57,7 @@ describe('a write without a response', () => {
     throw new Error('no history ends so');
   }
 
-  /** Whether the version returned by another session's write reveals this write. */
+  /** Whether this write's effect is visible in the version returned by another session's write. */
   function isShown(lines: readonly Line[], position: number): boolean {
     const { client } = lines[position] as AnswerLine;
     return answers(lines, (operation, answer) => operation.type === 'setData' && answer.client !== client && isGood(answer)).some(

@@ -17,7 +17,7 @@ const LIFE_MS = 6_000;
 const CALL_EVERY_MS = 15;
 const REQUEST_ID_BYTES = 16;
 const SETTLED_MS_MAX = 30_000;
-/** Number of zxids that recovery skips, more than the old cluster can have issued. */
+/** Number of zxids that recovery skips. This is more than the old cluster could have issued. */
 const ZXID_GAP = 2 ** 40;
 
 export interface RecoveryRunStats {
