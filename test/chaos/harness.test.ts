@@ -45,7 +45,7 @@ test('corruption changes exactly one byte of a data file', () => {
   }
 });
 
-test('journal corruption hits the written part, not the trailing zeros', () => {
+test('journal corruption affects the written part of the file, not the trailing zeros', () => {
   const journal = join(folder, 'journal');
   const before = Buffer.alloc(64 * 4096).fill(7, 0, 2 * 4096);
   for (let seed = 1; seed < 30; seed++) {

@@ -165,7 +165,7 @@ describe('durable state from the journal', () => {
     expect(told).toEqual(before);
   });
 
-  it('is unaffected by a power loss that rolls back store writes still in the journal', () => {
+  it('is unaffected if a power loss rolls back store writes that are still in the journal', () => {
     for (let seed = 0; seed < 30; seed++) {
       const { told, disk, queue, durable, open, rows } = inUse(seed);
       // Run until the batches have been written to the store but not synced.
@@ -180,7 +180,7 @@ describe('durable state from the journal', () => {
     }
   });
 
-  it('is lost with the journal or after a corrupted record, and the next startup detects the loss', () => {
+  it('is lost if the journal is lost or a record is corrupted, and the next startup detects the loss', () => {
     for (let seed = 0; seed < 30; seed++) {
       const { journal, disk, durable, overlay, open } = inUse(seed);
       disk.crash(true);
