@@ -56,7 +56,7 @@ function setUp(seed: number) {
 const upTo = (count: number): number[] => Array.from({ length: count }, (_, n) => n);
 
 describe('the simulated network', () => {
-  it('connects each pair once for each channel and delivers in order', () => {
+  it('opens one connection per pair of replicas and channel, and delivers messages in order', () => {
     const { a, b, run, send } = setUp(1);
     expect([...a.news].sort()).toEqual(['connected 2 append', 'connected 2 control', 'connected 2 snapshot']);
     send(a, 2, 50);

@@ -13,7 +13,7 @@ function run(...args: readonly string[]): LockRunResult[] {
     .map((line) => JSON.parse(line) as LockRunResult);
 }
 
-test('P12 Hold and the recipes exclude each other under evictions, revocations and membership changes', () => {
+test('P12 Hold callers and recipe clients never hold the lock together, despite evictions, revocations and membership changes', () => {
   const results = run('1', '4');
   expect(results.flatMap(({ violations }) => violations)).toEqual([]);
   for (const count of ['holdTurns', 'recipeTurns', 'evictions', 'revocations', 'membershipChanges'] as const) {
