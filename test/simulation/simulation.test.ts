@@ -15,7 +15,7 @@ const from = 1_000 + Number.parseInt(commit().slice(0, 7), 16) * SEEDS;
 const SEEDS_FOR_A_FAULT = 360;
 /** First seed to try for each planted fault (default 1), chosen just before the first seed that detects it. */
 const FROM: Readonly<Partial<Record<PlantedFault, number>>> = {
-  'vote-forgotten': 258,
+  'vote-forgotten': 323,
   'removed-origin-forgotten': 92,
   'older-term-committed': 16,
   'membership-changed-early': 8,
