@@ -110,13 +110,16 @@ describe('order of admission checks', () => {
   const large = encodeOperation(create('/wait-', { sequential: true, data: new Uint8Array(3_000) }));
   const tooLarge = encodeOperation(setData('x', null, TOO_LARGE));
 
-  test.each(unaryOperations)('unary: %s: the request ID length is checked first, then the credentials, then the session', (_, operation) => {
-    const wrong = { session: world.session(), secret: new Uint8Array(16), credentials, requestId };
-    const bytes = encoded(operation, 'u');
-    expect(world.unary(bytes, wrong).code).toBe('BADARGUMENTS');
-    expect(world.unary(bytes, { session: wrong.session, secret: wrong.secret, credentials }).code).toBe('AUTHFAILED');
-    expect(world.unary(bytes, { session: wrong.session, secret: wrong.secret }).code).toBe('SESSIONEXPIRED');
-  });
+  test.each(unaryOperations)(
+    'unary: %s: the request ID length is checked first, then the credentials, then the session',
+    (_, operation) => {
+      const wrong = { session: world.session(), secret: new Uint8Array(16), credentials, requestId };
+      const bytes = encoded(operation, 'u');
+      expect(world.unary(bytes, wrong).code).toBe('BADARGUMENTS');
+      expect(world.unary(bytes, { session: wrong.session, secret: wrong.secret, credentials }).code).toBe('AUTHFAILED');
+      expect(world.unary(bytes, { session: wrong.session, secret: wrong.secret }).code).toBe('SESSIONEXPIRED');
+    },
+  );
 
   test('unary: errors take precedence in the order SESSIONEXPIRED, THROTTLEDOP, DATATOOLARGE, BADARGUMENTS', () => {
     const session = world.session();

@@ -90,13 +90,19 @@ export const extensionCases: readonly Case[] = [
   line({ type: 'setAcl', path: '/leaf', acl: OPEN, aversion: 0 }, 'OK', 'matching ACL version', { unary: 'BADVERSION' }),
   line({ type: 'setAcl', path: '/leaf', acl: OPEN, aversion: null }, 'OK', 'any ACL version'),
   line({ type: 'setAcl', path: '/leaf', acl: OPEN, aversion: 99 }, 'BADVERSION', 'wrong ACL version'),
-  line({ type: 'setAcl', path: '/none', acl: OPEN, aversion: 99 }, 'NONODE', 'existence is checked before the ACL version', { before: ['BADVERSION'] }),
+  line({ type: 'setAcl', path: '/none', acl: OPEN, aversion: 99 }, 'NONODE', 'existence is checked before the ACL version', {
+    before: ['BADVERSION'],
+  }),
   line({ type: 'setAcl', path: '/none', acl: [], aversion: null }, 'INVALIDACL', 'empty ACL', { before: ['NONODE'] }),
   ...INVALID_ACLS.map(([what, list]) =>
     line({ type: 'setAcl', path: '/none', acl: list, aversion: null }, 'INVALIDACL', `ACL: ${what}`, { before: ['NONODE'] }),
   ),
-  line({ type: 'setAcl', path: 'leaf', acl: [], aversion: null }, 'BADARGUMENTS', 'the path is checked before the ACL', { before: ['INVALIDACL'] }),
-  line({ type: 'setAcl', path: '/zookeeper/config', acl: OPEN, aversion: 99 }, 'NOAUTH', '/zookeeper/config is read-only', { before: ['BADVERSION'] }),
+  line({ type: 'setAcl', path: 'leaf', acl: [], aversion: null }, 'BADARGUMENTS', 'the path is checked before the ACL', {
+    before: ['INVALIDACL'],
+  }),
+  line({ type: 'setAcl', path: '/zookeeper/config', acl: OPEN, aversion: 99 }, 'NOAUTH', '/zookeeper/config is read-only', {
+    before: ['BADVERSION'],
+  }),
   line({ type: 'getAcl', path: '/leaf' }, 'OK', 'existing znode'),
   line({ type: 'getAcl', path: '/none' }, 'NONODE', 'znode missing'),
   line({ type: 'getAcl', path: 'leaf' }, 'BADARGUMENTS', 'path without a leading slash'),

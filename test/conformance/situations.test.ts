@@ -222,10 +222,7 @@ describe('THROTTLEDOP', () => {
     const session = world.session();
     const watch = (path: string) => session.do(encodeOperation({ type: 'addWatch', path, mode: 'persistent' }));
     expect([watch('/1').code, watch('/2').code]).toEqual(['OK', 'OK']);
-    const refused = [
-      watch('/3'),
-      session.do(encodeOperation({ type: 'getData', path: '/p', watch: true })),
-    ];
+    const refused = [watch('/3'), session.do(encodeOperation({ type: 'getData', path: '/p', watch: true }))];
     for (const answer of refused) {
       expect(answer.code).toBe('THROTTLEDOP');
       expect(answer.retryAfterMs).toBeGreaterThan(0);
@@ -337,9 +334,12 @@ describe('without a leader', () => {
 
   const world = cutOff();
 
-  test.each(unaryOperations.filter(([type]) => isWrite(type)))('unary: %s fails with OUTCOMEUNKNOWN because it may still be applied', (_, operation) => {
-    expect(world.unary(encoded(operation, 'u')).code).toBe('OUTCOMEUNKNOWN');
-  });
+  test.each(unaryOperations.filter(([type]) => isWrite(type)))(
+    'unary: %s fails with OUTCOMEUNKNOWN because it may still be applied',
+    (_, operation) => {
+      expect(world.unary(encoded(operation, 'u')).code).toBe('OUTCOMEUNKNOWN');
+    },
+  );
 
   test.each(reading)('unary: linearizable %s fails with OPERATIONTIMEOUT', (_, operation) => {
     expect(world.unary(encoded(operation, 'u'), { linearizable: true }).code).toBe('OPERATIONTIMEOUT');

@@ -35,7 +35,9 @@ export const znodeCases: readonly Case[] = [
   line(create('/$e-', { kind: 'ephemeral', sequential: true }), 'OK', 'an ephemeral sequential znode in a session', { inSession: true }),
   line(create('/$without', { kind: 'ephemeral' }), 'OK', 'an ephemeral znode without a session', { unary: 'BADARGUMENTS' }),
   // The size is checked at admission, before the write is logged.
-  line(create('/none/./x', { data: TOO_LARGE }), 'DATATOOLARGE', 'the data size is checked before the path', { before: ['BADARGUMENTS', 'NONODE'] }),
+  line(create('/none/./x', { data: TOO_LARGE }), 'DATATOOLARGE', 'the data size is checked before the path', {
+    before: ['BADARGUMENTS', 'NONODE'],
+  }),
   line(create('/none/x', { data: TOO_LARGE }), 'DATATOOLARGE', 'the data size is checked before the parent', { before: ['NONODE'] }),
   line(create('/none/x'), 'NONODE', 'the parent must exist'),
   line(create('/zookeeper/config/x'), 'NOAUTH', '/zookeeper/config is read-only'),

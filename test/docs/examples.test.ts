@@ -167,7 +167,10 @@ describe('procedures in the manual', () => {
       const { basePort, endpoints } = await reservePorts(3);
       // The drill writes its ports both as numbers (7521) and as a prefix followed by the replica number (752$1).
       const steps = stepsOf(procedures.drill).map((code) =>
-        code.replaceAll(/\b75([123])(\d|\$1)/g, (_, tens: string, replicaNumber: string) => `$((${basePort} + ${tens}0 + ${replicaNumber}))`),
+        code.replaceAll(
+          /\b75([123])(\d|\$1)/g,
+          (_, tens: string, replicaNumber: string) => `$((${basePort} + ${tens}0 + ${replicaNumber}))`,
+        ),
       );
       const output = await runSteps(steps, endpoints);
       expect(output).toContain('The write failed, as expected.');

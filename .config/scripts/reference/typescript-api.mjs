@@ -34,7 +34,8 @@ export function typescriptApiPage(load) {
     const text = ts.getJSDocCommentsAndTags(node).at(-1)?.getText() ?? '';
     return prose(
       text
-        .slice('/**'.length, -'*/'.length).replace(/^ *\* ?/gm, '')
+        .slice('/**'.length, -'*/'.length)
+        .replace(/^ *\* ?/gm, '')
         .replace(/\{@link ([^}]+)\}/g, '`$1`')
         .replace(/@(\w)(\w+)/g, labelOfTag),
     ).trim();

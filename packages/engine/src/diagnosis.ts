@@ -11,8 +11,7 @@ import type { DiagnosisApi, DiagnosisCaller } from './api';
 import type { EngineOptions } from './options';
 
 const SUPERUSER_REQUIRED =
-  'this operation requires a superuser: authenticate as a superuser ' +
-  '(see --superuser-digest, --superuser-x509 and the admin role)';
+  'this operation requires a superuser: authenticate as a superuser ' + '(see --superuser-digest, --superuser-x509 and the admin role)';
 const NO_SUPERUSER = { code: ErrorCode.NOAUTH, message: SUPERUSER_REQUIRED };
 
 const NO_TRAFFIC: TrafficShare = { name: '', reads: 0, writes: 0, requestBytes: 0, error: 0, sessionIds: [] };

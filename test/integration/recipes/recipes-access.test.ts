@@ -96,16 +96,19 @@ describe.each(['policy', 'acl'] as const)('access revoked by %s', (name) => {
   });
 });
 
-test.each([1, 2])('a waiter acquires a permit (of %i in total) that was released while the waiter had no access to the semaphore', async (permits) => {
-  const path = `/permits-${permits}`;
-  const holds = await Promise.all(Array.from({ length: permits }, () => other.semaphore(path, permits)));
-  const waiting = grove.semaphore(path, permits, () => 'held', { timeoutMs: 4_000 });
-  await eventually(() => grove.client.checkWatches(permits === 1 ? (holds[0]?.znode ?? '') : path));
-  await mechanisms.policy.revoke(path);
-  for (const hold of holds) await hold.release();
-  await mechanisms.policy.grant(path);
-  expect(await waiting).toBe('held');
-});
+test.each([1, 2])(
+  'a waiter acquires a permit (of %i in total) that was released while the waiter had no access to the semaphore',
+  async (permits) => {
+    const path = `/permits-${permits}`;
+    const holds = await Promise.all(Array.from({ length: permits }, () => other.semaphore(path, permits)));
+    const waiting = grove.semaphore(path, permits, () => 'held', { timeoutMs: 4_000 });
+    await eventually(() => grove.client.checkWatches(permits === 1 ? (holds[0]?.znode ?? '') : path));
+    await mechanisms.policy.revoke(path);
+    for (const hold of holds) await hold.release();
+    await mechanisms.policy.grant(path);
+    expect(await waiting).toBe('held');
+  },
+);
 
 test('a holder whose access is revoked loses its lock, and its lock node is deleted after access is restored', async () => {
   const hold = await grove.lock('/held');

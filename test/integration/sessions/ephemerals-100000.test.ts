@@ -56,7 +56,7 @@ function probe(client: GroveClient, path: string): () => Promise<number> {
 }
 
 describe(`${EPHEMERALS} ephemeral znodes in one session`, () => {
-  test("S36 closing or expiring a session deletes all its ephemeral znodes in one log entry without a long stall; watchers get each event once, and no other session expires", async () => {
+  test('S36 closing or expiring a session deletes all its ephemeral znodes in one log entry without a long stall; watchers get each event once, and no other session expires', async () => {
     await withCluster(
       {
         name: 'ephemerals',

@@ -114,7 +114,7 @@ describe('fairness between sessions', () => {
     expect(greedy.answers.map(({ id }) => id)).toEqual([...greedy.answers].map(({ id }) => id).sort((a, b) => a - b));
   });
 
-  test("S57 a session with the maximum number of writes in flight does not make other sessions wait for all of those writes", () => {
+  test('S57 a session with the maximum number of writes in flight does not make other sessions wait for all of those writes', () => {
     const { made, follower } = cluster();
     const greedy = new TestClient(made).open(follower, TIMEOUT_MS);
     const small = new TestClient(made).open(follower, TIMEOUT_MS);

@@ -68,16 +68,19 @@ test.each<[string, Operation, number]>([
   ['an ACL change of a watched znode', { type: 'setAcl', path: '/app/a', acl: OPEN, aversion: null }, 1],
   ['an ACL change elsewhere', { type: 'setAcl', path: '/other', acl: OPEN, aversion: null }, 0],
   ['a write', set('/app/a'), 0],
-])('%s is reported as an access change only if it can hide events, both live and after the session moves to another replica', (_name, change, count) => {
-  const { root, bearer } = closed([ALL]);
-  for (const path of ['/app/a', '/other']) root.do(create(path));
-  const [live, moved] = [bearer(), bearer()];
-  live.do({ type: 'addWatch', path: '/app', mode: 'persistentRecursive' });
-  const { zxid, code } = root.do(change);
-  live.do({ type: 'sync', path: '/' });
-  moved.do({ type: 'setWatches', relativeZxid: zxid - 1, ...NO_WATCHES, persistentRecursivePaths: ['/app'] });
-  expect([code, live.accessChanges, moved.accessChanges]).toEqual([0, count, count]);
-});
+])(
+  '%s is reported as an access change only if it can hide events, both live and after the session moves to another replica',
+  (_name, change, count) => {
+    const { root, bearer } = closed([ALL]);
+    for (const path of ['/app/a', '/other']) root.do(create(path));
+    const [live, moved] = [bearer(), bearer()];
+    live.do({ type: 'addWatch', path: '/app', mode: 'persistentRecursive' });
+    const { zxid, code } = root.do(change);
+    live.do({ type: 'sync', path: '/' });
+    moved.do({ type: 'setWatches', relativeZxid: zxid - 1, ...NO_WATCHES, persistentRecursivePaths: ['/app'] });
+    expect([code, live.accessChanges, moved.accessChanges]).toEqual([0, count, count]);
+  },
+);
 
 test('a credential that cannot be verified ends the stream without consuming a sequence number', () => {
   const client = new TestClient(closed([ALL]).cluster).open(2);

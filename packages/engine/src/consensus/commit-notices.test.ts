@@ -42,7 +42,7 @@ test('sends each follower only the newest commit index of a tick', () => {
   expect(taken(notices)).toEqual([]);
 });
 
-test("an append makes a pending commit notice unnecessary only if it carries at least the same commit index", () => {
+test('an append makes a pending commit notice unnecessary only if it carries at least the same commit index', () => {
   const notices = new CommitNotices();
   notices.add(2, notice(7), 0);
   notices.add(3, notice(7), 0);

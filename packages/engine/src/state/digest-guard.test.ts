@@ -50,7 +50,7 @@ test('heartbeats carry the newest checkpoint and the newest one that a majority 
   expect(guarded([]).guard.report()).toEqual({ newest: null, agreed: null });
 });
 
-test("P11: a replica whose digest differs from the majority digest announced by the leader is outvoted, and reports its last matching zxid", () => {
+test('P11: a replica whose digest differs from the majority digest announced by the leader is outvoted, and reports its last matching zxid', () => {
   const { guard, outvoted } = guarded(own);
   guard.onReport(2, { newest: null, agreed: { zxid: 1024, digest: 'aa' } });
   expect(outvoted).toEqual([]);

@@ -112,7 +112,7 @@ test('cached results are invalidated when a row is reused or the policy changes'
   expect(read('/b')).toBe('OK');
 });
 
-test("a deny rule does not authenticate a digest identity, and a rule for another caller removes no permission", () => {
+test('a deny rule does not authenticate a digest identity, and a rule for another caller removes no permission', () => {
   const driver = treeWithRules([
     { path: '/c', who: 'auth:', allow: ['delete'] },
     { path: '/c/z', who: 'digest:bob:HASH', deny: ['read'] },

@@ -70,10 +70,12 @@ export function addAccessCommands(parent: Command, toAction: ToAction): void {
     .addHelpText('after', initHelp);
   add(access, 'show', 'show users, roles and rules', showPolicy);
   add(access, 'grant <path> <identity> <permissions>', 'grant permissions on a subtree', grant).addHelpText('after', whoHelp);
-  add(access, 'deny <path> <identity> [permissions]', 'deny permissions (default: all) on a subtree, overriding any grant', deny).addHelpText(
-    'after',
-    whoHelp,
-  );
+  add(
+    access,
+    'deny <path> <identity> [permissions]',
+    'deny permissions (default: all) on a subtree, overriding any grant',
+    deny,
+  ).addHelpText('after', whoHelp);
   add(access, 'revoke <path> <identity> [permissions]', 'remove granted or denied permissions (default: all) at a path', revoke);
   add(access, 'close', 'reject anonymous clients and revoke the grant to world:anyone on /', closeAccess);
   add(access, 'anonymous', 'allow or reject unauthenticated clients', setAnonymous).addArgument(

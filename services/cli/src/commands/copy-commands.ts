@@ -75,7 +75,10 @@ export function addCopyCommands(program: Command, toAction: ToAction, environmen
     .command('import [dir] [path]')
     .description('import a directory as znodes, or copy from a running ZooKeeper (--from)')
     .option('--force', 'import into a non-empty znode, overwriting data')
-    .option('--from <zookeeper://host:port,.../path>', 'copy this ZooKeeper subtree to Grove and keep copying its changes (usage: import --from URL [path])')
+    .option(
+      '--from <zookeeper://host:port,.../path>',
+      'copy this ZooKeeper subtree to Grove and keep copying its changes (usage: import --from URL [path])',
+    )
     .addOption(zooKeeperAuth('--from-auth <scheme:credential>', 'GROVE_FROM_AUTH'))
     .addHelpText('after', importHelp)
     .action(toAction(runImport));
@@ -85,7 +88,10 @@ export function addCopyCommands(program: Command, toAction: ToAction, environmen
     .command('export [path] [dir]')
     .description('export a subtree to a directory, or copy it to a running ZooKeeper (--to)')
     .option('--force', 'export into a non-empty directory, overwriting files')
-    .option('--to <zookeeper://host:port,.../path>', 'copy a Grove subtree to this ZooKeeper path and keep copying its changes (usage: export --to URL [path])')
+    .option(
+      '--to <zookeeper://host:port,.../path>',
+      'copy a Grove subtree to this ZooKeeper path and keep copying its changes (usage: export --to URL [path])',
+    )
     .addOption(zooKeeperAuth('--to-auth <scheme:credential>', 'GROVE_TO_AUTH'))
     .addHelpText('after', exportHelp)
     .action(toAction(runExport));

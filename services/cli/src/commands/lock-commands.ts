@@ -83,7 +83,11 @@ export function addLockCommands(program: Command, toAction: ToAction): void {
       .command(`${name} <path> <command...>`)
       .usage('[options] PATH -- COMMAND [ARGS...]')
       .description(description)
-      .option('-w, --wait <seconds>', 'maximum time to wait, in seconds, before exiting with code 75; 0 means do not wait (default: no limit)', seconds)
+      .option(
+        '-w, --wait <seconds>',
+        'maximum time to wait, in seconds, before exiting with code 75; 0 means do not wait (default: no limit)',
+        seconds,
+      )
       .option('--name <text>', 'name under which other clients see this holder (default: user@host:pid)');
   running('lock', 'run a command while holding a lock')
     .option('--shared', 'acquire a shared (read) lock')

@@ -47,7 +47,11 @@ export function addMemberCommands(program: Command, toAction: ToAction): void {
     member
       .command(name)
       .description(description)
-      .option('-v, --version <number>', 'fail unless the current membership version, shown by grove member list, equals this number', parseInteger)
+      .option(
+        '-v, --version <number>',
+        'fail unless the current membership version, shown by grove member list, equals this number',
+        parseInteger,
+      )
       .option('--dry-run', 'show the outcome and whether it is safe, without changing anything')
       .addHelpText('after', memberHelp);
 

@@ -8,10 +8,26 @@ export function addQuotaCommands(program: Command, toAction: ToAction): void {
   quota
     .command('set <path>')
     .description('set the quota of a subtree, including its root; replaces all existing limits')
-    .option('-N, --count <number>', 'hard limit on the number of znodes; a create that would exceed it fails with QUOTAEXCEEDED', parsePositiveInteger)
-    .option('-n, --count-soft <number>', 'soft limit on the number of znodes; exceeding it is reported by a warning and a metric', parsePositiveInteger)
-    .option('-B, --bytes <number>', 'hard limit on the total data size, in bytes; a write that would exceed it fails with QUOTAEXCEEDED', parsePositiveInteger)
-    .option('-b, --bytes-soft <number>', 'soft limit on the total data size, in bytes; exceeding it is reported by a warning and a metric', parsePositiveInteger)
+    .option(
+      '-N, --count <number>',
+      'hard limit on the number of znodes; a create that would exceed it fails with QUOTAEXCEEDED',
+      parsePositiveInteger,
+    )
+    .option(
+      '-n, --count-soft <number>',
+      'soft limit on the number of znodes; exceeding it is reported by a warning and a metric',
+      parsePositiveInteger,
+    )
+    .option(
+      '-B, --bytes <number>',
+      'hard limit on the total data size, in bytes; a write that would exceed it fails with QUOTAEXCEEDED',
+      parsePositiveInteger,
+    )
+    .option(
+      '-b, --bytes-soft <number>',
+      'soft limit on the total data size, in bytes; exceeding it is reported by a warning and a metric',
+      parsePositiveInteger,
+    )
     .action(toAction(setQuota));
   quota.command('del <path>').description('remove the quota of a subtree').action(toAction(removeQuota));
   quota

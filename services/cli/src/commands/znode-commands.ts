@@ -64,8 +64,15 @@ export function addZnodeWriteCommands(program: Command, toAction: ToAction): voi
   add('create <path> [data]', 'create a znode and print its path; "-" reads the data from stdin')
     .option('-e, --ephemeral', 'create an ephemeral znode, and keep its session open until Ctrl-C')
     .option('-s, --sequential', 'append a 10-digit sequence number to the name')
-    .option('-c, --container', 'create a container znode, which the cluster deletes automatically some time after its last child is deleted')
-    .option('-t, --ttl <ms>', 'create a TTL znode, which is deleted if it has no children and is not modified for this many milliseconds', parsePositiveInteger)
+    .option(
+      '-c, --container',
+      'create a container znode, which the cluster deletes automatically some time after its last child is deleted',
+    )
+    .option(
+      '-t, --ttl <ms>',
+      'create a TTL znode, which is deleted if it has no children and is not modified for this many milliseconds',
+      parsePositiveInteger,
+    )
     .option('-a, --acl <list>', 'ACL of the new znode (default: world:anyone:cdrwa)')
     .option('-p, --parents', 'create missing parents')
     .option('-f, --file <file>', 'read the data from a file')
@@ -78,7 +85,10 @@ export function addZnodeWriteCommands(program: Command, toAction: ToAction): voi
   add('delete <path>', 'delete a znode that has no children')
     .option('-v, --version <number>', 'fail unless the znode has this version', parseInteger)
     .action(toAction(remove));
-  add('deleteall <path>', "delete a znode and all its descendants; the deletion is atomic unless the subtree is too large for a single write").action(toAction(deleteAll));
+  add(
+    'deleteall <path>',
+    'delete a znode and all its descendants; the deletion is atomic unless the subtree is too large for a single write',
+  ).action(toAction(deleteAll));
   add('multi <file>', 'run the operations in a JSON file as one atomic transaction; "-" reads the file from stdin')
     .addHelpText('after', multiHelp)
     .action(toAction(multi));

@@ -21,9 +21,12 @@ test.each([
   expect(proxyFor(new URL(url), { HTTPS_PROXY: 'proxy:3128', NO_PROXY })?.href).toBe(isProxied ? 'http://proxy:3128/' : undefined);
 });
 
-test.each(['socks5://ann:secret@proxy', 'http://ann:secret@'])('rejects the proxy URL %s without including it in the error message', (https_proxy) => {
-  expect(() => proxyFor(new URL('https://a.example'), { https_proxy })).toThrow(/^HTTPS_PROXY is not an HTTP proxy URL(?!.*secret)/);
-});
+test.each(['socks5://ann:secret@proxy', 'http://ann:secret@'])(
+  'rejects the proxy URL %s without including it in the error message',
+  (https_proxy) => {
+    expect(() => proxyFor(new URL('https://a.example'), { https_proxy })).toThrow(/^HTTPS_PROXY is not an HTTP proxy URL(?!.*secret)/);
+  },
+);
 
 test('a request through a proxy that never responds times out', async () => {
   const server = createServer((socket) => socket.on('error', () => undefined).resume());

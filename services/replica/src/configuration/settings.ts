@@ -90,7 +90,7 @@ export const settingGroups = {
     'listen-host': text(
       '',
       'HOST',
-      "Address to listen on. By default, the replica listens on 127.0.0.1 (or ::1) if its member address is a loopback address, and otherwise on all interfaces (::, or 0.0.0.0 on a system without IPv6).",
+      'Address to listen on. By default, the replica listens on 127.0.0.1 (or ::1) if its member address is a loopback address, and otherwise on all interfaces (::, or 0.0.0.0 on a system without IPv6).',
     ),
     'client-port': number(7410, 0, 65_535, 'Port for clients (gRPC, Connect and JSON over HTTP). 0 selects a free port.'),
     'peer-port': number(7420, 0, 65_535, 'Port for traffic between replicas. 0 selects a free port.'),

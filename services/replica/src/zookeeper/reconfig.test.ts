@@ -55,9 +55,12 @@ test.each([
   ['a full list that makes a voter an observer', { members: 'server.3=h3:7420:7999:observer;2181' }],
   ['a full list that adds an observer', { members: 'server.5=h5:7420:7999:observer;2181' }],
   ['several addresses', { joining: 'server.4=h4:7420:7999|h5:7420:7999;2181' }],
-] satisfies [string, Partial<Reconfig>][])('%s: an unsupported change that ZooKeeper would accept is rejected only after the permission check', (_what, of) => {
-  expect(asked(of)).toBe(UNSUPPORTED_CHANGE);
-});
+] satisfies [string, Partial<Reconfig>][])(
+  '%s: an unsupported change that ZooKeeper would accept is rejected only after the permission check',
+  (_what, of) => {
+    expect(asked(of)).toBe(UNSUPPORTED_CHANGE);
+  },
+);
 
 test.each([
   ['no port for clients', { joining: 'server.4=h4:7420:7999' }],
