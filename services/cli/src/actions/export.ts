@@ -36,7 +36,7 @@ export async function exportDirectory(
     await inParallel(layout.pathFiles, FILES_AT_A_TIME, ([file, content]) => writeFile(join(folder, file), content));
     if (layout.pathFiles.size > 0) {
       terminal.note(
-        `${layout.pathFiles.size} znodes have a name or path that is too long for a file and are written under a hash; \`grove import\` restores their names from the *${PATH_FILE_SUFFIX} files`,
+        `${layout.pathFiles.size} znodes were written under hashed file names because their names or paths are too long for the file system; \`grove import\` restores the names from the *${PATH_FILE_SUFFIX} files`,
       );
     }
     const progress = new Progress(terminal, 'exported', { total: files.length });
@@ -90,7 +90,7 @@ async function plan(client: GroveClient, path: string, layout: ExportLayout): Pr
     if (kind === 'file') files.push({ znode, file: location });
     else if (kind === 'both') files.push({ znode, file: `${location}/${DATA_FILE}` });
   });
-  if (files.some(({ file }) => file === '')) throw new CliError(`${path} is a single file; use \`grove get ${path} > FILE\` instead`);
+  if (files.some(({ file }) => file === '')) throw new CliError(`${path} is a single file and cannot be exported as a directory; use \`grove get ${path} > FILE\` instead`);
   folders.sort();
   return { folders, files };
 }

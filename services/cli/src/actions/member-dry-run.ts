@@ -39,7 +39,7 @@ function describeDryRun(
   const voters = members.filter(({ voter }) => voter);
   const answering = voters.filter(({ replica }) => states.some((state) => state.replica === replica && state.heard)).length;
   const spare = answering - majorityOf(voters);
-  const lines = [`the change would be accepted: ${voters.length} voters, a quorum of ${majorityOf(voters)}, and ${answering} up`];
+  const lines = [`the change would be accepted: ${voters.length} voters, a quorum of ${majorityOf(voters)}, and ${answering} voters up`];
   lines.push(
     spare > 0
       ? `the cluster could tolerate ${spare} more failure${spare === 1 ? '' : 's'}`

@@ -98,7 +98,7 @@ function notCopied({ occupied }: CopyState): string {
   const shown = occupied.slice(0, PATHS_SHOWN).map((path) => path || '/');
   return (
     `${occupied.length} znodes and their subtrees were not copied because the target has ephemeral znodes of the same names ` +
-    `(relative to the copied path: ${shown.join(', ')}${occupied.length > PATHS_SHOWN ? ', …' : ''}). Delete those, then run the command again`
+    `(relative to the copied path: ${shown.join(', ')}${occupied.length > PATHS_SHOWN ? ', …' : ''}). Delete the ephemeral znodes, then run the command again`
   );
 }
 

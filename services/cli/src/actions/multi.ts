@@ -22,7 +22,7 @@ function parsePart(value: unknown, number: number): MultiPart {
   checkFields(part, number);
   const text = (name: string): string => {
     const found = part[name] ?? '';
-    if (typeof found !== 'string') throw usageError(`part ${number}: "${name}" must be a string`);
+    if (typeof found !== 'string') throw usageError(`operation ${number}: "${name}" must be a string`);
     return found;
   };
   const path = checkPath(text('path'));
@@ -47,7 +47,7 @@ function parsePart(value: unknown, number: number): MultiPart {
     case 'exists':
       return { type: 'exists', path };
     default:
-      throw usageError(`part ${number}: "op" must be create, delete, set, check, checkNotExists, get, ls or exists`);
+      throw usageError(`operation ${number}: "op" must be create, delete, set, check, checkNotExists, get, ls or exists`);
   }
 }
 
@@ -55,16 +55,16 @@ type CreateFields = Pick<Extract<MultiPart, { readonly type: 'create' }>, 'kind'
 
 function createFields(part: Readonly<Record<string, unknown>>, number: number): CreateFields {
   const { ttlMs, acl } = part;
-  if (ttlMs !== undefined && !Number.isSafeInteger(ttlMs)) throw usageError(`part ${number}: "ttlMs" must be an integer`);
+  if (ttlMs !== undefined && !Number.isSafeInteger(ttlMs)) throw usageError(`operation ${number}: "ttlMs" must be an integer`);
   if (acl !== undefined && typeof acl !== 'string')
-    throw usageError(`part ${number}: "acl" must be a string of the form SCHEME:ID:RIGHTS,...`);
+    throw usageError(`operation ${number}: "acl" must be a string of the form SCHEME:ID:RIGHTS,...`);
   const kinds = [
     part['ephemeral'] === true && 'ephemeral',
     part['container'] === true && 'container',
     ttlMs !== undefined && 'ttl',
   ] as const;
   const [kind, second] = kinds.filter((each) => each !== false);
-  if (second !== undefined) throw usageError(`part ${number}: only one of "ephemeral", "container" and "ttlMs" is allowed`);
+  if (second !== undefined) throw usageError(`operation ${number}: only one of "ephemeral", "container" and "ttlMs" is allowed`);
   return {
     kind: kind ?? 'persistent',
     ...(ttlMs !== undefined && { ttlMs: ttlMs as number }),
@@ -101,6 +101,6 @@ export async function multi(context: Context, file: string): Promise<void> {
   } catch (error) {
     if (!(error instanceof MultiError)) throw error;
     const failing = error.results.findIndex((part) => errorName(part.code) === error.name);
-    throw new CliError(`${error.name}: ${parts[failing]?.path ?? ''}: part ${failing + 1} of ${parts.length} failed; nothing was changed`);
+    throw new CliError(`${error.name}: ${parts[failing]?.path ?? ''}: operation ${failing + 1} of ${parts.length} failed; nothing was changed`);
   }
 }

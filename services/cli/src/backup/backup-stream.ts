@@ -23,7 +23,7 @@ export function isStandardOutput(file: string): boolean {
 /** Returns null if `file` is a regular file or does not exist. */
 export async function openBackupStream(terminal: Terminal, file: string, signal: AbortSignal): Promise<BackupStream | null> {
   if (isStandardOutput(file)) {
-    if (terminal.isInteractive) throw usageError('a backup is binary and contains secrets; redirect standard output or specify a file');
+    if (terminal.isInteractive) throw usageError('cannot write a backup to a terminal because a backup is binary and contains secrets; redirect standard output or specify a file');
     return {
       write: terminal.outRequired ?? ((piece) => Promise.resolve(terminal.out(piece))),
       close: () => Promise.resolve(),
@@ -38,7 +38,7 @@ export async function openBackupStream(terminal: Terminal, file: string, signal:
   const handle = await openFile(file, constants.O_WRONLY | constants.O_NOCTTY);
   if (!isatty(handle.fd)) return { write: (piece) => handle.writeFile(piece), close: () => handle.close() };
   await handle.close();
-  throw usageError(`${file} is a terminal, and a backup is binary and contains secrets; specify a file`);
+  throw usageError(`${file} is a terminal; specify a file, because a backup is binary and contains secrets`);
 }
 
 /** Uses non-blocking I/O: a thread that is blocked on a FIFO would keep the process from exiting at Ctrl-C. */
