@@ -93,10 +93,10 @@ export function createMetrics(gauges: () => ReplicaGauges | null) {
 
     readsTotal: counter('grove_reads_total', "Number of reads served to this replica's clients."),
     writesReceivedTotal: counter('grove_writes_received_total', "Number of writes received from this replica's clients."),
-    writesTotal: counter('grove_writes_total', "Number of writes from this replica's clients that have received a response."),
+    writesTotal: counter('grove_writes_total', "Number of client writes that this replica has responded to."),
     writeLatencySeconds: histogram(
       'grove_write_latency_seconds',
-      'Time from receiving a write to responding, in seconds. Writes completed in the same batch are all recorded with the latency of the oldest.',
+      'Time from receiving a write to responding, in seconds. For writes that complete in the same batch, the latency of the oldest write is recorded for each of them.',
       requestSeconds,
     ),
     auditLinesLostTotal: counter('grove_audit_lines_lost_total', 'Number of audit log lines that could not be written.'),
@@ -182,7 +182,7 @@ export function createMetrics(gauges: () => ReplicaGauges | null) {
     ),
     peerMessagesDroppedTotal: peerCounter(
       'grove_peer_messages_dropped_total',
-      'Number of messages to other replicas dropped because the peer was disconnected or not reading, by `channel` (control, append or snapshot).',
+      'Number of outgoing peer messages that were dropped because the peer was disconnected or was not reading, by `channel` (control, append or snapshot).',
       registers,
     ),
     peerResetsTotal: peerCounter(
@@ -240,8 +240,8 @@ function declareGauges(read: () => ReplicaGauges | null, registers: Registry[]):
   declare('grove_ready', '1 if this replica is ready to serve clients, otherwise 0.', (g) => Number(g.ready));
   declare('grove_commit_index', 'Highest log index that this replica knows to be committed.', (g) => g.commitIndex);
   declare('grove_applied_index', 'Highest log index that this replica has applied to the tree.', (g) => g.appliedIndex);
-  declare('grove_history_first_zxid', 'Oldest zxid retained in the change history, from which watches resume.', (g) => g.historyFirstZxid);
-  declare('grove_history_bytes', 'Size of the change history as counted toward its size limit, in bytes.', (g) => g.historyBytes);
+  declare('grove_history_first_zxid', 'Oldest zxid (transaction ID) retained in the change history. Watches use this history to resume.', (g) => g.historyFirstZxid);
+  declare('grove_history_bytes', 'Size of the change history, in bytes. This is the value that is compared with the history size limit.', (g) => g.historyBytes);
   declare('grove_znodes', 'Number of znodes in the tree.', (g) => g.znodes);
   declare('grove_quotas_exceeded', 'Number of quota limits that are currently exceeded.', (g) => g.quotasExceeded);
   declare(
@@ -251,14 +251,14 @@ function declareGauges(read: () => ReplicaGauges | null, registers: Registry[]):
   );
   declare(
     'grove_disk_reserve_bytes',
-    'Free disk space below which this replica reports low disk, in bytes. 0 if disk space is not monitored.',
+    'Free disk space threshold, in bytes, below which this replica reports that it is low on disk space. 0 if disk space is not monitored.',
     (g) => g.diskReserveBytes,
   );
-  declare('grove_disk_low', "1 if this replica's free disk space has fallen to the reserve, otherwise 0.", (g) => Number(g.diskLow));
-  declare('grove_memory_bytes', 'Accounted memory used by data, caches, watches and pending requests, in bytes.', (g) => g.memoryBytes);
+  declare('grove_disk_low', "1 if this replica's free disk space has fallen to the threshold in `grove_disk_reserve_bytes`, otherwise 0.", (g) => Number(g.diskLow));
+  declare('grove_memory_bytes', 'Estimated memory used by data, caches, watches and pending requests, in bytes.', (g) => g.memoryBytes);
   declare(
     'grove_memory_max_bytes',
-    'Accounted memory at which writes that grow the data are refused, in bytes. 0 means no limit.',
+    'Memory limit, in bytes. When estimated memory use reaches this limit, writes that increase the data size are refused. 0 means no limit.',
     (g) => g.memoryMaxBytes,
   );
   declare(
@@ -268,12 +268,12 @@ function declareGauges(read: () => ReplicaGauges | null, registers: Registry[]):
   );
   declare(
     'grove_refused_for_memory',
-    '1 if the cluster refuses writes that grow the data because a replica has reached its memory limit, otherwise 0.',
+    '1 if the cluster is refusing writes that increase the data size because a replica has reached its memory limit, otherwise 0.',
     (g) => Number(g.refusedForMemory),
   );
   declare(
     'grove_refused_for_disk',
-    '1 if the cluster refuses writes that grow the data because too few replicas have free disk space to form a quorum, otherwise 0.',
+    '1 if the cluster is refusing writes that increase the data size because fewer than a quorum of replicas have enough free disk space, otherwise 0.',
     (g) => Number(g.refusedForDisk),
   );
   declare(

@@ -63,7 +63,7 @@ function oidcIssuer(
       if (nameClaim === 'email' && !isEmailVerified(claims)) return 'the email address in the token is not verified';
       // Reject incomplete group lists, because a missing group could bypass a deny rule.
       if (isClaimOmitted(claims, groupsClaim))
-        return `the issuer omitted the claim ${groupsClaim} (_claim_names or hasgroups), usually because of too many groups; configure it to send only the groups assigned to this application`;
+        return `the issuer omitted the ${groupsClaim} claim from the token (indicated by _claim_names or hasgroups), usually because the user is in too many groups; configure the issuer to send only the groups assigned to this application`;
       if (!groups.every(isName) || hasMalformedParent(claims, groupsClaim))
         return `the token's ${groupsClaim} claim is not a list of names`;
       return [`oidc:${own}`, ...groups.map((group) => `group:${group}`)];
@@ -109,7 +109,7 @@ async function getThroughProxy(url: string, environment: Environment): Promise<B
   try {
     return await get(url, await tunnelOptions(proxy, new URL(url), TIMEOUT_MS));
   } catch (error) {
-    throw new Error(`${(error as Error).message} (through the proxy ${proxy.host}; to bypass it, add the issuer to NO_PROXY)`, {
+    throw new Error(`${(error as Error).message} (the request used the proxy ${proxy.host}; to bypass the proxy, add the issuer's host to NO_PROXY)`, {
       cause: error,
     });
   }

@@ -38,7 +38,7 @@ export function tokenSettings(values: SettingValues, environment: Readonly<Recor
     }
   } else if (issuer !== '' && !isSafeSource(issuer)) {
     throw new ConfigurationError(
-      '--token-issuer must start with https:// (http:// is allowed only on loopback), unless --token-keys provides its keys.',
+      '--token-issuer must start with https:// unless the keys are provided with --token-keys. http:// is allowed only for loopback addresses.',
     );
   }
   const { host, port } = apiServerAddress(environment);
