@@ -467,7 +467,7 @@ export class GroveClient {
     const persistent: PersistentListener = {
       options: eventOptions,
       onEvent: listener,
-      onLost: (code) => options.onLost?.(new GroveError(code, path, 'the watch missed events; read the current state and watch again')),
+      onLost: (code) => options.onLost?.(new GroveError(code, path, 'the watch missed events; read the current state, then add the watch again')),
     };
     const mode = isRecursive ? 'persistentRecursive' : 'persistent';
     const watchKey = `${mode} ${path}`;
@@ -641,7 +641,7 @@ function startSession(core: SessionCore, connectTimeoutMs: number): Promise<void
 async function authenticate(client: GroveClient, auth: readonly Auth[], timeoutMs: number): Promise<void> {
   let timer: NodeJS.Timeout | undefined;
   const deadline = new Promise<never>((_, reject) => {
-    const message = 'authentication timed out; check the token source, and that the replicas can reach the token issuer';
+    const message = 'authentication timed out; check that the token function returns and that the replicas can reach the token issuer';
     timer = setTimeout(() => reject(new GroveError(ErrorCode.CONNECTIONLOSS, '', message)), timeoutMs);
   });
   try {

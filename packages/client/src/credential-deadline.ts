@@ -15,7 +15,7 @@ export function credentialsWithin(auth: readonly Auth[] | undefined, timeoutMs: 
     abort = () => reject(signal?.reason as Error);
     signal?.addEventListener('abort', abort);
     if (timeoutMs > TIMER_MS_MAX) return;
-    const message = 'the token function did not return in time; check the token source';
+    const message = 'the token function did not return in time; check the service that it gets tokens from';
     timer = setTimeout(() => reject(new GroveError(ErrorCode.OPERATIONTIMEOUT, '', message)), Math.max(0, timeoutMs));
   }).finally(() => {
     clearTimeout(timer);

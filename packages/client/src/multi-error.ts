@@ -16,7 +16,7 @@ export class MultiError extends GroveError {
     super(
       error.code,
       '',
-      `part ${results.findIndex((part) => part.code !== 0 && part.code !== ErrorCode.RUNTIMEINCONSISTENCY)} of ${results.length}`,
+      `operation ${results.findIndex((part) => part.code !== 0 && part.code !== ErrorCode.RUNTIMEINCONSISTENCY)} of ${results.length}`,
       error.zxid,
     );
   }

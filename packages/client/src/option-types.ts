@@ -11,7 +11,7 @@ type TypesOf<Options> = Record<keyof Options, OptionType>;
 const { unchecked, flag, number, int32, list, bytes, callback, signal } = optionTypes;
 const eventType = oneOf(...Object.keys(WatchEventTypeNumber));
 const types: OptionType = {
-  expected: `an array, each element ${eventType.expected}`,
+  expected: `an array in which each element is ${eventType.expected}`,
   accepts: (value) => Array.isArray(value) && value.every((type) => eventType.accepts(type)),
 };
 
@@ -93,7 +93,7 @@ export function checkReadOptions(options: unknown): void {
 export function checkPart(part: { readonly type: string; readonly kind?: string; readonly ephemeral?: unknown }): void {
   checkOptions(part, partTypes);
   if (part.ephemeral === true && part.kind !== 'ephemeral')
-    throw new TypeError("in a multi part, use kind: 'ephemeral' instead of ephemeral: true");
+    throw new TypeError("in an operation of a multi, use kind: 'ephemeral' instead of ephemeral: true");
 }
 
 export function checkReadParts<Part>(parts: readonly Part[]): readonly Part[] {

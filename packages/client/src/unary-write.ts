@@ -89,7 +89,7 @@ export async function writeOnce(
             ? new GroveError(
                 ErrorCode.OUTCOMEUNKNOWN,
                 path,
-                `timed out before any replica reported the outcome (last error: ${error.message})`,
+                `the write timed out before any replica reported its outcome (last error: ${error.message})`,
               )
             : error;
         }

@@ -64,8 +64,8 @@ function* leadership(cluster: ClusterOverview): Iterable<ClusterFinding> {
       ? {
           severity: 'problem',
           name: 'cut-off',
-          problem: `this replica has no leader although others follow replica ${leader}, so it cannot serve writes`,
-          remedy: `check its log to see why it cannot reach ${peerOf(members, leader)} (network, firewall or peer certificate). If another machine has replaced it, stop it`,
+          problem: `this replica has no leader and cannot serve writes, although other replicas follow replica ${leader}`,
+          remedy: `check this replica's log to see why it cannot reach ${peerOf(members, leader)} (network, firewall or peer certificate). If the replica has been replaced by one on another machine, stop it`,
           replicas: [replica],
         }
       : {
@@ -122,14 +122,14 @@ function* unreachableReplicas({ asked, members, leader, heard }: ClusterOverview
         name: 'replica-hangs',
         problem: `${where} timed out: ${silence.reason}`,
         remedy:
-          'check whether the process is suspended or the machine is hung (`ps`, `dmesg`), then restart the replica. The other replicas have every write that it acknowledged',
+          'check whether the process is suspended or the machine is hung (`ps`, `dmesg`), then restart the replica. No acknowledged write is lost, because the other replicas have copies',
         replicas,
       };
     } else {
       const moveHint =
         replica === null || leader === 0
           ? ''
-          : `. If its machine is lost, move it to another with \`grove member move ${replica}=HOST:PEERPORT\``;
+          : `. If its machine is lost, move the replica to another machine with \`grove member move ${replica}=HOST:PEERPORT\``;
       yield {
         severity: 'problem',
         name: 'replica-down',
@@ -167,7 +167,7 @@ function* faultTolerance(cluster: ClusterOverview): Iterable<ClusterFinding> {
       problem: `${working} of ${voters.length} voters are up, and a quorum needs ${needed}. If one more fails, the cluster loses quorum`,
       remedy:
         working < voters.length
-          ? 'restore the missing voters, and do not restart any other voter until then'
+          ? 'bring the missing voters back up, and do not restart any other voter until they are running'
           : 'add a voter with `grove member add N=HOST:PEERPORT`. Three voters tolerate one failure, and five tolerate two',
       replicas: [],
     };
@@ -191,7 +191,7 @@ function lag({ behind }: ClusterOverview): ClusterFinding[] {
     severity: 'warning',
     name: 'replica-behind',
     problem: `this replica is ${entries} entries behind the commit index of a few seconds ago, so its clients read stale data and it adds no fault tolerance`,
-    remedy: 'check whether it is catching up (APPLIED in `grove status`). If not, its disk, CPU or network is too slow',
+    remedy: 'check whether the replica is catching up (the APPLIED column of `grove status`). If it is not, its disk, CPU or network is too slow',
     replicas: [replica],
   }));
 }
@@ -248,7 +248,7 @@ function* notExamined({ asked }: ClusterOverview): Iterable<ClusterFinding> {
         severity: 'warning',
         name: 'superuser-differs',
         problem: `this replica rejects superuser credentials that the others accept, so ${notChecked}`,
-        remedy: 'configure it with the same --superuser-digest or --superuser-x509 as the other replicas',
+        remedy: 'configure this replica with the same --superuser-digest or --superuser-x509 as the other replicas',
         replicas: [replica],
       };
     } else if (silence?.kind === 'old') {
@@ -256,7 +256,7 @@ function* notExamined({ asked }: ClusterOverview): Iterable<ClusterFinding> {
         severity: 'note',
         name: 'not-examined',
         problem: `this replica runs an older version that has no health checks, so ${notChecked}`,
-        remedy: 'upgrade it; until then, monitor its metrics',
+        remedy: 'upgrade this replica; until then, monitor its metrics',
         replicas: [replica],
       };
     }

@@ -97,7 +97,7 @@ export class Admission {
     if (isFull || forwarder.withdrawablePending >= startsMax)
       return `too many sessions are waiting for the leader; retry in ${this.retryAfterMs()} ms`;
     if (sessions === null || sessions + this.opening < limits.maxSessions) return null;
-    return `the limit of ${limits.maxSessions} sessions is reached; retry in ${this.retryAfterMs()} ms`;
+    return `the limit of ${limits.maxSessions} sessions has been reached; retry in ${this.retryAfterMs()} ms`;
   }
 
   /** Returns the error code that rejects a read, or 0. Only multiRead has a limit. */
@@ -186,7 +186,7 @@ export class Admission {
       case ErrorCode.DATATOOLARGE:
         return `the request is too large: the limits are ${limits.maxDataBytes} bytes of data and ${limits.maxFrameBytes} bytes per request`;
       case ErrorCode.BADARGUMENTS:
-        return `the request exceeds a limit: a new path can have at most ${limits.maxPathBytes} bytes (--path-max-bytes), a multi at most ${limits.maxMultiParts} parts (--multi-max-parts), and only unary calls accept \`call\` options`;
+        return `the request exceeds a limit: a new path can have at most ${limits.maxPathBytes} bytes (--path-max-bytes), a multi can have at most ${limits.maxMultiParts} operations (--multi-max-parts), and only unary calls accept \`call\` options`;
       case ErrorCode.INVALIDACL:
         return `an ACL can have at most ${fixedLimits.maxAclEntries} entries`;
       case ErrorCode.THROTTLEDOP:

@@ -57,7 +57,7 @@ export class LogIntake {
       if (!this.stopped) {
         this.stopped = true;
         this.isBehind = true;
-        log('error', 'disk is full; this replica stops accepting log entries and serving clients until space is freed', {
+        log('error', 'disk is full; this replica will not accept log entries or serve clients until space is freed', {
           leftBytes: disk.leftBytes,
         });
         this.parts.onStopped();
