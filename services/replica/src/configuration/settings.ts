@@ -69,7 +69,7 @@ export const settingGroups = {
     form: {
       kind: 'switch',
       initial: false,
-      help: 'Bootstrap a single-replica cluster immediately. Applies only if the data directory is empty and --members lists only this replica. Without this flag, the replica first waits 3 seconds to be contacted, in case it is already a member of an existing cluster.',
+      help: 'Bootstrap a single-replica cluster immediately. Applies only if the data directory is empty and --members lists only this replica. Without this flag, the replica first waits 3 seconds for other replicas to contact it, in case it is already a member of an existing cluster.',
     },
     cluster: text(engine.clusterName, 'NAME', 'Name of the cluster. Peers with a different cluster name are rejected.'),
     'data-dir': text('', 'DIR', 'Data directory of this replica. Required.'),
@@ -111,12 +111,12 @@ export const settingGroups = {
       0,
       0,
       gibibyte,
-      'The jute.maxbuffer value of your ZooKeeper clients, in bytes (0, or at least 65536). If set, the replica rejects writes of data that the clients could not read back, and returns an error instead of a response that exceeds this size. With 0, the response size limit is --client-backlog-max-bytes minus 2 MiB.',
+      'The jute.maxbuffer value of your ZooKeeper clients, in bytes. Must be 0 or at least 65536. If nonzero, the replica rejects writes of data that the clients could not read back, and returns an error in place of any response larger than this size. If 0, responses are limited to --client-backlog-max-bytes minus 2 MiB.',
     ),
     'zookeeper-enforce-quota': {
       kind: 'switch',
       initial: false,
-      help: "Reject writes from ZooKeeper clients that exceed a hard quota (ZooKeeper's enforceQuota). The error is fatal to clients older than ZooKeeper 3.7. Without this flag, such writes succeed and cause a warning.",
+      help: "Reject writes from ZooKeeper clients if they would exceed a hard quota (ZooKeeper's enforceQuota). Clients older than ZooKeeper 3.7 treat the resulting error as fatal. Without this flag, such writes succeed and cause a warning.",
     },
     'zookeeper-reconfig': {
       kind: 'switch',
@@ -147,7 +147,7 @@ export const settingGroups = {
       engine.heartbeatIntervalMs,
       5,
       60_000,
-      "Interval between the leader's heartbeats, in milliseconds. At most a third of --election-timeout-min-ms.",
+      "Interval between the leader's heartbeats, in milliseconds. Must be at most a third of --election-timeout-min-ms.",
     ),
     'election-timeout-min-ms': number(
       engine.electionTimeoutMsMin,
@@ -208,7 +208,7 @@ export const settingGroups = {
       64 * 1024 * 1024,
       1024 * 1024,
       4 * gibibyte,
-      'Maximum amount of unsent data per peer connection, in bytes. A connection that exceeds it is closed.',
+      'Maximum amount of unsent data per peer connection, in bytes. If this limit is exceeded, the replica closes the connection.',
     ),
   },
   'Sessions and client limits': {
@@ -246,7 +246,7 @@ export const settingGroups = {
       engine.maxWatchBytes,
       0,
       64 * gibibyte,
-      'Memory limit for all watches and Watch streams on this replica, in bytes. 0 means a quarter of the data memory limit (--memory-max-bytes), but at least 16 MiB and at most 1 GiB.',
+      'Memory limit for all watches and Watch streams on this replica, in bytes. If 0, the limit is a quarter of the data memory limit (--memory-max-bytes), clamped to between 16 MiB and 1 GiB.',
     ),
     'pending-max-bytes': number(
       engine.maxPendingBytes,
@@ -264,13 +264,13 @@ export const settingGroups = {
       engine.maxClientBacklogBytes,
       65_536,
       4 * gibibyte,
-      'Maximum size of the responses and events that one client has not read, in bytes. A client that exceeds it is disconnected.',
+      'Maximum total size of unread responses and events per client, in bytes. If a client exceeds this limit, the replica disconnects it.',
     ),
     'clients-backlog-max-bytes': number(
       engine.maxBacklogBytes,
       1024 * 1024,
       64 * gibibyte,
-      'Maximum size of unread responses and events across all clients of this replica, in bytes. As the total approaches this limit, slow clients are disconnected sooner. It also limits queued requests and unread Watch stream events. The default is capped at 1/8 of available memory.',
+      'Maximum size of unread responses and events across all clients of this replica, in bytes. As the total approaches this limit, slow clients are disconnected sooner. The limit also applies to queued requests and unread Watch stream events. The default is capped at 1/8 of available memory.',
     ),
     'client-connections-max': number(
       50_000,
@@ -294,7 +294,7 @@ export const settingGroups = {
       0,
       0,
       16,
-      'Number of worker processes that handle TLS and HTTP for the client port. Useful with many busy connections and spare CPU cores. 0 handles connections in the replica process.',
+      'Number of worker processes that handle TLS and HTTP for the client port. Workers help if there are many busy connections and spare CPU cores. If 0, the replica process handles connections itself.',
     ),
     'client-keepalive-ms': number(20_000, 100, day, 'Interval between keepalive pings on client connections, in milliseconds.'),
     'client-keepalive-timeout-ms': number(
@@ -329,12 +329,12 @@ export const settingGroups = {
     'superuser-digest': text(
       '',
       'USER:HASH',
-      'Digest identity of a superuser, who bypasses all permission checks. HASH is the base64-encoded SHA-1 of USER:PASSWORD, as in digest ACLs. If unset, there is no digest superuser.',
+      'Digest identity of a superuser, who bypasses all permission checks. HASH is the base64-encoded SHA-1 of USER:PASSWORD, as in digest ACLs. If unset, no password grants superuser access.',
     ),
     'superuser-x509': text(
       '',
       'SUBJECT',
-      'Client certificate subject of a superuser, who bypasses all permission checks, such as CN=name,O=organization. Requires --client-tls-ca. If unset, there is no certificate superuser.',
+      'Client certificate subject (such as CN=name,O=organization) of a superuser, who bypasses all permission checks. Requires --client-tls-ca. If unset, no certificate grants superuser access.',
     ),
     'token-issuer': text(
       '',
@@ -374,7 +374,7 @@ export const settingGroups = {
       engine.reapIntervalMs,
       100,
       day,
-      'Interval between checks for empty container znodes and expired TTL znodes to delete, in milliseconds.',
+      'Interval at which the cluster deletes empty container znodes and expired TTL znodes, in milliseconds.',
     ),
   },
   'Storage and memory': {
@@ -388,13 +388,13 @@ export const settingGroups = {
       engine.snapshotEveryBytes,
       65_536,
       Number.MAX_SAFE_INTEGER,
-      'Take a snapshot after this many bytes of log, unless --snapshot-every-entries is reached first. The default is capped at 1/16 of available memory.',
+      'Take a snapshot after this many bytes have been written to the log, unless --snapshot-every-entries is reached first. The default is capped at 1/16 of available memory.',
     ),
     'log-keep-entries': number(
       engine.logKeepEntries,
       0,
       Number.MAX_SAFE_INTEGER,
-      'Number of log entries preceding a snapshot to retain, so that a lagging follower can catch up without a snapshot transfer. 0 retains no extra entries.',
+      'Number of log entries to retain from before a snapshot, so that a lagging follower can catch up without a snapshot transfer. If 0, no extra entries are retained.',
     ),
     'snapshots-kept': number(engine.snapshotsKept, 1, 1_000, 'Number of valid snapshots to retain.'),
     'history-max-bytes': number(
@@ -407,7 +407,7 @@ export const settingGroups = {
       engine.valueHistoryMaxBytes,
       0,
       4 * gibibyte,
-      'Memory for the znode values in the change history, in bytes. Values are recorded only after a watch first requests them. 0 keeps no values.',
+      'Memory limit for the znode values stored in the change history, in bytes. The replica starts storing values only after a watch first requests them. If 0, no values are stored.',
     ),
     'disk-reserve-bytes': number(
       engine.diskReserveBytes,
@@ -419,7 +419,7 @@ export const settingGroups = {
       0,
       0,
       Number.MAX_SAFE_INTEGER,
-      "Memory limit for the data, in bytes. At the limit, the cluster rejects writes that add data until some is deleted. 0 uses 65% of what remains of the available memory after 200 MiB of overhead. The available memory is the container's limit, or else half of the machine's memory.",
+      "Memory limit for the data, in bytes. At the limit, the cluster rejects writes that add data until some data is deleted. If 0, the limit is 65% of (available memory minus 200 MiB). Available memory is the container's memory limit or, if there is none, half of the machine's memory.",
     ),
     'log-cache-bytes': number(
       engine.logCacheBytes,
@@ -433,7 +433,7 @@ export const settingGroups = {
       0,
       0,
       day,
-      'Time to keep serving after SIGTERM while reporting not ready, so that load balancers can redirect clients, in milliseconds. Counts toward --shutdown-timeout-ms and must not exceed half of it. 0 means no pause.',
+      'Time to keep serving after SIGTERM, in milliseconds. During this delay, the replica reports that it is not ready, so that load balancers can redirect clients. The delay counts toward --shutdown-timeout-ms and must not exceed half of that timeout. 0 means no delay.',
     ),
     'shutdown-timeout-ms': number(
       10_000,

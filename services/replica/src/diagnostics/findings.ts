@@ -103,9 +103,9 @@ function* state({ differences, status }: HealthInputs): Iterable<ReplicaFinding>
   yield {
     severity: 'problem',
     name: 'replicas-differ',
-    problem: 'since startup, this replica has seen a peer with different data at the same zxid; one of the two is corrupted',
+    problem: 'since startup, this replica has seen a peer with different data at the same zxid, so either this replica or the peer is corrupted',
     remedy:
-      'compare the digests in `grove status`; a replica that differs from the majority exits and is rebuilt at its next start; if neither does, keep the logs of both',
+      'compare the digests in `grove status`. A replica that differs from the majority exits and is rebuilt at its next start. If neither replica exits, keep the logs of both for investigation',
   };
 }
 
@@ -128,8 +128,8 @@ function* clusterTime({ status: { clusterTimeOffsetMs: offsetMs = 0, featureLeve
     name: 'cluster-time-offset',
     problem: `cluster time is ${Math.round(Math.abs(offsetMs) / 1_000)} s ${offsetMs > 0 ? 'ahead of' : 'behind'} the replicas' clocks: znode timestamps are wrong${effect}`,
     remedy: canCorrect
-      ? 'check that the clocks are correct (`timedatectl`): the next write sets cluster time to the clocks of a majority'
-      : `check that the clocks are correct (\`timedatectl\`), then run \`grove member raise\`: feature level ${Feature.clockOffset} corrects cluster time`,
+      ? "check that the replicas' clocks are correct (`timedatectl`); the next write will reset cluster time to match the clocks of a majority of replicas"
+      : `check that the replicas' clocks are correct (\`timedatectl\`), then run \`grove member raise\`, because correcting cluster time requires feature level ${Feature.clockOffset}`,
   };
 }
 
@@ -163,7 +163,7 @@ function* disk({ status, recent, diskReserveBytes }: HealthInputs): Iterable<Rep
     yield {
       severity: 'warning',
       name: 'disk-filling',
-      problem: `the data disk has only ${freeText} free, close to what the next snapshot and --disk-reserve-bytes (${sizeText(diskReserveBytes)}) require`,
+      problem: `the data disk has only ${freeText} free, which is close to the space needed for the next snapshot plus --disk-reserve-bytes (${sizeText(diskReserveBytes)})`,
       remedy: 'enlarge the disk or delete other files on it (`df -h`, `du -xh`)',
     };
   }
@@ -206,7 +206,7 @@ function* clients(facts: HealthInputs): Iterable<ReplicaFinding> {
     yield {
       severity: 'warning',
       name: 'files-near-limit',
-      problem: `${openFiles} files and sockets are open, and the open-file limit of ${openFilesMax} allows ${sharesOf(openFilesMax).client} client connections`,
+      problem: `${openFiles} files and sockets are open; the open-file limit is ${openFilesMax}, which allows at most ${sharesOf(openFilesMax).client} client connections`,
       remedy: "raise the process's open-file limit (`ulimit -n`, or LimitNOFILE in systemd)",
     };
   }
@@ -214,8 +214,8 @@ function* clients(facts: HealthInputs): Iterable<ReplicaFinding> {
     yield {
       severity: 'warning',
       name: 'watch-limit-reached',
-      problem: 'watches were refused in the last five minutes because their memory limit was reached; ZooKeeper clients are disconnected',
-      remedy: 'find the client in the WATCHES column of `grove sessions`, and use one recursive watch there, or raise --watches-max-bytes',
+      problem: 'watches were refused in the last five minutes because the memory limit for watches was reached; a ZooKeeper client is disconnected if its watch is refused',
+      remedy: 'find the client with the most watches in the WATCHES column of `grove sessions` and replace its watches with a recursive watch, or raise --watches-max-bytes',
     };
   }
   if (mostWatches > warningThreshold * maxWatchesPerSession) {
@@ -258,7 +258,7 @@ function* sessions({ status, maxSessions, recent: { sessionsExpired } }: HealthI
       name: 'sessions-expired',
       problem: `${sessionsExpired} sessions expired in the last five minutes, releasing their locks and ephemeral znodes`,
       remedy:
-        'check whether these clients exited or could not reach any replica; `grove sessions` shows which clients are currently silent',
+        'check whether the clients of these sessions exited or could not reach any replica; `grove sessions` shows which clients are currently unresponsive',
     };
   }
   if (status.sessions <= warningThreshold * maxSessions) return;
@@ -266,7 +266,7 @@ function* sessions({ status, maxSessions, recent: { sessionsExpired } }: HealthI
     severity: 'warning',
     name: 'sessions-near-limit',
     problem: `the cluster has ${status.sessions} sessions; the limit is ${maxSessions}`,
-    remedy: 'identify the clients with `grove sessions` (each needs only one session), or raise --sessions-max',
+    remedy: 'identify the clients with `grove sessions` (each client needs only one session), or raise --sessions-max',
   };
 }
 
