@@ -62,7 +62,7 @@ export function addAccessCommands(parent: Command, toAction: ToAction): void {
   add(
     access,
     'init [administrator]',
-    'create the access policy and its first administrator, which is a new user (default: admin) or an existing identity such as group:NAME',
+    'create the access policy and its first administrator. The administrator is either a new user (default name: admin) or an existing identity such as group:NAME',
     initAccess,
   )
     .option('--closed', 'deny access to everyone except the administrator')
@@ -81,7 +81,7 @@ export function addAccessCommands(parent: Command, toAction: ToAction): void {
   add(access, 'anonymous', 'allow or reject unauthenticated clients', setAnonymous).addArgument(
     new Argument('<served>').choices(['on', 'off']),
   );
-  add(access, 'apply <file>', 'atomically replace all roles and rules from a JSON file, or - for stdin', applyPolicy).addHelpText(
+  add(access, 'apply <file>', 'atomically replace all roles and rules with those in a JSON file (use - for stdin)', applyPolicy).addHelpText(
     'after',
     applyHelp,
   );
@@ -98,9 +98,9 @@ export function addAccessCommands(parent: Command, toAction: ToAction): void {
     .option(...passwordFile)
     .option('--sasl', SASL)
     .option('--no-sasl', 'disable SASL authentication for the user');
-  add(user, 'remove <name>', 'delete a user, remove it from roles and rules, and disconnect its sessions', removeUser);
+  add(user, 'remove <name>', 'delete a user, remove the user from all roles and rules, and disconnect its sessions', removeUser);
 
   const role = access.command('role').description('manage roles (named sets of identities)');
   add(role, 'add <name> [who...]', 'create a role or add members to it', addToRole).addHelpText('after', whoHelp);
-  add(role, 'remove <name> [who...]', 'remove members from a role; if none are given, delete the role and its rules', removeFromRole);
+  add(role, 'remove <name> [who...]', 'remove members from a role; if no members are given, delete the role and its rules', removeFromRole);
 }

@@ -42,7 +42,7 @@ async function serveConsole({ endpoints, auth, connection, terminal }: Context, 
     throw error instanceof ConsoleError ? new CliError(`${error.message} (use --port to choose another port)`) : error;
   });
   terminal.out(`${running.url}\n`);
-  terminal.note('Open this URL in a browser. Anyone who has it can act with your credentials. Press Ctrl-C to stop.');
+  terminal.note('Open this URL in a browser. Anyone who has the URL can act with your credentials. Press Ctrl-C to stop.');
   if (open === true) openInBrowser(running.url, terminal.note);
   await terminal.interrupted;
   await running.close();

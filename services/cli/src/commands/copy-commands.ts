@@ -34,9 +34,9 @@ Copying between ZooKeeper and Grove:
 const importHelp = `
 Importing a directory:
   - A file becomes a znode with the file's content, and a directory becomes a znode without data. An empty file
-    becomes a znode whose data was set once (version 1).
-  - A file named ${DATA_FILE} holds the data of its directory. export writes it for a znode that has both data and
-    children. It is not a valid znode name.
+    becomes an empty znode with version 1, to distinguish it from a directory.
+  - A file named ${DATA_FILE} holds the data of its directory. grove export writes this file for a znode that has
+    both data and children. The file name is not a valid znode name, so it cannot conflict with a child.
   - Symbolic links are followed. Dangling and cyclic links are skipped with a note.
   - The import fails before its first write if a name is not valid UTF-8 or contains a character that paths do
     not allow (control characters, private use characters, emoji).
@@ -46,11 +46,11 @@ ${zooKeeperHelp}`;
 const exportHelp = `
 Exporting to a directory:
   - A znode with data becomes a file. A znode without data becomes a directory, or an empty file if it has no
-    children and its data was ever set.
+    children and its data has been set at least once.
   - A znode with both data and children becomes a directory, with the data in a file named ${DATA_FILE}, which
-    import reads back. It is not a valid znode name.
-  - A name or path that is too long for the file system is replaced by a hash. The original is stored in a .path
-    file next to it, and import restores it.
+    grove import reads back. The file name is not a valid znode name, so it cannot conflict with a child.
+  - A name or path that is too long for the file system is replaced by a hash. The original name is stored in an
+    adjacent .path file, from which grove import restores it.
 ${zooKeeperHelp}`;
 
 interface CopyOptions extends MirrorCommandOptions {

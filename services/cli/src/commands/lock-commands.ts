@@ -9,11 +9,12 @@ import { elect, lock } from '../actions/lock';
 
 const commandHelp = `
 Environment variables passed to COMMAND:
-  GROVE_LOCK_PATH   PATH
+  GROVE_LOCK_PATH   the PATH argument
   GROVE_LOCK_TOKEN  the fencing token, which increases with each new holder. Send it with every write, and have
-                    the target reject tokens lower than the highest it has seen. Only this stops a late write
-                    from a frozen machine or from a command whose grove process was suspended.
-  GROVE_LOCK_ZNODE  the lock node. A "check" on it in \`grove multi\` fails the write if the lock was lost.
+                    the target reject tokens lower than the highest it has seen. Only this check stops a late
+                    write from a frozen machine or from a command whose grove process was suspended.
+  GROVE_LOCK_ZNODE  the path of the lock node. Add a "check" operation on this path to \`grove multi\` so that the
+                    transaction fails if the lock was lost.
 
 Processes and signals:
   - The lock is released after COMMAND and all processes that it started have exited. To leave a daemon running,
@@ -22,10 +23,10 @@ Processes and signals:
     a terminal, SIGINT is not forwarded, because Ctrl-C reaches them directly.
   - If the session cannot be renewed in time, or grove is killed, the processes get SIGTERM and then SIGKILL
     within 2.5 seconds, before the next holder can start.
-  - Ctrl-Z is ignored. After SIGSTOP, grove loses the lock when its session expires, and terminates COMMAND only
-    after it is resumed.
-  - At a terminal on systems other than Linux, only COMMAND itself is tracked. Start the last line of a script
-    with exec.`;
+  - Ctrl-Z is ignored. If grove is suspended with SIGSTOP, it loses the lock when its session expires, but
+    COMMAND keeps running until grove is resumed.
+  - When grove runs in a terminal on a system other than Linux, it tracks only COMMAND, not child processes. If
+    COMMAND is a script, start its last line with exec.`;
 
 const lockHelp = `
 Waiters acquire the lock in FIFO order. If the holder crashes, the next waiter acquires the lock after the
@@ -44,12 +45,12 @@ A cron job that finishes within a second can run again on a machine whose clock 
 a short sleep at the end of the job.`;
 
 const electHelp = `
-Keeps COMMAND running on one machine. Start this command on several machines, and the elected leader runs
-COMMAND. If COMMAND exits, grove exits and another candidate takes over. If leadership is lost, grove terminates
-COMMAND and rejoins the election as soon as the cluster is reachable.
+Keeps COMMAND running on exactly one machine at a time. Start grove elect on several machines; the elected leader
+runs COMMAND. If COMMAND exits, grove exits and another candidate takes over. If leadership is lost, grove
+terminates COMMAND and rejoins the election as soon as the cluster is reachable.
 ${commandHelp}
 
-Exit codes: that of COMMAND; 75 if not elected within --wait; with --once, 1 if leadership was lost.
+Exit codes: the exit code of COMMAND; 75 if not elected within --wait; with --once, 1 if leadership was lost.
 
 Examples:
   grove elect /leaders/scheduler -- ./scheduler          run on each machine, under a supervisor such as systemd
