@@ -455,7 +455,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
   }
 
   onLevelApplied(index: number, term: number): void {
-    this.ports.host.log('info', 'cluster feature level set', { featureLevel: this.tree().featureLevel });
+    this.ports.host.log('info', 'the cluster feature level was set', { featureLevel: this.tree().featureLevel });
     this.membership.onLevelApplied(this.committedConfig, index, term);
   }
 

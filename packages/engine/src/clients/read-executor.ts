@@ -145,7 +145,7 @@ export class ReadExecutor {
   }
 
   private countRefusal(): string {
-    return `a session can have at most ${this.host.limits.maxWatchesPerSession} watches: remove watches, or raise --session-watches-max`;
+    return `a session can have at most ${this.host.limits.maxWatchesPerSession} watches: remove some watches, or increase --session-watches-max`;
   }
 
   private refuseWatch(id: number): void {

@@ -149,7 +149,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
       const hasRoom =
         this.early.bytes + frame.length <= maxClientBacklogBytes && this.host.requestMemory.admits(this.early.bytes, frame.length);
       if (this.early.length >= maxOutstandingRequests || !hasRoom) {
-        this.end(ErrorCode.THROTTLEDOP, 'too many frames before the session started');
+        this.end(ErrorCode.THROTTLEDOP, 'the client sent too many frames before the session started');
         return;
       }
       this.early.push(frame);
@@ -187,14 +187,14 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   private visit(frame: Uint8Array, visitor: SessionRequestVisitor): boolean {
     if (this.isServed) this.login.evaluateIfChanged();
     const isValid = visitSessionRequest(frame, visitor);
-    if (!isValid) this.end(ErrorCode.MARSHALLINGERROR, 'the frame is not a SessionRequest');
+    if (!isValid) this.end(ErrorCode.MARSHALLINGERROR, 'the frame is not a valid SessionRequest message');
     return isValid;
   }
 
   /** Disconnects a client that never acknowledges responses. Stored responses are never dropped. */
   private stopWithoutAcknowledgements(): void {
     if (this.writes.keepsTooManyAnswers)
-      this.end(ErrorCode.THROTTLEDOP, 'too many unacknowledged responses in this session: send `acknowledged_sequence`');
+      this.end(ErrorCode.THROTTLEDOP, 'too many unacknowledged responses in this session: acknowledge them by sending `acknowledged_sequence`');
   }
 
   /** A separate method because the visitor may have changed `phase`, which type narrowing does not see. */

@@ -149,7 +149,7 @@ export class SessionStart {
     const opened = requestId === OPEN_REQUEST;
     if (outcome.code === ErrorCode.SESSIONMOVED) {
       // If the client is still connected, it retries, and the retried attach supersedes the concurrent one.
-      this.connection.end(ErrorCode.CONNECTIONLOSS, 'a concurrent attach of this session took precedence: attach again');
+      this.connection.end(ErrorCode.CONNECTIONLOSS, 'another request to attach to this session took precedence: attach again');
       return null;
     }
     const session = outcome.code === 0 ? this.host.tree().session(opened ? zxid : this.attachedId) : undefined;

@@ -72,7 +72,7 @@ export class Bootstrap {
     if (this.mayBootstrap && this.isSole && !this.options.mayFormAlone) {
       this.host.log(
         'info',
-        `bootstrapping a single-replica cluster unless an existing cluster contacts this replica within ${SOLE_MEMBER_WAIT_MS} ms`,
+        `this replica will bootstrap a single-replica cluster unless an existing cluster contacts this replica within ${SOLE_MEMBER_WAIT_MS} ms`,
       );
     }
     this.connect();
@@ -112,7 +112,7 @@ export class Bootstrap {
         .map((member) => `${member.id} (${member.peerAddress})`);
       this.host.log(
         'info',
-        `waiting to bootstrap or join a cluster; peers not seen yet: ${missing.join(', ') || 'none'} (an existing cluster replies only to its members, at their registered addresses; see grove member add and grove member move)`,
+        `waiting to bootstrap or join a cluster; peers not seen yet: ${missing.join(', ') || 'none'} (to join an existing cluster, this replica must be a member and run at its registered address; see grove member add and grove member move)`,
       );
     }
     this.timer = this.clock.setTimer(PROBE_INTERVAL_MS, () => {

@@ -13,11 +13,11 @@ const WARN_AFTER_MS = 3_000;
 
 const warnings: { readonly [Standing in PeerStatus]?: string } = {
   other:
-    'another process with a different data directory is running at the registered address of this replica; stop one of the two processes, and empty its data directory if it should rejoin',
+    'another process with a different data directory is running at the registered address of this replica; stop one of the two processes. If the stopped process should rejoin the cluster, empty its data directory first',
   unreached:
     'a peer is ignoring this replica because it cannot reach this replica at its registered address; run the replica at that address, or update the address with grove member move',
   superseded:
-    'a peer has started a recovered cluster while this cluster still has a quorum; stop that peer and restart it with an empty data directory',
+    'a peer was started from recovered data, although this cluster still has a quorum; stop that peer and restart it with an empty data directory',
   foreign:
     'a different cluster with the same name is running at the registered address of a replica; check the peer addresses of both clusters',
 };
@@ -64,7 +64,7 @@ export class OwnStatusMonitor {
       report.isLogged = true;
       this.host.log(
         'warn',
-        warnings[standing] ?? 'a peer has accepted another process with a copy of this data directory instead of this process',
+        warnings[standing] ?? 'a peer is ignoring this process because it has already accepted another process that uses a copy of this data directory',
         {
           peer,
           address,

@@ -244,7 +244,7 @@ export class ChangeRequests {
           this.failed(
             request,
             ErrorCode.OUTCOMEUNKNOWN,
-            'the leader and the membership both changed, so the outcome is unknown; check with grove member list',
+            'the outcome is unknown because both the leader and the membership changed while the request was pending; check with grove member list',
           );
         }
       },
@@ -280,7 +280,7 @@ export class ChangeRequests {
       this.failed(
         request,
         ErrorCode.OUTCOMEUNKNOWN,
-        'the replica installed a snapshot, so the outcome is unknown; check with grove member list',
+        'the outcome is unknown because the replica installed a snapshot while the request was pending; check with grove member list',
       );
   }
 

@@ -115,7 +115,7 @@ export function applyChange(config: ClusterConfig, change: MembershipChange, all
   for (const id of replacing) edit(members, id, (member) => (member.voter ? { ...member, replaced: true } : member));
   // Without a new learner, no voter can be marked as being replaced.
   if (![...members.values()].some(isNew)) {
-    if (replacing.length > 0) return 'no new member is joining to replace these voters; remove them instead';
+    if (replacing.length > 0) return 'these voters cannot be replaced because no new member is joining; remove them instead';
     for (const { id, replaced } of config.members) if (replaced === true) edit(members, id, ({ replaced: _, ...member }) => member);
   }
   const after = [...members.values()].sort((a, b) => a.id - b.id);

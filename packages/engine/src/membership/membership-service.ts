@@ -71,7 +71,7 @@ const ANNOUNCE_INTERVAL_MS = 500;
 type Fail = (code: number, message: string, retryAfterMs?: number) => void;
 
 const NO_MEMBER = 'this replica is no longer a member of the cluster; use another replica';
-const NO_LEADER = 'this replica has no leader; nothing was changed, retry on another replica';
+const NO_LEADER = 'this replica has no leader, so nothing was changed; retry on another replica';
 const SUPERUSER_REQUIRED = 'only a superuser can change the membership (see --superuser-digest and --superuser-x509)';
 
 /** The membership API. Authorizes requests and notifies replicas of membership changes. */

@@ -39,7 +39,7 @@ export class Divergence {
   begin(zxid: number, mine: string, theirs: string, soundZxid: number): void {
     if (this.startedAtMs !== null) return;
     this.startedAtMs = this.clock.nowMs();
-    this.process.log('error', 'state has diverged from the majority of replicas; this replica stops serving and will rebuild its state', {
+    this.process.log('error', 'state has diverged from the majority of replicas; this replica will stop serving clients and rebuild its state', {
       zxid,
       mine,
       theirs,
@@ -51,7 +51,7 @@ export class Divergence {
       this.snapshots.stop();
       this.snapshots.discardAfter(soundZxid, (error) => {
         this.process.fatal(
-          `state diverged from the majority at zxid ${zxid} (digest ${mine}, expected ${theirs}); a restart rebuilds it from a snapshot at or before zxid ${soundZxid}`,
+          `state diverged from the majority at zxid ${zxid} (digest ${mine}, expected ${theirs}); restart this replica to rebuild its state from a snapshot at or before zxid ${soundZxid}`,
           error,
         );
       });

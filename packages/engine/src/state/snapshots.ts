@@ -230,7 +230,7 @@ export class Snapshots {
           done(
             new Error(
               `the snapshot at zxid ${candidate.meta.index} cannot be read: ${flaw.reason}. It was left unchanged. Start the version of Grove that wrote it; ` +
-                'to migrate, export the data with that version (grove export) and import it into an empty cluster of this version (grove import)',
+                'to migrate the data, export it with that version (grove export) and import it into an empty cluster of this version (grove import)',
             ),
             null,
           );

@@ -9,7 +9,7 @@ const REMEDIES = {
 export function soleVoterError(cause: string, recoverFrom: keyof typeof REMEDIES): Error {
   return new Error(
     `${cause}, and there is no other replica to restore it from: this replica is the only voter. ${REMEDIES[recoverFrom]} ` +
-      "An observer's data directory also works as --from. Corrupted stores are kept in the data directory as log.corrupt-N or snapshots.corrupt-N. " +
+      "You can also pass an observer's data directory to --from. Corrupted stores are kept in the data directory as log.corrupt-N or snapshots.corrupt-N. " +
       'If the cluster does have other voters, start this replica with an empty data directory instead.',
   );
 }
