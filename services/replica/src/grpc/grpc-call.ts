@@ -257,7 +257,7 @@ class SingleRequest implements CallHandler {
 
   onMessage(message: Buffer): void {
     if (this.request === null) this.request = message;
-    else this.call.fail({ code: GrpcStatus.UNIMPLEMENTED, details: 'this method takes one request, but the client sent more' });
+    else this.call.fail({ code: GrpcStatus.UNIMPLEMENTED, details: 'this method takes one request, but the client sent more than one' });
   }
 
   onEnd(): void {

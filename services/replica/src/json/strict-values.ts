@@ -30,7 +30,7 @@ function problemOf(field: DescField, value: JsonValue): string | null {
     return isBase64(value) ? null : 'invalid base64; encode the bytes as base64';
   if (field.scalar === undefined || !INTEGERS.includes(field.scalar)) return null;
   if (typeof value === 'string') return DECIMAL.test(value) ? null : 'invalid integer; use decimal digits';
-  return Number.isSafeInteger(value) ? null : 'the number is too large to be exact in JSON; send it as a string';
+  return Number.isSafeInteger(value) ? null : 'the number is too large to be represented exactly in JSON; send it as a string';
 }
 
 /** Returns true for valid base64: standard or URL-safe alphabet, with or without padding, and with or without line breaks. */

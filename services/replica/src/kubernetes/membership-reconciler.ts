@@ -127,7 +127,7 @@ export class MembershipReconciler {
       if (count.type === 'wanted' && count.replicas > 0) return count.replicas;
       if (count.type !== 'unknown') return null;
       if (nowMs() >= untilMs) {
-        logger.log('warn', `remaining a member because the StatefulSet's replica count is unknown: ${count.problem}`);
+        logger.log('warn', `this replica is staying in the cluster because the StatefulSet's replica count is unknown: ${count.problem}`);
         return null;
       }
       await pause(LEAVE_RETRY_MS);
@@ -219,7 +219,7 @@ export class MembershipReconciler {
     if (there >= needed) return;
     logger.log(
       'error',
-      `no leader: a quorum requires ${needed} of the ${voters.length} voters, but the StatefulSet has pods for only ${there}. Restore the others, then scale down again: kubectl scale statefulset ${statefulSet.name} --replicas=${Math.max(...voters)}`,
+      `no leader: a quorum requires ${needed} of the ${voters.length} voters, but the StatefulSet has pods for only ${there}. Restore the missing pods with the following command, then scale down again: kubectl scale statefulset ${statefulSet.name} --replicas=${Math.max(...voters)}`,
     );
   }
 

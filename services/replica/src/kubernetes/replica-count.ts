@@ -66,7 +66,7 @@ export class ReplicaCounter {
     const { replicas } = spec;
     const isOurs = kind === 'StatefulSet' && metadata['name'] === name && metadata['namespace'] === namespace;
     if (!isOurs || typeof replicas !== 'number' || !Number.isInteger(replicas) || replicas < 0) {
-      return unknown(`the Kubernetes API's response is not the StatefulSet ${name}`);
+      return unknown(`the response from the Kubernetes API does not describe the StatefulSet ${name}`);
     }
     if (fieldsOf(spec['ordinals'])['start'] !== undefined && fieldsOf(spec['ordinals'])['start'] !== 0) {
       return unknown('the StatefulSet sets ordinals.start, which is not supported; change membership manually with `grove member`');

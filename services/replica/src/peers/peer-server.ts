@@ -168,7 +168,7 @@ export class PeerServer {
   }
 
   private rejectionReason(hello: ReturnType<typeof decodeHello>): string | null {
-    if (hello === null) return 'the first message is not a hello';
+    if (hello === null) return 'the first message is not a valid handshake (hello) message';
     const { cluster, replica } = this.self();
     if (hello.cluster !== cluster)
       return `cluster name mismatch: the dialer has '${hello.cluster.slice(0, DETAILS_LETTERS_MAX)}', but this replica has '${cluster}'`;

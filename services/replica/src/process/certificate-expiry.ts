@@ -51,7 +51,7 @@ export function expiresSoon(endMs: number, nowMs: number): boolean {
 
 /** Formats a certificate's expiry for `/readyz?verbose`. */
 export function formatExpiry(endMs: number, nowMs: number): string {
-  if (endMs <= nowMs) return `warning: expired at ${timeText(endMs)} (${formatDuration(nowMs - endMs)} ago), new connections fail`;
+  if (endMs <= nowMs) return `warning: expired at ${timeText(endMs)} (${formatDuration(nowMs - endMs)} ago), so new connections fail`;
   const valid = `ok: valid until ${timeText(endMs)} (${formatDuration(endMs - nowMs)})`;
   return expiresSoon(endMs, nowMs) ? `${valid}, warning: expires in less than 21 days` : valid;
 }

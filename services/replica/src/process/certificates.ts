@@ -92,6 +92,6 @@ export class CertificateManager {
 }
 
 const consequence = {
-  client: 'new client connections fail. Replace its files; no restart is needed',
-  peer: 'existing peer connections still work, but restarted replicas cannot reconnect. Replace its files; no restart is needed',
+  client: 'new client connections fail. Replace the certificate and key files; no restart is needed',
+  peer: 'existing peer connections still work, but restarted replicas cannot reconnect. Replace the certificate and key files; no restart is needed',
 } as const;

@@ -19,7 +19,7 @@ export function readinessChecks({ ready, diskWaitingMs, diverged, removed, leade
   const unless = (passes: boolean, problem: string): string | null => (passes ? null : problem);
   return [
     { name: 'disk', problem: unless(diskWaitingMs < diskHangsMs, 'the disk is not responding'), limitation },
-    { name: 'state', problem: unless(ready || !diverged, "rebuilding: the state differed from the majority's") },
+    { name: 'state', problem: unless(ready || !diverged, "rebuilding: this replica's state differed from that of the majority") },
     { name: 'leader', problem: removed === true ? REMOVED : unless(ready || leader !== 0, 'no leader') },
     { name: 'log', problem: unless(ready || diverged || removed === true || leader === 0, 'catching up') },
   ];
