@@ -15,7 +15,7 @@ export function addQuotaCommands(program: Command, toAction: ToAction): void {
     )
     .option(
       '-n, --count-soft <number>',
-      'soft limit on the number of znodes; exceeding it is reported by a warning and a metric',
+      'soft limit on the number of znodes; if it is exceeded, Grove logs a warning and updates a metric',
       parsePositiveInteger,
     )
     .option(
@@ -25,7 +25,7 @@ export function addQuotaCommands(program: Command, toAction: ToAction): void {
     )
     .option(
       '-b, --bytes-soft <number>',
-      'soft limit on the total data size, in bytes; exceeding it is reported by a warning and a metric',
+      'soft limit on the total data size, in bytes; if it is exceeded, Grove logs a warning and updates a metric',
       parsePositiveInteger,
     )
     .action(toAction(setQuota));

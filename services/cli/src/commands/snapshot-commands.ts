@@ -32,7 +32,8 @@ Examples:
 
 const inspectHelp = `
 Without a path, shows when and from which cluster the backup was taken, and a summary of its contents. With a
-path, shows that znode and the size of each child's subtree. Loads and verifies the whole file. Needs no cluster.
+path, shows that znode and the size of each child's subtree. The command loads and verifies the whole file, and
+does not need a running cluster.
 
 Examples:
   grove snapshot inspect FILE
@@ -41,15 +42,15 @@ Examples:
 
 const restoreHelp = `
 Recreates the subtree at PATH in the running cluster, at the same path or at TARGET, with its data, ACLs, znode
-kinds and TTLs. Prints the plan before writing. Run it as the superuser, or as an identity that the restored ACLs
-allow to create children.
+kinds and TTLs. Prints the plan before writing. Run the command as the superuser, or as an identity that has the
+create permission in the restored ACLs.
 
   - If the target exists, the command fails unless you pass --missing-only or --force. Neither deletes anything.
     To resume an interrupted restore, use --missing-only.
   - Ephemeral znodes are skipped; their clients recreate them. Versions, timestamps and zxids are not preserved.
   - Sequence numbers continue from the backup. To raise a counter, the command creates and deletes temporary
-    children (passing-...), which watches can observe. This takes about a minute per million, so a large counter
-    is skipped, with a note, if its znode has no sequential children.
+    children (passing-...), which watches can observe. This takes about a minute per million sequence numbers, so
+    a large counter is skipped, with a note, if its znode has no sequential children.
 
 To restore the whole tree into a new cluster after all replicas lost their data, use
 grove-replica recover --from FILE.

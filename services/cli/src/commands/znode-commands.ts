@@ -10,11 +10,12 @@ import { parseInteger, parsePositiveInteger } from './declaration';
 import type { ToAction } from './declaration';
 
 const listHelp = `
-Children are sorted by name. With -l, a listing that spans several pages is printed as it arrives, newest first.`;
+Children are sorted by name. With -l, a listing that is too large for one response is instead printed as it
+arrives, with the newest children first.`;
 
 const ephemeralsHelp = `
-Unlike ZooKeeper's getEphemerals, this lists the znodes of all sessions. Each grove command opens a new session,
-which owns none.`;
+Unlike ZooKeeper's getEphemerals, this command lists the ephemeral znodes of all sessions, because each grove
+command opens a new session that does not own any znodes.`;
 
 const multiHelp = `
 The file contains a JSON array of operations:
@@ -41,7 +42,7 @@ export function addZnodeReadCommands(program: Command, toAction: ToAction): void
     .action(toAction(list));
   add('get <path>', "print a znode's data").option('-s, --stat', "also print the znode's metadata").action(toAction(get));
   add('stat <path>', "print a znode's metadata: zxids, timestamps, versions and sizes").action(toAction(stat));
-  add('exists <path>', 'print true (exit code 0) if a znode exists, or false (exit code 1)').action(toAction(exists));
+  add('exists <path>', 'check whether a znode exists; prints true (exit code 0) or false (exit code 1)').action(toAction(exists));
   add('watch <path>', 'print changes to a znode until Ctrl-C; reconnects if a replica fails')
     .option('-r, --recursive', 'also watch all descendants')
     .option('-n, --count <number>', 'exit after this many events', parsePositiveInteger)
@@ -54,7 +55,7 @@ export function addZnodeReadCommands(program: Command, toAction: ToAction): void
     .option('--session <id>', 'list only the znodes of this session', parseInteger)
     .addHelpText('after', ephemeralsHelp)
     .action(toAction(getEphemerals));
-  add('sync [path]', 'wait until the replica has applied all acknowledged writes, and print its zxid').action(
+  add('sync [path]', "wait until the replica has applied all acknowledged writes, and print the replica's zxid").action(
     toAction(async (context: Context, path: string | undefined) => sync(context, path ?? '/')),
   );
 }

@@ -32,7 +32,7 @@ const hints: ReadonlyMap<number, string> = new Map([
   [ErrorCode.NOCHILDRENFOREPHEMERALS, 'the parent is ephemeral and cannot have children'],
   [
     ErrorCode.BADARGUMENTS,
-    'a path must be absolute, without control characters or empty, "." or ".." segments; /zookeeper cannot be deleted',
+    'a path must be absolute and must not contain control characters or empty, "." or ".." segments; /zookeeper cannot be deleted',
   ],
   [
     ErrorCode.CONNECTIONLOSS,

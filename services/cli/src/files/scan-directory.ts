@@ -69,7 +69,7 @@ export async function scanDirectory(folder: string): Promise<Scan> {
       const problem = isAlias(text) ? null : nameProblem(name);
       if (problem !== null)
         throw new CliError(
-          `${JSON.stringify(join(source, text))} is not a valid znode name: ${problem}. Nothing was imported; rename it first`,
+          `${JSON.stringify(join(source, text))} is not a valid znode name: ${problem}. Nothing was imported; rename the file or directory first`,
         );
       const child = join(source, text);
       const childPath = path + (isAlias(text) ? await pathOfAlias(child, text) : `/${text}`);
@@ -108,7 +108,7 @@ async function pathOfAlias(source: string, alias: string): Promise<string> {
   const file = source + PATH_FILE_SUFFIX;
   const path = (await fileAt(file)) === null ? '' : textOfFile(await readFile(file), file).replace(/[\r\n]+$/, '');
   if (path.startsWith('/') && aliasOf(path) === alias) return path;
-  throw new CliError(`${file} is missing or was modified, so the znode's name is unknown. Nothing was imported; export it again`);
+  throw new CliError(`${file} is missing or was modified, so the znode's name is unknown. Nothing was imported; export the subtree again`);
 }
 
 /** Returns null unless the path is a regular file. */

@@ -30,17 +30,17 @@ export function checkFields(part: Readonly<Record<string, unknown>>, number: num
   const allowed = [...COMMON_FIELDS, ...own];
   for (const [name, value] of Object.entries(part)) {
     if (!allowed.includes(name) && !isCommentKey(name) && !hasNoEffect(part['op'], name, value)) {
-      throw usageError(`part ${number}: unexpected field ${JSON.stringify(name)}; this "op" accepts ${allowed.join(', ')} and comment`);
+      throw usageError(`operation ${number}: unexpected field ${JSON.stringify(name)}; this "op" accepts ${allowed.join(', ')} and comment`);
     }
     if (FLAGS.includes(name) && value !== null && typeof value !== 'boolean')
-      throw usageError(`part ${number}: "${name}" must be true or false`);
+      throw usageError(`operation ${number}: "${name}" must be true or false`);
   }
   const version = part['version'] ?? -1;
   if (typeof version !== 'number' || !Number.isInteger(version) || version < -1 || version > VERSION_MAX) {
-    throw usageError(`part ${number}: "version" must be an integer from 0 to ${VERSION_MAX}, or -1 for any version`);
+    throw usageError(`operation ${number}: "version" must be an integer from 0 to ${VERSION_MAX}, or -1 for any version`);
   }
   const problem = dataProblem(typeof part['data'] === 'string' ? part['data'] : '', part['encoding'] ?? 'utf8');
-  if (problem !== null) throw usageError(`part ${number}: ${problem}`);
+  if (problem !== null) throw usageError(`operation ${number}: ${problem}`);
 }
 
 /**

@@ -58,7 +58,7 @@ export async function runCommand(command: readonly string[], options: CommandOpt
   const refuseToSuspend = (): void => {
     // Ctrl-Z has already suspended the other processes in the foreground process group, so resume them.
     if (isAtTerminal) sendSignal(0, 'SIGCONT');
-    note('grove: ignoring SIGTSTP while the command runs, because the lock would expire');
+    note('grove: ignoring SIGTSTP while the command runs, because the lock would expire while grove is suspended');
   };
   let killTimer: NodeJS.Timeout | undefined;
   let trackTimer: NodeJS.Timeout | undefined;

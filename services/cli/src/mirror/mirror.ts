@@ -136,7 +136,7 @@ export class Mirror {
 
   /** Retries after a concurrent write to the target. If the parent is missing, starts from the parent. */
   private retry({ path, isDeep, tries }: Task, outcome: WriteOutcome): void {
-    if (tries >= TRIES) throw new CliError(`${path || 'the root'} in the target keeps being modified by another client`);
+    if (tries >= TRIES) throw new CliError(`cannot write ${path || 'the root'} in the target because it keeps being modified by another client`);
     const at = outcome === 'missing' ? parentOf(path) : path;
     this.waiting.push({ path: at, isNew: false, isDeep: isDeep || at !== path, tries: tries + 1 });
   }
@@ -148,7 +148,7 @@ export class Mirror {
       // An ACL with a masked hash would match no client.
       throw new CliError(
         `${source.name} masks part of the ACL of ${path || 'the root'}; copying it requires the admin permission (${source.authOption} digest:USER:PASSWORD), ` +
-          'or use --acl to replace all ACLs',
+          'or --acl to replace all ACLs',
       );
     }
     if (to === null) {
