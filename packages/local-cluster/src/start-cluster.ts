@@ -27,7 +27,7 @@ export async function startCluster(options: ClusterOptions = {}): Promise<LocalC
   }
   if (existing !== null && existing.replicas !== replicas) {
     throw new StartError(
-      `${dataDir} contains a ${existing.replicas}-replica cluster, but ${replicas} replicas were requested: use another dataDir, or delete this one`,
+      `${dataDir} contains a ${existing.replicas}-replica cluster, but ${replicas} replicas were requested: use another dataDir, or delete this directory`,
     );
   }
   for (let attempt = 1; ; attempt++) {

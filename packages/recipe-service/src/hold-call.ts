@@ -17,8 +17,8 @@ const ID_LENGTH = { least: 16, most: 128 };
 /** The default for `wait_ms`. Shorter than typical call deadlines. */
 const DEFAULT_WAIT_MS = 1_000;
 const RELEASED = 'released';
-const NODE_GONE = 'the lock node is gone: its session expired or it was deleted';
-const ID_ALREADY_USED = 'this ID has already been used and has no lock node; retry with a new ID';
+const NODE_GONE = 'the lock node is gone: either its session expired or the node was deleted';
+const ID_ALREADY_USED = 'this ID has already been used, and its lock node no longer exists; retry with a new ID';
 const NO_BYTES = new Uint8Array(0);
 
 /**
@@ -348,7 +348,7 @@ function validateRequest({ id, kind, permits, timeoutMs, waitMs }: HoldRequest):
   if (id.length < ID_LENGTH.least || id.length > ID_LENGTH.most) {
     return `id must be ${ID_LENGTH.least} to ${ID_LENGTH.most} characters long, not ${id.length}; generate a random ID for each attempt`;
   }
-  if (kind === null) return 'this server does not support the requested kind';
+  if (kind === null) return 'this server does not support the requested kind of lock';
   if (kind === 'semaphore' && permits < 1) return `permits must be at least 1 for a semaphore, not ${permits}`;
   if (timeoutMs < 0 || waitMs < 0) return 'timeout_ms and wait_ms must not be negative';
   return null;

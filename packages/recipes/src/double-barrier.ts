@@ -23,7 +23,7 @@ export async function doubleBarrier<T>(
   work: (membership: Hold) => Promise<T> | T,
   options: WaitOptions = {},
 ): Promise<T> {
-  checkFunction(work, 'the work');
+  checkFunction(work, 'the work argument');
   checkedPath(path);
   if (!Number.isInteger(members) || members < 1) throw new RangeError(`members must be a positive integer, not ${members}`);
   const deadline = new Deadline(path, options);

@@ -24,7 +24,7 @@ export async function elect<T>(
   lead: (leadership: Hold) => Promise<T> | T,
   options: HoldOptions = {},
 ): Promise<T> {
-  checkFunction(lead, 'the work');
+  checkFunction(lead, 'the work argument');
   for (;;) {
     const leadership = await acquire(sessions, path, exclusiveLock, options);
     const recall = (): void => leadership.recall();

@@ -18,7 +18,7 @@ const DONE = 'done';
  * another caller starts over: the work may run several times, but only one result is recorded.
  */
 export async function once<T>(sessions: Sessions, path: string, work: (hold: Hold) => Promise<T> | T, options: HoldOptions): Promise<T> {
-  checkFunction(work, 'the work');
+  checkFunction(work, 'the work argument');
   checkedPath(path);
   // One deadline covers the first read and the wait for the lock.
   const deadline = new Deadline(path, options);

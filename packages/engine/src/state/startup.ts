@@ -249,7 +249,7 @@ class DataDirOpener {
       this.failWithoutPeers(reason);
       return;
     }
-    this.ports.host.log('error', `${reason}; rebuilding from peers, and not voting until that is complete`);
+    this.ports.host.log('error', `${reason}; this replica will rebuild its state from its peers and will not vote until that is complete`);
     const state = logState(opened);
     log.markDamaged(reason, (markError) => {
       if (markError !== null) {

@@ -38,7 +38,7 @@ export class WatchBudget {
   }
 
   get refusal(): string {
-    return `the watch memory limit of ${this.maxBytes} bytes is reached on this replica: remove watches, use a recursive watch, or raise --watches-max-bytes`;
+    return `this replica has reached its watch memory limit of ${this.maxBytes} bytes: remove some watches, use a recursive watch, or increase --watches-max-bytes`;
   }
 
   /**
