@@ -17,7 +17,7 @@ export function parseMulti(value: unknown): MultiPart[] {
 }
 
 function parsePart(value: unknown, number: number): MultiPart {
-  if (typeof value !== 'object' || value === null) throw usageError(`part ${number} is not an object`);
+  if (typeof value !== 'object' || value === null) throw usageError(`operation ${number} is not an object`);
   const part = value as Record<string, unknown>;
   checkFields(part, number);
   const text = (name: string): string => {

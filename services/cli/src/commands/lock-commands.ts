@@ -45,9 +45,9 @@ A cron job that finishes within a second can run again on a machine whose clock 
 a short sleep at the end of the job.`;
 
 const electHelp = `
-Keeps COMMAND running on exactly one machine at a time. Start grove elect on several machines; the elected leader
-runs COMMAND. If COMMAND exits, grove exits and another candidate takes over. If leadership is lost, grove
-terminates COMMAND and rejoins the election as soon as the cluster is reachable.
+Keeps COMMAND running on one machine. Start grove elect on several machines; the elected leader runs COMMAND.
+If COMMAND exits, grove exits and another candidate takes over. If leadership is lost, grove terminates COMMAND
+and rejoins the election as soon as the cluster is reachable.
 ${commandHelp}
 
 Exit codes: the exit code of COMMAND; 75 if not elected within --wait; with --once, 1 if leadership was lost.
