@@ -74,7 +74,7 @@ function seal(prev: LogPosition, term: number, type: BlockType, count: number, b
   const block: Block = { type, term, firstIndex, lastIndex, chain, bytes };
   if (type === 'level') {
     const level = decodeLevel(body);
-    if (level === null) throw new RangeError('the body of a level block is not a valid feature level');
+    if (level === null) throw new RangeError('the body of a feature level block does not contain a valid feature level');
     return { ...block, level };
   }
   if (type !== 'config') return block;

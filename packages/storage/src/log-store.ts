@@ -356,7 +356,7 @@ export class LogStore {
     const at = this.index.endAtOrBefore(position.index);
     if (at.index !== position.index || at.chain !== position.chain) {
       throw new Error(
-        `cannot compact to index ${position.index} chain ${position.chain}: the nearest block ends at index ${at.index} chain ${at.chain}`,
+        `cannot compact the log to index ${position.index} (chain hash ${position.chain}): the nearest block ends at index ${at.index} (chain hash ${at.chain})`,
       );
     }
     const removed = this.index.dropTo(position);
@@ -541,7 +541,7 @@ export class LogStore {
     const now = this.currentHardState;
     if (next.term < now.term || (next.term === now.term && now.votedFor !== null && next.votedFor !== now.votedFor)) {
       throw new Error(
-        `invalid hard state: term ${next.term} vote ${String(next.votedFor)} cannot follow term ${now.term} vote ${String(now.votedFor)}`,
+        `invalid Raft hard state: term ${next.term} (vote: ${String(next.votedFor)}) cannot follow term ${now.term} (vote: ${String(now.votedFor)})`,
       );
     }
   }
@@ -561,7 +561,7 @@ export class LogStore {
       throw new Error(`cannot append a block of term ${block.term}: the recorded term is ${this.currentHardState.term}`);
     if (block.firstIndex !== end.index + 1 || previousChainOf(block) !== end.chain || block.term < end.term) {
       throw new Error(
-        `block [${block.firstIndex}, ${block.lastIndex}] with term ${block.term} and previous chain ${previousChainOf(block)} does not follow index ${end.index} term ${end.term} chain ${end.chain}`,
+        `block [${block.firstIndex}, ${block.lastIndex}] (term ${block.term}, previous chain hash ${previousChainOf(block)}) does not follow index ${end.index} (term ${end.term}, chain hash ${end.chain})`,
       );
     }
     const entry = indexed(block, false);
