@@ -8,12 +8,12 @@ import { text } from 'node:stream/consumers';
 import { withCluster } from '../cluster/with-cluster';
 
 /* eslint-disable @typescript-eslint/no-require-imports -- the replica's test kits are not built */
-const { TestAuthority, filesOf } = require('../../services/replica/src/testing/certificates.testkit') as {
+const { TestAuthority, writeTempFiles } = require('../../services/replica/src/testing/certificates.testkit') as {
   TestAuthority: new (subject: string) => {
     readonly cert: Buffer;
     issue(subject: string, ca: Buffer, validity: object, hosts: string[]): { readonly cert: Buffer; readonly key: Buffer };
   };
-  filesOf: (contents: Record<string, Buffer>) => { file(name: string): string; remove(): void };
+  writeTempFiles: (contents: Record<string, Buffer>) => { file(name: string): string; remove(): void };
 };
 const { TestSigner } = require('../../services/replica/src/testing/signer.testkit') as {
   TestSigner: new (issuer: string) => { readonly keySet: string; token(claims: object): string };
@@ -35,7 +35,7 @@ async function whoAmI(endpoint: string, token: string): Promise<{ status: number
 
 test('a replica fetches keys through HTTPS_PROXY, accepts a 20 KB token, and keeps the keys across a restart during an outage', async () => {
   const authority = new TestAuthority('CN=issuer CA');
-  const files = filesOf({ ca: authority.cert });
+  const files = writeTempFiles({ ca: authority.cert });
   const { cert, key } = authority.issue('CN=issuer', authority.cert, {}, ['127.0.0.1']);
   let isDown = false;
   const issuer = createTlsServer({ cert, key }, ({ url: path }, response) => {

@@ -1,4 +1,5 @@
 import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 const root = join(__dirname, '..', '..');
@@ -50,4 +51,9 @@ describe('the repository layout', () => {
     expect(licence).toContain('END OF TERMS AND CONDITIONS');
     expect(licence).toContain('APPENDIX: How to apply the Apache License to your work.');
   });
+});
+
+test.each(['deploy/kubernetes/kustomization.yaml', 'deploy/kubernetes/recover.yaml'])('the image tag in %s is the version in package.json', (file) => {
+  const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string };
+  expect(/(?:newTag: |image: grove:)(\S+)/.exec(readFileSync(join(root, file), 'utf8'))?.[1]).toBe(version);
 });

@@ -95,6 +95,7 @@ function parseOutput({ args, meanwhile }: Step, { out }: Ran): unknown {
   const isNondeterministic = (key: string, value: unknown): boolean =>
     VOLATILE.test(key) ||
     UNPINNED.test(key) ||
+    (key === 'version' && typeof value === 'string') ||
     (key === 'bytes' && args.includes('save')) ||
     (typeof value === 'number' && (meanwhile !== undefined || args.includes('member')));
   const steady = (key: string, value: unknown): unknown => {

@@ -38,18 +38,18 @@ const TOGETHER: readonly (readonly string[])[] = [
 const alone = ({ flag }: Setting): boolean => !TOGETHER.slice(1).flat().includes(flag);
 
 // eslint-disable-next-line @typescript-eslint/no-require-imports -- what only the replica's tests use is not built
-const { TestAuthority, filesOf } = require('../../../services/replica/src/testing/certificates.testkit') as Certificates;
+const { TestAuthority, writeTempFiles } = require('../../../services/replica/src/testing/certificates.testkit') as Certificates;
 const authority = new TestAuthority('CN=authority');
 const { cert, key } = authority.issue('CN=replica');
 const keys = Buffer.from(JSON.stringify({ keys: [createPublicKey(key).export({ format: 'jwk' })] }));
-const files = filesOf({ cert, key, ca: authority.cert, keys });
+const files = writeTempFiles({ cert, key, ca: authority.cert, keys });
 afterAll(() => files.remove());
 
 type FileName = 'cert' | 'key' | 'ca' | 'keys';
 
 interface Certificates {
   readonly TestAuthority: new (subject: string) => { readonly cert: Buffer; issue(subject: string): Record<'cert' | 'key', Buffer> };
-  readonly filesOf: (contents: Record<FileName, Buffer>) => { file(name: FileName): string; remove(): void };
+  readonly writeTempFiles: (contents: Record<FileName, Buffer>) => { file(name: FileName): string; remove(): void };
 }
 
 interface Setting {

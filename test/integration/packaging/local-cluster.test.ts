@@ -147,7 +147,7 @@ describe('startCluster', () => {
 describe('a program that never calls stop', () => {
   /** A separate program that starts two replicas and never stops them. */
   const script = `
-    const { startReplica } = require(${JSON.stringify(join(repositoryRoot, 'packages', 'local', 'dist'))});
+    const { startReplica } = require(${JSON.stringify(join(repositoryRoot, 'packages', 'local-cluster', 'dist'))});
     Promise.all([startReplica(), startReplica({ dataDir: process.argv[1] })]).then((all) => {
       console.log(JSON.stringify(all.map((grove) => grove.replicas[0].pid)));
       if (process.argv[2] === 'hang') setInterval(() => {}, 1000);

@@ -166,7 +166,7 @@ describe('with the cluster up', () => {
     const result = await new Promise((resolve) => {
       execFile(
         process.execPath,
-        [join(__dirname, '..', '../../../services/cli/bin/grove.cjs'), ...args],
+        [join(__dirname, '../../../services/cli/bin/grove.cjs'), ...args],
         { timeout: 15_000 },
         (error, _stdout, stderr) => resolve({ killed: error?.killed, stderr }),
       );
