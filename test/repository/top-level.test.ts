@@ -53,7 +53,10 @@ describe('the repository layout', () => {
   });
 });
 
-test.each(['deploy/kubernetes/kustomization.yaml', 'deploy/kubernetes/recover.yaml'])('the image tag in %s is the version in package.json', (file) => {
-  const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string };
-  expect(/(?:newTag: |image: grove:)(\S+)/.exec(readFileSync(join(root, file), 'utf8'))?.[1]).toBe(version);
-});
+test.each(['deploy/kubernetes/kustomization.yaml', 'deploy/kubernetes/recover.yaml'])(
+  'the image tag in %s is the version in package.json',
+  (file) => {
+    const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string };
+    expect(/(?:newTag: |image: grove:)(\S+)/.exec(readFileSync(join(root, file), 'utf8'))?.[1]).toBe(version);
+  },
+);

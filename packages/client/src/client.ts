@@ -467,7 +467,8 @@ export class GroveClient {
     const persistent: PersistentListener = {
       options: eventOptions,
       onEvent: listener,
-      onLost: (code) => options.onLost?.(new GroveError(code, path, 'the watch missed events; read the current state, then add the watch again')),
+      onLost: (code) =>
+        options.onLost?.(new GroveError(code, path, 'the watch missed events; read the current state, then add the watch again')),
     };
     const mode = isRecursive ? 'persistentRecursive' : 'persistent';
     const watchKey = `${mode} ${path}`;

@@ -270,7 +270,13 @@ export class WatchStream implements AsyncIterableIterator<WatchEvent> {
     if (!this.isLive && this.currentCursor.length === 0) {
       // The watch was never established, so no events can have been missed.
     } else if (this.currentCursor.length === 0) {
-      this.fail(new GroveError(ErrorCode.COMPACTED, this.path, 'the stream cannot be resumed because it was interrupted before it received a cursor'));
+      this.fail(
+        new GroveError(
+          ErrorCode.COMPACTED,
+          this.path,
+          'the stream cannot be resumed because it was interrupted before it received a cursor',
+        ),
+      );
       return;
     }
     this.timer = setTimeout(() => this.dial(), this.rotation.failed());

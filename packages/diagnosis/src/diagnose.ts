@@ -191,7 +191,8 @@ function lag({ behind }: ClusterOverview): ClusterFinding[] {
     severity: 'warning',
     name: 'replica-behind',
     problem: `this replica is ${entries} entries behind the commit index of a few seconds ago, so its clients read stale data and it adds no fault tolerance`,
-    remedy: 'check whether the replica is catching up (the APPLIED column of `grove status`). If it is not, its disk, CPU or network is too slow',
+    remedy:
+      'check whether the replica is catching up (the APPLIED column of `grove status`). If it is not, its disk, CPU or network is too slow',
     replicas: [replica],
   }));
 }

@@ -230,7 +230,11 @@ export class PathQueue {
     done: (result: Result<{ readonly children: readonly T[]; readonly zxid: number; readonly exists: boolean }>) => void,
   ): void {
     if (this.isShared && this.ports.engine.policyZxid !== 0) {
-      done({ ok: false, code: ErrorCode.CONNECTIONLOSS, message: 'the call was interrupted because an access policy was just enabled; retry the call' });
+      done({
+        ok: false,
+        code: ErrorCode.CONNECTIONLOSS,
+        message: 'the call was interrupted because an access policy was just enabled; retry the call',
+      });
       return;
     }
     const children: T[] = [];

@@ -12,7 +12,8 @@ import { ErrorCode, GroveError } from '@grove/client';
 export type LossReason = 'in doubt' | 'session over' | 'deleted' | 'access revoked' | 'released';
 
 const explanations: Readonly<Record<LossReason, string>> = {
-  'in doubt': 'the cluster has not confirmed the session for two thirds of the session timeout, so another client may acquire the lock soon',
+  'in doubt':
+    'the cluster has not confirmed the session for two thirds of the session timeout, so another client may acquire the lock soon',
   'session over': 'the session has ended, so another client may hold the lock',
   deleted: 'its lock node was deleted, so another client may hold the lock',
   'access revoked': 'the session is no longer allowed to read the lock node, so the client could not detect its deletion',

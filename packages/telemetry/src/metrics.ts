@@ -93,7 +93,7 @@ export function createMetrics(gauges: () => ReplicaGauges | null) {
 
     readsTotal: counter('grove_reads_total', "Number of reads served to this replica's clients."),
     writesReceivedTotal: counter('grove_writes_received_total', "Number of writes received from this replica's clients."),
-    writesTotal: counter('grove_writes_total', "Number of client writes that this replica has responded to."),
+    writesTotal: counter('grove_writes_total', 'Number of client writes that this replica has responded to.'),
     writeLatencySeconds: histogram(
       'grove_write_latency_seconds',
       'Time from receiving a write to responding, in seconds. For writes that complete in the same batch, the latency of the oldest write is recorded for each of them.',
@@ -240,8 +240,16 @@ function declareGauges(read: () => ReplicaGauges | null, registers: Registry[]):
   declare('grove_ready', '1 if this replica is ready to serve clients, otherwise 0.', (g) => Number(g.ready));
   declare('grove_commit_index', 'Highest log index that this replica knows to be committed.', (g) => g.commitIndex);
   declare('grove_applied_index', 'Highest log index that this replica has applied to the tree.', (g) => g.appliedIndex);
-  declare('grove_history_first_zxid', 'Oldest zxid (transaction ID) retained in the change history. Watches use this history to resume.', (g) => g.historyFirstZxid);
-  declare('grove_history_bytes', 'Size of the change history, in bytes. This is the value that is compared with the history size limit.', (g) => g.historyBytes);
+  declare(
+    'grove_history_first_zxid',
+    'Oldest zxid (transaction ID) retained in the change history. Watches use this history to resume.',
+    (g) => g.historyFirstZxid,
+  );
+  declare(
+    'grove_history_bytes',
+    'Size of the change history, in bytes. This is the value that is compared with the history size limit.',
+    (g) => g.historyBytes,
+  );
   declare('grove_znodes', 'Number of znodes in the tree.', (g) => g.znodes);
   declare('grove_quotas_exceeded', 'Number of quota limits that are currently exceeded.', (g) => g.quotasExceeded);
   declare(
@@ -254,7 +262,11 @@ function declareGauges(read: () => ReplicaGauges | null, registers: Registry[]):
     'Free disk space threshold, in bytes, below which this replica reports that it is low on disk space. 0 if disk space is not monitored.',
     (g) => g.diskReserveBytes,
   );
-  declare('grove_disk_low', "1 if this replica's free disk space has fallen to the threshold in `grove_disk_reserve_bytes`, otherwise 0.", (g) => Number(g.diskLow));
+  declare(
+    'grove_disk_low',
+    "1 if this replica's free disk space has fallen to the threshold in `grove_disk_reserve_bytes`, otherwise 0.",
+    (g) => Number(g.diskLow),
+  );
   declare('grove_memory_bytes', 'Estimated memory used by data, caches, watches and pending requests, in bytes.', (g) => g.memoryBytes);
   declare(
     'grove_memory_max_bytes',

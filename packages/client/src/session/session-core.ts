@@ -427,7 +427,9 @@ export class SessionCore implements SessionResponseVisitor {
     if (attempt === null) return;
     const request = this.pending.peekInFlight();
     if (request === undefined || request.id !== view.id) {
-      this.onLost(`${attempt.endpoint} responded to request ${view.id}, but the client expected a response to request ${request?.id ?? 'none'}`);
+      this.onLost(
+        `${attempt.endpoint} responded to request ${view.id}, but the client expected a response to request ${request?.id ?? 'none'}`,
+      );
       return;
     }
     if (view.code === ErrorCode.GAP && request.isWrite) {

@@ -88,7 +88,11 @@ export class DiskReserve {
     const snapshotBytes = this.host.snapshotBytes();
     if (!this.low && freeBytes < reserveBytes + snapshotBytes) {
       this.low = true;
-      log('error', 'free disk space is below the reserved minimum; free up space or enlarge the disk', { freeBytes, reserveBytes, snapshotBytes });
+      log('error', 'free disk space is below the reserved minimum; free up space or enlarge the disk', {
+        freeBytes,
+        reserveBytes,
+        snapshotBytes,
+      });
     } else if (this.low && freeBytes >= reserveBytes * RECOVERY_FACTOR + snapshotBytes) {
       this.low = false;
       log('info', 'free disk space is above the reserved minimum again', { freeBytes, reserveBytes, snapshotBytes });

@@ -194,7 +194,10 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   /** Disconnects a client that never acknowledges responses. Stored responses are never dropped. */
   private stopWithoutAcknowledgements(): void {
     if (this.writes.keepsTooManyAnswers)
-      this.end(ErrorCode.THROTTLEDOP, 'too many unacknowledged responses in this session: acknowledge them by sending `acknowledged_sequence`');
+      this.end(
+        ErrorCode.THROTTLEDOP,
+        'too many unacknowledged responses in this session: acknowledge them by sending `acknowledged_sequence`',
+      );
   }
 
   /** A separate method because the visitor may have changed `phase`, which type narrowing does not see. */

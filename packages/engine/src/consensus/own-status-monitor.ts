@@ -64,7 +64,8 @@ export class OwnStatusMonitor {
       report.isLogged = true;
       this.host.log(
         'warn',
-        warnings[standing] ?? 'a peer is ignoring this process because it has already accepted another process that uses a copy of this data directory',
+        warnings[standing] ??
+          'a peer is ignoring this process because it has already accepted another process that uses a copy of this data directory',
         {
           peer,
           address,

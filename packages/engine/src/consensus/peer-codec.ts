@@ -164,7 +164,10 @@ export function decodeAppendMessage(bytes: Uint8Array, levelMax: number): Decode
     if (!opened.ok) return { kind: 'malformed', reason: opened.reason };
     const { level = 0 } = opened.block;
     if (level > levelMax)
-      return { kind: 'malformed', reason: `the cluster is at feature level ${level}, but this version supports only levels up to ${levelMax}` };
+      return {
+        kind: 'malformed',
+        reason: `the cluster is at feature level ${level}, but this version supports only levels up to ${levelMax}`,
+      };
     blocks.push(opened.block);
     prev = { index: opened.block.lastIndex, term: opened.block.term, chain: opened.block.chain };
   }

@@ -188,7 +188,9 @@ export class ApplyLoop {
   /** Returns false if the block was only partly applied. */
   private applyBlock(block: Block): boolean {
     if (block.firstIndex !== this.position.index + 1) {
-      throw new Error(`the block of log entries ${block.firstIndex}–${block.lastIndex} does not follow the applied index ${this.position.index}`);
+      throw new Error(
+        `the block of log entries ${block.firstIndex}–${block.lastIndex} does not follow the applied index ${this.position.index}`,
+      );
     }
     switch (block.type) {
       case 'noop':

@@ -96,7 +96,10 @@ export class ChangeProposer {
       // throughout.
       const to = this.successor(raft, wanted);
       if (to === null)
-        return answer(ErrorCode.NEWCONFIGNOQUORUM, 'the change affects the leader and requires a leadership transfer, but no other voter has taken over');
+        return answer(
+          ErrorCode.NEWCONFIGNOQUORUM,
+          'the change affects the leader and requires a leadership transfer, but no other voter has taken over',
+        );
       host.step({ type: 'transferLeadership', to });
       return null;
     }

@@ -39,12 +39,16 @@ export class Divergence {
   begin(zxid: number, mine: string, theirs: string, soundZxid: number): void {
     if (this.startedAtMs !== null) return;
     this.startedAtMs = this.clock.nowMs();
-    this.process.log('error', 'state has diverged from the majority of replicas; this replica will stop serving clients and rebuild its state', {
-      zxid,
-      mine,
-      theirs,
-      soundZxid,
-    });
+    this.process.log(
+      'error',
+      'state has diverged from the majority of replicas; this replica will stop serving clients and rebuild its state',
+      {
+        zxid,
+        mine,
+        theirs,
+        soundZxid,
+      },
+    );
     this.host.endClients('this replica is rebuilding its state: connect to another replica');
     if (this.host.leader() === this.host.replica && this.host.hasOtherVoters()) this.host.step({ type: 'transferLeadership', to: null });
     this.whenHandedOver(this.startedAtMs + HANDOVER_MS_MAX, () => {

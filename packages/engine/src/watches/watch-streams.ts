@@ -206,7 +206,11 @@ export class WatchStreams {
       // If the cursor points into the middle of a zxid, the history must still contain the remaining changes of that zxid.
       const firstWanted = cursor.ordinal === WHOLE_ZXID ? cursor.zxid + 1 : cursor.zxid;
       if (firstWanted < tree.history.firstZxid) {
-        this.fail(stream, ErrorCode.COMPACTED, `the requested events are no longer available: the history begins at zxid ${tree.history.firstZxid}`);
+        this.fail(
+          stream,
+          ErrorCode.COMPACTED,
+          `the requested events are no longer available: the history begins at zxid ${tree.history.firstZxid}`,
+        );
         return;
       }
       stream.zxid = cursor.zxid;

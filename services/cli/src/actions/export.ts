@@ -90,7 +90,8 @@ async function plan(client: GroveClient, path: string, layout: ExportLayout): Pr
     if (kind === 'file') files.push({ znode, file: location });
     else if (kind === 'both') files.push({ znode, file: `${location}/${DATA_FILE}` });
   });
-  if (files.some(({ file }) => file === '')) throw new CliError(`${path} is a single file and cannot be exported as a directory; use \`grove get ${path} > FILE\` instead`);
+  if (files.some(({ file }) => file === ''))
+    throw new CliError(`${path} is a single file and cannot be exported as a directory; use \`grove get ${path} > FILE\` instead`);
   folders.sort();
   return { folders, files };
 }

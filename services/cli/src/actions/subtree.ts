@@ -41,7 +41,9 @@ async function deleteSubtree(client: GroveClient, path: string, progress: Progre
       // A znode without children cannot exceed the subtree size limit, so the error means that this znode cannot be deleted at all.
       if (stat?.numChildren === 0) throw error;
       if (round === DELETE_ROUNDS)
-        throw new CliError(`${path} was only partly deleted because other clients keep creating znodes in this subtree; stop those clients, then run the command again`);
+        throw new CliError(
+          `${path} was only partly deleted because other clients keep creating znodes in this subtree; stop those clients, then run the command again`,
+        );
     }
     progress.total ??= await client.getAllChildrenNumber(path).then(
       ({ count }) => count + 1,

@@ -23,7 +23,10 @@ export function isStandardOutput(file: string): boolean {
 /** Returns null if `file` is a regular file or does not exist. */
 export async function openBackupStream(terminal: Terminal, file: string, signal: AbortSignal): Promise<BackupStream | null> {
   if (isStandardOutput(file)) {
-    if (terminal.isInteractive) throw usageError('cannot write a backup to a terminal because a backup is binary and contains secrets; redirect standard output or specify a file');
+    if (terminal.isInteractive)
+      throw usageError(
+        'cannot write a backup to a terminal because a backup is binary and contains secrets; redirect standard output or specify a file',
+      );
     return {
       write: terminal.outRequired ?? ((piece) => Promise.resolve(terminal.out(piece))),
       close: () => Promise.resolve(),

@@ -7,7 +7,9 @@ export type TargetCheck = (path: string, stat: Stat) => CliError | null;
 
 export const refuseEphemeral: TargetCheck = (path, { kind }) =>
   kind === 'ephemeral'
-    ? new CliError(`${path} is ephemeral, so the data would be lost when the owning session ends. Delete the znode, then run the command again`)
+    ? new CliError(
+        `${path} is ephemeral, so the data would be lost when the owning session ends. Delete the znode, then run the command again`,
+      )
     : null;
 
 /**

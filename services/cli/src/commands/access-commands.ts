@@ -81,10 +81,12 @@ export function addAccessCommands(parent: Command, toAction: ToAction): void {
   add(access, 'anonymous', 'allow or reject unauthenticated clients', setAnonymous).addArgument(
     new Argument('<served>').choices(['on', 'off']),
   );
-  add(access, 'apply <file>', 'atomically replace all roles and rules with those in a JSON file (use - for stdin)', applyPolicy).addHelpText(
-    'after',
-    applyHelp,
-  );
+  add(
+    access,
+    'apply <file>',
+    'atomically replace all roles and rules with those in a JSON file (use - for stdin)',
+    applyPolicy,
+  ).addHelpText('after', applyHelp);
   add(access, 'remove', 'delete the access policy and all users, leaving only znode ACLs in effect', removePolicy).option(
     '--force',
     'confirm that you want to delete the policy and all users',

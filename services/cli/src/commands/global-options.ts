@@ -33,7 +33,11 @@ export function addGlobalOptions(program: Command, environment: Environment): vo
       'GROVE_AUTH',
       environment,
     ),
-    fromEnvironment('--token-file <file>', 'read a bearer token from a file, and reread the file before the token expires', 'GROVE_TOKEN_FILE'),
+    fromEnvironment(
+      '--token-file <file>',
+      'read a bearer token from a file, and reread the file before the token expires',
+      'GROVE_TOKEN_FILE',
+    ),
     fromEnvironment('--auth-file <file>', 'read credentials from a file, one SCHEME:CREDENTIAL per line', 'GROVE_AUTH_FILE'),
     new Option('--read-only', 'allow stale reads from a replica that has no leader'),
     new Option('--tls', 'connect with TLS; implied by any --tls-* option'),

@@ -30,7 +30,9 @@ export function checkFields(part: Readonly<Record<string, unknown>>, number: num
   const allowed = [...COMMON_FIELDS, ...own];
   for (const [name, value] of Object.entries(part)) {
     if (!allowed.includes(name) && !isCommentKey(name) && !hasNoEffect(part['op'], name, value)) {
-      throw usageError(`operation ${number}: unexpected field ${JSON.stringify(name)}; this "op" accepts ${allowed.join(', ')} and comment`);
+      throw usageError(
+        `operation ${number}: unexpected field ${JSON.stringify(name)}; this "op" accepts ${allowed.join(', ')} and comment`,
+      );
     }
     if (FLAGS.includes(name) && value !== null && typeof value !== 'boolean')
       throw usageError(`operation ${number}: "${name}" must be true or false`);

@@ -136,7 +136,8 @@ export class Mirror {
 
   /** Retries after a concurrent write to the target. If the parent is missing, starts from the parent. */
   private retry({ path, isDeep, tries }: Task, outcome: WriteOutcome): void {
-    if (tries >= TRIES) throw new CliError(`cannot write ${path || 'the root'} in the target because it keeps being modified by another client`);
+    if (tries >= TRIES)
+      throw new CliError(`cannot write ${path || 'the root'} in the target because it keeps being modified by another client`);
     const at = outcome === 'missing' ? parentOf(path) : path;
     this.waiting.push({ path: at, isNew: false, isDeep: isDeep || at !== path, tries: tries + 1 });
   }

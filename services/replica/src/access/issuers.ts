@@ -109,9 +109,12 @@ async function getThroughProxy(url: string, environment: Environment): Promise<B
   try {
     return await get(url, await tunnelOptions(proxy, new URL(url), TIMEOUT_MS));
   } catch (error) {
-    throw new Error(`${(error as Error).message} (the request used the proxy ${proxy.host}; to bypass the proxy, add the issuer's host to NO_PROXY)`, {
-      cause: error,
-    });
+    throw new Error(
+      `${(error as Error).message} (the request used the proxy ${proxy.host}; to bypass the proxy, add the issuer's host to NO_PROXY)`,
+      {
+        cause: error,
+      },
+    );
   }
 }
 

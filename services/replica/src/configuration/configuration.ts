@@ -487,7 +487,9 @@ function parseStatefulSet(
   if (pod === null)
     throw new ConfigurationError(`--kubernetes-service: the hostname '${hostname}' is not a StatefulSet pod name (NAME-ORDINAL).`);
   if (values['client-port'] === 0 || values['peer-port'] === 0)
-    throw new ConfigurationError('--client-port and --peer-port must not be 0 with --kubernetes-service, because all pods must use the same ports.');
+    throw new ConfigurationError(
+      '--client-port and --peer-port must not be 0 with --kubernetes-service, because all pods must use the same ports.',
+    );
   return {
     ...pod,
     service,
@@ -516,13 +518,18 @@ function parseReplica(value: string, hostname: string): number {
 
 /** Parses a member list such as `1=host:7420/host:7410,2=…`. */
 function parseMembers(list: string): EngineOptions['initialMembers'] {
-  if (list === '') throw new ConfigurationError('--members (GROVE_MEMBERS) is required: set it to a comma-separated list of N=HOST:PEERPORT[/HOST:CLIENTPORT], where N is a replica ID.');
+  if (list === '')
+    throw new ConfigurationError(
+      '--members (GROVE_MEMBERS) is required: set it to a comma-separated list of N=HOST:PEERPORT[/HOST:CLIENTPORT], where N is a replica ID.',
+    );
   const members = list.split(',').map((item) => {
     const match = /^([1-9])=([^/,]+)(?:\/([^/,]+))?$/.exec(item.trim());
     const peer = parseAddress(match?.[2]);
     const client = match?.[3] === undefined ? peer && { host: peer.host, port: peer.port - 10 } : parseAddress(match[3]);
     if (match === null || !peer || !client || client.port < 1) {
-      throw new ConfigurationError(`--members: '${item}' is invalid; expected N=HOST:PEERPORT[/HOST:CLIENTPORT], where N is a replica ID from 1 to 9.`);
+      throw new ConfigurationError(
+        `--members: '${item}' is invalid; expected N=HOST:PEERPORT[/HOST:CLIENTPORT], where N is a replica ID from 1 to 9.`,
+      );
     }
     return { id: Number(match[1]), peerAddress: `${peer.host}:${peer.port}`, clientAddress: `${client.host}:${client.port}` };
   });

@@ -103,7 +103,8 @@ function* state({ differences, status }: HealthInputs): Iterable<ReplicaFinding>
   yield {
     severity: 'problem',
     name: 'replicas-differ',
-    problem: 'since startup, this replica has seen a peer with different data at the same zxid, so either this replica or the peer is corrupted',
+    problem:
+      'since startup, this replica has seen a peer with different data at the same zxid, so either this replica or the peer is corrupted',
     remedy:
       'compare the digests in `grove status`. A replica that differs from the majority exits and is rebuilt at its next start. If neither replica exits, keep the logs of both for investigation',
   };
@@ -214,8 +215,10 @@ function* clients(facts: HealthInputs): Iterable<ReplicaFinding> {
     yield {
       severity: 'warning',
       name: 'watch-limit-reached',
-      problem: 'watches were refused in the last five minutes because the memory limit for watches was reached; a ZooKeeper client is disconnected if its watch is refused',
-      remedy: 'find the client with the most watches in the WATCHES column of `grove sessions` and replace its watches with a recursive watch, or raise --watches-max-bytes',
+      problem:
+        'watches were refused in the last five minutes because the memory limit for watches was reached; a ZooKeeper client is disconnected if its watch is refused',
+      remedy:
+        'find the client with the most watches in the WATCHES column of `grove sessions` and replace its watches with a recursive watch, or raise --watches-max-bytes',
     };
   }
   if (mostWatches > warningThreshold * maxWatchesPerSession) {

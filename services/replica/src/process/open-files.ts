@@ -77,9 +77,13 @@ export const openFiles = new OpenFiles(openFileLimit());
 export function logConnectionCap(client: { readonly connectionsMax: number; readonly workers: number }, logger: Logger): void {
   const allowed = openFiles.shares.client * Math.max(1, client.workers);
   if (allowed >= client.connectionsMax) return;
-  logger.log('warn', 'the open-file limit allows fewer connections than --client-connections-max; raise the limit (ulimit -n, LimitNOFILE) to allow more', {
-    openFileLimit: openFiles.limit,
-    configured: client.connectionsMax,
-    allowed,
-  });
+  logger.log(
+    'warn',
+    'the open-file limit allows fewer connections than --client-connections-max; raise the limit (ulimit -n, LimitNOFILE) to allow more',
+    {
+      openFileLimit: openFiles.limit,
+      configured: client.connectionsMax,
+      allowed,
+    },
+  );
 }
