@@ -89,7 +89,7 @@ describe('subcommands', () => {
     ).toEqual({
       code: 1,
       out: '',
-      err: 'grove: NONODE: /none: part 2 of 2 failed; nothing was changed\n',
+      err: 'grove: NONODE: /none: operation 2 of 2 failed; nothing was changed\n',
     });
     expect(Buffer.from(server.znodes.get('/m')?.data ?? []).toString()).toBe('x');
   });
