@@ -184,7 +184,7 @@ export class StepGenerator {
 
   private path(): string {
     const choice = this.random.next();
-    if (choice < 0.72) return this.random.pick(this.known as [string, ...string[]]);
+    if (choice < 0.72) return this.random.pick(this.known);
     return choice < 0.98 ? this.newPath() : this.random.pick(BUILT_IN_PATHS);
   }
 
@@ -199,7 +199,7 @@ export class StepGenerator {
   }
 
   private newPath(): string {
-    const parent = this.random.pick(this.known as [string, ...string[]]);
+    const parent = this.random.pick(this.known);
     return `${parent}/${this.random.pick(NAMES)}`;
   }
 
