@@ -108,7 +108,7 @@ describe('sequence counters', () => {
     target.raisesAtOnce = 0;
     source.counts.set('/a', 9);
     await follow(options());
-    expect(notes).toEqual([expect.stringContaining('sequence counter of /a in the target remains 6 behind')]);
+    expect(notes).toEqual([expect.stringContaining('sequence counter of /a in the target remains 6 lower')]);
   });
 });
 
