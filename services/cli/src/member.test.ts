@@ -82,7 +82,7 @@ test('a dry run prints the outcome and the lag, and exits with 1 if the change w
       '2        voter  h2:7420  h2:7410  yes      0\n',
       '3        voter  h3:7420  h3:7410  no       40\n',
     ].join(''),
-    err: 'the change would be accepted: 3 voters, a quorum of 2, and 2 up\nWARNING: the cluster could not tolerate another failure\nnothing was changed (--dry-run)\n',
+    err: 'the change would be accepted: 3 voters, a quorum of 2, and 2 voters up\nWARNING: the cluster could not tolerate another failure\nnothing was changed (--dry-run)\n',
   });
   made.server.dryRun = { code: ErrorCode.NEWCONFIGNOQUORUM, message: 'only 1 is heard', members: states };
   expect(await grove('remove', '1', '--dry-run')).toMatchObject({

@@ -16,8 +16,8 @@ describe('certificate expiry', () => {
     [9, 'ok: valid until 2027-01-01T06:00:00Z (9 days), warning: expires in less than 21 days'],
     [21, 'ok: valid until 2027-01-13T06:00:00Z (21 days)'],
     [0.25, 'ok: valid until 2026-12-23T12:00:00Z (6 hours), warning: expires in less than 21 days'],
-    [0, 'warning: expired at 2026-12-23T06:00:00Z (0 minutes ago), new connections fail'],
-    [-1.5, 'warning: expired at 2026-12-21T18:00:00Z (1 day ago), new connections fail'],
+    [0, 'warning: expired at 2026-12-23T06:00:00Z (0 minutes ago), so new connections fail'],
+    [-1.5, 'warning: expired at 2026-12-21T18:00:00Z (1 day ago), so new connections fail'],
   ])('the expiry status is reported with %d days left', (days, expected) => {
     const tls = clients.issue('CN=server', clients.cert, until(days));
     const certificates = new CertificateManager(tls, null, new SilentLogger(), () => nowMs);
