@@ -133,7 +133,7 @@ export interface SessionView {
 /** The ephemeral znodes of one session. */
 export interface OwnedEphemerals {
   readonly count: number;
-  /** Paths of the first of these znodes, in creation order. May contain fewer than `count`. */
+  /** Paths of the oldest of these znodes, in creation order. The list may have fewer than `count` entries. */
   readonly paths: readonly string[];
 }
 
@@ -372,7 +372,7 @@ export interface WatchOptions {
   readonly withPreviousData: boolean;
 }
 
-/** Bit flags for the values that a watcher requested with its events. */
+/** Bit flags that select which data a watcher's events include. */
 export const RequestedValues = { data: 1, previousData: 2 } as const;
 
 /** The watches of the clients connected to this replica. They are not replicated. `W` identifies a watcher. */

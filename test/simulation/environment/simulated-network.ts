@@ -23,7 +23,7 @@ export interface NetworkProcess extends EventOwner {
   readonly address?: string;
   /** Whether the process accepts connections. Defaults to true. */
   readonly isListening?: boolean;
-  /** Whether the process runs on a separate machine, unaffected by partitions of the replica with the same ID. */
+  /** Whether the process runs on a separate machine. If so, network partitions that isolate its replica ID do not affect it. */
   readonly isOnSeparateMachine?: boolean;
   readonly peerEvents: PeerEvents | null;
 }

@@ -3,7 +3,7 @@ import type { RequestRecord } from '../history';
 
 /**
  * Checks that a replica without a leader serves neither writes nor linearizable reads, and that only such a replica returns NOTREADONLY.
- * The data that it returns is checked with all other reads. Returns a description of the problem, or null.
+ * The checks for all reads validate the data separately. Returns a description of the problem, or null.
  */
 export function checkReadOnlyResponse(isReadOnly: boolean, request: RequestRecord, code: number): string | null {
   const { isWrite, linearizable, operation } = request;

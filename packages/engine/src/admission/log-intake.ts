@@ -30,7 +30,7 @@ export interface IntakeDeps extends IntakeEvents {
 }
 
 /**
- * Stops a follower from appending before its disk is full, because a failed write would stop the process. The follower disconnects its
+ * Pauses a follower's appends if its disk is nearly full, because a failed write would stop the process. The follower disconnects its
  * clients, keeps voting, and catches up when space is available. The leader retries rejected appends with backoff.
  */
 export class LogIntake {

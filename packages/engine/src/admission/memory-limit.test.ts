@@ -55,7 +55,7 @@ test.each([
     made.clock.until(() => made.leader !== undefined && made.leader.id !== leader);
     for (let n = 0; n < 100; n += 1) {
       made.clock.run(20);
-      // The new leader keeps rejecting writes until all members have reported.
+      // The new leader keeps rejecting writes until every member has reported its memory status.
       if (leader !== 1) expect(refuses(made, made.leader?.id ?? 0)).toBe(true);
     }
     made.replica(leader).start();
