@@ -56,11 +56,6 @@ test('connectTimeoutMs covers authentication', async () => {
   await expect(connect({ endpoints: replica.endpoints, auth, connectTimeoutMs: 1_000 })).rejects.toThrow('authentication timed out');
 });
 
-test('once honours timeoutMs while the cluster is down', async () => {
-  await replica.stop();
-  await expect(grove.once('/o', () => 1, { timeoutMs: 50 })).rejects.toThrow(WaitTimeoutError);
-});
-
 test.each([
   ['the recipes', (recipes: Recipes) => recipes.close()],
   ['their client', (recipes: Recipes) => recipes.client.close()],
@@ -73,4 +68,9 @@ test.each([
   const callsBeforeResponse = onAbort.mock.calls.length;
   await closed;
   expect(callsBeforeResponse).toBe(1);
+});
+
+test('once honours timeoutMs while the cluster is down', async () => {
+  await replica.stop();
+  await expect(grove.once('/o', () => 1, { timeoutMs: 50 })).rejects.toThrow(WaitTimeoutError);
 });
