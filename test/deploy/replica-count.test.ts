@@ -48,9 +48,9 @@ describe.each(hasIpv6 ? ['127.0.0.1', '::1'] : ['127.0.0.1'])('the replica count
     ['breaks', 'is unreachable'],
     ['forbids', 'access.yaml'],
     ['fails', 'returned 500: etcdserver'],
-    ['garbage', 'is not the StatefulSet grove'],
-    ['another kind', 'is not the StatefulSet grove'],
-    ['no replicas', 'is not the StatefulSet grove'],
+    ['garbage', 'does not describe the StatefulSet grove'],
+    ['another kind', 'does not describe the StatefulSet grove'],
+    ['no replicas', 'does not describe the StatefulSet grove'],
   ])(
     'is unknown if the API server behavior is "%s"',
     async (manner, words) => {
