@@ -73,7 +73,8 @@ test('a replica fetches keys through HTTPS_PROXY, accepts a 20 KB token, and kee
     await restart();
     expect(await call(token)).toEqual(accepted);
 
-    // Keys from a reachable issuer replace the saved keys. This time the replica also starts without the proxy.
+    // When the issuer is reachable, the replica replaces its saved keys with the issuer's current keys. This restart also bypasses the
+    // proxy, through NO_PROXY.
     isDown = false;
     signer = new TestSigner(url);
     env.NO_PROXY = 'example.org, 127.0.0.0/8';

@@ -5,14 +5,17 @@ import type { OperationName } from './protocol-clients';
 
 const who = 'role:team';
 
-/** The columns of the table. Each names a subtree, /m/NAME. In the `listed` subtree, the ACLs of the znodes allow only reads. */
+/**
+ * The columns of the table of expected results. Each column names a subtree, /m/NAME. In the `listed` subtree, the ACLs of the znodes allow
+ * only reads.
+ */
 export const areas = ['none', 'read', 'write', 'create', 'delete', 'admin', 'all', 'noWrite', 'denied', 'listed'] as const;
 
 export const rules: readonly AccessRule[] = [
   ...rightNames.map((right) => ({ path: `/m/${right}`, who, allow: [right] })),
   { path: '/m/all', who, allow: rightNames },
   { path: '/m/noWrite', who, allow: rightNames, deny: ['write'] },
-  // A deny rule on an ancestor overrides an allow rule on a descendant, even if it matches another identity of the caller.
+  // A deny rule on an ancestor overrides an allow rule on a descendant, even if the two rules match different identities of the caller.
   { path: '/m/denied', who: 'ip:127.0.0.0/8', deny: rightNames },
   { path: '/m/denied/in', who, allow: rightNames },
   { path: '/m/listed', who, allow: rightNames },

@@ -100,7 +100,10 @@ function unary(endpoint: string, proof?: TestCredential): Promise<ProtocolClient
   );
 }
 
-/** Makes one JSON call. `method` must include the service name unless that is CoordinationService. @throws CallError */
+/**
+ * Makes one JSON call. `method` must include the service name, unless the service is CoordinationService.
+ * @throws CallError
+ */
 export async function post(endpoint: string, method: string, request: object, proof?: TestCredential): Promise<unknown> {
   const authorization = authorizationHeader(proof);
   const response = await fetch(`http://${endpoint}/grove.v1.${method.includes('/') ? '' : 'CoordinationService/'}${method}`, {

@@ -16,7 +16,7 @@ describeInBrowser("a page that calls a replica's client port", () => {
   let cluster: GroveCluster;
   let client: UnaryClient;
   let browser: Browser;
-  /** One site under two origins. The replica's settings allow only one of them. */
+  /** `foreign` and `allowed` are two origins of the same site. The replica's settings permit only `allowed`. */
   let foreign: string;
   let allowed: string;
 

@@ -13,7 +13,7 @@ describeInBrowser('the console in a browser', () => {
   let grove: RunningConsole;
   let browser: Browser;
   let page: Page;
-  /** A second client, connected to a replica that is never stopped. */
+  /** A client that changes the tree independently of the console. It is connected to a replica that is never stopped. */
   let other: UnaryClient;
 
   beforeAll(async () => {
@@ -105,7 +105,7 @@ describeInBrowser('the console in a browser', () => {
       await page.getByRole('button', { name: 'Edit' }).click();
       await page.getByLabel('Data').fill('mine');
       await other.delete('/remade');
-      // The new znode has version 0, like the old one.
+      // The recreated znode has version 0, like the deleted znode, so a version check alone would not detect the conflict.
       await other.create('/remade', Buffer.from('theirs'));
       await page.getByRole('button', { name: 'Save' }).click();
       await page.getByRole('region', { name: 'Their version' }).getByText('theirs', { exact: true }).waitFor();

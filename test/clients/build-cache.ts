@@ -5,7 +5,10 @@ import { join } from 'node:path';
 import { repositoryRoot } from '../cluster/repository';
 import { outputOf } from './python-environment';
 
-/** Returns a directory under `.grove/` that is built once per version of its source files. */
+/**
+ * Returns a cached build directory under `.grove/`. Calls `fill` to build it only if no build exists for the current contents of the files
+ * in `from`.
+ */
 export function cachedBuild(
   name: string,
   from: readonly string[],

@@ -3,9 +3,9 @@ import type { GroveCluster } from '../cluster/grove-cluster';
 /** A third-party client library and the test program that exercises it. */
 export interface ForeignClient {
   readonly name: string;
-  /** Whether it is fast enough for `npm test`: it runs in seconds and downloads little or nothing. */
+  /** Whether this client's test is fast enough for `npm test`: it runs in seconds and downloads little or nothing. */
   readonly quick: boolean;
-  /** Whether it starts its own servers and ignores the given endpoints. */
+  /** Whether this client's test starts its own servers and ignores the given endpoints. */
   readonly startsServers?: boolean;
   /**
    * Prepares the client. Returns the missing prerequisite, or a `run` function that resolves to the program's `ok …` lines. `run` may kill

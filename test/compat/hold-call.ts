@@ -13,11 +13,14 @@ export interface HoldResponse {
   readonly ahead: number;
 }
 
-/** Calls `RecipeService.Hold` as JSON over HTTP, which needs no client library of any version. Rejects if the status is not 200. */
+/**
+ * Calls `RecipeService.Hold` as JSON over HTTP, so that the call does not depend on any version of the client library. Rejects if the
+ * status is not 200.
+ */
 export async function hold(endpoint: string, request: HoldRequest): Promise<HoldResponse> {
   const response = await fetch(`http://${endpoint}/grove.v1.RecipeService/Hold`, {
     method: 'POST',
-    // Tests restart replicas, so a pooled connection could be stale.
+    // Use a new connection for each call. The tests restart replicas, so a pooled connection could be stale.
     headers: { 'content-type': 'application/json', connection: 'close' },
     body: JSON.stringify(request),
     signal: AbortSignal.timeout(CALL_MS),

@@ -3,8 +3,9 @@ import { dirname, join } from 'node:path';
 import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib';
 
 /**
- * The archive format needs only Node.js: a JSON line that lists the files and their lengths, followed by their bytes, all compressed
- * together. Sparse files (from RocksDB and the journal) and content shared between files therefore take almost no space.
+ * The first line of an archive: a JSON list of the files and their lengths. The contents of the files follow, and the whole archive is
+ * compressed as one stream, so sparse files (from RocksDB and the Raft log) and duplicated content take almost no space. Reading this
+ * format requires only Node.js.
  */
 type Index = readonly { readonly path: string; readonly length: number }[];
 

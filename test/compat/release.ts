@@ -27,9 +27,9 @@ export type Library = typeof ClientPackage & typeof RecipesPackage;
 
 /** The paths of the programs in a release's archive. Programs that load files at run time keep their repository path. */
 export const ReleasedFile = {
-  /** packages/tree and packages/wire. */
+  /** The bundle of packages/tree and packages/wire. */
   stateMachine: 'state-machine.js',
-  /** packages/client and packages/recipes. */
+  /** The bundle of packages/client and packages/recipes. */
   client: 'client.js',
   /** The `run` function of the `grove` CLI. */
   command: 'command.js',
@@ -44,8 +44,8 @@ export function recordedFile(commit: string, name: string): string {
 }
 
 /**
- * Returns the path of a released program, unpacking the archive once per content hash. It is unpacked inside the repository so that it can
- * load the RocksDB binding, the only library that is not bundled.
+ * Returns the path of a released program, unpacking its archive if that has not been done yet. The archive is unpacked inside the
+ * repository so that the program can load the RocksDB binding, the only library that is not bundled.
  */
 export function releasedProgram(commit: string, file: (typeof ReleasedFile)[keyof typeof ReleasedFile]): string {
   const packed = readFileSync(recordedFile(commit, 'programs.br'));

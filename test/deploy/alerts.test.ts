@@ -11,7 +11,7 @@ import { RecordedSeries } from './recorded-series';
 /** promtool is in Debian's `prometheus` package. */
 const withPromtool = spawnSync('promtool', ['--version']).status === 0 ? test : test.skip;
 const RULES = join(repositoryRoot, 'deploy', 'prometheus', 'rules.yaml');
-/** These alerts depend on the load of the test machine. */
+/** Alerts that the test ignores, because whether they fire depends on the load of the test machine. */
 const HOST_DEPENDENT_ALERTS = 'GroveSlowDisk|GroveEventLoopLate|GroveDiskFilling|GroveDiskLow|GroveMemoryFilling';
 const WAIT_MS = 30_000;
 const MINUTE = 60;

@@ -51,7 +51,7 @@ describe('the nightly backup', () => {
       interrupted: new Promise<void>(() => undefined),
     };
     const folder = newDataDirectory('nightly-backup');
-    // The command fails only when it connects, which shows that its arguments are valid.
+    // The command is expected to fail only when it tries to connect. Getting that far shows that its arguments are valid.
     const code = await run(
       args.map((arg) => (arg === '/backup' ? folder : arg)),
       { GROVE_ENDPOINTS: '127.0.0.1:1' },

@@ -100,7 +100,7 @@ export class KubernetesApi {
     this.wanted = replicas;
   }
 
-  /** `kubectl delete statefulset`. */
+  /** Emulates `kubectl delete statefulset`. */
   delete(): void {
     this.deleted = true;
   }

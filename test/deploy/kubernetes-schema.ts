@@ -70,8 +70,8 @@ export function schemaViolation(manifest: Manifest): string | null {
 }
 
 /**
- * Returns the fields that Kubernetes does not define. The schema allows unknown fields, so a misspelled probe would pass it. TypeScript's
- * excess property check against the generated types catches them.
+ * Returns the manifest fields that Kubernetes does not define. The schema allows unknown fields, so it would accept a misspelled field
+ * name. This function finds such fields with TypeScript's excess property check against the generated types.
  */
 export function unknownFields(manifests: readonly Manifest[]): readonly string[] {
   const source = manifests

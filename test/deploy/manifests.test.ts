@@ -48,7 +48,7 @@ describe('the manifests', () => {
       const mount = container?.volumeMounts?.find(({ mountPath }) => value?.startsWith(`${mountPath}/`) === true);
       if (value !== undefined) expect(set.spec?.template.spec?.volumes?.map((volume) => volume.name)).toContain(mount?.name);
     }
-    // Disabled by default.
+    // TLS is disabled by default.
     expect(Object.keys(podsOf(manifest('StatefulSet', 'grove'))[0]?.env ?? {})).not.toContain(tls[0]?.name);
   });
 

@@ -73,7 +73,7 @@ describe('the overlay', () => {
     const ports = manifest('StatefulSet', 'grove').spec?.template.spec?.containers[0]?.ports?.map(({ name }) => name);
     expect(spec?.podSelector?.matchLabels).toEqual(labels);
     expect(spec?.ingress?.flatMap((rule) => rule.ports?.map(({ port }) => port))).toEqual(ports);
-    // A rule with an empty `from` would allow all traffic.
+    // Every ingress rule must list its sources, because a rule with an empty `from` allows all traffic.
     for (const { from } of spec?.ingress ?? []) expect(from).not.toHaveLength(0);
   });
 
@@ -101,7 +101,7 @@ describe('the overlay', () => {
         service?.ports?.some(({ name }) => name === spec.endpoints[0]?.port) === true,
     );
     expect(found.map((service) => [service.metadata?.name, service.spec?.publishNotReadyAddresses])).toEqual([['grove-peers', true]]);
-    // The alerts select this job name.
+    // The alerting rules select metrics by this job name.
     expect(found[0]?.metadata?.labels?.[spec.jobLabel]).toBe('grove');
   });
 });

@@ -62,7 +62,7 @@ describe('kubectl scale', () => {
     api.manner = 'answers';
     await until('it waits for three', WITHIN_MS, () => readFileSync(join(set.volume(0), 'founders'), 'utf8') === '3');
     await until('it has begun', WITHIN_MS, () => set.log(0).includes('listening'));
-    // The other pods cannot be scheduled.
+    // Simulate a cluster in which the other pods cannot be scheduled, and scale down to the one running pod.
     await set.scale(1);
     await voters(1);
     await set.scale(3);
@@ -100,7 +100,7 @@ describe('kubectl scale', () => {
     await set.end(0);
     set.start(0);
     await set.waitReady(0);
-    // Any pod may be the leader.
+    // Search the logs of all pods, because any pod may be the leader.
     const saying = (words: string): number | undefined => [0, 1, 2].find((ordinal) => set.log(ordinal).includes(words));
     const leader = await until('the problem is logged', WITHIN_MS, () => {
       const found = saying('ignores kubectl scale');
@@ -113,7 +113,7 @@ describe('kubectl scale', () => {
   }, 60_000);
 
   it('removes a voter whose node is lost during scale-down, and reuses both old volumes on scale-up', async () => {
-    // This pod left gracefully in an earlier test.
+    // Pod 3 left the cluster gracefully in an earlier test, and its volume still exists.
     expect(existsSync(set.volume(3))).toBe(true);
     await set.scale(5);
     await voters(5);

@@ -1,7 +1,7 @@
 /**
  * Runs the examples of the manual against one replica. Each example starts with an empty tree. An example that cannot run here must be
- * preceded by `<!-- not run: REASON -->`. A `prints: TEXT` comment in an example asserts a line of its output. The examples of
- * a procedure depend on each other, so they run as one script, with a cluster of their own.
+ * preceded by `<!-- not run: REASON -->`. A `prints: TEXT` comment in an example asserts a line of its output. The examples in a multi-step
+ * procedure depend on each other, so they run as one script against a separate cluster.
  */
 import { execFile, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -30,7 +30,7 @@ const pages = [
   'docs/reference/zookeeper-differences.md',
 ];
 
-/** Level-2 sections whose examples run as one script. */
+/** The sections of the manual (level-2 headings) whose examples run as one script. */
 const procedures = {
   drill: { page: 'docs/operations/disaster-recovery.md', section: 'Recovery drill' },
   secure: { page: 'docs/operations/access-control.md', section: 'Secure a cluster' },
@@ -80,7 +80,7 @@ async function runShell(code: string, endpoints: readonly string[] = replica.end
     PATH: [join(repositoryRoot, 'node_modules', '.bin'), process.env['PATH']].join(delimiter),
     GROVE_ENDPOINTS: endpoints.join(','),
   };
-  // Outside the repository, npx would search the registry for `grove`.
+  // Call `grove` directly. The script runs outside the repository, where npx would search the npm registry for it.
   const script = code.replaceAll('npx grove', 'grove');
   const { stdout } = await promisify(execFile)('bash', ['-euo', 'pipefail', '-c', script], { cwd: directory, env, timeout });
   return stdout;
@@ -147,15 +147,18 @@ describe('procedures in the manual', () => {
   }
 
   /**
-   * Reserves ports in the layout of `grove start`: replica N uses the base port plus 10 + N for clients, and plus 20 + N, 30 + N and 40 + N
-   * for its other listeners.
+   * Reserves ports in the layout that `grove start` uses: replica N listens for clients on `basePort + 10 + N`, and its other listeners use
+   * the offsets 20 + N, 30 + N and 40 + N.
    */
   async function reservePorts(replicas: number): Promise<{ basePort: number; endpoints: string[] }> {
     const [basePort = 0] = await freePorts(41 + replicas);
     return { basePort, endpoints: Array.from({ length: replicas }, (_, index) => `127.0.0.1:${basePort + 11 + index}`) };
   }
 
-  /** Returns a step that runs `code`, which ends with `grove start`, in the background until the cluster has a data directory. */
+  /**
+   * Returns a step that starts `code` in the background and waits until the cluster has a data directory. `code` must end with
+   * `grove start`.
+   */
   function inBackground(code: string, basePort: number): string {
     const start = code.replace(/^grove start/m, `exec grove start --base-port ${basePort} --no-console`);
     return `(\n${start}\n) >&2 &\nuntil [ -d .grove ]; do kill -0 $!; sleep 0.1; done`;
@@ -165,7 +168,8 @@ describe('procedures in the manual', () => {
     'the recovery drill recovers a znode after the loss of two of three replicas',
     async () => {
       const { basePort, endpoints } = await reservePorts(3);
-      // The drill writes its ports both as numbers (7521) and as a prefix followed by the replica number (752$1).
+      // The recovery drill in the manual writes ports both as numbers (7521) and as a prefix followed by the replica number (752$1).
+      // Replace both forms.
       const steps = stepsOf(procedures.drill).map((code) =>
         code.replaceAll(
           /\b75([123])(\d|\$1)/g,

@@ -27,7 +27,7 @@ async function populate(workers: readonly Recipes[]): Promise<void> {
   for (const [index, worker] of workers.entries()) {
     const name = `worker-${index + 1}`;
     await worker.register('/services/billing', JSON.stringify({ host: name, port: 8080 }));
-    // The waiting calls reject when their clients are closed.
+    // Ignore the rejection that a waiting call gets when its client is closed.
     worker.lock(LOCK, { data: name }).catch(() => undefined);
     await until(`${name} has a lock node`, 10_000, async () => (await worker.client.exists(LOCK))?.numChildren === index + 1);
   }
@@ -48,7 +48,7 @@ async function capture(page: Page, workers: readonly Recipes[]): Promise<void> {
   const save = async (name: string, height: number) => {
     await page.setViewportSize({ width: 1000, height });
     await page.mouse.move(0, 0);
-    await sleep(1_500); // Let the highlighting of recent changes fade.
+    await sleep(1_500); // Wait for the console's highlighting of recent changes to fade.
     await page.screenshot({ path: join(repositoryRoot, 'docs', 'images', `console-${name}.png`) });
   };
   const select = (name: string) => page.getByRole('treeitem').getByText(name, { exact: true }).click();

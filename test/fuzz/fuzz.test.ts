@@ -1,7 +1,7 @@
 import { describeFinding, fuzzSeed } from './fuzzer';
 import { targets } from './targets';
 
-/** Kept small for the regular test suite. `npm run fuzz` runs more seeds. */
+/** The number of seeds is kept small for the regular test suite. `npm run fuzz` runs more seeds. */
 const SEEDS = 3;
 
 test.each(targets.map((target) => [target.name, target] as const))(

@@ -58,7 +58,7 @@ async function main(): Promise<number> {
       const finding = await sockets.fuzz.seed(seed, SOCKET_INPUTS);
       socketSeeds += 1;
       if (finding !== null) {
-        // The replica may have crashed, so later seeds would only repeat this finding.
+        // Stop after the first finding. The replica may have crashed, in which case later seeds would only repeat the finding.
         socketFindings += 1;
         console.log(`\n${describeSocketFinding(finding)}\n`);
       }

@@ -8,7 +8,7 @@ import { peerMessages } from './wire-targets';
 const CHANNELS: readonly [PeerChannel, ...PeerChannel[]] = ['control', 'append', 'snapshot'];
 const REPLICAS = 3;
 
-/** A recent message between two replicas. Mutating it keeps terms and indexes realistic. */
+/** A message recently sent between two replicas. The fuzzer mutates real messages so that their terms and indexes stay realistic. */
 interface CapturedMessage {
   readonly channel: PeerChannel;
   readonly bytes: Uint8Array;
@@ -40,7 +40,7 @@ export const peerTarget: Target = {
         cluster.restartCrashedReplicas();
       },
       finish: () => {
-        // A corrupted message can trip an invariant check much later.
+        // Keep the cluster running for a while, because a corrupted message can fail an invariant check much later.
         for (let seconds = 0; seconds < 30; seconds++) {
           cluster.clock.run(1_000);
           cluster.restartCrashedReplicas();
@@ -66,7 +66,7 @@ class CapturingCluster extends TestCluster {
   }
 
   override send(from: number, to: number, channel: PeerChannel, bytes: Uint8Array): void {
-    // A non-member has no connection for responses.
+    // Drop messages addressed to a non-member, because there is no connection to it.
     if (to > REPLICAS) return;
     if (this.heard.length >= HEARD_MAX) this.heard.shift();
     this.heard.push({ channel, bytes: bytes.slice() });

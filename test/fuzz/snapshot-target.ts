@@ -19,7 +19,8 @@ function populated(): Pick<Tree, 'beginSnapshot'> {
 }
 
 /**
- * Loads a snapshot with a mutated chunk that has a valid checksum. The loader must reject it or produce the state that matches the digest.
+ * Loads a snapshot in which one chunk is mutated but has a valid checksum. The loader must either reject the snapshot or produce a state
+ * that matches the snapshot's state checksum.
  */
 export const snapshotTarget: Target = {
   name: 'snapshot',
@@ -36,7 +37,8 @@ export const snapshotTarget: Target = {
           const loaded = loader.finish(zxid, digest);
           expectThat(loaded.recomputeDigest() === digest, 'the loaded state does not match the digest');
         } catch (error) {
-          // Only deliberate validation errors are acceptable, not invalid accesses or failed allocations.
+          // The loader may throw only its own validation errors. Runtime errors, such as an out-of-range access or a failed allocation, are
+          // bugs.
           const typed = error instanceof UnsupportedSnapshotFormatError || (error instanceof Error && error.constructor === Error);
           if (!typed) throw error;
         }

@@ -13,12 +13,15 @@ import { operationsOf, peerMessages, sessionFrame } from './wire-targets';
 /** The target name on the command line. */
 export const SOCKETS = 'sockets';
 
-/** Only keepalive pings detect a client that disappears with an open stream. These flags reduce that delay from 30 s to 3 s. */
+/**
+ * Flags that shorten the keepalive timers. If a client disappears with an open stream, the replica detects that only through keepalive
+ * pings; these flags reduce the detection time from 30 s to 3 s.
+ */
 export const SOCKET_FLAGS = { 'client-keepalive-ms': 2_000, 'client-keepalive-timeout-ms': 1_000 } as const;
 
 /** Maximum memory growth of the replica during fuzzing. */
 const HELD_BYTES_MAX = 200 * 1024 * 1024;
-/** Inputs in flight at once, so that their timeouts overlap. */
+/** The number of inputs in flight at once. Inputs are sent concurrently so that their timeouts overlap. */
 const CONCURRENCY = 8;
 const SETTLED_MS = 20_000;
 const COORDINATION = '/grove.v1.CoordinationService';
@@ -37,7 +40,7 @@ const UNARY = [
   'Watch',
 ].map((name) => `${COORDINATION}/${name}`);
 const PEER = ['Control', 'Append', 'Snapshot'].map((name) => `/grove.peer.v1.PeerService/${name}`);
-/** Use a non-member ID, because consensus trusts messages from members. */
+/** Fuzzed peer messages use the replica ID of a non-member, because the consensus layer trusts messages from members. */
 const NON_MEMBER_ID = 9;
 const REQUESTS = [
   'GET /metrics HTTP/1.1\r\nhost: a\r\n\r\n',
@@ -57,7 +60,7 @@ const JSON_REQUESTS = [
     `POST ${COORDINATION}/${method} HTTP/1.1\r\nhost: a\r\ncontent-type: ${type}\r\nconnect-timeout-ms: 200\r\ncontent-length: ${body.length}\r\n\r\n${body}`,
   ),
 );
-/** These commands use a dedicated znode, because some mutations revoke permissions. */
+/** The CLI commands to mutate. They use a dedicated znode, because a mutated command may revoke permissions on it. */
 const COMMANDS = [
   'create /cli x',
   'get /commands',

@@ -8,8 +8,8 @@ export interface Target {
   /** Returns valid encodings to mutate, in addition to the stored corpus. */
   bases(seed: number): readonly Uint8Array[];
   /**
-   * Creates the consumer for one seed's inputs. It throws if an invariant is violated, for example if input is rejected with an untyped
-   * error.
+   * Creates the consumer for one seed's inputs. The consumer throws if an invariant is violated, for example if the code under test rejects
+   * an input with an untyped error.
    */
   open(random: SeededRandom): { take(input: Uint8Array): void; finish?(): void };
 }

@@ -56,7 +56,8 @@ export const tlsTarget: Target = {
             !message.includes('-----') && !message.includes(good.key.toString().slice(40, 60)),
             `the error reveals file contents: ${message}`,
           );
-          // The certificate and CA bundle were accepted; only the key does not match.
+          // This error means that the certificate and the CA bundle were accepted and only the key is wrong, so the CA bundle must be
+          // usable.
           if (message.includes('does not match the certificate'))
             createSecureContext({ ca: spoilt === 'ca' ? Buffer.from(input) : good.ca });
         }

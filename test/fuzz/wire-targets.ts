@@ -215,7 +215,8 @@ export const wireTargets: readonly Target[] = [
     (input) => {
       openBlock(input, LOG_ORIGIN);
       openChunk(input, 1, 0);
-      // With a valid checksum, the decoder must report every declared entry regardless of the contents.
+      // Decode the input as a block body (a batch of log entries), as if its checksum had been valid. The decoder must report the declared
+      // number of entries, whatever the body contains.
       const body = input.subarray(Math.min(40, input.length));
       let entries = 0;
       visitBlockBody(body, 20, {

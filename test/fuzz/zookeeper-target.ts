@@ -52,7 +52,7 @@ function connectPacket(): Uint8Array {
   return writer.take();
 }
 
-/** Returns a write to the root znode, which the client watches. */
+/** Returns a packet that writes to the root znode, which the test client watches. */
 function changePacket(): Uint8Array {
   const writer = new JuteWriter();
   writeRequest(writer, 2, { type: 'setData', path: '/', data: new Uint8Array(1), version: -1 });
@@ -142,7 +142,10 @@ class ReplyOrder {
   private isConnected = false;
   private pings = 0;
   private shownZxid = 0;
-  /** False after a request uses an xid reserved for events or pings, which makes replies ambiguous. */
+  /**
+   * Whether the order of replies is still checked. It becomes false after a malformed request, or after a request uses an xid reserved for
+   * events or pings, which makes replies ambiguous.
+   */
   private isChecked = true;
 
   ask(bytes: Uint8Array): void {
@@ -264,7 +267,7 @@ export const zooKeeperTarget: Target = {
           first.give([input, packet(input), behind][random.below(3)] ?? behind);
           if (wire.isOver) wire = joined();
           wire.isUnread = random.below(4) === 0;
-          // Add a watched change. Its event must arrive before its reply.
+          // Sometimes also write to a watched znode. The watch event must arrive before the reply to the write.
           if (random.below(2) === 0) wire.give(changePacket());
           // Send the input with or without a length prefix, split into two chunks.
           const bytes = random.below(8) === 0 ? input : packet(input);

@@ -1,4 +1,4 @@
-/** A client's belief that it holds the lock. */
+/** Represents one client's claim to hold the lock, from that client's point of view. */
 export interface Claim {
   readonly client: string;
   readonly znode: string;
@@ -10,18 +10,23 @@ export interface Claim {
 const VIOLATIONS_MAX = 5;
 
 /**
- * Checks mutual exclusion (P12) for one exclusive lock. All clients run in one process, so their claims are compared at the same instant.
+ * Checks mutual exclusion (guarantee P12) for one exclusive lock. All clients run in one process, so their claims are compared at the same
+ * instant.
  *
- * If an operator deletes a client's lock node, that client may overlap with the next holder, but only until its next renewal.
+ * If an operator deletes a client's lock node, that client and the next holder may both consider the lock theirs, but only until the
+ * evicted client next tries to renew it.
  */
 export class ExclusionMonitor {
   readonly violations: string[] = [];
-  /** Aborted at the first violation. */
+  /** This controller is aborted when the first violation is recorded. */
   readonly violated = new AbortController();
   private readonly claims = new Set<Claim>();
-  /** Lock nodes that an operator has started to delete, mapped to the time of the acknowledgement (Infinity until then). */
+  /**
+   * Maps each lock node that an operator has started to delete to the time at which the deletion was acknowledged (Infinity while it is
+   * pending).
+   */
   private readonly evictions = new Map<string, number>();
-  /** Users whose access is currently revoked, mapped to the time of the acknowledgement. */
+  /** Maps each user whose access is currently revoked to the time at which the revocation was acknowledged. */
   private readonly revocations = new Map<string, number>();
   private newestToken = 0;
 

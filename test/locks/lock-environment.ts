@@ -13,7 +13,7 @@ export interface LockEnvironment {
   /** Calls RecipeService.Hold on one replica. Resolves to null if the call fails. */
   hold(replica: number, request: HoldRequest): Promise<HoldResponse | null>;
   readonly replicaCount: number;
-  /** Clients of the TypeScript recipes. Their session timeout is LOCK_TIMEOUT_MS. */
+  /** Clients that use the TypeScript recipes library. Their session timeout is LOCK_TIMEOUT_MS. */
   readonly recipeClients: readonly Recipes[];
   /** A client with superuser privileges. */
   readonly operator: Recipes;

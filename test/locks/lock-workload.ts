@@ -111,8 +111,8 @@ export class LockWorkload {
     const znode = `${LOCK_PATH}/${pick(environment, environment.random() < 0.7 ? names.slice(0, 1) : names)}`;
     const { stat } = await client.getData(znode);
     const closesSession = environment.random() < 0.3;
-    // Close only Hold sessions, which own one lock node each. By the time a delayed close is applied, a recipe client's session may own a
-    // different lock node.
+    // Close only sessions created by the Hold RPC, because each of them owns exactly one lock node. The session of a recipe client may own
+    // a different lock node by the time a delayed close is applied.
     const isOfHold = environment.recipeClients.every((recipes) => recipes.client.sessionId !== stat.ownerSessionId);
     monitor.beginEviction(znode);
     await (closesSession && isOfHold ? environment.terminateSession(stat.ownerSessionId) : client.delete(znode));

@@ -5,7 +5,10 @@ interface HoldCallSteps {
   confirm(): void;
 }
 
-/** Planted fault: Hold confirms the session concurrently with reading the lock node, so it can return HELD for a deleted lock node. */
+/**
+ * Injects a deliberate bug: the Hold RPC confirms the session concurrently with reading the lock node, so it can return HELD for a lock
+ * node that has been deleted.
+ */
 export function plantRenewalFault(): void {
   const steps = HoldCall.prototype as unknown as HoldCallSteps;
   const { verify } = steps;

@@ -93,7 +93,7 @@ function importRulesBrokenBy(files: Readonly<Record<string, string>>): readonly 
       mkdirSync(dirname(join(folder, path)), { recursive: true });
       writeFileSync(join(folder, path), `${text}\n`);
     }
-    // The library must exist in node_modules to be resolved.
+    // Create a stub of the library in node_modules, so that imports of it can be resolved.
     mkdirSync(join(folder, 'node_modules/@grpc/grpc-js'), { recursive: true });
     writeFileSync(
       join(folder, 'node_modules/@grpc/grpc-js/package.json'),

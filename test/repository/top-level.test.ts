@@ -4,7 +4,7 @@ import { join } from 'node:path';
 
 const root = join(__dirname, '..', '..');
 
-/** The allowed top-level entries. Keep this list short. */
+/** The files and directories allowed in the repository root. Keep this list short. */
 const agreed = [
   'LICENSE',
   'README.md',

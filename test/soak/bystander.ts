@@ -2,7 +2,7 @@ import { fork, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 
-/** The reply of `bystander-process.ts` to any message. */
+/** The reply that `bystander-process.ts` sends for every message from its parent. */
 export interface BystanderReport {
   /** The highest write latency since the last report, including a write still in flight, in ms. */
   readonly slowestMs: number;

@@ -9,7 +9,7 @@ export class Crowd {
   /** Number of sessions that expired, as detected by the server or the client. */
   expired = 0;
 
-  /** All sessions first connect to `endpoints[0]`. */
+  /** All sessions connect to `endpoints[0]` first. */
   constructor(
     private readonly endpoints: readonly string[],
     private readonly timeoutMs: number,
@@ -19,7 +19,7 @@ export class Crowd {
     return this.clients.reduce((count, { state }) => count + (state === 'CONNECTED' ? 1 : 0), 0);
   }
 
-  /** Opens the sessions in batches. This step is not timed; only reconnection is. */
+  /** Opens the sessions in batches. The test does not time this step; it times only the later reconnection. */
   async open(count: number): Promise<void> {
     while (this.clients.length < count) {
       for (let n = 0; n < OPENED_AT_ONCE && this.clients.length < count; n += 1) this.clients.push(this.begin());

@@ -34,7 +34,7 @@ const CHURN_TIMEOUT_MS = 4_000;
 const BATCH = 20;
 /** One in this many short-lived sessions is abandoned and left to expire. */
 const ABANDON_EVERY = 10;
-/** Pause between batches. The soak test measures leaks, not throughput. */
+/** The pause between batches of operations. The soak test looks for leaks, so it does not need maximum throughput. */
 const BATCH_PAUSE_MS = 5;
 const WRITE_ONCE_PAUSE_MS = 20;
 
@@ -102,7 +102,7 @@ export class SoakLoad {
     return [...openAcl, { rights: Right.read, identity: digestIdentity(`user-${this.lists}`, 'secret') }];
   }
 
-  /** Awaits an operation and ignores errors caused by races. */
+  /** Awaits an operation, and ignores the errors that are expected when sessions race to write the same znode. */
   private async done(operation: Promise<unknown>): Promise<void> {
     try {
       await operation;
@@ -175,7 +175,7 @@ export class SoakLoad {
     }
   }
 
-  /** Makes unary writes with request IDs, each on new connections. */
+  /** Sends unary writes with request IDs. Each write opens new connections. */
   private async writesOnce(): Promise<void> {
     for (let n = 0; !this.stopped; n += 1) {
       const path = `/soak/once/${n % KEYS}`;

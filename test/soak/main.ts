@@ -23,8 +23,8 @@ size and event loop delay, then "flat" or what grew, based on a linear regressio
 `;
 
 /**
- * Small limits, so that bounded resources fill up in the first half even on a slow machine. Growth in the second half then indicates a
- * leak.
+ * Replica flags that set small limits, so that bounded resources fill up in the first half of the run, even on a slow machine. Growth in
+ * the second half then indicates a leak.
  */
 const FLAGS = {
   'history-max-bytes': 2 * 1024 * 1024,
@@ -37,7 +37,7 @@ const FLAGS = {
 
 const SAMPLES = 240;
 const TELL_EVERY = 8;
-/** Interval for dropping one replica's connections, which makes sessions move and watches resume. */
+/** How often the connections to one replica are dropped, which forces sessions to fail over and watches to resume. */
 const BREAK_EVERY_MS = 7_000;
 const SETTLE_MS = 30_000;
 const EXIT_GROWS = 1;
@@ -185,5 +185,5 @@ main()
     process.stderr.write(`soak: ${error instanceof Error ? error.message : String(error)}\n`);
     process.exitCode = error instanceof UsageError ? EXIT_USAGE : EXIT_GROWS;
   })
-  // After a failure, reconnecting clients would keep the process alive.
+  // Exit explicitly, because after a failure the reconnecting clients would keep the process alive.
   .finally(() => process.exit());

@@ -4,7 +4,7 @@ import { trendOf, type Sample, type Trend } from './trend';
 
 const MIB = 1024 * 1024;
 
-/** The metrics to sample from `/metrics`. Those marked `judged` must not grow; the rest are only reported. */
+/** The metrics to sample from `/metrics`. The test fails if a metric marked `judged` grows; the other metrics are only reported. */
 export const MEASURES = [
   { name: 'resident', metric: 'process_resident_memory_bytes', unit: 'MiB', scale: MIB, judged: true, floor: false },
   { name: 'heap', metric: 'nodejs_heap_size_used_bytes', unit: 'MiB', scale: MIB, judged: true, floor: true },
@@ -25,7 +25,7 @@ const TOTALS = [
   'grove_leader_changes_total',
 ];
 
-/** Growth below this over the second half does not count as a leak. */
+/** Growth of less than this many bytes during the second half of the run does not count as a leak. */
 const ALLOWANCE_BYTES = 8 * MIB;
 const SCRAPE_MS = 5_000;
 /** Time allowed for signal delivery and garbage collection. */

@@ -18,7 +18,7 @@ test('S48 noisy usage that levels off in the first half is not reported as growt
 });
 
 test('S48 detects a small leak under a large garbage collection sawtooth', () => {
-  // Every third sample directly follows a collection; the others include garbage.
+  // Every third sample is taken right after a garbage collection. The other samples include uncollected garbage.
   const garbage = (n: number): number => (n % 3 === 0 ? 0 : 80 * MIB * (1 + noise(n)));
   const heap = run((seconds, n) => 80 * MIB + garbage(n) + (seconds / 1800) * 20 * MIB);
   const { grows, growth } = trendOf(heap, true, 4 * MIB);

@@ -5,25 +5,26 @@ export interface Sample {
 }
 
 export interface Trend {
-  /** The mean of the second half. */
+  /** The mean value during the second half of the run. */
   readonly level: number;
-  /** The rise of the regression line over the second half. */
+  /** How much the regression line rises during the second half of the run. */
   readonly growth: number;
   readonly grows: boolean;
 }
 
-/** Samples in the second half are aggregated into this many buckets, because adjacent samples are not independent. */
+/** Samples from the second half of the run are aggregated into this many buckets, because adjacent samples are not independent. */
 const BUCKETS = 20;
 /** Critical value of Student's t for 18 degrees of freedom, one-sided, p = 0.005. */
 const T_CRITICAL = 2.88;
-/** Growth below this fraction of the level is ignored. */
+/** Growth of less than this fraction of the mean value is ignored. */
 const SHARE_ALLOWED = 0.05;
 
 /**
- * Detects a leak with a linear regression over the second half of the samples. Growth counts if it is statistically significant and exceeds
- * both 5% of the level and `allowance`.
+ * Detects a leak with a linear regression over the second half of the samples. Growth counts as a leak if it is statistically significant
+ * and exceeds both `allowance` and 5% of the mean value.
  *
- * If `floor` is set, each bucket uses its minimum, which suits values that vary with garbage collection. Otherwise it uses its median.
+ * The samples are grouped into buckets. If `floor` is set, each bucket is represented by its minimum, which suits values that vary with
+ * garbage collection. Otherwise it is represented by its median.
  */
 export function trendOf(samples: readonly Sample[], floor: boolean, allowance: number): Trend {
   const end = samples[samples.length - 1]?.atSeconds ?? 0;

@@ -76,7 +76,7 @@ function answerSimple(call: Call, { status, wanted }: TestRequest): void {
 const sumOfPayloads: Method = (call) => {
   let bytes = 0;
   return {
-    // The payload is field 1 in this message.
+    // In a StreamingInputCallRequest, the payload is field 1.
     onMessage: (message) => (bytes += read(message, 1).payloadBytes),
     onEnd: () => {
       const writer = new ByteWriter();
@@ -145,7 +145,10 @@ function payload(bytes: number): Uint8Array {
   return writer.take();
 }
 
-/** Field 2 is the response size in a SimpleRequest, and repeated response parameters in a StreamingOutputCallRequest. */
+/**
+ * Decodes a test request. Field 2 is the response size in a SimpleRequest, but a list of response parameters in a
+ * StreamingOutputCallRequest.
+ */
 function read(message: Uint8Array, payloadField: number = Field.payload): TestRequest {
   const reader = new ByteReader(message);
   const wanted: ResponseSpec[] = [];

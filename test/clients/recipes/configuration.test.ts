@@ -21,7 +21,7 @@ run(`configuration that is always current, from generated stubs (${found.map(([n
       const write = async (times: number): Promise<void> => {
         for (let at = 0; at < times; at += 1) {
           written += 1;
-          // Update both atomically, so that differing values reveal an inconsistent read.
+          // Set both znodes to the same value in one transaction. A reader that sees two different values has made an inconsistent read.
           const data = String(written);
           await client.multi(['color', 'size'].map((name) => ({ type: 'setData' as const, path: `/config/${name}`, data, version: null })));
           await pause(5);

@@ -3,7 +3,7 @@ import { connect, createServer, type AddressInfo, type Server, type Socket } fro
 
 const LIFE_MS = { least: 30, most: 600 };
 
-/** One proxy per replica that drops each connection after a short time, even in mid-message. */
+/** Runs one proxy per replica. Each proxy drops every connection after a short time, even in the middle of a message. */
 export class CuttingProxies {
   cuts = 0;
   private readonly servers: Server[] = [];

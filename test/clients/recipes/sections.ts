@@ -21,7 +21,7 @@ export class CriticalSections {
   /** The number of critical sections in which the worker noticed, before writing, that it had lost the lock. */
   late = 0;
   readonly faults: string[] = [];
-  /** Whether to require strict mutual exclusion, which holds if no worker is paused. */
+  /** Whether overlapping critical sections count as a failure. They cannot overlap unless a worker is paused. */
   isStrict = true;
   private readonly workers: Worker[] = [];
   private newestToken = 0;

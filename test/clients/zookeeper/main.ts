@@ -42,7 +42,7 @@ async function main(): Promise<number> {
     console.log(HELP);
     return 0;
   }
-  // Clients that start their own servers cannot test external ones.
+  // Some client tests start their own servers, so they cannot be run against external servers.
   const isElsewhere = values.zookeeper || values.endpoint !== undefined;
   const fitting = clients.filter(({ startsServers }) => !isElsewhere || startsServers !== true);
   const chosen = fitting.filter(({ name }) => values.only === undefined || values.only === name);

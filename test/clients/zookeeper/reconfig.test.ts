@@ -15,14 +15,14 @@ const shell = installedZooKeeper();
 /** The ID of a spare replica. Its ports are reserved but it is never started, so members never connect to an address outside the test. */
 const SPARE = 4;
 
-/** Returns the line that adds the spare replica as server `id`, and the line that /zookeeper/config must then contain. */
+/** Returns the reconfig line that adds the spare replica as server `id`, and the line that /zookeeper/config must contain afterwards. */
 function serverLines(cluster: GroveCluster, id: number): { readonly requested: string; readonly listed: string } {
   const peerAddress = cluster.peerAddress(SPARE);
   const peerPort = Number(peerAddress.split(':')[1]);
   const clientAddress = cluster.zooKeeperEndpoints()[SPARE - 1] ?? '';
   return {
     requested: `server.${id}=${peerAddress}:${peerPort};${clientAddress.split(':')[1]}`,
-    // Grove has no election port: it ignores the requested one and lists the port after the peer port.
+    // Grove has no election port. It ignores the requested election port and reports the peer port plus 1 instead.
     listed: `server.${id}=${peerAddress}:${peerPort + 1}:observer;${clientAddress}`,
   };
 }

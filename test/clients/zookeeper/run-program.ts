@@ -6,7 +6,7 @@ export interface Program {
   readonly file: string;
   readonly args: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
-  /** Standard input. */
+  /** Text to write to the program's standard input. */
   readonly input?: string;
 }
 

@@ -3,7 +3,7 @@ import { rightNames } from '@grove/wire';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { superuser } from '../../cluster/superuser';
 
-/** The user that kazoo's tests expect. */
+/** The SASL user name and password that kazoo's tests expect. */
 export const SASL_USER = { name: 'jaasuser', password: 'jaas_password' };
 
 /**

@@ -1,7 +1,7 @@
 import { withCluster } from '../../cluster/with-cluster';
 import { foreignClients } from './foreign-clients';
 
-/** Runs the clients that are installed. `npm run clients` downloads and runs the rest. */
+/** Runs only the clients that are already installed. `npm run clients` also downloads and runs the missing clients. */
 describe('unmodified ZooKeeper clients against Grove', () => {
   const ready = foreignClients.filter(({ quick }) => quick).map(({ name, prepare }) => ({ name, found: prepare() }));
   for (const { name, found } of ready) if ('missing' in found) test.skip(`${name} (${found.missing})`, () => undefined);

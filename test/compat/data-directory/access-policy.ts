@@ -3,7 +3,10 @@ import type { Library } from '../release';
 
 const ALL = ['read', 'write', 'create', 'delete', 'admin'] as const;
 
-/** The users of the recorded policy. Alice has the role `billing`; Bob may only read `/billing`, except for `/billing/keys`. */
+/**
+ * The users in the recorded access policy. Alice has the role `billing`. Bob has read-only access to `/billing`, and no access to
+ * `/billing/keys`.
+ */
 export const Login = {
   alice: { scheme: 'password', credential: 'alice:first secret' },
   bob: { scheme: 'password', credential: 'bob:second' },

@@ -8,7 +8,10 @@ import { connectAs, openRecording, start, SUPERUSER_AUTH } from './recorded-clus
 
 const AS_SUPERUSER = ['--auth', `${SUPERUSER_AUTH.scheme}:${SUPERUSER_AUTH.credential}`];
 
-/** Returns what a restore preserves of the znodes at and below `root`. It assigns new versions and zxids, and omits ephemeral znodes. */
+/**
+ * Returns the properties that a restore preserves, for the znodes at and below `root`. A restore assigns new versions and zxids, and omits
+ * ephemeral znodes.
+ */
 function restorable({ znodes }: Listing, root: string): unknown {
   return Object.entries(znodes)
     .filter(([path, { stat }]) => `${path}/`.startsWith(`${root}/`) && stat['kind'] !== 'ephemeral')

@@ -7,7 +7,7 @@ export interface Listing {
 }
 
 export interface ListedZnode {
-  /** Base64-encoded. */
+  /** The znode's data, base64-encoded. */
   readonly data: string;
   readonly noData?: true;
   readonly stat: Readonly<Record<string, unknown>>;
@@ -31,7 +31,9 @@ const STAT_FIELDS = [
   'ttlMs',
 ] as const;
 
-/** Lists the cluster's state. `client` must be the superuser, or unreadable znodes are missing. */
+/**
+ * Lists the cluster's state. `client` must be authenticated as the superuser; otherwise the listing omits the znodes that it cannot read.
+ */
 export async function listAll(client: GroveClient): Promise<Listing> {
   const znodes: Record<string, ListedZnode> = {};
   const visit = async (path: string): Promise<void> => {

@@ -8,7 +8,10 @@ import { listAll, persistentContents, type ListedZnode, type Listing } from './l
 import { connectAs, DAY_MS, openRecording, start, SUPERUSER_AUTH } from './recorded-cluster';
 
 const REAPED_MS = 20_000;
-/** Znodes that expired long before the data directory is opened. They remain until the test enables the reaper. */
+/**
+ * Znodes that expired long before the test opens the data directory. They still exist until the test enables the reaper, which deletes
+ * expired znodes.
+ */
 const REAPED = ['/kinds/emptied', '/kinds/ttl-short'];
 
 function without(paths: readonly string[], { znodes }: Listing): Readonly<Record<string, ListedZnode>> {
@@ -22,7 +25,8 @@ test.each(RELEASES.flatMap(({ commit }) => [[commit, 'alone.br', 1] as const, [c
     const { cluster, state } = await openRecording(commit, pack, replicas, () => reaperIntervalMs);
     await start(cluster);
 
-    // Only the empty entries of new terms have been applied, so the digest must match the recorded one.
+    // Since startup, the replicas have applied only the empty entries that new leaders append, so the state checksum (`digest`) must still
+    // match the recorded value.
     await cluster.waitSameDigest();
     for (const id of cluster.ids) {
       const { digest, appliedIndex, znodes, sessions } = await cluster.status(id);
@@ -34,7 +38,7 @@ test.each(RELEASES.flatMap(({ commit }) => [[commit, 'alone.br', 1] as const, [c
       expect(appliedIndex).toBeGreaterThanOrEqual(state.appliedIndex);
     }
 
-    // Sessions survive with their identities.
+    // The recorded sessions still exist and keep their authenticated identities.
     const unary = new UnaryClient(cluster.endpoint(1));
     for (const { id, secret, identities, ephemerals } of state.sessions) {
       const session = { session_id: id, session_secret: Buffer.from(secret, 'base64') };
@@ -85,7 +89,7 @@ test.each(RELEASES.flatMap(({ commit }) => [[commit, 'alone.br', 1] as const, [c
     const left = Object.keys((await listAll(last)).znodes);
     expect(
       Object.keys(changed.znodes)
-        // The recipes may keep or remove a queue's empty parent znodes.
+        // Ignore the queue's znodes, because the queue recipe may either keep or remove its empty parent znodes.
         .filter((path) => !left.includes(path) && !path.startsWith('/recipes/queue/'))
         .sort(),
     ).toEqual(gone.sort());

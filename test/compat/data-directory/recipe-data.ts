@@ -26,7 +26,10 @@ export async function writeRecipeData(recipes: Recipes): Promise<void> {
   await queue.put('not due', { delayMs: CENTURY_MS });
 }
 
-/** Calls `Hold` once for each kind, in addition to the holders from `writeRecipeData`. Returns each request with its response. */
+/**
+ * Calls the `Hold` RPC for every kind of hold (lock, semaphore, etc.), adding to the holders that `writeRecipeData` created. Returns each
+ * request with its response.
+ */
 export async function writeHolds(endpoint: string, timeoutMs: number): Promise<RecordedHold[]> {
   const asAlice = { credentials: [{ scheme: Login.alice.scheme, credential: base64(Login.alice.credential) }] };
   const requests: readonly HoldRequest[] = [

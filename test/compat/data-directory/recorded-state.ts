@@ -17,9 +17,12 @@ export interface RecordedState {
   readonly digest: string;
   readonly listing: Listing;
   readonly sessions: readonly RecordedSession[];
-  /** Includes the sessions of recipes and `Hold` calls, which `sessions` omits. Absent if the release has no recipes. */
+  /**
+   * The total number of sessions, including those of recipes and `Hold` calls, which `sessions` omits. Absent if the release has no
+   * recipes.
+   */
   readonly sessionCount?: number;
-  /** Absent if the release has no recipes. */
+  /** The `Hold` calls that were never released. Absent if the release has no recipes. */
   readonly holds?: readonly RecordedHold[];
   /** A saved watch cursor (base64), and the changes under `/watched` that follow it. */
   readonly watched: { readonly cursor: string; readonly changes: readonly WatchedChange[] };
@@ -32,7 +35,7 @@ export interface RecordedHold extends Pick<HoldResponse, 'state' | 'token' | 'zn
 
 export interface RecordedSession {
   readonly id: number;
-  /** Base64-encoded. */
+  /** The session's secret, base64-encoded. */
   readonly secret: string;
   /** Identities as scheme:id, including those added with addAuth. */
   readonly identities: readonly string[];

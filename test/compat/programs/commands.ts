@@ -11,9 +11,9 @@ export interface Step {
   readonly args: readonly string[];
   readonly stdin?: string;
   readonly expected?: number;
-  /** Run without `--json`, so that only the znode data is printed. */
+  /** If true, the command runs without `--json`, so that it prints only the znode data. */
   readonly plain?: boolean;
-  /** A second command that runs repeatedly until this step exits. */
+  /** A second command, which is run repeatedly until this step's command exits. */
   readonly meanwhile?: readonly string[];
 }
 

@@ -20,7 +20,10 @@ interface Ran {
 
 /** Fields whose values differ between runs, so only their presence and type are compared. */
 const VOLATILE = /zxid$|^[cm]time|session|digest|term|cursor|index$|leader|pid$|epoch|incarnation|^znodes$|^connections$|^watches$/i;
-/** Also compared by type only: times, fencing tokens, sizes of backup files, the level of a new cluster, and the wording of messages. */
+/**
+ * More fields that are compared by type only: times, fencing tokens, sizes of backup files, the feature level of a new cluster, and message
+ * texts.
+ */
 const UNPINNED = /^(since|time|saved|seconds|token|fileBytes|featureLevel|message)$/;
 
 /** Creates the temporary files for one run of all steps. */
@@ -57,8 +60,8 @@ async function runStep({ run }: Command, { args, stdin = '', plain }: Step, endp
 }
 
 /**
- * Runs all steps in order against a new single-replica cluster; replica 2 is never started. If `upgrade` is given, it replaces `program`
- * before the first step.
+ * Runs all steps in order against a new single-replica cluster; replica 2 is never started. If `upgrade` is given, the replica is upgraded
+ * from `program` to `upgrade` before the first step.
  */
 async function runAll(steps: readonly Step[], command: Command, program: string, upgrade?: string): Promise<readonly Ran[]> {
   const ran: Ran[] = [];
@@ -129,8 +132,8 @@ test.each(RELEASES)(
       steps.map(({ args, expected = 0 }) => [args.join(' '), expected]),
     );
     for (const command of [released, commandNow]) {
-      // A released CLI cannot read backups of a later feature level, so it runs against an upgraded cluster whose feature level was not
-      // raised.
+      // A released CLI cannot read backups of a later feature level. Steps that inspect a backup therefore run against a cluster that was
+      // upgraded without raising its feature level.
       const needsOwnLevel = command === released && steps.some(({ args }) => args.includes('inspect'));
       const now = needsOwnLevel
         ? await runAll(steps, command, releasedProgram(commit, ReleasedFile.replica), REPLICA_PROGRAM)
@@ -139,7 +142,7 @@ test.each(RELEASES)(
         const [expected, seen] = [then[n], now[n]];
         if (expected === undefined || seen === undefined) throw new Error('a step is missing');
         const line = step.args.join(' ');
-        // Additional fields are not a breaking change.
+        // Use a partial match, because additional output fields are not a breaking change.
         expect({ line, code: seen.code, out: parseOutput(step, seen) }).toMatchObject({
           line,
           code: expected.code,

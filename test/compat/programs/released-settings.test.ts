@@ -6,7 +6,10 @@ import { RELEASES, ReleasedFile, releasedProgram, type ReleasedCommit } from '..
 type Replica = Pick<typeof replicaNow, 'readConfiguration'>;
 
 const REQUIRED = { replica: '1', members: '1=127.0.0.1:7420,2=127.0.0.1:7421', 'data-dir': '/data' } as const;
-/** Limits whose defaults may be relaxed. They are always set, so that only the meaning of an explicit value is compared. */
+/**
+ * Limits whose defaults a later version may relax. The test always sets them explicitly, so that a changed default does not fail the
+ * comparison.
+ */
 const RELAXABLE_LIMITS = { 'multi-max-parts': '10000', 'session-watches-max': '100000', 'zookeeper-buffer-max-bytes': '1048575' } as const;
 const SETTING_COUNTS: Readonly<Record<ReleasedCommit, number>> = { '8de901c': 65, '1326590': 84 };
 /** Values for settings that must be given together or that have constraints. */
@@ -54,7 +57,7 @@ interface Certificates {
 
 interface Setting {
   readonly flag: string;
-  /** Null for a boolean flag. */
+  /** The value to test the flag with, or null if the flag is a boolean that takes no value. */
   readonly value: string | null;
 }
 
@@ -109,7 +112,7 @@ describe.each(RELEASES)('replica settings of release $commit', ({ commit }) => {
       for (const [flags, environment] of [[args, {}] as const, [[], variables] as const]) {
         const then = released.readConfiguration(flags, environment, 'grove-0', '1');
         if (then.type !== 'configuration') throw new Error(`the release refuses these settings: ${JSON.stringify(then)}`);
-        // The highest supported feature level is not a setting, and may rise.
+        // Ignore the highest supported feature level: it is not a setting, and a later version may raise it.
         const engine = { ...then.configuration.engine, featureLevel: FEATURE_LEVEL_NEWEST };
         const expected = { ...then, configuration: { ...then.configuration, engine } };
         expect(replicaNow.readConfiguration(flags, environment, 'grove-0', '1')).toMatchObject(expected);

@@ -12,9 +12,12 @@ import { readDirectory, type Files } from '../pack';
 import { ReleasedFile, releasedLibrary, releasedProgram } from '../release';
 
 const DAY_MS = 86_400_000;
-/** Snapshot interval in entries, chosen so that several snapshots are taken and more entries follow the last one. */
+/**
+ * The number of log entries between snapshots. It is chosen so that several snapshots are taken and the log has more entries after the last
+ * snapshot.
+ */
 const SNAPSHOT_EVERY = 150;
-/** Small enough for the log to have several segments. */
+/** The number of log bytes between snapshots. It is small enough that the log has several segments. */
 const SNAPSHOT_EVERY_BYTES = 65_536;
 const CHANGES = 330;
 
@@ -83,7 +86,7 @@ export async function recordDataDirectories(
     await admin.create('/watched', new Uint8Array(0));
     await nextChanges(stream, 1);
     const cursor = Buffer.from(stream.cursor).toString('base64');
-    // Write one request at a time, because that is how most log entries are produced.
+    // Send one write at a time, because most log entries in real use are produced that way.
     for (let n = 0; n < CHANGES / 3; n++) {
       await admin.create(`/watched/${n}`, Buffer.from(`${n}`));
       await admin.setData(`/watched/${n}`, Buffer.from(`${n} again`));

@@ -5,7 +5,7 @@ import type { SeededRandom } from '@grove/test-kit';
 import type { LoggedEntry } from './entry-bytes';
 
 const USER = { name: 'alice', id: '0123456789abcdef', password: `$scrypt$ln=15,r=8,p=3$${'A'.repeat(22)}$${'A'.repeat(43)}` };
-/** `role:missing` makes a policy invalid. */
+/** Subjects for random access rules. `role:missing` names an undefined role, which makes the policy invalid. */
 const SUBJECTS = ['world:anyone', 'auth:', 'user:alice', 'group:staff', 'role:team', 'ip:10.0.0.0/29', 'role:missing'];
 const PATHS = ['/', '/w', '/w/n1', '/q', '/e', '/k', '/a'];
 
@@ -16,7 +16,10 @@ export function randomLogin(random: SeededRandom, timeMs: number): string {
     : encodeLogin({ identities: ['oidc:bob', 'group:staff'], expiresAtMs: timeMs + random.below(5_000), userId: '' });
 }
 
-/** Returns an entry that creates, replaces or deletes the access policy. Some policies lack the user, which revokes its logins. */
+/**
+ * Returns an entry that creates, replaces or deletes the access policy. Some of the policies omit the test user, which revokes that user's
+ * logins.
+ */
 export function randomPolicyWrite(random: SeededRandom): LoggedEntry {
   const rule = (): AccessRule => ({
     path: random.pick(PATHS),

@@ -1,8 +1,8 @@
 import { ByteReader, ByteWriter, encodeOperation, type Operation } from '@grove/wire';
 
 /**
- * A log entry that the current version may write. It is encoded here with the field numbers of proto/grove/peer/v1/log.proto, so that the
- * test does not depend on names in the product code.
+ * A log entry that the current version may write. This file encodes entries directly with the field numbers of
+ * proto/grove/peer/v1/log.proto, so that the test does not depend on names in the product code.
  */
 export interface LoggedEntry {
   readonly kind: number;
@@ -23,7 +23,7 @@ export interface LoggedOrigin {
   readonly number: number;
 }
 
-/** Encodes the body of a block that contains one entry. */
+/** Encodes the body of a block (a batch of log entries) that contains a single entry. */
 export function encodeBlock(timeMs: number, origin: LoggedOrigin, entry: LoggedEntry): Uint8Array {
   const writer = new ByteWriter(256);
   writer.integerField(1, timeMs);
@@ -48,7 +48,10 @@ export function encodeBlock(timeMs: number, origin: LoggedOrigin, entry: LoggedE
   return writer.take();
 }
 
-/** The field paths of create and setData in an operation (standalone and within a multi), each with the number of its `no_data` field. */
+/**
+ * Where create and setData messages are nested in an encoded operation, both standalone and within a multi. Each item is a path of field
+ * numbers, followed by the number of that message's `no_data` field.
+ */
 const NO_DATA: readonly (readonly [path: readonly number[], field: number])[] = [
   [[16], 8],
   [[18], 4],

@@ -73,8 +73,8 @@ export class RandomEntries {
   }
 
   /**
-   * Usually returns the next sequence number of one of three origins. Otherwise returns a duplicate, a gap, or an earlier or new
-   * incarnation.
+   * Returns the origin of the next entry: usually one of three proposers, with its next sequence number. Occasionally the sequence number
+   * is a duplicate or leaves a gap, or the proposer has an earlier or a new incarnation.
    */
   private origin(): LoggedOrigin {
     const { random } = this;

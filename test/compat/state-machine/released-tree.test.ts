@@ -15,7 +15,7 @@ interface Version {
 /** Number of seeds for a release's highest feature level, and for each lower level. */
 const SEEDS = { highest: 20, lower: 5 };
 const STEPS = 400;
-/** Limits that are low enough for the workload to reach. */
+/** Tree limits, set low enough that the workload reaches them. */
 const OPTIONS: TreeOptions = { maxDataBytes: 1500, maxMultiParts: 3, historyMaxBytes: 20_000 };
 
 const now: Version = { tree: treeNow, wire: wireNow };
@@ -29,7 +29,7 @@ class Replica {
     this.tree = new version.tree.Tree(OPTIONS);
   }
 
-  /** Applies a block that contains one entry and returns all observable results. */
+  /** Applies a block (a batch of log entries) that contains a single entry, and returns all observable results. */
   apply(body: Uint8Array): object {
     const { tree, outcome } = this;
     let timeMs = 0;

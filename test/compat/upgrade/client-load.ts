@@ -6,7 +6,7 @@ import { pause } from '../../cluster/until';
 const SESSION_MS = 30_000;
 const DATA_BYTES = 100;
 const REQUEST_ID_BYTES = 16;
-/** Retryable errors: the replica did not accept the call, or the outcome of a write is unknown. */
+/** Error codes after which a call is retried: either the replica did not accept the call, or the outcome of a write is unknown. */
 const RETRYABLE: ReadonlySet<string> = new Set(['CONNECTIONLOSS', 'OUTCOMEUNKNOWN']);
 const RETRY_DELAY_MS = 20;
 const AGAIN_MAX = 100;
@@ -17,7 +17,7 @@ export interface ClientLoadOptions {
   readonly closed: AbortSignal;
   /** An existing znode under which the load writes. */
   readonly root: string;
-  /** Number of session clients. The same number of unary clients is added. */
+  /** The number of session clients. The load also runs the same number of unary clients. */
   readonly clients: number;
 }
 
@@ -28,7 +28,7 @@ type Write = (path: string, data: Buffer) => Promise<void>;
  * znodes. Unary calls are retried with the same `request_id` as docs/guides/grpc.md specifies; any other error counts as a failure.
  */
 export class ClientLoad {
-  /** Maps each path to its acknowledged data. */
+  /** Maps each path to the data that the cluster acknowledged writing there. */
   readonly acknowledged = new Map<string, string>();
   readonly failures: string[] = [];
   /** The longest duration of one write plus its read. */

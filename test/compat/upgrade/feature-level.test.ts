@@ -42,7 +42,7 @@ test.each(RELEASES)(
       cluster.startReplica(3, released);
       if (isOutdated) {
         await until('the released replica exits', ENDED_MS, () => !cluster.isRunning(3));
-        // The released program writes this message, so its wording is fixed.
+        // This message comes from the released program, so the pattern must keep matching the released wording.
         expect(cluster.readLog(3)).toMatch(new RegExp(`(format version|feature level) ${FEATURE_LEVEL_NEWEST}, which this \\w+ does not`));
       } else await cluster.waitReady([3]);
       await newest(3);

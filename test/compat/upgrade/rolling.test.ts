@@ -12,7 +12,7 @@ const WRITES_BETWEEN = 50;
 const WRITTEN_MS = 20_000;
 const LOCK = { path: '/lock', id: 'held-through-the-upgrade', timeoutMs: 40_000 };
 
-/** Rollback is possible until the feature level is raised. */
+/** A cluster can be rolled back to the released version as long as its feature level has not been raised. */
 test.each(RELEASES)(
   'a rolling upgrade from release $commit and a rollback, both under load, fail no request and lose no data',
   async ({ commit, hasRecipes }) => {
@@ -30,7 +30,8 @@ test.each(RELEASES)(
       for (const program of [REPLICA_PROGRAM, released]) {
         for (const id of cluster.ids) {
           const end = await cluster.stopReplica(id);
-          // The released version may close its log during a final write and log an error. That write was never acknowledged.
+          // During shutdown, the released version may close its Raft log while a write is in progress and report an error. This is
+          // harmless, because that write was never acknowledged.
           if (program === released) expect(end).toEqual({ code: 0, signal: null });
           cluster.startReplica(id, program);
           await cluster.waitReady([id]);

@@ -12,8 +12,8 @@ const NETWORKS: Readonly<Record<Family, { readonly prefix: string; readonly leng
 };
 const NAME = 'pods';
 /**
- * Without a fixed MAC address, a bridge uses the address of one of its ports. That address changes as pods come and go, which makes the
- * bridge unreachable for seconds.
+ * A fixed MAC address for the bridge. Without it, a bridge uses the address of one of its ports. That address changes as pods come and go,
+ * which makes the bridge unreachable for seconds.
  */
 const HARDWARE_ADDRESS = '02:00:00:00:08:01';
 const OWN_HOST = 1;

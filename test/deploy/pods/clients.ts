@@ -19,11 +19,11 @@ interface LoadClient {
   write(path: string, data: string, version: number): Promise<number>;
   read(path: string): Promise<{ readonly data: string; readonly version: number }>;
   create(path: string): Promise<unknown>;
-  /** Returns to the initial endpoint. Otherwise all clients would end up on the same replica after a failover. */
+  /** Switches this client back to its initial endpoint. Without this, all clients would stay on the same replica after a failover. */
   spread(): void;
 }
 
-/** The TypeScript client with its defaults. */
+/** Returns a load client that uses the TypeScript client with its default options. */
 function sessionUser(client: GroveClient): LoadClient {
   return {
     write: async (path, data, version) => (await client.setData(path, data, { version })).stat.version,
@@ -37,8 +37,8 @@ function sessionUser(client: GroveClient): LoadClient {
 }
 
 /**
- * A generated gRPC client with a typical retry loop that fails over to the next endpoint. An unresponsive channel is replaced, because it
- * may be connected to a host or address that no longer exists.
+ * Returns a load client that uses a generated gRPC client, with a typical retry loop that fails over to the next endpoint. It replaces an
+ * unresponsive channel, because the channel may be connected to a host or address that no longer exists.
  */
 function unaryUser(endpoints: readonly string[], first: number): LoadClient {
   const clients = endpoints.map((endpoint) => new UnaryClient(endpoint));

@@ -19,7 +19,7 @@ export type Lookup = (name: string) => readonly string[] | null;
 export class ClusterDns {
   private constructor(private readonly socket: Socket) {}
 
-  /** `keptMs` is how long lookups are cached. */
+  /** Starts the server. `keptMs` is how long it caches the result of a lookup. */
   static async start(address: string, keptMs: number, lookup: Lookup): Promise<ClusterDns> {
     const kept = cached(keptMs, lookup);
     const socket = createSocket(isIP(address) === 6 ? 'udp6' : 'udp4');

@@ -52,7 +52,7 @@ export class FakeKubernetes {
     this.timer = setInterval(() => this.reconcile(), RECONCILE_MS);
   }
 
-  /** `kubectl apply -k`. */
+  /** Emulates `kubectl apply -k`. */
   static async start(options: ClusterOptions): Promise<FakeKubernetes> {
     const { family, namespace } = options;
     const bridge = await Bridge.make(family);
@@ -63,7 +63,7 @@ export class FakeKubernetes {
     return kubernetes;
   }
 
-  /** `kubectl scale`. */
+  /** Emulates `kubectl scale`. */
   scale(replicas: number): void {
     this.api.scale(replicas);
   }
@@ -90,7 +90,7 @@ export class FakeKubernetes {
     }
   }
 
-  /** Permanently loses a node and its volume, then emulates `kubectl delete pvc` and `kubectl delete pod --force`. */
+  /** Emulates the permanent loss of a node and its volume, followed by `kubectl delete pvc` and `kubectl delete pod --force`. */
   async loseNode(node: string): Promise<void> {
     this.cordoned.add(node);
     for (const pod of [...this.pods.values()].filter(({ options }) => options.node === node)) {
@@ -188,7 +188,7 @@ export class FakeKubernetes {
 
   private create(ordinal: number): void {
     const taken = new Set([...this.pods.values()].map(({ options }) => options.node));
-    // The manifest requires one node per pod. The supply of nodes is unlimited.
+    // Pick a free node, because the manifest allows only one pod per node. The emulated cluster has an unlimited number of nodes.
     let number = 0;
     while (taken.has(`node-${number}`) || this.cordoned.has(`node-${number}`)) number++;
     if (container === undefined) return;
@@ -209,7 +209,7 @@ export class FakeKubernetes {
         emptied: ['/run', ...volumes.map(({ to }) => dirname(to))],
       },
       container,
-      // The last two variables match the container image.
+      // MALLOC_ARENA_MAX and TMPDIR have the same values as in the container image.
       env: { ...env, KUBERNETES_SERVICE_HOST, KUBERNETES_SERVICE_PORT, HOSTNAME: hostname, MALLOC_ARENA_MAX: '2', TMPDIR: '/tmp' },
       graceMs: (template?.terminationGracePeriodSeconds ?? 30) * 1_000,
       revision: this.revision,

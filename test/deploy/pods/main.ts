@@ -17,10 +17,10 @@ export interface Plan extends ClusterOptions {
   readonly scenarios: readonly ScenarioName[];
 }
 
-/** The Service and the three pods that exist at every cluster size. */
+/** The endpoints of the Service and of the first three pods, which exist at every cluster size. */
 const ENDPOINTS = ['grove', 'grove-0.grove-peers', 'grove-1.grove-peers', 'grove-2.grove-peers'].map((host) => `${host}:7410`);
 
-/** Must run in its own network namespace: `unshare --net node main.js PLAN`. */
+/** Runs the scenarios of the plan. The process must have its own network namespace: `unshare --net node main.js PLAN`. */
 async function main(plan: Plan): Promise<void> {
   const kubernetes = await FakeKubernetes.start(plan);
   let clients: ClientPod | null = null;

@@ -2,7 +2,7 @@ import { get } from 'node:http';
 import type { IProbe } from 'kubernetes-models/v1/Probe';
 import { pause } from '../../cluster/until';
 
-/** Kubernetes' defaults. */
+/** Kubernetes' default probe settings. */
 const PERIOD_S = 10;
 const TIMEOUT_S = 1;
 const FAILURES = 3;

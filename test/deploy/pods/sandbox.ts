@@ -38,7 +38,10 @@ const SCRIPT = `
   exec cat
 `;
 
-/** A pod's namespaces: host name, address, DNS configuration and volumes. The sandbox never outlives this process. */
+/**
+ * The Linux namespaces of a pod, which give it its own host name, address, DNS configuration and volumes. The sandbox never outlives this
+ * process.
+ */
 export class Sandbox {
   private constructor(
     private readonly bridge: Bridge,

@@ -15,7 +15,7 @@ const REQUIRED = 'GROVE_NAMESPACES_REQUIRED';
 const PROGRAM_MS = 60_000;
 const SCENARIO_MS = 240_000;
 
-/** Builds the programs that run inside the namespaces from source. */
+/** Compiles the programs that run inside the namespaces from their source files. */
 async function buildPrograms(folder: string): Promise<void> {
   const packages = join(repositoryRoot, 'packages');
   await build({
@@ -57,7 +57,7 @@ export function testScenarios(
       program = fork(join(folder, 'main.js'), [JSON.stringify(plan)], {
         execPath: 'unshare',
         execArgv: ['--net', process.execPath],
-        // Temporary files are removed with this directory, even if the program is killed.
+        // Keep the program's temporary files in this directory, so that they are removed even if the program is killed.
         env: { ...process.env, TMPDIR: folder },
       });
       if (program.pid !== undefined) registerProcess(program.pid);

@@ -1,7 +1,10 @@
 import type { FakeKubernetes } from './fake-kubernetes';
 import type { ClientPod } from './client-pod';
 
-/** Operator actions and failures to run under client load. Each starts with three replicas, except for the scale-down from five. */
+/**
+ * Operator actions and failures to run under client load. Each scenario starts with three replicas, except for the scale-down scenario,
+ * which starts with five.
+ */
 export const scenarios = {
   apply: () => Promise.resolve(),
   'scale from 3 to 5': (kubernetes: FakeKubernetes) => {

@@ -2,8 +2,8 @@ import { JuteReader, JuteWriter } from './jute';
 import { CREATE_FLAGS, type Acl, type Create, type MultiPart, type MultiReadPart, type Operation } from './operation';
 
 /**
- * The client side of ZooKeeper's protocol, implemented independently of Grove's codec. Running it against the real ZooKeeper in the
- * comparison also validates this implementation.
+ * The client side of ZooKeeper's protocol, implemented independently of Grove's codec. The differential tests also use it with a real
+ * ZooKeeper server, which validates this implementation.
  */
 export const OP = {
   create: 1,
@@ -64,7 +64,7 @@ export interface Body {
   readonly paths?: readonly string[];
   readonly identities?: readonly string[];
   readonly parts?: readonly PartAnswer[];
-  /** Unexpected trailing bytes. */
+  /** Any unexpected bytes that follow the decoded fields. */
   readonly more?: string;
 }
 
@@ -74,7 +74,7 @@ export interface PartAnswer {
   readonly body: Body;
 }
 
-/** Returns the opcode and the request body. */
+/** Encodes an operation, and returns its opcode and request body. */
 export function encodeOperation(operation: Operation, seenZxid: bigint): { readonly type: number; readonly body: Buffer } {
   const out = new JuteWriter();
   const type = write(out, operation, seenZxid);

@@ -11,7 +11,7 @@ const WRITES = new Set<Operation['op']>(['create', 'delete', 'setData', 'setAcl'
 /** Compares the output of both servers and describes the differences. */
 export class Comparator {
   private readonly zxids = new ZxidMap();
-  /** For each side, maps session IDs to the runner's session names. */
+  /** For each of the two servers being compared, maps session IDs to the test's session names. */
   private readonly owners = [new Map<bigint, string>(), new Map<bigint, string>()] as const;
 
   sessionIs(name: string, reference: bigint, subject: bigint): void {

@@ -8,8 +8,8 @@ const OPEN: readonly Acl[] = [{ rights: 31, scheme: 'world', id: 'anyone' }];
 const USERS = [userOf('one', '1'), userOf('two', '2')] as const;
 const BUILT_IN_PATHS = ['/', '/zookeeper', '/zookeeper/quota'] as const;
 /**
- * Invalid paths that both servers reject in writes. Generated reads do not use them, because the servers' responses differ; a scripted
- * scenario covers that case.
+ * Invalid paths, which both Grove and ZooKeeper reject in writes. Generated reads do not use these paths, because the two servers respond
+ * differently; a scripted scenario covers that case.
  */
 const BAD_PATHS = ['/./x', '/a//b', '/x/', 'x', '/x\u0001', '/x/..'] as const;
 const FAR_BACK = 40;
@@ -35,7 +35,7 @@ export class StepGenerator {
     this.identities = this.ended.map(() => []);
   }
 
-  /** Returns the request that creates the base znode for all other steps. */
+  /** Returns the request that creates the base znode, under which all other steps operate. */
   makeBase(): Operation {
     return { op: 'create', path: this.base, data: '', acl: OPEN, mode: 'persistent', ttlMs: 0, stat: true };
   }
@@ -59,7 +59,8 @@ export class StepGenerator {
     }
     const identities = this.identities[session] ?? [];
     if (does.op === 'addAuth' && !identities.includes(does.auth)) identities.push(does.auth);
-    // Reauthenticate, as real clients do. ZooKeeper drops identities with the connection; Grove keeps them.
+    // Authenticate again after reconnecting, as real clients do. ZooKeeper discards a session's identities when its connection closes,
+    // whereas Grove keeps them.
     if (does.op === 'reconnect') {
       this.pendingAuthSteps.push(...identities.map((auth): Step => ({ session, does: { op: 'addAuth', scheme: 'digest', auth } })));
     }
@@ -94,8 +95,8 @@ export class StepGenerator {
       [4, () => ({ op: 'removeWatches', path: this.path(), type: 1 + this.random.below(3) })],
       [2, () => ({ op: 'checkWatches', path: this.path(), type: 1 + this.random.below(3) })],
       [2, () => ({ op: 'setWatches', lists: this.lists(), seenBack: 0, old: this.chance(0.3) })],
-      // Restore only one-shot watches on unrestricted paths. Only Grove replays events for persistent watches, and the ACL of a deleted
-      // znode is unknown.
+      // Restore only one-shot watches, and only on paths without a custom ACL. In the other cases the servers can differ: only Grove
+      // replays events for persistent watches, and the ACL of a deleted znode is unknown.
       [2, () => ({ op: 'setWatches', lists: this.listsOfOpen(), seenBack: this.random.below(FAR_BACK), old: this.chance(0.3) })],
       [2, () => ({ op: 'addAuth', scheme: 'digest', auth: this.random.pick(USERS).auth })],
       [1, () => ({ op: 'whoAmI' })],
@@ -188,7 +189,7 @@ export class StepGenerator {
     return choice < 0.98 ? this.newPath() : this.random.pick(BUILT_IN_PATHS);
   }
 
-  /** Returns either a path below the base znode or an invalid path, so that writes cannot affect later seeds. */
+  /** Returns either a path below the base znode or an invalid path, so that writes cannot affect the runs of later seeds. */
   private pathToWrite(): string {
     const path = this.path();
     return this.chance(0.02) ? this.random.pick(BAD_PATHS) : path.startsWith(this.base) ? path : this.base;

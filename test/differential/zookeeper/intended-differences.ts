@@ -9,7 +9,7 @@ const NOAUTH = -102;
 const BADARGUMENTS = -8;
 const RUNTIMEINCONSISTENCY = -2;
 
-/** The requests that produced a list of items. */
+/** The requests that produced a list of items (responses and events). */
 export interface RequestContext {
   /** This session's requests, in order. */
   readonly requests: readonly Operation[];
@@ -56,8 +56,9 @@ function expectedAfterSetWatches(requests: readonly Operation[], reference: read
 }
 
 /**
- * Grove deletes a session's ephemeral znodes in creation order, and ZooKeeper in hash table order, both in one transaction. The closed
- * session has lost its identities, so it receives no events that require them.
+ * When a session closes, both servers delete its ephemeral znodes in one transaction: Grove in creation order, and ZooKeeper in hash table
+ * order. In Grove, the closed session has already lost its identities, so it receives no events for znodes that only those identities can
+ * read.
  */
 function expectedAfterSessionClose(reference: readonly Item[], subject: readonly Item[]): readonly Item[] {
   const [all, right] = [reference, subject].map((items) => items.filter((item): item is Event => item.kind === 'event'));

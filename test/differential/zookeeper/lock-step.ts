@@ -5,7 +5,10 @@ import type { Operation, Step, WatchLists } from './operation';
 const SESSION_TIMEOUT_MS = 30_000;
 const STEPS_KEPT = 12;
 
-/** Endpoints of the reference ZooKeeper and of the system under test. Sessions use the subject's endpoints round-robin. */
+/**
+ * The endpoints of the reference (a real ZooKeeper) and of the subject (the system under test). Sessions are assigned to the subject's
+ * endpoints round-robin.
+ */
 export interface Sides {
   readonly reference: string;
   readonly subject: readonly string[];
@@ -18,7 +21,9 @@ export interface Divergence {
   readonly story: readonly string[];
 }
 
-/** Runs each step on both sides and compares the output before the next step. */
+/**
+ * Runs each step against both the reference ZooKeeper and the system under test, and compares their output before running the next step.
+ */
 export class LockStep {
   private readonly comparator = new Comparator();
   private readonly sides: readonly [Side, Side];
@@ -38,7 +43,10 @@ export class LockStep {
     for (const at of this.opened.keys()) this.nameSession(at);
   }
 
-  /** Runs a step. Returns the reference's output for the acting session, or the divergence. */
+  /**
+   * Runs a step against both servers. Returns the reference server's output for the session that ran the step, or a `Divergence` if the
+   * outputs differ.
+   */
   async take(step: Step): Promise<readonly Item[] | Divergence> {
     this.story.push(`${this.taken}: session ${step.session} ${JSON.stringify(step.does)}`);
     if (this.story.length > STEPS_KEPT) this.story.shift();
@@ -67,7 +75,7 @@ export class LockStep {
   }
 }
 
-/** The sessions on one side of the comparison, each with its own connection. */
+/** The sessions opened against one of the two servers being compared. Each session has its own connection. */
 class Side {
   readonly sessions: RawSession[];
 

@@ -20,7 +20,7 @@ responses, errors, Stats and watch events after each step.
 
 Exit codes: 0 no unintended differences, 1 differences found, 2 usage error.`;
 
-/** Stop after this many divergences; further ones are usually duplicates. */
+/** The run stops after this many divergences, because further divergences are usually duplicates. */
 const DIVERGENCES_MAX = 5;
 
 const PACES = ['still', 'timed'] as const;

@@ -64,8 +64,8 @@ export type Operation =
   | { readonly op: 'removeWatches'; readonly path: string; readonly type: number }
   | { readonly op: 'checkWatches'; readonly path: string; readonly type: number }
   /**
-   * Sends the zxid that the session had seen `seenBack` responses ago. If `old` is true, uses setWatches instead of setWatches2, so
-   * persistent watches are omitted.
+   * Restores watches, using the zxid that the session had seen `seenBack` responses ago. If `old` is true, the request is setWatches
+   * instead of setWatches2, so persistent watches are omitted.
    */
   | { readonly op: 'setWatches'; readonly lists: WatchLists; readonly seenBack: number; readonly old: boolean }
   | { readonly op: 'addAuth'; readonly scheme: string; readonly auth: string }

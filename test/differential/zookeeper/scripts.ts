@@ -48,7 +48,8 @@ export const scripts: readonly Script[] = [
       one({ op: 'whoAmI' }),
       one({ op: 'addAuth', scheme: 'unheard', auth: 'of' }),
       one({ op: 'reconnect' }),
-      // Reauthenticate, as real clients do. ZooKeeper drops identities with the connection; Grove keeps them.
+      // Authenticate again after reconnecting, as real clients do. ZooKeeper discards a session's identities when its connection closes,
+      // whereas Grove keeps them.
       one({ op: 'addAuth', scheme: 'digest', auth: 'user:word' }),
       one({ op: 'addAuth', scheme: 'digest', auth: 'other:word' }),
       one({ op: 'whoAmI' }),

@@ -2,7 +2,7 @@ import { GroveCluster } from '../../cluster/grove-cluster';
 import { newDataDirectory } from '../../cluster/repository';
 import { ZooKeeperServer } from '../../cluster/zookeeper-server';
 
-/** Long enough that nothing expires during a comparison. */
+/** An expiry check interval so long that no znode expires during a comparison. */
 const NEVER_MS = 3_600_000;
 /** Expiry check interval for the timed scripts. */
 const SOON_MS = 500;

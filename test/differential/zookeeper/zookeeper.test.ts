@@ -4,7 +4,7 @@ import { runScript, scripts } from './scripts';
 import { runSeed } from './seeds';
 import { startGrove, startReference } from './servers';
 
-/** Kept small for the regular test suite. `npm run differential` runs more seeds and the timed scripts. */
+/** The number of seeds is kept small for the regular test suite. `npm run differential` runs more seeds, and also the timed scripts. */
 const SEEDS = 4;
 const STEPS = 100;
 

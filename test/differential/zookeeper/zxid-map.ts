@@ -3,10 +3,10 @@
  * so only equality and order are compared.
  */
 export class ZxidMap {
-  /** Pairs of corresponding zxids, sorted in ascending order of both values. */
+  /** Pairs of corresponding zxids, sorted so that both the `reference` and the `subject` values ascend. */
   private readonly pairs: { readonly reference: bigint; readonly subject: bigint }[] = [];
 
-  /** Records that both zxids identify the same change. Returns the conflict with earlier pairs, or null. */
+  /** Records that both zxids identify the same change. Returns an error message if that contradicts an earlier pair, or null otherwise. */
   same(reference: bigint, subject: bigint): string | null {
     // 0 (initial state) and −1 (not reported) do not identify changes.
     if (reference <= 0n || subject <= 0n) return reference === subject ? null : `${reference} vs ${subject}`;
@@ -20,7 +20,10 @@ export class ZxidMap {
     return null;
   }
 
-  /** Checks that the states at both zxids contain the same known changes. Returns the conflict, or null. */
+  /**
+   * Checks that the two servers, each at the given zxid, have applied the same set of recorded changes. Returns an error message if they
+   * have not, or null otherwise.
+   */
   sameState(reference: bigint, subject: bigint): string | null {
     const before = this.pairs.filter((pair) => pair.reference <= reference).at(-1);
     const after = this.pairs.find((pair) => pair.reference > reference);
