@@ -36,20 +36,20 @@ test('tokens stay valid while a real issuer rotates its keys, and a session is n
     const changes = renewing.watchStream('/watched');
     await changes.live();
     const lapsing = await connect({ endpoints, auth: [{ scheme: 'bearer', credential: await newToken() }] });
-    const answers: string[] = [];
+    const results: string[] = [];
     let isOver = false;
     const inSession = async (): Promise<void> => {
       for (; !isOver; await pause(10)) {
         const { zxid } = await renewing.setData('/watched', '');
-        answers.push((await changes.next()).value?.zxid === zxid ? 'OK' : 'another event');
+        results.push((await changes.next()).value?.zxid === zxid ? 'OK' : 'another event');
       }
     };
     const withNewTokens = Object.entries(ways).map(async ([name, open]) => {
       for (let round = 0; !isOver; round += 1) {
         const endpoint = (name === 'zookeeper' ? cluster.zooKeeperEndpoints() : endpoints)[round % 3] ?? '';
-        const way = await open(endpoint, { scheme: 'bearer', credential: await newToken() });
-        answers.push(...(await Promise.all(Array.from({ length: 20 }, (_, n) => way.do(n % 2 === 0 ? 'setData' : 'getData', '/load')))));
-        await Promise.all([way.close(), pause(100)]);
+        const protocolClient = await open(endpoint, { scheme: 'bearer', credential: await newToken() });
+        results.push(...(await Promise.all(Array.from({ length: 20 }, (_, n) => protocolClient.do(n % 2 === 0 ? 'setData' : 'getData', '/load')))));
+        await Promise.all([protocolClient.close(), pause(100)]);
       }
     });
     const rotating = async (): Promise<void> => {
@@ -65,8 +65,8 @@ test('tokens stay valid while a real issuer rotates its keys, and a session is n
     try {
       await Promise.all([inSession(), rotating(), ...withNewTokens]);
       await expect(lapsing.getData('/load')).rejects.toThrow('the token has expired');
-      process.stderr.write(`${answers.length} calls with ${signingKeys.size} signing keys\n`);
-      expect(new Set(answers)).toEqual(new Set(['OK']));
+      process.stderr.write(`${results.length} calls with ${signingKeys.size} signing keys\n`);
+      expect(new Set(results)).toEqual(new Set(['OK']));
     } finally {
       isOver = true;
       await Promise.all([changes.return(), renewing.close(), lapsing.close()]);

@@ -101,25 +101,25 @@ afterAll(async () => {
   files.remove();
 });
 
-describe.each(Object.entries(ways))('over %s', (wayName, open) => {
-  const fitting = callers.filter(({ proof }) => proof?.scheme !== 'sasl' || wayName === 'zookeeper');
+describe.each(Object.entries(ways))('over %s', (protocol, open) => {
+  const fitting = callers.filter(({ proof }) => proof?.scheme !== 'sasl' || protocol === 'zookeeper');
   test.each(fitting)('S47 $name is authorized as $standing', async ({ name, standing, proof, certificate }) => {
-    const pathOf = (area: string, row: number): string => `/m/${area}/in/${wayName} ${name} ${row}`;
-    const made = (area: string, row: number) =>
+    const pathOf = (area: string, row: number): string => `/m/${area}/in/${protocol} ${name} ${row}`;
+    const createZnode = (area: string, row: number) =>
       root.create(pathOf(area, row), '', { parents: true, acl: area === 'listed' ? readOnlyAcl : openAcl });
-    await Promise.all(table.flatMap(([, exists], row) => (exists ? areas.map((area) => made(area, row)) : [])));
-    const [endpoint = ''] = wayName === 'zookeeper' ? cluster.zooKeeperEndpoints() : cluster.endpoints();
-    const way = await open(await relayTo(endpoint, certificate), proof);
+    await Promise.all(table.flatMap(([, exists], row) => (exists ? areas.map((area) => createZnode(area, row)) : [])));
+    const [endpoint = ''] = protocol === 'zookeeper' ? cluster.zooKeeperEndpoints() : cluster.endpoints();
+    const protocolClient = await open(await relayTo(endpoint, certificate), proof);
     try {
       for (const [row, [verb, exists, ...answers]] of table.entries()) {
-        const got = await Promise.all(areas.map((area) => way.do(verb, pathOf(area, row))));
-        expect([verb, exists, ...got]).toEqual([verb, exists, ...expected(standing, ['stream', 'zookeeper'].includes(wayName), answers)]);
+        const got = await Promise.all(areas.map((area) => protocolClient.do(verb, pathOf(area, row))));
+        expect([verb, exists, ...got]).toEqual([verb, exists, ...expected(standing, ['stream', 'zookeeper'].includes(protocol), answers)]);
       }
       if (standing !== 'team') return;
-      const [children, count] = await way.list('/m');
+      const [children, count] = await protocolClient.list('/m');
       expect([[...children].sort(), count]).toEqual([visibleAreas, visibleAreas.length]);
     } finally {
-      await way.close();
+      await protocolClient.close();
     }
   });
 });

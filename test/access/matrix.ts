@@ -57,8 +57,8 @@ export const visibleAreas = ['all', 'listed', 'noWrite', 'read'];
  */
 export type CallerKind = 'team' | 'admin' | 'stranger' | 'anonymous' | 'refused';
 
-export function expected(standing: CallerKind, hasSession: boolean, row: readonly string[]): readonly string[] {
-  if (standing === 'team') return row;
-  const isRefused = standing === 'refused' || (standing === 'anonymous' && !hasSession);
-  return row.map(() => (standing === 'admin' ? (row[areas.indexOf('all')] ?? '') : isRefused ? 'AUTHFAILED' : NO));
+export function expected(callerKind: CallerKind, hasSession: boolean, row: readonly string[]): readonly string[] {
+  if (callerKind === 'team') return row;
+  const isRefused = callerKind === 'refused' || (callerKind === 'anonymous' && !hasSession);
+  return row.map(() => (callerKind === 'admin' ? (row[areas.indexOf('all')] ?? '') : isRefused ? 'AUTHFAILED' : NO));
 }

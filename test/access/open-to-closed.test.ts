@@ -23,7 +23,7 @@ async function admin(...args: string[]): Promise<string> {
   if (code !== 0) throw new Error(err);
   return out;
 }
-const call = (method: string, request: object, proof?: TestCredential) => post(cluster.endpoint(1), method, request, proof);
+const call = (method: string, request: object, credential?: TestCredential) => post(cluster.endpoint(1), method, request, credential);
 const auditText = (): string => readFileSync(join(cluster.dataFolder(1), 'audit.log'), 'utf8');
 const auditLines = (): Record<string, unknown>[] =>
   auditText()
@@ -115,7 +115,7 @@ test('`grove access apply` accepts the output of `grove access show`, and an inv
 
 test('the audit log records denials and each acknowledged write once, even after kill -9, and contains no secrets', async () => {
   const client = await connect({ endpoints: cluster.endpoints(), auth: [app] });
-  const made = await Promise.all(Array.from({ length: 50 }, () => client.create('/billing/"n', 'secret data', { sequential: true })));
+  const created = await Promise.all(Array.from({ length: 50 }, () => client.create('/billing/"n', 'secret data', { sequential: true })));
   await cluster.kill(1);
   cluster.startReplica(1);
   await client.setData('/billing', '');
@@ -125,7 +125,7 @@ test('the audit log records denials and each acknowledged write once, even after
   );
   const lines = auditLines();
   const common = { identity: ['user:app'], address: '127.0.0.1', operation: 'create', result: 'OK' };
-  expect(lines.filter(({ path }) => String(path).includes('"n'))).toMatchObject(made.map(({ path, zxid }) => ({ ...common, path, zxid })));
+  expect(lines.filter(({ path }) => String(path).includes('"n'))).toMatchObject(created.map(({ path, zxid }) => ({ ...common, path, zxid })));
   expect(lines).toContainEqual(expect.objectContaining({ ...common, operation: 'getData', result: 'NOAUTH', path: '/billing/keys/k' }));
   expect(lines).toContainEqual(expect.objectContaining({ identity: [], operation: 'login app', result: 'AUTHFAILED' }));
   const secrets = ['secret', 'pass word', 'guess', adminPassword, superuser.flags['superuser-digest']];

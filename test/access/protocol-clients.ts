@@ -27,7 +27,7 @@ export interface TestCredential {
 
 export interface ProtocolClient {
   /** Returns `OK` or the error name. */
-  do(verb: OperationName, path: string): Promise<string>;
+  do(operation: OperationName, path: string): Promise<string>;
   /** Returns the children, and the child count from the parent's Stat. */
   list(path: string): Promise<readonly [readonly string[], number]>;
   close(): unknown;
@@ -47,7 +47,7 @@ function nameOf(error: unknown): string {
   throw error;
 }
 
-function toCall(verb: OperationName, path: string): readonly [string, object] {
+function toCall(operation: OperationName, path: string): readonly [string, object] {
   const calls = {
     exists: ['Exists', { path }],
     getData: ['GetData', { path }],
@@ -62,23 +62,23 @@ function toCall(verb: OperationName, path: string): readonly [string, object] {
     delete: ['Delete', { path }],
     setAcl: ['SetAcl', { path, acl: openAcl }],
   } as const;
-  return calls[verb];
+  return calls[operation];
 }
 
-export function authorizationHeader(proof?: TestCredential): string | undefined {
-  if (proof === undefined || proof.scheme === 'digest') return undefined;
-  return proof.scheme === 'bearer' ? `Bearer ${proof.credential}` : `Basic ${btoa(proof.credential)}`;
+export function authorizationHeader(credential?: TestCredential): string | undefined {
+  if (credential === undefined || credential.scheme === 'digest') return undefined;
+  return credential.scheme === 'bearer' ? `Bearer ${credential.credential}` : `Basic ${btoa(credential.credential)}`;
 }
 
 function unaryAdapter(
   send: (method: string, request: object) => Promise<unknown>,
   close: () => void,
-  proof?: TestCredential,
+  credential?: TestCredential,
 ): ProtocolClient {
-  const call = { credentials: proof?.scheme === 'digest' ? [{ scheme: 'digest', credential: btoa(proof.credential) }] : [] };
+  const call = { credentials: credential?.scheme === 'digest' ? [{ scheme: 'digest', credential: btoa(credential.credential) }] : [] };
   return {
-    do: (verb, path) => {
-      const [method, request] = toCall(verb, path);
+    do: (operation, path) => {
+      const [method, request] = toCall(operation, path);
       return send(method, { ...request, call }).then(() => 'OK', nameOf);
     },
     list: async (path) => {
@@ -89,13 +89,13 @@ function unaryAdapter(
   };
 }
 
-function unary(endpoint: string, proof?: TestCredential): Promise<ProtocolClient> {
-  const client = new UnaryClient(endpoint, authorizationHeader(proof));
+function unary(endpoint: string, credential?: TestCredential): Promise<ProtocolClient> {
+  const client = new UnaryClient(endpoint, authorizationHeader(credential));
   return Promise.resolve(
     unaryAdapter(
       (method, request) => client.call(method, request),
       () => client.close(),
-      proof,
+      credential,
     ),
   );
 }
@@ -104,30 +104,30 @@ function unary(endpoint: string, proof?: TestCredential): Promise<ProtocolClient
  * Makes one JSON call. `method` must include the service name, unless the service is CoordinationService.
  * @throws CallError
  */
-export async function post(endpoint: string, method: string, request: object, proof?: TestCredential): Promise<unknown> {
-  const authorization = authorizationHeader(proof);
+export async function post(endpoint: string, method: string, request: object, credential?: TestCredential): Promise<unknown> {
+  const authorization = authorizationHeader(credential);
   const response = await fetch(`http://${endpoint}/grove.v1.${method.includes('/') ? '' : 'CoordinationService/'}${method}`, {
     method: 'POST',
     headers: { 'content-type': 'application/json', ...(authorization !== undefined && { authorization }) },
     body: JSON.stringify(request),
   });
-  const answer = (await response.json()) as { readonly message: string };
-  if (!response.ok) throw new CallError(response.status, answer.message.split(':')[0] ?? '', '', {}, answer.message);
-  return answer;
+  const responseBody = (await response.json()) as { readonly message: string };
+  if (!response.ok) throw new CallError(response.status, responseBody.message.split(':')[0] ?? '', '', {}, responseBody.message);
+  return responseBody;
 }
 
-function json(endpoint: string, proof?: TestCredential): Promise<ProtocolClient> {
+function json(endpoint: string, credential?: TestCredential): Promise<ProtocolClient> {
   return Promise.resolve(
     unaryAdapter(
-      (method, request) => post(endpoint, method, request, proof),
+      (method, request) => post(endpoint, method, request, credential),
       () => undefined,
-      proof,
+      credential,
     ),
   );
 }
 
-async function stream(endpoint: string, proof?: TestCredential): Promise<ProtocolClient> {
-  const client = await connect({ endpoints: [endpoint], auth: proof === undefined ? [] : [proof] }).catch(nameOf);
+async function stream(endpoint: string, credential?: TestCredential): Promise<ProtocolClient> {
+  const client = await connect({ endpoints: [endpoint], auth: credential === undefined ? [] : [credential] }).catch(nameOf);
   if (typeof client === 'string') return refusing(client);
   const calls: Record<OperationName, (path: string) => Promise<unknown>> = {
     exists: (path) => client.exists(path),
@@ -144,16 +144,16 @@ async function stream(endpoint: string, proof?: TestCredential): Promise<Protoco
     setAcl: (path) => client.setAcl(path, openAcl),
   };
   return {
-    do: (verb, path) => calls[verb](path).then((result) => (result === null ? 'NONODE' : 'OK'), nameOf),
+    do: (operation, path) => calls[operation](path).then((result) => (result === null ? 'NONODE' : 'OK'), nameOf),
     list: (path) => client.getChildren(path).then(({ children, stat }) => [children, stat.numChildren]),
     close: () => client.close(),
   };
 }
 
-async function zookeeper(endpoint: string, proof?: TestCredential): Promise<ProtocolClient> {
+async function zookeeper(endpoint: string, credential?: TestCredential): Promise<ProtocolClient> {
   const [host = '', port] = endpoint.split(':');
   const connection = await ZooKeeperConnection.open({ host, port: Number(port), openTimeoutMs: 10_000, lastZxidSeen: 0 });
-  const refusal = proof === undefined ? 0 : await logIn(connection, proof);
+  const refusal = credential === undefined ? 0 : await logIn(connection, credential);
   if (refusal !== 0) return refusing(errorName(refusal));
   const acl = [{ rights: 31, scheme: 'world', id: 'anyone' }];
   const requestsOf = (path: string): Record<OperationName, ZooKeeperRequest> => ({
@@ -171,8 +171,8 @@ async function zookeeper(endpoint: string, proof?: TestCredential): Promise<Prot
     setAcl: { type: 'setAcl', path, acl, version: -1 },
   });
   return {
-    do: async (verb, path) => {
-      const { error, result } = await connection.request(requestsOf(path)[verb]);
+    do: async (operation, path) => {
+      const { error, result } = await connection.request(requestsOf(path)[operation]);
       const [part] = result?.type === 'multi' ? result.results : [];
       return errorName(part !== undefined && 'error' in part ? part.error : error);
     },

@@ -3,7 +3,7 @@ import { chromium, type Browser } from 'playwright-core';
 
 const { GROVE_BROWSER: chosen } = process.env;
 const candidatePaths = chosen === undefined ? ['/usr/bin/chromium', '/usr/bin/chromium-browser', '/usr/bin/google-chrome'] : [chosen];
-const program = candidatePaths.find((place) => existsSync(place));
+const program = candidatePaths.find((candidate) => existsSync(candidate));
 
 /** Runs the tests if Chromium is installed. Otherwise skips them with a note, or fails if GROVE_BROWSER_REQUIRED is 1. */
 export function describeInBrowser(name: string, tests: () => void): void {

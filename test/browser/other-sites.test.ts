@@ -61,7 +61,7 @@ describeInBrowser('a cross-site page', () => {
     async () => {
       const target = `http://127.0.0.1:${grove.port}${path}/SetData`;
       for (const enctype of ['text/plain', 'application/x-www-form-urlencoded', 'multipart/form-data']) {
-        const answer = await seenFrom(
+        const result = await seenFrom(
           otherSite(),
           `new Promise((resolve) => {
           const frame = Object.assign(document.createElement('iframe'), { name: 'answer' });
@@ -74,7 +74,7 @@ describeInBrowser('a cross-site page', () => {
           form.submit();
         })`,
         );
-        expect(answer).not.toContain('secret');
+        expect(result).not.toContain('secret');
       }
       const sent = await seenFrom(
         otherSite(),
@@ -109,9 +109,9 @@ describeInBrowser('a cross-site page', () => {
     async () => {
       const rebound = `http://rebound.example:${grove.port}`;
       const options = { method: 'POST', headers: { 'content-type': 'application/json' }, body: '{"path":"/kept"}' };
-      const answer = await seenFrom(`${rebound}/`, fetched(`${rebound}${path}/GetData`, options));
-      expect(answer).toContain('421');
-      expect(answer).not.toContain(Buffer.from('secret').toString('base64'));
+      const result = await seenFrom(`${rebound}/`, fetched(`${rebound}${path}/GetData`, options));
+      expect(result).toContain('421');
+      expect(result).not.toContain(Buffer.from('secret').toString('base64'));
     },
     minutes,
   );

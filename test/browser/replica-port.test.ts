@@ -63,7 +63,7 @@ describeInBrowser("a page that calls a replica's client port", () => {
   test.each(['text/plain', 'application/x-www-form-urlencoded', 'multipart/form-data'])(
     'cannot modify data with a form of type %s',
     async (enctype) => {
-      const answer = await seen(
+      const result = await seen(
         foreign,
         `new Promise((resolve) => {
           const frame = Object.assign(document.createElement('iframe'), { name: 'answer' });
@@ -77,7 +77,7 @@ describeInBrowser("a page that calls a replica's client port", () => {
           form.submit();
         })`,
       );
-      expect(answer).toBe('an answer that it cannot read');
+      expect(result).toBe('an answer that it cannot read');
       await expectUnchanged();
     },
     minutes,
@@ -110,9 +110,9 @@ describeInBrowser("a page that calls a replica's client port", () => {
         ['SetData', change],
         ['GetData', reading],
       ] as const) {
-        const answer = await seen(`http://${host}/`, fetched(host, method, body, json));
-        expect(answer).toContain(' 403 ');
-        expect(answer).not.toContain(secret);
+        const result = await seen(`http://${host}/`, fetched(host, method, body, json));
+        expect(result).toContain(' 403 ');
+        expect(result).not.toContain(secret);
       }
       await expectUnchanged();
     },

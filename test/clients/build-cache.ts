@@ -12,19 +12,19 @@ import { outputOf } from './python-environment';
 export function cachedBuild(
   name: string,
   from: readonly string[],
-  fill: (folder: string) => string | null,
+  fill: (directory: string) => string | null,
 ): { readonly folder: string } | { readonly missing: string } {
   const hash = createHash('sha256');
   for (const file of from) hash.update(readFileSync(file));
-  const folder = join(repositoryRoot, '.grove', `${name.toLowerCase()}-${hash.digest('hex').slice(0, 12)}`);
-  const complete = join(folder, 'complete');
-  if (existsSync(complete)) return { folder };
-  rmSync(folder, { recursive: true, force: true });
-  mkdirSync(folder, { recursive: true });
-  const failure = fill(folder);
+  const directory = join(repositoryRoot, '.grove', `${name.toLowerCase()}-${hash.digest('hex').slice(0, 12)}`);
+  const complete = join(directory, 'complete');
+  if (existsSync(complete)) return { folder: directory };
+  rmSync(directory, { recursive: true, force: true });
+  mkdirSync(directory, { recursive: true });
+  const failure = fill(directory);
   if (failure !== null) return { missing: failure };
   writeFileSync(complete, '');
-  return { folder };
+  return { folder: directory };
 }
 
 /** Runs a command. Returns null on success, or an error message with its output. */

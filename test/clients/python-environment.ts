@@ -10,14 +10,14 @@ import { repositoryRoot } from '../cluster/repository';
  */
 export function pythonWith(requirements: string): { readonly python: string } | { readonly missing: string } {
   const version = createHash('sha256').update(readFileSync(requirements)).digest('hex').slice(0, 12);
-  const folder = join(repositoryRoot, '.grove', `python-${version}`);
-  const python = join(folder, 'bin', 'python');
-  const complete = join(folder, 'complete');
+  const directory = join(repositoryRoot, '.grove', `python-${version}`);
+  const python = join(directory, 'bin', 'python');
+  const complete = join(directory, 'complete');
   if (existsSync(complete)) return { python };
-  rmSync(folder, { recursive: true, force: true });
-  mkdirSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true, force: true });
+  mkdirSync(directory, { recursive: true });
   const steps: readonly (readonly [string, readonly string[]])[] = [
-    ['python3', ['-m', 'venv', folder]],
+    ['python3', ['-m', 'venv', directory]],
     [python, ['-m', 'pip', 'install', '--quiet', '--disable-pip-version-check', '-r', requirements]],
   ];
   for (const [file, args] of steps) {

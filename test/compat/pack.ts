@@ -14,36 +14,36 @@ export type Files = ReadonlyMap<string, Uint8Array>;
 
 export function pack(files: Files): Uint8Array {
   const index: Index = [...files].map(([path, bytes]) => ({ path, length: bytes.length }));
-  const whole = Buffer.concat([Buffer.from(`${JSON.stringify(index)}\n`), ...files.values()]);
-  return brotliCompressSync(whole, {
-    params: { [constants.BROTLI_PARAM_LGWIN]: constants.BROTLI_MAX_WINDOW_BITS, [constants.BROTLI_PARAM_SIZE_HINT]: whole.length },
+  const uncompressed = Buffer.concat([Buffer.from(`${JSON.stringify(index)}\n`), ...files.values()]);
+  return brotliCompressSync(uncompressed, {
+    params: { [constants.BROTLI_PARAM_LGWIN]: constants.BROTLI_MAX_WINDOW_BITS, [constants.BROTLI_PARAM_SIZE_HINT]: uncompressed.length },
   });
 }
 
 export function unpack(packed: Uint8Array): Files {
-  const whole = brotliDecompressSync(packed);
-  let position = whole.indexOf('\n') + 1;
+  const uncompressed = brotliDecompressSync(packed);
+  let position = uncompressed.indexOf('\n') + 1;
   const files = new Map<string, Uint8Array>();
-  for (const { path, length } of JSON.parse(whole.toString('utf8', 0, position)) as Index) {
-    files.set(path, whole.subarray(position, position + length));
+  for (const { path, length } of JSON.parse(uncompressed.toString('utf8', 0, position)) as Index) {
+    files.set(path, uncompressed.subarray(position, position + length));
     position += length;
   }
-  if (position !== whole.length) throw new Error(`the archive has ${whole.length} bytes, but its index lists ${position}`);
+  if (position !== uncompressed.length) throw new Error(`the archive has ${uncompressed.length} bytes, but its index lists ${position}`);
   return files;
 }
 
 /** Reads all files under a directory. Empty directories are omitted. */
-export function readDirectory(folder: string): Files {
+export function readDirectory(directory: string): Files {
   const files = new Map<string, Uint8Array>();
-  for (const path of readdirSync(folder, { recursive: true, encoding: 'utf8' }).sort()) {
-    if (statSync(join(folder, path)).isFile()) files.set(path, readFileSync(join(folder, path)));
+  for (const path of readdirSync(directory, { recursive: true, encoding: 'utf8' }).sort()) {
+    if (statSync(join(directory, path)).isFile()) files.set(path, readFileSync(join(directory, path)));
   }
   return files;
 }
 
-export function writeDirectory(files: Files, folder: string): void {
+export function writeDirectory(files: Files, directory: string): void {
   for (const [path, bytes] of files) {
-    mkdirSync(dirname(join(folder, path)), { recursive: true });
-    writeFileSync(join(folder, path), bytes);
+    mkdirSync(dirname(join(directory, path)), { recursive: true });
+    writeFileSync(join(directory, path), bytes);
   }
 }

@@ -50,20 +50,20 @@ export function recordedFile(commit: string, name: string): string {
 export function releasedProgram(commit: string, file: (typeof ReleasedFile)[keyof typeof ReleasedFile]): string {
   const packed = readFileSync(recordedFile(commit, 'programs.br'));
   const parent = join(repositoryRoot, '.grove', 'released');
-  const folder = join(parent, `${commit}-${createHash('sha256').update(packed).digest('hex').slice(0, 12)}`);
-  if (!existsSync(folder)) {
+  const directory = join(parent, `${commit}-${createHash('sha256').update(packed).digest('hex').slice(0, 12)}`);
+  if (!existsSync(directory)) {
     mkdirSync(parent, { recursive: true });
     const unfinished = mkdtempSync(join(parent, 'unpacking-'));
     writeDirectory(unpack(packed), unfinished);
     try {
-      renameSync(unfinished, folder);
+      renameSync(unfinished, directory);
     } catch (error) {
       // A concurrent test has already unpacked the archive.
       rmSync(unfinished, { recursive: true });
-      if (!existsSync(folder)) throw error;
+      if (!existsSync(directory)) throw error;
     }
   }
-  return join(folder, file);
+  return join(directory, file);
 }
 
 export function releasedLibrary(commit: string): Library {

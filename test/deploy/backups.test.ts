@@ -50,14 +50,14 @@ describe('the nightly backup', () => {
       readStdin: () => Promise.resolve(new Uint8Array(0)),
       interrupted: new Promise<void>(() => undefined),
     };
-    const folder = newDataDirectory('nightly-backup');
+    const directory = newDataDirectory('nightly-backup');
     // The command is expected to fail only when it tries to connect. Getting that far shows that its arguments are valid.
     const code = await run(
-      args.map((arg) => (arg === '/backup' ? folder : arg)),
+      args.map((arg) => (arg === '/backup' ? directory : arg)),
       { GROVE_ENDPOINTS: '127.0.0.1:1' },
       terminal,
     );
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
     expect({ code, last: lines.pop() }).toEqual({ code: 1, last: expect.stringContaining('no replica delivered a snapshot') as string });
   });
 

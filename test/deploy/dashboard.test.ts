@@ -29,7 +29,7 @@ const drawn = panels.filter(({ type }) => type !== 'row');
 const queries = drawn.flatMap(({ title, targets = [] }) => targets.map(({ expr }) => ({ title, expr })));
 /** Requires Debian's `prometheus` package. */
 const withPrometheus = spawnSync('prometheus', ['--version']).status === 0 ? test : test.skip;
-const ANSWERED_MS = 40_000;
+const RESULTS_TIMEOUT_MS = 40_000;
 const WATCHED_MS = 10_000;
 
 test('the dashboard uses only exported metrics and the selected data source', () => {
@@ -69,15 +69,15 @@ withPrometheus(
 
         const silent = async (): Promise<string[]> => {
           await unary.getData('/load');
-          const answers = await Promise.all(
+          const results = await Promise.all(
             queries.map(async ({ title, expr }) => {
               const series = await prometheus.query(expr.replaceAll('$__rate_interval', '5s').replaceAll('$job', 'grove'));
               return series.some(({ value }) => Number.isFinite(Number(value[1]))) ? [] : [`${title}: ${expr}`];
             }),
           );
-          return answers.flat();
+          return results.flat();
         };
-        await until('every query has an answer', ANSWERED_MS, async () => {
+        await until('every query has an answer', RESULTS_TIMEOUT_MS, async () => {
           const left = await silent();
           if (left.length > 0) throw new Error(left.join('\n'));
           return true;

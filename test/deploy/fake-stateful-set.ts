@@ -33,7 +33,7 @@ export class FakeStatefulSet {
   /** `subnet` must be unique per test file. Pods use the addresses 127.0.SUBNET.N. */
   constructor(
     private readonly api: KubernetesApi,
-    private readonly folder: string,
+    private readonly directory: string,
     private readonly subnet: number,
     private readonly env: Readonly<Record<string, string>> = {},
   ) {}
@@ -57,7 +57,7 @@ export class FakeStatefulSet {
   }
 
   volume(ordinal: number): string {
-    return join(this.folder, this.pod(ordinal).hostname, this.pod(ordinal).env['GROVE_DATA_DIR'] ?? '');
+    return join(this.directory, this.pod(ordinal).hostname, this.pod(ordinal).env['GROVE_DATA_DIR'] ?? '');
   }
 
   start(ordinal: number): void {
@@ -72,8 +72,8 @@ export class FakeStatefulSet {
       file: process.execPath,
       args: ['--require', join(repositoryRoot, 'test', 'deploy', 'pod-network.cjs'), REPLICA_PROGRAM],
       env: { ...pod.env, ...this.api.environment, ...this.env, GROVE_DATA_DIR: dataDir, POD_NETWORK: network },
-      cwd: join(this.folder, pod.hostname),
-      logFile: join(this.folder, `${pod.hostname}.log`),
+      cwd: join(this.directory, pod.hostname),
+      logFile: join(this.directory, `${pod.hostname}.log`),
     });
     this.running.set(ordinal, replica);
     void replica.ended.then((end) => {

@@ -49,7 +49,7 @@ export class KubernetesApi {
   private deleted = false;
   private uid = 1;
   private readonly token = 'token-of-the-service-account';
-  private wanted: number;
+  private desiredReplicas: number;
 
   private constructor(
     private readonly server: Server,
@@ -58,7 +58,7 @@ export class KubernetesApi {
     private readonly namespace: string,
     replicas: number,
   ) {
-    this.wanted = replicas;
+    this.desiredReplicas = replicas;
   }
 
   static async start(options: KubernetesApiOptions): Promise<KubernetesApi> {
@@ -71,7 +71,7 @@ export class KubernetesApi {
     writeFileSync(join(api.accountDir, 'ca.crt'), authority.cert);
     writeFileSync(join(api.accountDir, 'namespace'), namespace);
     server.on('connection', (socket) => api.accept(socket));
-    server.on('request', (request, response) => api.answer(request, response));
+    server.on('request', (request, response) => api.respond(request, response));
     await new Promise<void>((resolve, reject) => {
       server.once('error', reject);
       server.listen(port, host, resolve);
@@ -89,7 +89,7 @@ export class KubernetesApi {
   }
 
   get replicas(): number {
-    return this.wanted;
+    return this.desiredReplicas;
   }
 
   /** Emulates `kubectl scale --replicas=N`. Recreates the StatefulSet if it was deleted. */
@@ -97,7 +97,7 @@ export class KubernetesApi {
     this.generation = this.deleted ? 1 : this.generation + 1;
     this.uid += this.deleted ? 1 : 0;
     this.deleted = false;
-    this.wanted = replicas;
+    this.desiredReplicas = replicas;
   }
 
   /** Emulates `kubectl delete statefulset`. */
@@ -122,7 +122,7 @@ export class KubernetesApi {
     socket.on('error', () => undefined);
   }
 
-  private answer(request: IncomingMessage, response: ServerResponse): void {
+  private respond(request: IncomingMessage, response: ServerResponse): void {
     const path = `/apis/apps/v1/namespaces/${this.namespace}/statefulsets/${this.statefulSet}`;
     if (request.headers.authorization !== `Bearer ${this.token}`) return status(response, 401, 'Unauthorized', 'Unauthorized');
     if (request.method !== 'GET' || request.url !== path) return this.forbid(response);
@@ -150,7 +150,7 @@ export class KubernetesApi {
           kind: 'StatefulSet',
           apiVersion: 'apps/v1',
           metadata: this.metadata(),
-          spec: { replicas: this.wanted, serviceName: `${this.statefulSet}-peers` },
+          spec: { replicas: this.desiredReplicas, serviceName: `${this.statefulSet}-peers` },
         });
     }
   }

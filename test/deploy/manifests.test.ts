@@ -61,14 +61,14 @@ describe('the manifests', () => {
     const env = Object.fromEntries(
       (container?.env ?? []).flatMap(({ name, value }) => (/_TLS_|SUPERUSER/.test(name) ? [] : [[name, value]])),
     );
-    const read = (given: NodeJS.ProcessEnv): unknown => {
-      const result = readConfiguration([], given, 'grove-0', '0');
+    const read = (variables: NodeJS.ProcessEnv): unknown => {
+      const result = readConfiguration([], variables, 'grove-0', '0');
       return result.type === 'configuration' ? result.configuration.zooKeeper : result;
     };
     expect(read(env)).toMatchObject({ isOn: true, port });
     const services = ofKind('Service') as IService[];
     expect(services.map(({ spec }) => spec?.ports?.find(({ targetPort }) => targetPort === 'zookeeper')?.port)).toEqual([port, port]);
-    // Disabled by default.
+    // The ZooKeeper port is disabled by default.
     expect(read(podsOf(manifest('StatefulSet', 'grove'))[0]?.env ?? {})).toMatchObject({ isOn: false });
     expect(JSON.stringify(readManifests())).not.toMatch(/zookeeper/i);
   });

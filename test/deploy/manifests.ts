@@ -9,7 +9,7 @@ import type { IServiceAccount } from 'kubernetes-models/v1/ServiceAccount';
 import { parse, parseAllDocuments } from 'yaml';
 import { repositoryRoot } from '../cluster/repository';
 
-const folder = join(repositoryRoot, 'deploy', 'kubernetes');
+const directory = join(repositoryRoot, 'deploy', 'kubernetes');
 
 /** A Kubernetes object and its source file. */
 export interface Manifest {
@@ -24,13 +24,13 @@ export function withOptions(text: string): string {
 
 /** Returns the objects that `kubectl apply -k deploy/kubernetes` creates. `change` transforms each file before parsing. */
 export function readManifests(change: (text: string) => string = (text) => text): readonly Manifest[] {
-  const { resources } = parse(readFileSync(join(folder, 'kustomization.yaml'), 'utf8')) as { resources: string[] };
+  const { resources } = parse(readFileSync(join(directory, 'kustomization.yaml'), 'utf8')) as { resources: string[] };
   return resources.flatMap((file) => readManifestsOf(file, change));
 }
 
 /** Returns the objects in one manifest file. */
 export function readManifestsOf(file: string, change: (text: string) => string = (text) => text): readonly Manifest[] {
-  return parseAllDocuments(change(readFileSync(join(folder, file), 'utf8'))).map((document) => ({
+  return parseAllDocuments(change(readFileSync(join(directory, file), 'utf8'))).map((document) => ({
     file,
     object: document.toJS() as Manifest['object'],
   }));
@@ -48,7 +48,7 @@ interface ObjectsByKind {
 /** Returns the object with this kind and name. The cast is safe because another test validates the manifests against the schema. */
 export function manifest<Kind extends keyof ObjectsByKind>(kind: Kind, name: string): ObjectsByKind[Kind] {
   const found = readManifests().find(({ object }) => object.kind === kind && object.metadata.name === name);
-  if (found === undefined) throw new Error(`no ${kind} ${name} in ${folder}`);
+  if (found === undefined) throw new Error(`no ${kind} ${name} in ${directory}`);
   return found.object as unknown as ObjectsByKind[Kind];
 }
 

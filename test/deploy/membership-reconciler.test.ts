@@ -64,9 +64,9 @@ describe('the membership reconciler on a leader', () => {
     engine.membership = { ok: true, value: { members, version: 7, featureLevel: 2 } };
     keeper.start(engine);
     const { requests } = api;
-    const asked = (): MembershipChange | null => engine.membershipCalls.find(({ change }) => change !== null)?.change ?? null;
-    await until('it has looked', 10_000, () => asked() !== null || api.requests > requests + 3);
-    return asked();
+    const requestedChange = (): MembershipChange | null => engine.membershipCalls.find(({ change }) => change !== null)?.change ?? null;
+    await until('it has looked', 10_000, () => requestedChange() !== null || api.requests > requests + 3);
+    return requestedChange();
   };
 
   it('ignores manually added members, even if they use the ID of a pod', async () => {

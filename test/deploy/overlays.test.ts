@@ -10,8 +10,8 @@ import { repositoryRoot } from '../cluster/repository';
 import { schemaViolation, unknownFields } from './kubernetes-schema';
 import { manifest, readManifests, withOptions, type Manifest } from './manifests';
 
-const folder = join(repositoryRoot, 'deploy', 'kubernetes');
-const overlays = readdirSync(join(folder, 'overlays'));
+const directory = join(repositoryRoot, 'deploy', 'kubernetes');
+const overlays = readdirSync(join(directory, 'overlays'));
 /** Kinds that are built into Kubernetes. */
 const ownKinds = new Set([...readManifests().map(({ object }) => object.kind), 'NetworkPolicy']);
 
@@ -19,7 +19,7 @@ const ownKinds = new Set([...readManifests().map(({ object }) => object.kind), '
 function rendered(parts: readonly string[]): Manifest['object'][] {
   const copy = mkdtempSync(join(tmpdir(), 'grove-manifests-'));
   try {
-    cpSync(folder, copy, { recursive: true });
+    cpSync(directory, copy, { recursive: true });
     appendFileSync(join(copy, 'kustomization.yaml'), `components: [${parts.map((part) => `overlays/${part}`).join()}]\n`);
     const { status, stdout, stderr } = spawnSync('kubectl', ['kustomize', copy], { encoding: 'utf8' });
     if (status !== 0) throw new Error(stderr);
@@ -59,13 +59,13 @@ const hasKubectl = spawnSync('kubectl', ['kustomize', '--help']).status === 0;
       };
     };
     expect(tlsOf(set)).toEqual(tlsOf(commented));
-    const made = ofKind<{ readonly spec: { readonly secretName: string } }>(objects, 'Certificate').map(({ spec }) => spec.secretName);
-    for (const { secret } of set?.spec?.template.spec?.volumes ?? []) if (secret !== undefined) expect(made).toContain(secret.secretName);
+    const secretNames = ofKind<{ readonly spec: { readonly secretName: string } }>(objects, 'Certificate').map(({ spec }) => spec.secretName);
+    for (const { secret } of set?.spec?.template.spec?.volumes ?? []) if (secret !== undefined) expect(secretNames).toContain(secret.secretName);
   });
 });
 
 describe('the overlay', () => {
-  const part = (overlay: string, file: string): unknown => parse(readFileSync(join(folder, 'overlays', overlay, file), 'utf8'));
+  const part = (overlay: string, file: string): unknown => parse(readFileSync(join(directory, 'overlays', overlay, file), 'utf8'));
   const labels = manifest('StatefulSet', 'grove').spec?.template.metadata?.labels;
 
   it('network-policy: has rules for exactly the container ports', () => {

@@ -14,10 +14,10 @@ os.hostname = () => hostname;
 
 // net.connect resolves names through dns.lookup.
 const resolve = dns.lookup;
-dns.lookup = (name, options, answered) => {
+dns.lookup = (name, options, callback) => {
   const known = names[name];
-  if (known === undefined) return resolve(name, options, answered);
-  setImmediate(() => (options.all === true ? answered(null, [{ address: known, family: 4 }]) : answered(null, known, 4)));
+  if (known === undefined) return resolve(name, options, callback);
+  setImmediate(() => (options.all === true ? callback(null, [{ address: known, family: 4 }]) : callback(null, known, 4)));
 };
 
 // Bind wildcard listeners to the pod's own address.

@@ -8,7 +8,7 @@ import { FakeStatefulSet, livenessPath, readinessPath, statefulSet } from './fak
 import { KubernetesApi } from './kubernetes-api';
 
 describe('three replicas with the environment from the manifests', () => {
-  const folder = newDataDirectory('pods');
+  const directory = newDataDirectory('pods');
   const ordinals = [0, 1, 2];
   let api: KubernetesApi;
   let set: FakeStatefulSet;
@@ -16,14 +16,14 @@ describe('three replicas with the environment from the manifests', () => {
 
   beforeAll(async () => {
     api = await KubernetesApi.start({ replicas: ordinals.length });
-    set = new FakeStatefulSet(api, folder, 42);
+    set = new FakeStatefulSet(api, directory, 42);
     await set.scale(ordinals.length);
   }, 60_000);
 
   afterAll(async () => {
     await set.stop();
     await api.stop();
-    if (passed) rmSync(folder, { recursive: true, force: true });
+    if (passed) rmSync(directory, { recursive: true, force: true });
   });
 
   it('use their ordinal plus one as the replica ID and pass the probes', async () => {
@@ -47,8 +47,8 @@ describe('three replicas with the environment from the manifests', () => {
 
   it('do not admit a tenth pod, which keeps running and reports the reason', async () => {
     set.start(9);
-    const answer = await until('it answers', 10_000, () => fetch(set.url(9, readinessPath)));
-    expect({ code: answer.status, text: await answer.text() }).toEqual({
+    const response = await until('it answers', 10_000, () => fetch(set.url(9, readinessPath)));
+    expect({ code: response.status, text: await response.text() }).toEqual({
       code: 503,
       text: expect.stringContaining('kubectl scale statefulset grove --replicas=9') as string,
     });

@@ -6,7 +6,7 @@ import { until } from '../cluster/until';
 
 const START_MS = 30_000;
 const STOP_MS = 10_000;
-const ANSWER_MS = 5_000;
+const QUERY_TIMEOUT_MS = 5_000;
 
 export interface Series {
   readonly metric: Readonly<Record<string, string>>;
@@ -20,21 +20,21 @@ export class PrometheusServer {
     private readonly url: string,
   ) {}
 
-  static async start(folder: string, targets: readonly string[]): Promise<PrometheusServer> {
+  static async start(directory: string, targets: readonly string[]): Promise<PrometheusServer> {
     const [port = 0] = await freePorts(1);
-    mkdirSync(folder, { recursive: true });
+    mkdirSync(directory, { recursive: true });
     const configuration = {
       global: { scrape_interval: '500ms', scrape_timeout: '500ms' },
       scrape_configs: [{ job_name: 'grove', static_configs: [{ targets }] }],
     };
-    const file = join(folder, 'prometheus.json');
+    const file = join(directory, 'prometheus.json');
     writeFileSync(file, JSON.stringify(configuration));
     const address = `127.0.0.1:${port}`;
     const process = new ServerProcess({
       name: 'prometheus',
       file: 'prometheus',
-      args: [`--config.file=${file}`, `--storage.tsdb.path=${join(folder, 'data')}`, `--web.listen-address=${address}`],
-      logFile: join(folder, 'prometheus.log'),
+      args: [`--config.file=${file}`, `--storage.tsdb.path=${join(directory, 'data')}`, `--web.listen-address=${address}`],
+      logFile: join(directory, 'prometheus.log'),
     });
     const server = new PrometheusServer(process, `http://${address}`);
     try {
@@ -57,8 +57,8 @@ export class PrometheusServer {
 
   async ask<T>(path: string, parameters: Readonly<Record<string, string>>): Promise<T> {
     const address = `${this.url}/api/v1/${path}?${new URLSearchParams(parameters).toString()}`;
-    const answer = await fetch(address, { signal: AbortSignal.timeout(ANSWER_MS) });
-    const { data, error } = (await answer.json()) as { readonly data: T; readonly error?: string };
+    const response = await fetch(address, { signal: AbortSignal.timeout(QUERY_TIMEOUT_MS) });
+    const { data, error } = (await response.json()) as { readonly data: T; readonly error?: string };
     if (error !== undefined) throw new Error(error);
     return data;
   }

@@ -5,9 +5,9 @@ import { parse } from 'yaml';
 import { repositoryRoot } from '../cluster/repository';
 import { createMetrics, declareCertificateExpiry } from '@grove/telemetry';
 
-const folder = join(repositoryRoot, 'deploy', 'prometheus');
+const directory = join(repositoryRoot, 'deploy', 'prometheus');
 const promtool = (...args: string[]): { readonly status: number | null; readonly output: string } => {
-  const { status, stdout, stderr } = spawnSync('promtool', args, { cwd: folder, encoding: 'utf8' });
+  const { status, stdout, stderr } = spawnSync('promtool', args, { cwd: directory, encoding: 'utf8' });
   return { status, output: `${stdout}${stderr}` };
 };
 const withPromtool = spawnSync('promtool', ['--version']).status === 0 ? it : it.skip;
@@ -29,7 +29,7 @@ describe('the Prometheus configuration', () => {
     declareCertificateExpiry(metrics.registry, () => []);
     const declared = metrics.registry.getMetricsAsArray().map(({ name }) => name);
     metrics.stop();
-    const { groups } = parse(readFileSync(join(folder, 'rules.yaml'), 'utf8')) as { groups: { rules: { expr: string }[] }[] };
+    const { groups } = parse(readFileSync(join(directory, 'rules.yaml'), 'utf8')) as { groups: { rules: { expr: string }[] }[] };
     const used = groups.flatMap(({ rules }) => rules.flatMap(({ expr }) => expr.match(/grove_[a-z0-9_]+/g) ?? []));
     const names = used.map((name) => name.replace(/_(bucket|sum|count)$/, ''));
     expect(names.length).toBeGreaterThan(5);

@@ -36,9 +36,9 @@ export class RecordedSeries {
   }
 
   /** Writes a `promtool test rules` file that expects exactly the given alerts at each second. Alerts that match `leftOut` are ignored. */
-  writeTest(folder: string, firing: ReadonlyMap<number, readonly string[]>, leftOut: string): string {
-    mkdirSync(folder, { recursive: true });
-    const file = join(folder, 'rules-test.json');
+  writeTest(directory: string, firing: ReadonlyMap<number, readonly string[]>, leftOut: string): string {
+    mkdirSync(directory, { recursive: true });
+    const file = join(directory, 'rules-test.json');
     const test = {
       interval: `${INTERVAL_S}s`,
       input_series: [...this.series].map(([series, values]) => ({ series, values: values.join(' ') })),
@@ -55,8 +55,8 @@ export class RecordedSeries {
   private async scrapeOne(id: number): Promise<[string, string][]> {
     const target = `job="grove",instance="replica-${id}"`;
     try {
-      const answer = await fetch(this.cluster.httpUrl(id, '/metrics'), { signal: AbortSignal.timeout(SCRAPE_MS) });
-      const samples = [...(await answer.text()).matchAll(/^(\w+)(?:\{(.*)\})? (\S+)$/gm)];
+      const response = await fetch(this.cluster.httpUrl(id, '/metrics'), { signal: AbortSignal.timeout(SCRAPE_MS) });
+      const samples = [...(await response.text()).matchAll(/^(\w+)(?:\{(.*)\})? (\S+)$/gm)];
       const used = samples.filter(([, name = '']) => this.names.has(name));
       return [
         [`up{${target}}`, '1'],

@@ -53,8 +53,8 @@ describe.each(hasIpv6 ? ['127.0.0.1', '::1'] : ['127.0.0.1'])('the replica count
     ['no replicas', 'does not describe the StatefulSet grove'],
   ])(
     'is unknown if the API server behavior is "%s"',
-    async (manner, words) => {
-      api.manner = manner;
+    async (behavior, words) => {
+      api.manner = behavior;
       expect(await counter.fetch()).toEqual({ type: 'unknown', problem: expect.stringContaining(words) as string });
       api.manner = 'answers';
       expect(await counter.fetch()).toEqual({ type: 'wanted', replicas: 3 });

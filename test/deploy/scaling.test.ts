@@ -12,7 +12,7 @@ const quick = { GROVE_KUBERNETES_INTERVAL_MS: '300', GROVE_SHUTDOWN_PAUSE_MS: '1
 const WITHIN_MS = 20_000;
 
 describe('kubectl scale', () => {
-  const folder = newDataDirectory('scaling');
+  const directory = newDataDirectory('scaling');
   let api: KubernetesApi;
   let set: FakeStatefulSet;
   const written = new Map<string, string>();
@@ -20,7 +20,7 @@ describe('kubectl scale', () => {
 
   beforeAll(async () => {
     api = await KubernetesApi.start({ replicas: 3 });
-    set = new FakeStatefulSet(api, folder, 43, quick);
+    set = new FakeStatefulSet(api, directory, 43, quick);
   });
 
   afterEach(() => {
@@ -31,16 +31,16 @@ describe('kubectl scale', () => {
   afterAll(async () => {
     await set.stop();
     await api.stop();
-    if (passed === 5) rmSync(folder, { recursive: true, force: true });
+    if (passed === 5) rmSync(directory, { recursive: true, force: true });
   });
 
   /** Waits until every replica reports exactly these members, all voting. */
   const voters = (count: number): Promise<boolean> =>
     until(`${count} voters`, WITHIN_MS, async () => {
-      const wanted = Array.from({ length: count }, (_, ordinal) => ordinal + 1);
+      const expectedIds = Array.from({ length: count }, (_, ordinal) => ordinal + 1);
       const statuses = await Promise.all([...set.running.keys()].map((ordinal) => set.status(ordinal)));
       const found = statuses.map(({ members }) => members.map(({ id, voter }) => (voter ? id : -id)));
-      if (found.some((ids) => ids.join() !== wanted.join())) throw new Error(JSON.stringify(found));
+      if (found.some((ids) => ids.join() !== expectedIds.join())) throw new Error(JSON.stringify(found));
       return true;
     });
 
@@ -89,11 +89,11 @@ describe('kubectl scale', () => {
   }, 60_000);
 
   it('keeps the membership and logs once if the API is unavailable or returns invalid data', async () => {
-    for (const manner of ['forbids', 'garbage', 'another kind', 'no replicas', 'fails', 'breaks'] as const) {
-      api.manner = manner;
+    for (const behavior of ['forbids', 'garbage', 'another kind', 'no replicas', 'fails', 'breaks'] as const) {
+      api.manner = behavior;
       const { requests } = api;
-      if (manner === 'breaks') continue;
-      await until(`the leader has polled the API, ${manner}`, WITHIN_MS, () => api.requests > requests + 1);
+      if (behavior === 'breaks') continue;
+      await until(`the leader has polled the API, ${behavior}`, WITHIN_MS, () => api.requests > requests + 1);
     }
     await voters(3);
     // A replica can restart without the Kubernetes API.

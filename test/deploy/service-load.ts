@@ -35,9 +35,9 @@ export class ServiceLoad {
 
   private async followEndpoints(): Promise<void> {
     while (!this.stopped) {
-      const asked = [...this.set.running.keys()];
-      const answers = await Promise.all(asked.map((ordinal) => this.set.isReady(ordinal).catch(() => false)));
-      this.ready = asked.filter((_, at) => answers[at]);
+      const ordinals = [...this.set.running.keys()];
+      const readiness = await Promise.all(ordinals.map((ordinal) => this.set.isReady(ordinal).catch(() => false)));
+      this.ready = ordinals.filter((_, at) => readiness[at]);
       // A restarted pod needs a new connection.
       for (const [ordinal, client] of this.clients) {
         if (this.ready.includes(ordinal)) continue;

@@ -18,7 +18,7 @@ export const engineTarget: Target = {
     const { engine } = cluster.replica(1);
     if (engine === null) throw new Error('the engine is not running');
     let calls = 0;
-    let answers = 0;
+    let responses = 0;
     const open = (): ReturnType<typeof engine.openStream> => {
       const stream = engine.openStream({ send: () => undefined, backlogBytes: () => 0, end: () => undefined });
       stream.receive(sessionFrame([], true));
@@ -31,7 +31,7 @@ export const engineTarget: Target = {
         engine.call(
           { operation: input, sessionId: 0, sessionSecret: new Uint8Array(0), linearizable: random.below(2) === 0, minZxid: 0 },
           () => {
-            answers += 1;
+            responses += 1;
           },
         );
         stream.receive(input);
@@ -59,7 +59,7 @@ export const engineTarget: Target = {
         stream.disconnected();
         cluster.clock.run(30_000);
         cluster.assertHealthy();
-        expectThat(answers === calls, `only ${answers} of ${calls} unary calls received a response`);
+        expectThat(responses === calls, `only ${responses} of ${calls} unary calls received a response`);
         const client = new TestClient(cluster).open(1);
         expectThat(client.do(create('/behaves-well')).code === 0, 'a valid request failed after fuzzing');
       },

@@ -21,11 +21,11 @@ export interface Finding {
 
 /** Returns the stored inputs for a target, from hexadecimal files named `TARGET-description.hex`. */
 export function corpusOf(target: string): readonly Uint8Array[] {
-  const folder = join(repositoryRoot, 'test', 'fuzz', 'corpus');
-  return readdirSync(folder)
+  const directory = join(repositoryRoot, 'test', 'fuzz', 'corpus');
+  return readdirSync(directory)
     .filter((name) => name.startsWith(`${target}-`) && name.endsWith('.hex'))
     .sort()
-    .map((name) => new Uint8Array(Buffer.from(readFileSync(join(folder, name), 'utf8').replace(/\s/g, ''), 'hex')));
+    .map((name) => new Uint8Array(Buffer.from(readFileSync(join(directory, name), 'utf8').replace(/\s/g, ''), 'hex')));
 }
 
 /** Runs one seed deterministically: first the stored corpus, then mutated inputs. */

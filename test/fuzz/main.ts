@@ -22,7 +22,7 @@ const SOCKET_INPUTS = 64;
 /** Maximum number of findings per target; further findings are usually duplicates. */
 const FINDINGS_MAX = 3;
 
-function wholeNumber(name: string, text: string | undefined, initial: number): number {
+function parseInteger(name: string, text: string | undefined, initial: number): number {
   const value = text === undefined ? initial : Number(text);
   if (!Number.isSafeInteger(value) || value < 0) throw new Error(`--${name} must be a whole number, not '${text}'`);
   return value;
@@ -45,10 +45,10 @@ async function main(): Promise<number> {
   const chosen = targets.filter(({ name }) => values.target === undefined || name === values.target);
   const withSockets = values.target === undefined || values.target === SOCKETS;
   if (chosen.length === 0 && !withSockets) throw new Error(`unknown target '${values.target}'`);
-  const from = wholeNumber('from', values.from, 1);
+  const from = parseInteger('from', values.from, 1);
   const minutes = values.minutes === undefined ? null : Number(values.minutes);
   if (minutes !== null && !(minutes > 0)) throw new Error(`--minutes must be a positive number, not '${values.minutes}'`);
-  const end = from + wholeNumber('seeds', values.seeds, minutes === null ? 100 : 2 ** 40);
+  const end = from + parseInteger('seeds', values.seeds, minutes === null ? 100 : 2 ** 40);
   const endMs = minutes === null ? Infinity : performance.now() + minutes * 60_000;
   const counts = new Map(chosen.map(({ name }) => [name, { inputs: 0, findings: 0 }]));
   const sockets = withSockets ? await openSockets() : null;

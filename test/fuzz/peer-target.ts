@@ -56,10 +56,10 @@ export const peerTarget: Target = {
   },
 };
 
-const HEARD_MAX = 200;
+const CAPTURED_MAX = 200;
 
 class CapturingCluster extends TestCluster {
-  private readonly heard: CapturedMessage[] = [];
+  private readonly captured: CapturedMessage[] = [];
 
   constructor(seed: number) {
     super(REPLICAS, { maxDataBytes: 4096, snapshotEveryEntries: 40, logKeepEntries: 10 }, seed);
@@ -68,15 +68,15 @@ class CapturingCluster extends TestCluster {
   override send(from: number, to: number, channel: PeerChannel, bytes: Uint8Array): void {
     // Drop messages addressed to a non-member, because there is no connection to it.
     if (to > REPLICAS) return;
-    if (this.heard.length >= HEARD_MAX) this.heard.shift();
-    this.heard.push({ channel, bytes: bytes.slice() });
+    if (this.captured.length >= CAPTURED_MAX) this.captured.shift();
+    this.captured.push({ channel, bytes: bytes.slice() });
     super.send(from, to, channel, bytes);
   }
 
   /** Usually returns a captured message, and otherwise the raw input. */
   pickMessage(input: Uint8Array, random: SeededRandom): CapturedMessage {
-    const said = this.heard[random.below(this.heard.length)];
-    return said === undefined || random.below(3) === 0 ? { channel: random.pick(CHANNELS), bytes: input } : said;
+    const message = this.captured[random.below(this.captured.length)];
+    return message === undefined || random.below(3) === 0 ? { channel: random.pick(CHANNELS), bytes: input } : message;
   }
 
   /** Restarts crashed replicas, after checking that a consensus invariant caused each crash. */

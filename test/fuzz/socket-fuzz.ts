@@ -92,7 +92,7 @@ export class SocketFuzz {
   private constructor(
     private readonly cluster: GroveCluster,
     private readonly victim: number,
-    private readonly doors: readonly EntryPoint[],
+    private readonly entryPoints: readonly EntryPoint[],
     private readonly heldBefore: number,
     private readonly pids: readonly number[],
   ) {}
@@ -107,7 +107,7 @@ export class SocketFuzz {
     const http = new URL(cluster.httpUrl(victim, '/')).host;
     const hello = encodeControl({ type: 'hello', replica: NON_MEMBER_ID, cluster: 'grove', incarnation: 'x', featureLevel: 0 });
     const frames = [sessionFrame([], true), ...operationsOf(1).map((operation) => sessionFrame([operation], false))];
-    const doors: readonly EntryPoint[] = [
+    const entryPoints: readonly EntryPoint[] = [
       {
         name: 'client connection',
         bases: [
@@ -141,20 +141,20 @@ export class SocketFuzz {
       { name: 'HTTP', bases: REQUESTS, send: (input) => sendRaw(http, input) },
       { name: 'the command line', bases: COMMANDS, send: (input) => command(client, input) },
     ];
-    return new SocketFuzz(cluster, victim, doors, residentBytes(cluster, victim), cluster.pids);
+    return new SocketFuzz(cluster, victim, entryPoints, residentBytes(cluster, victim), cluster.pids);
   }
 
   /** Sends `inputs` inputs to each entry point, then checks that the replica has not crashed, serves requests and has leaked nothing. */
   async seed(seed: number, inputs: number): Promise<SocketFinding | null> {
     let at = 'all entry points';
     try {
-      for (const door of this.doors) {
-        at = door.name;
+      for (const entryPoint of this.entryPoints) {
+        at = entryPoint.name;
         const random = new SeededRandom(seed);
         for (let sent = 0; sent < inputs; sent += CONCURRENCY) {
           await Promise.all(
             Array.from({ length: Math.min(CONCURRENCY, inputs - sent) }, () =>
-              door.send(mutated(pick(door.bases, random), pick(door.bases, random), random), random),
+              entryPoint.send(mutated(pick(entryPoint.bases, random), pick(entryPoint.bases, random), random), random),
             ),
           );
         }
@@ -217,9 +217,9 @@ async function command(endpoint: string, input: Uint8Array): Promise<void> {
   const args = Buffer.from(input.subarray(0, 2048)).toString('utf8').split('\n').slice(0, 40);
   // Skip commands that access files or run until interrupted.
   if (args.some((arg) => /^(im|ex)port|^watch|^-w|tls|endpoints|^-e|@/i.test(arg))) return;
-  let said = '';
+  let output = '';
   const note = (text: string): void => {
-    said += text;
+    output += text;
   };
   const code = await run(
     ['--timeout', '2', ...args],
@@ -235,7 +235,7 @@ async function command(endpoint: string, input: Uint8Array): Promise<void> {
     },
   );
   expectThat(code === 0 || code === 1 || code === 2, `exit code ${code}`);
-  expectThat(!/\n\s+at .*:\d+:\d+/.test(said), `a stack trace: ${said}`);
+  expectThat(!/\n\s+at .*:\d+:\d+/.test(output), `a stack trace: ${output}`);
 }
 
 export function describeSocketFinding({ door, seed, error }: SocketFinding): string {

@@ -7,11 +7,11 @@ const RESPONSE_TIMEOUT_MS = 250;
 const identity = (bytes: Buffer): Buffer => bytes;
 
 /** Sends raw bytes, then waits for the server to close the connection or for the timeout. */
-export function sendRaw(address: string, bytes: Uint8Array, patienceMs = RESPONSE_TIMEOUT_MS): Promise<void> {
+export function sendRaw(address: string, bytes: Uint8Array, timeoutMs = RESPONSE_TIMEOUT_MS): Promise<void> {
   const { host, port } = partsOf(address);
   return new Promise((resolve) => {
     const socket = connect({ host, port }, () => socket.write(bytes));
-    const timer = setTimeout(() => socket.destroy(), patienceMs);
+    const timer = setTimeout(() => socket.destroy(), timeoutMs);
     socket.on('error', () => undefined);
     socket.on('close', () => {
       clearTimeout(timer);

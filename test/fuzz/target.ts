@@ -14,6 +14,6 @@ export interface Target {
   open(random: SeededRandom): { take(input: Uint8Array): void; finish?(): void };
 }
 
-export function expectThat(condition: boolean, what: string): void {
-  if (!condition) throw new Error(what);
+export function expectThat(condition: boolean, message: string): void {
+  if (!condition) throw new Error(message);
 }

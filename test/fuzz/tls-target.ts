@@ -36,13 +36,13 @@ export const tlsTarget: Target = {
       .map((text) => new Uint8Array(Buffer.from(text)))
       .concat(new Uint8Array(keyPem())),
   open: (random) => {
-    const folder = mkdtempSync(join(tmpdir(), 'grove-fuzz-tls-'));
+    const directory = mkdtempSync(join(tmpdir(), 'grove-fuzz-tls-'));
     const good = { cert: Buffer.from(CERTIFICATE), key: keyPem(), ca: Buffer.from(CERTIFICATE) };
-    const files = { cert: join(folder, 'cert'), key: join(folder, 'key'), ca: join(folder, 'ca') };
+    const files = { cert: join(directory, 'cert'), key: join(directory, 'key'), ca: join(directory, 'ca') };
     return {
       take: (input) => {
-        const spoilt = random.pick(ROLES);
-        for (const role of ROLES) writeFileSync(files[role], role === spoilt ? input : good[role]);
+        const corruptedRole = random.pick(ROLES);
+        for (const role of ROLES) writeFileSync(files[role], role === corruptedRole ? input : good[role]);
         try {
           readTls('client-tls', files);
         } catch (error) {
@@ -59,10 +59,10 @@ export const tlsTarget: Target = {
           // This error means that the certificate and the CA bundle were accepted and only the key is wrong, so the CA bundle must be
           // usable.
           if (message.includes('does not match the certificate'))
-            createSecureContext({ ca: spoilt === 'ca' ? Buffer.from(input) : good.ca });
+            createSecureContext({ ca: corruptedRole === 'ca' ? Buffer.from(input) : good.ca });
         }
       },
-      finish: () => rmSync(folder, { recursive: true }),
+      finish: () => rmSync(directory, { recursive: true }),
     };
   },
 };

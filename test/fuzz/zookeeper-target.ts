@@ -138,7 +138,7 @@ class FakeSocket extends EventEmitter {
 /** Tracks one client's outstanding requests and the highest zxid in its replies. */
 class ReplyOrder {
   private readonly requests = new PacketStream(PACKET_BYTES_MAX);
-  private readonly asked: { readonly xid: number; readonly type: number }[] = [];
+  private readonly pendingRequests: { readonly xid: number; readonly type: number }[] = [];
   private isConnected = false;
   private pings = 0;
   private shownZxid = 0;
@@ -161,18 +161,18 @@ class ReplyOrder {
       // A malformed packet closes the connection, so later requests get no reply.
       if (reader.failed) this.isChecked = false;
       if (request.type === OpCode.ping) this.pings += 1;
-      else this.asked.push(request);
+      else this.pendingRequests.push(request);
       if (request.type !== OpCode.ping && (request.xid === Xid.ping || request.xid === Xid.notification)) this.isChecked = false;
     }
   }
 
   get isAnswered(): boolean {
-    return !this.isChecked || this.requests.failed || this.asked.length + this.pings === 0;
+    return !this.isChecked || this.requests.failed || this.pendingRequests.length + this.pings === 0;
   }
 
   answer({ xid, zxid }: { readonly xid: number; readonly zxid: number }, isBare: boolean): void {
     if (!this.isChecked) return;
-    const [next] = this.asked;
+    const [next] = this.pendingRequests;
     if (xid === Xid.notification) {
       // Events replayed by setWatches can have older zxids.
       const isMissed = next?.type === OpCode.setWatches || next?.type === OpCode.setWatches2;
@@ -186,7 +186,7 @@ class ReplyOrder {
       return;
     }
     expectThat(xid === next?.xid, `received a reply to ${xid}, expected ${next?.xid}`);
-    this.asked.shift();
+    this.pendingRequests.shift();
   }
 }
 

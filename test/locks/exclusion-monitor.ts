@@ -74,10 +74,10 @@ export class ExclusionMonitor {
 
   /** Checks that the lock has at most one holder. Clients call this before each step of their work. */
   check(): void {
-    const believed = [...this.claims].filter((claim) => claim.isBelieved());
-    const holders = believed.filter(({ znode }) => !this.evictions.has(znode));
+    const activeClaims = [...this.claims].filter((claim) => claim.isBelieved());
+    const holders = activeClaims.filter(({ znode }) => !this.evictions.has(znode));
     if (holders.length > 1) this.report(`${holders.map(({ client }) => client).join(' and ')} hold the lock at the same time`);
-    for (const { client, znode } of believed) {
+    for (const { client, znode } of activeClaims) {
       if (this.nowMs() - (this.evictions.get(znode) ?? Infinity) > this.noticeMs) this.report(`${client} still holds a deleted lock node`);
     }
   }

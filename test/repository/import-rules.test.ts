@@ -87,20 +87,20 @@ const faultless: Readonly<Record<string, string>> = {
 
 /** Creates a small repository with these files and returns dependency-cruiser's violations as `rule: file`. */
 function importRulesBrokenBy(files: Readonly<Record<string, string>>): readonly string[] {
-  const folder = mkdtempSync(join(tmpdir(), 'grove-import-rules-'));
+  const directory = mkdtempSync(join(tmpdir(), 'grove-import-rules-'));
   try {
     for (const [path, text] of Object.entries(files)) {
-      mkdirSync(dirname(join(folder, path)), { recursive: true });
-      writeFileSync(join(folder, path), `${text}\n`);
+      mkdirSync(dirname(join(directory, path)), { recursive: true });
+      writeFileSync(join(directory, path), `${text}\n`);
     }
     // Create a stub of the library in node_modules, so that imports of it can be resolved.
-    mkdirSync(join(folder, 'node_modules/@grpc/grpc-js'), { recursive: true });
+    mkdirSync(join(directory, 'node_modules/@grpc/grpc-js'), { recursive: true });
     writeFileSync(
-      join(folder, 'node_modules/@grpc/grpc-js/package.json'),
+      join(directory, 'node_modules/@grpc/grpc-js/package.json'),
       '{ "name": "@grpc/grpc-js", "version": "1.0.0", "main": "index.js" }',
     );
-    writeFileSync(join(folder, 'node_modules/@grpc/grpc-js/index.js'), '');
-    writeFileSync(join(folder, 'package.json'), '{ "name": "planted", "version": "1.0.0", "dependencies": { "@grpc/grpc-js": "1.0.0" } }');
+    writeFileSync(join(directory, 'node_modules/@grpc/grpc-js/index.js'), '');
+    writeFileSync(join(directory, 'package.json'), '{ "name": "planted", "version": "1.0.0", "dependencies": { "@grpc/grpc-js": "1.0.0" } }');
     const { stdout } = spawnSync(
       process.execPath,
       [
@@ -108,12 +108,12 @@ function importRulesBrokenBy(files: Readonly<Record<string, string>>): readonly 
         ...['--config', join(root, '.config/dependency-cruiser.cjs')],
         ...['--output-type', 'json', 'packages', 'services'],
       ],
-      { cwd: folder, encoding: 'utf8', maxBuffer: 1 << 26 },
+      { cwd: directory, encoding: 'utf8', maxBuffer: 1 << 26 },
     );
     const { summary } = JSON.parse(stdout) as { summary: { violations: { from: string; rule: { name: string } }[] } };
     return summary.violations.map((violation) => `${violation.rule.name}: ${violation.from}`);
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 }
 

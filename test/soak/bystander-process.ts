@@ -12,8 +12,8 @@ async function main(endpoint: string, path: string): Promise<never> {
   let writes = 0;
   let beganMs: number | undefined;
   const report = (): void => {
-    const underWayMs = beganMs === undefined ? 0 : performance.now() - beganMs;
-    process.send?.({ slowestMs: Math.max(slowestMs, underWayMs), writes } satisfies BystanderReport);
+    const inFlightMs = beganMs === undefined ? 0 : performance.now() - beganMs;
+    process.send?.({ slowestMs: Math.max(slowestMs, inFlightMs), writes } satisfies BystanderReport);
     slowestMs = 0;
   };
   process.on('message', report);

@@ -80,10 +80,10 @@ export class SoakLoad {
     await Promise.all(this.steady.map((client) => client.close()));
   }
 
-  private begin(what: string, work: () => Promise<void>): void {
+  private begin(label: string, work: () => Promise<void>): void {
     this.workers.push(
       work().catch((error: unknown) => {
-        this.troubles.push(`${what}: ${error instanceof Error ? error.message : String(error)}`);
+        this.troubles.push(`${label}: ${error instanceof Error ? error.message : String(error)}`);
       }),
     );
   }
@@ -118,30 +118,30 @@ export class SoakLoad {
     client.onState((state) => {
       if (state === 'EXPIRED') this.troubles.push(`session ${client.sessionId} expired while its client was running`);
     });
-    const heard = (): void => void (this.events += 1);
-    await client.addWatch(ROOT, heard, {
+    const onEvent = (): void => void (this.events += 1);
+    await client.addWatch(ROOT, onEvent, {
       recursive: true,
       withData: true,
       onLost: (error) => this.troubles.push(`a watch was lost: ${error.message}`),
     });
     while (!this.stopped) {
-      await Promise.all(Array.from({ length: BATCH }, () => this.done(this.someOperation(client, heard))));
+      await Promise.all(Array.from({ length: BATCH }, () => this.done(this.someOperation(client, onEvent))));
       await pause(BATCH_PAUSE_MS);
     }
   }
 
-  private async someOperation(client: GroveClient, heard: () => void): Promise<unknown> {
+  private async someOperation(client: GroveClient, onEvent: () => void): Promise<unknown> {
     const key = this.key();
-    const dice = Math.random();
-    if (dice < 0.3) return client.getData(key);
-    if (dice < 0.36) return client.getData(key, { watch: heard });
-    if (dice < 0.4) return client.exists(`${ROOT}/none-${Math.floor(Math.random() * KEYS)}`, { watch: heard });
-    if (dice < 0.45) return client.getChildren(ROOT, { watch: heard });
-    if (dice < 0.47) return client.getData(key, { consistency: 'linearizable' });
-    if (dice < 0.7) return client.setData(key, this.data());
-    if (dice < 0.85) return client.setAcl(key, this.uniqueAcl());
-    if (dice < 0.9) return client.delete(key);
-    if (dice < 0.97) return client.create(key, this.data(), { acl: this.uniqueAcl() });
+    const roll = Math.random();
+    if (roll < 0.3) return client.getData(key);
+    if (roll < 0.36) return client.getData(key, { watch: onEvent });
+    if (roll < 0.4) return client.exists(`${ROOT}/none-${Math.floor(Math.random() * KEYS)}`, { watch: onEvent });
+    if (roll < 0.45) return client.getChildren(ROOT, { watch: onEvent });
+    if (roll < 0.47) return client.getData(key, { consistency: 'linearizable' });
+    if (roll < 0.7) return client.setData(key, this.data());
+    if (roll < 0.85) return client.setAcl(key, this.uniqueAcl());
+    if (roll < 0.9) return client.delete(key);
+    if (roll < 0.97) return client.create(key, this.data(), { acl: this.uniqueAcl() });
     return client.multi([
       { type: 'setData', path: `${ROOT}/0`, data: this.data(), version: null },
       { type: 'setData', path: key, data: this.data(), version: null },
@@ -159,16 +159,16 @@ export class SoakLoad {
       core.start();
       this.sessions += 1;
       const number = this.sessions;
-      const heard = (): void => void (this.events += 1);
+      const onEvent = (): void => void (this.events += 1);
       await client.addAuth('digest', `short-${number}:secret`);
       const acl: readonly Acl[] = [...openAcl, { rights: Right.all, identity: digestIdentity(`short-${number}`, 'secret') }];
       this.lists += 1;
       await Promise.all([
-        this.done(client.addWatch('/soak/short', heard, { recursive: number % 2 === 0 })),
+        this.done(client.addWatch('/soak/short', onEvent, { recursive: number % 2 === 0 })),
         ...Array.from({ length: EPHEMERALS }, (_, n) =>
           this.done(client.create(`/soak/short/${number}-${n}`, this.data(), { ephemeral: true, acl })),
         ),
-        ...Array.from({ length: EPHEMERALS }, () => this.done(client.exists(this.key(), { watch: heard }))),
+        ...Array.from({ length: EPHEMERALS }, () => this.done(client.exists(this.key(), { watch: onEvent }))),
       ]);
       if (number % ABANDON_EVERY === 0) core.abandon();
       else await client.close();

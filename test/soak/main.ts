@@ -36,7 +36,7 @@ const FLAGS = {
 };
 
 const SAMPLES = 240;
-const TELL_EVERY = 8;
+const REPORT_EVERY_SAMPLES = 8;
 /** How often the connections to one replica are dropped, which forces sessions to fail over and watches to resume. */
 const BREAK_EVERY_MS = 7_000;
 const SETTLE_MS = 30_000;
@@ -71,9 +71,9 @@ async function main(): Promise<void> {
     });
     const measurements = new Measurements(cluster);
     await load.start();
-    const whole = await run(minutes * 60_000, cluster, relays, load, measurements);
+    const completed = await run(minutes * 60_000, cluster, relays, load, measurements);
     await load.stop();
-    if (!whole) throw new UsageError('interrupted before a result was available');
+    if (!completed) throw new UsageError('interrupted before a result was available');
     const { digest } = await cluster.waitSameDigest(SETTLE_MS);
     conclude(minutes, load, measurements, digest);
   } finally {
@@ -83,11 +83,11 @@ async function main(): Promise<void> {
 }
 
 async function overload(sessions: number): Promise<void> {
-  const findings = await runOverload({ sessions, say });
+  const findings = await runOverload({ sessions, say: printLine });
   const broken = findings.filter(({ seen, most }) => seen > most);
-  const told = broken.map(({ what, seen, most, unit }) => `${what}: ${number(seen)} ${unit}, at most ${most}`);
-  process.stdout.write(`overload with ${sessions} sessions: ${told.length === 0 ? `${findings.length} checks passed` : told.join('; ')}\n`);
-  if (told.length > 0) process.exitCode = EXIT_GROWS;
+  const descriptions = broken.map(({ what, seen, most, unit }) => `${what}: ${number(seen)} ${unit}, at most ${most}`);
+  process.stdout.write(`overload with ${sessions} sessions: ${descriptions.length === 0 ? `${findings.length} checks passed` : descriptions.join('; ')}\n`);
+  if (descriptions.length > 0) process.exitCode = EXIT_GROWS;
 }
 
 /** Runs the workload. Returns false if it was interrupted. */
@@ -109,7 +109,7 @@ async function run(
       await pause(Math.max(0, began + (n * lengthMs) / SAMPLES - performance.now()));
       for (const id of cluster.ids) if (!cluster.isRunning(id)) throw new Error(`replica ${id} exited; log: ${cluster.logFile(id)}`);
       await measurements.take();
-      if (n % TELL_EVERY === 0) say(progress(cluster, load, measurements, (performance.now() - began) / 60_000));
+      if (n % REPORT_EVERY_SAMPLES === 0) printLine(progress(cluster, load, measurements, (performance.now() - began) / 60_000));
     }
   } finally {
     clearInterval(breaking);
@@ -136,12 +136,12 @@ function conclude(minutes: number, load: SoakLoad, measurements: Measurements, d
   );
   for (const trouble of load.troubles.slice(0, 20)) process.stdout.write(`error: ${trouble}\n`);
   const growing = verdicts.filter(({ judged, trend }) => judged && trend.grows);
-  const told = growing.map(
+  const descriptions = growing.map(
     ({ replica, name, scale, unit, trend }) => `replica ${replica} ${name} +${number(trend.growth / scale)} ${unit}`,
   );
-  if (load.troubles.length > 0) told.push(`${load.troubles.length} errors`);
-  process.stdout.write(`soak of ${minutes} min: ${told.length === 0 ? 'flat' : `not flat: ${told.join(', ')}`}\n`);
-  if (told.length > 0) process.exitCode = EXIT_GROWS;
+  if (load.troubles.length > 0) descriptions.push(`${load.troubles.length} errors`);
+  process.stdout.write(`soak of ${minutes} min: ${descriptions.length === 0 ? 'flat' : `not flat: ${descriptions.join(', ')}`}\n`);
+  if (descriptions.length > 0) process.exitCode = EXIT_GROWS;
 }
 
 function line({ replica, name, unit, scale, first, most, trend }: Verdict): string {
@@ -153,7 +153,7 @@ function number(value: number): string {
   return value.toFixed(Math.abs(value) < 100 ? 1 : 0);
 }
 
-function say(text: string): void {
+function printLine(text: string): void {
   process.stderr.write(`${text}\n`);
 }
 
@@ -175,9 +175,9 @@ function parseOptions() {
 }
 
 function positive(option: string, value: string): number {
-  const given = Number(value);
-  if (!(given > 0)) throw new UsageError(`--${option} must be a positive number, not "${value}"`);
-  return given;
+  const parsed = Number(value);
+  if (!(parsed > 0)) throw new UsageError(`--${option} must be a positive number, not "${value}"`);
+  return parsed;
 }
 
 main()

@@ -48,17 +48,17 @@ interface Stall {
 
 /** Runs the overload scenarios in sequence against real processes, while a bystander session keeps writing. */
 export async function runOverload({ sessions, say }: OverloadOptions): Promise<Finding[]> {
-  const stallsOf = (folder: string): string => join(folder, 'stalls.jsonl');
+  const stallsOf = (dataDir: string): string => join(dataDir, 'stalls.jsonl');
   const cluster = await GroveCluster.start({
     name: 'overload',
     nodeArgs: ['--require', join(repositoryRoot, 'test', 'cluster', 'loop-stalls.cjs')],
-    envOf: (folder) => ({ GROVE_TEST_STALLS: stallsOf(folder) }),
+    envOf: (dataDir) => ({ GROVE_TEST_STALLS: stallsOf(dataDir) }),
   });
   const findings: Finding[] = [];
   let small: Bystander | undefined;
-  const note = (what: string, seen: number, most: number, unit: string): void => {
-    findings.push({ what, seen, most, unit });
-    say(`${what}: ${seen.toFixed(0)} ${unit} (at most ${most})`);
+  const note = (label: string, seen: number, most: number, unit: string): void => {
+    findings.push({ what: label, seen, most, unit });
+    say(`${label}: ${seen.toFixed(0)} ${unit} (at most ${most})`);
   };
   /** Returns the longest event loop stall on any running replica since `sinceMs`, excluding time spent waiting for a CPU. */
   const longestStall = (sinceMs: number): number =>
@@ -107,17 +107,17 @@ export async function runOverload({ sessions, say }: OverloadOptions): Promise<F
     note('S59 longest event loop stall on a surviving replica', longestStall(began), STALL_MS_MAX, 'ms');
     note('S59 highest bystander write latency', await small.take(), SMALL_WRITE_MS_MAX, 'ms');
 
-    let told = 0;
+    let notified = 0;
     for (let from = 0; from < sessions; from += 500) {
       const some = crowd.clients.slice(from, from + 500);
-      await Promise.all(some.map((one) => one.getData('/news', { watch: () => void (told += 1) })));
+      await Promise.all(some.map((one) => one.getData('/news', { watch: () => void (notified += 1) })));
     }
     await small.take();
     let before = resident();
     began = Date.now();
     const changedMs = performance.now();
     await client.setData('/news', Buffer.from('changed'));
-    await until(`all ${sessions} watchers are notified`, TIMEOUT_MS, () => told === sessions);
+    await until(`all ${sessions} watchers are notified`, TIMEOUT_MS, () => notified === sessions);
     note(`time to notify ${sessions} watchers of one change`, performance.now() - changedMs, 10_000, 'ms');
     note('longest event loop stall', longestStall(began), STALL_MS_MAX, 'ms');
     note('highest bystander write latency', await small.take(), SMALL_WRITE_MS_MAX, 'ms');

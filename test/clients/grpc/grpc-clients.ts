@@ -48,7 +48,7 @@ export const grpcClients: readonly ForeignClient[] = [
 
 function h2spec(): Prepared {
   const list = join(HERE, 'h2spec-expected-failures.ts');
-  const kept = cachedBuild('h2spec', [], (folder) => runBuildCommand('go', ['install', H2SPEC], folder, { GOBIN: folder }));
+  const kept = cachedBuild('h2spec', [], (directory) => runBuildCommand('go', ['install', H2SPEC], directory, { GOBIN: directory }));
   if ('missing' in kept) return kept;
   return {
     run: async () => {
@@ -82,8 +82,8 @@ function resultsOf(report: string): { readonly title: string; readonly hasFailed
 function goProgram(name: string): ReturnType<typeof cachedBuild> {
   const source = join(HERE, 'go');
   const files = [join(source, 'go.mod'), ...readdirSync(join(source, name)).map((file) => join(source, name, file))];
-  const kept = cachedBuild(`grpc-go-${name}`, files, (folder) =>
-    runBuildCommand('go', ['build', '-o', join(folder, name), `./${name}`], source),
+  const kept = cachedBuild(`grpc-go-${name}`, files, (directory) =>
+    runBuildCommand('go', ['build', '-o', join(directory, name), `./${name}`], source),
   );
   return 'missing' in kept ? { missing: `${kept.missing} (apt-get install golang)` } : kept;
 }
@@ -97,7 +97,7 @@ function interopGo(): Prepared {
 function interopJava(): Prepared {
   const pom = join(HERE, 'java', 'pom.xml');
   const fetch = ['-q', '-B', '-f', pom, 'dependency:copy-dependencies', '-DincludeScope=runtime'];
-  const kept = cachedBuild('grpc-java-interop', [pom], (folder) => runBuildCommand('mvn', [...fetch, `-DoutputDirectory=${folder}`]));
+  const kept = cachedBuild('grpc-java-interop', [pom], (directory) => runBuildCommand('mvn', [...fetch, `-DoutputDirectory=${directory}`]));
   if ('missing' in kept) return { missing: `${kept.missing} (apt-get install maven)` };
   const client = ['-XX:TieredStopAtLevel=1', '-cp', join(kept.folder, '*'), 'io.grpc.testing.integration.TestServiceClient'];
   // Only the Java client can send a gzip-compressed request.
@@ -140,8 +140,8 @@ async function restarts(file: string, args: readonly string[]): Promise<readonly
   const cluster = await GroveCluster.start({ name: 'restarts' });
   const client = spawn(file, [...args, String(CALLS_MIN), cluster.endpoints().join(',')], { stdio: ['pipe', 'pipe', 'inherit'] });
   cluster.closed.addEventListener('abort', () => client.kill('SIGKILL'));
-  let said = '';
-  client.stdout.setEncoding('utf8').on('data', (piece: string) => (said += piece));
+  let output = '';
+  client.stdout.setEncoding('utf8').on('data', (piece: string) => (output += piece));
   const ended = once(client, 'close');
   let isKept = true;
   try {
@@ -154,8 +154,8 @@ async function restarts(file: string, args: readonly string[]): Promise<readonly
     }
     client.stdin.end();
     await ended;
-    const { calls, failures } = JSON.parse(said.split('\n')[1] ?? '{}') as { calls?: number; failures?: Record<string, number> };
-    if (calls === undefined || calls < CALLS_MIN || Object.keys(failures ?? {}).length > 0) throw new Error(`calls failed: ${said}`);
+    const { calls, failures } = JSON.parse(output.split('\n')[1] ?? '{}') as { calls?: number; failures?: Record<string, number> };
+    if (calls === undefined || calls < CALLS_MIN || Object.keys(failures ?? {}).length > 0) throw new Error(`calls failed: ${output}`);
     isKept = false;
     return [`ok ${calls} calls over three restarts, none failed`];
   } finally {

@@ -41,17 +41,17 @@ export async function startInteropServer(): Promise<{ readonly port: number; sto
   );
   server.add(
     `${SERVICE}EmptyCall`,
-    single((call) => answer(call, Buffer.alloc(0))),
+    single((call) => respond(call, Buffer.alloc(0))),
   );
-  server.add(`${SERVICE}UnaryCall`, single(answerSimple));
-  server.add(`${SERVICE}CacheableUnaryCall`, single(answerSimple));
+  server.add(`${SERVICE}UnaryCall`, single(respondSimple));
+  server.add(`${SERVICE}CacheableUnaryCall`, single(respondSimple));
   server.add(`${SERVICE}StreamingInputCall`, sumOfPayloads);
   server.add(
     `${SERVICE}StreamingOutputCall`,
     single((call, request) => new ResponseQueue(call).take(request).end()),
   );
-  server.add(`${SERVICE}FullDuplexCall`, answerAsTheyCome);
-  server.add(`${SERVICE}HalfDuplexCall`, answerAsTheyCome);
+  server.add(`${SERVICE}FullDuplexCall`, respondToEachMessage);
+  server.add(`${SERVICE}HalfDuplexCall`, respondToEachMessage);
   const port = await server.listen('127.0.0.1', 0);
   return { port, stop: () => server.close(0) };
 }
@@ -63,13 +63,13 @@ function single(serve: (call: Call, request: TestRequest) => void): Method {
   });
 }
 
-function answer(call: Call, response: Uint8Array): void {
+function respond(call: Call, response: Uint8Array): void {
   call.write(response);
   call.end();
 }
 
-function answerSimple(call: Call, { status, wanted }: TestRequest): void {
-  if (status === null) answer(call, payload(wanted[0]?.bytes ?? 0));
+function respondSimple(call: Call, { status, wanted }: TestRequest): void {
+  if (status === null) respond(call, payload(wanted[0]?.bytes ?? 0));
   else call.fail(status);
 }
 
@@ -81,18 +81,18 @@ const sumOfPayloads: Method = (call) => {
     onEnd: () => {
       const writer = new ByteWriter();
       writer.integerField(1, bytes);
-      answer(call, writer.take());
+      respond(call, writer.take());
     },
     onClose: () => undefined,
   };
 };
 
-const answerAsTheyCome: Method = (call) => {
-  const answers = new ResponseQueue(call);
+const respondToEachMessage: Method = (call) => {
+  const responses = new ResponseQueue(call);
   return {
-    onMessage: (message) => answers.take(read(message)),
-    onEnd: () => answers.end(),
-    onClose: () => answers.stop(),
+    onMessage: (message) => responses.take(read(message)),
+    onEnd: () => responses.end(),
+    onClose: () => responses.stop(),
   };
 };
 
@@ -151,20 +151,20 @@ function payload(bytes: number): Uint8Array {
  */
 function read(message: Uint8Array, payloadField: number = Field.payload): TestRequest {
   const reader = new ByteReader(message);
-  const wanted: ResponseSpec[] = [];
+  const responseSpecs: ResponseSpec[] = [];
   let status: TestRequest['status'] = null;
   let payloadBytes = 0;
   while (reader.next()) {
-    if (reader.key === Field.size * 8) wanted.push({ bytes: reader.integer(), afterMs: 0 });
-    else if (reader.key === Field.parameters * 8 + 2) wanted.push(readWanted(reader.bytes()));
+    if (reader.key === Field.size * 8) responseSpecs.push({ bytes: reader.integer(), afterMs: 0 });
+    else if (reader.key === Field.parameters * 8 + 2) responseSpecs.push(readResponseSpec(reader.bytes()));
     else if (reader.key === Field.status * 8 + 2) status = readStatus(reader.bytes());
     else if (reader.key === payloadField * 8 + 2) payloadBytes = bodyBytes(reader.bytes());
     else reader.skip();
   }
-  return { payloadBytes, status, wanted };
+  return { payloadBytes, status, wanted: responseSpecs };
 }
 
-function readWanted(message: Uint8Array): ResponseSpec {
+function readResponseSpec(message: Uint8Array): ResponseSpec {
   const reader = new ByteReader(message);
   let [bytes, afterMs] = [0, 0];
   while (reader.next()) {

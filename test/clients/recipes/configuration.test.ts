@@ -62,7 +62,7 @@ class Reader {
   constructor(name: string, { file, args, env }: Programs['config'], endpoints: readonly string[], closed: AbortSignal) {
     const child = spawn(file, [...args, endpoints.join(',')], { env: { ...process.env, ...env }, stdio: ['ignore', 'pipe', 'pipe'] });
     closed.addEventListener('abort', () => child.kill('SIGKILL'));
-    child.stderr.setEncoding('utf8').on('data', (said: string) => this.faults.push(`${name}: ${said}`));
+    child.stderr.setEncoding('utf8').on('data', (output: string) => this.faults.push(`${name}: ${output}`));
     createInterface({ input: child.stdout }).on('line', (line) => {
       const [, color, size] = /^color=(\d+) size=(\d+)$/.exec(line) ?? [];
       if (color === undefined || color !== size || Number(color) < this.newest) this.faults.push(`${name}: ${line} after ${this.newest}`);

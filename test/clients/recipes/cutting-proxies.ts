@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 
-const LIFE_MS = { least: 30, most: 600 };
+const CONNECTION_LIFETIME_MS = { least: 30, most: 600 };
 
 /** Runs one proxy per replica. Each proxy drops every connection after a short time, even in the middle of a message. */
 export class CuttingProxies {
@@ -36,7 +36,7 @@ export class CuttingProxies {
         this.cuts += 1;
         end();
       },
-      LIFE_MS.least + Math.random() * (LIFE_MS.most - LIFE_MS.least),
+      CONNECTION_LIFETIME_MS.least + Math.random() * (CONNECTION_LIFETIME_MS.most - CONNECTION_LIFETIME_MS.least),
     );
     for (const socket of pair) {
       this.sockets.add(socket);

@@ -24,14 +24,14 @@ export type Programs = Readonly<Record<'lockWorker' | 'service' | 'config', Runn
 function pythonPrograms(): Programs | { readonly missing: string } {
   const found = pythonWith(join(HERE, '..', 'python', 'requirements.txt'));
   if ('missing' in found) return found;
-  const kept = cachedBuild('recipe-stubs-python', protoFiles(), (folder) =>
+  const kept = cachedBuild('recipe-stubs-python', protoFiles(), (directory) =>
     runBuildCommand(found.python, [
       '-m',
       'grpc_tools.protoc',
       '-I',
       PROTO,
-      `--python_out=${folder}`,
-      `--grpc_python_out=${folder}`,
+      `--python_out=${directory}`,
+      `--grpc_python_out=${directory}`,
       ...PROTO_FILES,
     ]),
   );
@@ -68,8 +68,8 @@ export function curatorWorker(): Runnable | { readonly missing: string } {
   const found = fetchedZooKeeper();
   if ('missing' in found) return found;
   const source = join(HERE, 'java', 'curator-worker.java');
-  const classes = cachedBuild('curator-worker', [source], (folder) =>
-    runBuildCommand('javac', ['-nowarn', '-d', folder, '-cp', found.classPath, source]),
+  const classes = cachedBuild('curator-worker', [source], (directory) =>
+    runBuildCommand('javac', ['-nowarn', '-d', directory, '-cp', found.classPath, source]),
   );
   if ('missing' in classes) return classes;
   const classPath = `${classes.folder}:${found.classPath}`;
@@ -82,17 +82,17 @@ function goPrograms(): Programs | { readonly missing: string } {
   if ('missing' in found) return found;
   const source = join(HERE, 'go');
   const sources = readdirSync(source, { recursive: true, encoding: 'utf8' }).filter((name) => /[.](go|mod|sum)$/.test(name));
-  const kept = cachedBuild('recipes-go', [...protoFiles(), ...sources.map((name) => join(source, name))], (folder) => {
-    const [tools, code] = [join(folder, 'tools'), join(folder, 'code')];
-    for (const made of [tools, code]) mkdirSync(made);
+  const kept = cachedBuild('recipes-go', [...protoFiles(), ...sources.map((name) => join(source, name))], (directory) => {
+    const [tools, code] = [join(directory, 'tools'), join(directory, 'code')];
+    for (const subdirectory of [tools, code]) mkdirSync(subdirectory);
     cpSync(source, code, { recursive: true });
     const packages = PROTO_FILES.map((file) => `M${file}=${GO_PACKAGE}`).join(',');
     const options = ['go', 'go-grpc'].flatMap((kind) => [`--${kind}_out=${code}`, `--${kind}_opt=module=grove/recipes,${packages}`]);
     const path = { PATH: `${tools}:${process.env['PATH'] ?? ''}` };
     return (
-      GENERATORS.map((name) => runBuildCommand('go', ['install', name], folder, { GOBIN: tools })).find((failure) => failure !== null) ??
-      runBuildCommand(found.python, ['-m', 'grpc_tools.protoc', '-I', PROTO, ...options, ...PROTO_FILES], folder, path) ??
-      runBuildCommand('go', ['build', '-o', folder, './lockworker', './service', './config'], code)
+      GENERATORS.map((name) => runBuildCommand('go', ['install', name], directory, { GOBIN: tools })).find((failure) => failure !== null) ??
+      runBuildCommand(found.python, ['-m', 'grpc_tools.protoc', '-I', PROTO, ...options, ...PROTO_FILES], directory, path) ??
+      runBuildCommand('go', ['build', '-o', directory, './lockworker', './service', './config'], code)
     );
   });
   if ('missing' in kept) return kept;

@@ -126,7 +126,7 @@ run(`a lock of 25 lines from generated stubs (${found.map(([name]) => name).join
 run('instances of a service and their leader', () => {
   test('instances in every language discover each other and the leader', async () => {
     await withCluster({ name: 'service', flags: { 'session-timeout-default-ms': 4_000 } }, async (cluster) => {
-      const heard = new Map<string, Map<string, string>>();
+      const linesByInstance = new Map<string, Map<string, string>>();
       const faults: string[] = [];
       const start = (name: string, { service: { file, args, env } }: Programs) => {
         const child = spawn(file, [...args, cluster.endpoints().join(','), name], {
@@ -135,27 +135,27 @@ run('instances of a service and their leader', () => {
         });
         cluster.closed.addEventListener('abort', () => child.kill('SIGKILL'));
         const lines = new Map<string, string>();
-        heard.set(name, lines);
+        linesByInstance.set(name, lines);
         createInterface({ input: child.stdout }).on('line', (line) => lines.set(line.split(' ')[0] ?? '', line));
-        child.stderr.setEncoding('utf8').on('data', (said: string) => faults.push(said));
+        child.stderr.setEncoding('utf8').on('data', (output: string) => faults.push(output));
         return child;
       };
-      const allHear = (what: string, line: string) =>
-        until(line, 30_000, () => faults.length > 0 || [...heard.values()].every((lines) => lines.get(what) === line));
+      const untilAllPrint = (firstWord: string, line: string) =>
+        until(line, 30_000, () => faults.length > 0 || [...linesByInstance.values()].every((lines) => lines.get(firstWord) === line));
       const all = [...found, ...found];
       const [[, first] = []] = all;
       if (first === undefined) return;
       const leader = start('a', first);
-      await allHear('leader', 'leader a');
+      await untilAllPrint('leader', 'leader a');
       for (const [at, [, programs]] of all.slice(1).entries()) {
         start('bcde'[at] ?? '', programs);
-        await allHear('instances', ['instances', ...heard.keys()].join(' '));
+        await untilAllPrint('instances', ['instances', ...linesByInstance.keys()].join(' '));
       }
       leader.kill('SIGKILL');
-      heard.delete('a');
-      await allHear('instances', ['instances', ...heard.keys()].join(' '));
-      const [next = ''] = [...heard.values()].map((lines) => lines.get('leader') ?? '');
-      await until('another leader', 30_000, () => [...heard.values()].every((lines) => (lines.get('leader') ?? 'leader a') !== 'leader a'));
+      linesByInstance.delete('a');
+      await untilAllPrint('instances', ['instances', ...linesByInstance.keys()].join(' '));
+      const [next = ''] = [...linesByInstance.values()].map((lines) => lines.get('leader') ?? '');
+      await until('another leader', 30_000, () => [...linesByInstance.values()].every((lines) => (lines.get('leader') ?? 'leader a') !== 'leader a'));
       expect(next).not.toBe('');
       expect(faults).toEqual([]);
     });

@@ -30,7 +30,7 @@ export class CriticalSections {
   private ended: (() => void) | null = null;
   private stopped: ((child: ChildProcess) => void) | null = null;
 
-  constructor(private readonly wanted: number) {}
+  constructor(private readonly targetCount: number) {}
 
   start({ file, args, env }: Runnable, endpoints: readonly string[], path: string, workMs: number): void {
     const child = spawn(file, [...args, endpoints.join(','), path, String(workMs)], {
@@ -41,12 +41,12 @@ export class CriticalSections {
     this.workers.push(worker);
     createInterface({ input: child.stdout }).on('line', (line) => {
       const [word = '', token = '0'] = line.split(' ');
-      this.hear(worker, word, Number(token));
+      this.onReport(worker, word, Number(token));
       if (word === 'enters') this.stopped?.(child);
-      child.stdin.write(this.entered < this.wanted ? 'go\n' : 'stop\n');
+      child.stdin.write(this.entered < this.targetCount ? 'go\n' : 'stop\n');
     });
     child.stdin.on('error', () => undefined);
-    child.stderr.setEncoding('utf8').on('data', (said: string) => this.faults.push(said));
+    child.stderr.setEncoding('utf8').on('data', (output: string) => this.faults.push(output));
     child.once('exit', () => {
       if (this.workers.every(({ child: { exitCode, signalCode } }) => exitCode !== null || signalCode !== null)) this.ended?.();
     });
@@ -66,7 +66,7 @@ export class CriticalSections {
   /** Waits for all workers to exit. On timeout, kills them and records a failure. */
   async end(timeoutMs: number): Promise<void> {
     const timer = setTimeout(() => {
-      this.faults.push(`${this.entered} of ${this.wanted} sections in ${timeoutMs} ms`);
+      this.faults.push(`${this.entered} of ${this.targetCount} sections in ${timeoutMs} ms`);
       this.kill();
     }, timeoutMs);
     await new Promise<void>((resolve) => (this.ended = resolve));
@@ -77,7 +77,7 @@ export class CriticalSections {
     for (const { child } of this.workers) child.kill('SIGKILL');
   }
 
-  private hear(worker: Worker, word: string, token: number): void {
+  private onReport(worker: Worker, word: string, token: number): void {
     if (word === 'enters') this.enter(worker, token);
     else if (word === 'late') this.late += 1;
     else if (word === 'leaves') worker.token = null;

@@ -102,15 +102,15 @@ function kafka(isSecured: boolean): ReturnType<ForeignClient['prepare']> {
 
 /** Compiles a Java program and returns its class directory. */
 function compiled(name: string, source: string, classPath: string): ReturnType<typeof cachedBuild> {
-  const classes = cachedBuild(name, [source], (folder) => runBuildCommand('javac', ['-nowarn', '-d', folder, '-cp', classPath, source]));
+  const classes = cachedBuild(name, [source], (directory) => runBuildCommand('javac', ['-nowarn', '-d', directory, '-cp', classPath, source]));
   return 'missing' in classes ? { missing: `${classes.missing} (apt-get install default-jdk-headless)` } : classes;
 }
 
 function nodeClient(): ReturnType<ForeignClient['prepare']> {
   const manifest = join(HERE, 'node', 'package.json');
-  const kept = cachedBuild('node-client', [manifest], (folder) => {
-    cpSync(manifest, join(folder, 'package.json'));
-    return runBuildCommand('npm', ['install', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error'], folder);
+  const kept = cachedBuild('node-client', [manifest], (directory) => {
+    cpSync(manifest, join(directory, 'package.json'));
+    return runBuildCommand('npm', ['install', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error'], directory);
   });
   if ('missing' in kept) return kept;
   return runs((endpoints) => ({
@@ -123,7 +123,7 @@ function nodeClient(): ReturnType<ForeignClient['prepare']> {
 function goClient(): ReturnType<ForeignClient['prepare']> {
   const source = join(HERE, 'go');
   const files = readdirSync(source).map((file) => join(source, file));
-  const kept = cachedBuild('go-client', files, (folder) => runBuildCommand('go', ['build', '-o', join(folder, 'recipes'), '.'], source));
+  const kept = cachedBuild('go-client', files, (directory) => runBuildCommand('go', ['build', '-o', join(directory, 'recipes'), '.'], source));
   if ('missing' in kept) return { missing: `${kept.missing} (apt-get install golang)` };
   return runs((endpoints) => ({ file: join(kept.folder, 'recipes'), args: [endpoints.join(',')] }));
 }

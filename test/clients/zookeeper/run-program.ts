@@ -26,13 +26,13 @@ export function runProgram({ file, args, env, input }: Program): Promise<Program
       timeout: RUN_MS,
       killSignal: 'SIGKILL',
     });
-    let said = '';
+    let output = '';
     for (const stream of [child.stdout, child.stderr]) {
       stream.setEncoding('utf8');
-      stream.on('data', (piece: string) => (said += piece));
+      stream.on('data', (piece: string) => (output += piece));
     }
-    child.once('error', (error) => resolve({ code: null, said: `${said}${error.message}` }));
-    child.once('close', (code) => resolve({ code, said }));
+    child.once('error', (error) => resolve({ code: null, said: `${output}${error.message}` }));
+    child.once('close', (code) => resolve({ code, said: output }));
     // Ignore EPIPE: a program that exits early reports its own error.
     child.stdin.on('error', () => undefined);
     child.stdin.end(input ?? '');

@@ -81,9 +81,9 @@ export async function shellSession(classPath: string, endpoint: string): Promise
   let from = 0;
   for (const [command, ...says] of COMMANDS) {
     for (const pattern of says) {
-      const wanted = new RegExp(named(pattern.source));
-      const found = lines.findIndex((line, at) => at >= from && wanted.test(line));
-      if (found < 0) throw new Error(`'${named(command)}' did not print ${wanted}; full output:\n${said}`);
+      const expectedPattern = new RegExp(named(pattern.source));
+      const found = lines.findIndex((line, at) => at >= from && expectedPattern.test(line));
+      if (found < 0) throw new Error(`'${named(command)}' did not print ${expectedPattern}; full output:\n${said}`);
       from = found + 1;
     }
   }

@@ -12,8 +12,8 @@ describe('unmodified ZooKeeper clients against Grove', () => {
     runnable.map(({ name }) => name).join(', '),
     async () => {
       await withCluster({ name: 'zookeeper-clients', zooKeeper: true, flags: { 'four-letter-words': '*' } }, async (cluster) => {
-        const said = await Promise.allSettled(runnable.map((client) => client.run(cluster.zooKeeperEndpoints())));
-        expect(said.flatMap((each) => (each.status === 'rejected' ? [String(each.reason)] : []))).toEqual([]);
+        const results = await Promise.allSettled(runnable.map((client) => client.run(cluster.zooKeeperEndpoints())));
+        expect(results.flatMap((each) => (each.status === 'rejected' ? [String(each.reason)] : []))).toEqual([]);
       });
     },
     120_000,

@@ -43,8 +43,8 @@ test.each(RELEASES.flatMap(({ commit }) => [[commit, 'alone.br', 1] as const, [c
     for (const { id, secret, identities, ephemerals } of state.sessions) {
       const session = { session_id: id, session_secret: Buffer.from(secret, 'base64') };
       await unary.call('KeepAlive', session);
-      const who = await unary.call<{ identities: { scheme: string; id: string }[] }>('WhoAmI', { call: session });
-      expect(who.identities.map((identity) => `${identity.scheme}:${identity.id}`)).toEqual(expect.arrayContaining([...identities]));
+      const response = await unary.call<{ identities: { scheme: string; id: string }[] }>('WhoAmI', { call: session });
+      expect(response.identities.map((identity) => `${identity.scheme}:${identity.id}`)).toEqual(expect.arrayContaining([...identities]));
       const owned = await unary.call<{ paths: string[] }>('GetEphemerals', { call: session });
       expect(owned.paths.sort()).toEqual(ephemerals);
     }

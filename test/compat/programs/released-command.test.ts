@@ -28,14 +28,14 @@ const UNPINNED = /^(since|time|saved|seconds|token|fileBytes|featureLevel|messag
 
 /** Creates the temporary files for one run of all steps. */
 function newFiles(): Readonly<Record<string, string>> {
-  const folder = mkdtempSync(join(tmpdir(), 'grove-commands-'));
-  const at = (name: string): string => join(folder, name);
+  const directory = mkdtempSync(join(tmpdir(), 'grove-commands-'));
+  const at = (name: string): string => join(directory, name);
   writeFileSync(at('file'), 'from a file');
   writeFileSync(at('list'), '[{"op": "create", "path": "/a/multi", "data": "text"}, {"op": "get", "path": "/a/multi"}]');
   mkdirSync(join(at('dir'), 'deeper'), { recursive: true });
   writeFileSync(join(at('dir'), 'deeper', 'name'), 'value');
   return {
-    FOLDER: folder,
+    FOLDER: directory,
     FILE: at('file'),
     LIST: at('list'),
     DIR: at('dir'),

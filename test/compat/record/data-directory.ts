@@ -114,12 +114,12 @@ export async function recordDataDirectories(
       watched: { cursor, changes },
     };
     await cluster.killAll();
-    const folders = cluster.ids.flatMap((id) =>
+    const dataFiles = cluster.ids.flatMap((id) =>
       [...readDirectory(cluster.dataFolder(id))].map(([path, bytes]) => [`replica-${id}/${path}`, bytes] as const),
     );
     const stateFile = ['state.json', Buffer.from(JSON.stringify(state))] as const;
     return {
-      folders: new Map<string, Uint8Array>([stateFile, ...folders]),
+      folders: new Map<string, Uint8Array>([stateFile, ...dataFiles]),
       backup: new Map<string, Uint8Array>([stateFile, [BACKUP_FILE, backup]]),
     };
   } finally {

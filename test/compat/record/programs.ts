@@ -20,11 +20,11 @@ const WORKERS = ['reflection-worker', 'json-worker'];
 export async function bundlePrograms(checkout: string): Promise<Files> {
   const packages = readdirSync(join(checkout, 'packages'));
   const source = (name: string): string => join(checkout, 'packages', name, 'src', 'index.ts');
-  const folder = mkdtempSync(join(tmpdir(), 'grove-programs-'));
+  const directory = mkdtempSync(join(tmpdir(), 'grove-programs-'));
   const bundle = async (file: string, contents: string): Promise<void> => {
     await build({
       stdin: { contents, resolveDir: checkout, sourcefile: 'entry.ts', loader: 'ts' },
-      outfile: join(folder, file),
+      outfile: join(directory, file),
       bundle: true,
       platform: 'node',
       target: 'node20',
@@ -42,11 +42,11 @@ export async function bundlePrograms(checkout: string): Promise<Files> {
     for (const name of WORKERS) await bundle(`services/replica/dist/${name}.js`, `import './services/replica/src/${name}';`);
     const protocol = [...readDirectory(join(checkout, 'proto'))].filter(([path]) => /\.(proto|binpb)$/.test(path));
     return new Map([
-      ...readDirectory(folder),
+      ...readDirectory(directory),
       ...filesOfReplica(checkout).map((path) => [path, readFileSync(join(checkout, path))] as const),
       ...protocol.map(([path, bytes]) => [`proto/${path}`, bytes] as const),
     ]);
   } finally {
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   }
 }

@@ -21,7 +21,7 @@ import { encodeWithNoData, type LoggedEntry, type LoggedOrigin } from './entry-b
 /** Entry kinds that do not exist yet, to simulate entries from a future version. */
 const UNKNOWN_KINDS = [EntryKind.reap + 1, EntryKind.reap + 2, 100];
 const ADDRESSES = ['ip:10.0.0.1', 'ip:10.0.0.9', 'ip:fe80::1'];
-const NO_RIGHTS: Acl = { rights: 0, identity: { scheme: 'world', id: 'anyone' } };
+const NO_PERMISSIONS: Acl = { rights: 0, identity: { scheme: 'world', id: 'anyone' } };
 
 export interface RandomEntry {
   readonly timeMs: number;
@@ -207,7 +207,7 @@ function withEmptyData(operation: Operation): Operation {
 
 /** Adds an entry without permissions to each ACL. */
 function withEmptyAclEntry(operation: Operation): Operation {
-  const and = (acl: readonly Acl[] | undefined): readonly Acl[] => [...(acl ?? []), NO_RIGHTS];
+  const and = (acl: readonly Acl[] | undefined): readonly Acl[] => [...(acl ?? []), NO_PERMISSIONS];
   if (operation.type === 'setAcl' || operation.type === 'create') return { ...operation, acl: and(operation.acl) };
   if (operation.type !== 'multi') return operation;
   return { ...operation, parts: operation.parts.map((part) => (part.type === 'create' ? { ...part, acl: and(part.acl) } : part)) };

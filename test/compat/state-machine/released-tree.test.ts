@@ -78,9 +78,9 @@ interface Snapshot {
 
 const CHUNK_BYTES = 700;
 
-function expectSame(released: object, today: object, place: object): void {
+function expectSame(released: object, today: object, context: object): void {
   if (JSON.stringify(released) === JSON.stringify(today)) return;
-  expect({ ...today, ...place }).toEqual({ ...released, ...place });
+  expect({ ...today, ...context }).toEqual({ ...released, ...context });
   throw new Error(`same values in a different order: ${JSON.stringify(released)} and ${JSON.stringify(today)}`);
 }
 

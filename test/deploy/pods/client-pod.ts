@@ -20,16 +20,16 @@ export class ClientPod {
       stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
     });
     const pod = new ClientPod(sandbox, child);
-    await pod.answer();
+    await pod.nextReply();
     return pod;
   }
 
   async order(order: Exclude<LoadOrder, 'report'>): Promise<void> {
-    await this.ask(order);
+    await this.request(order);
   }
 
   async report(): Promise<readonly LoadReport[]> {
-    return (await this.ask('report')) as readonly LoadReport[];
+    return (await this.request('report')) as readonly LoadReport[];
   }
 
   stop(): void {
@@ -37,12 +37,12 @@ export class ClientPod {
     this.sandbox.close();
   }
 
-  private ask(order: LoadOrder): Promise<unknown> {
+  private request(order: LoadOrder): Promise<unknown> {
     this.program.send(order);
-    return this.answer();
+    return this.nextReply();
   }
 
-  private answer(): Promise<unknown> {
+  private nextReply(): Promise<unknown> {
     return new Promise((resolve, reject) => {
       const ended = (): void => reject(new Error('the client process exited'));
       this.program.once('exit', ended);

@@ -8,9 +8,9 @@ import type { LoadOrder, LoadReport } from './load-report';
 
 const EVERY_MS = 10;
 const ATTEMPT_MS = 2_000;
-const ANSWER_MS = 10_000;
+const RESPONSE_TIMEOUT_MS = 10_000;
 const AGAIN_MS = 50;
-const LAST_ANSWERS_MS = 20_000;
+const LAST_RESPONSES_TIMEOUT_MS = 20_000;
 const UNAVAILABLE = 14;
 const DEADLINE_EXCEEDED = 4;
 
@@ -50,16 +50,16 @@ function unaryUser(endpoints: readonly string[], first: number): LoadClient {
     for (; ; current += 1) {
       const at = current % clients.length;
       try {
-        const answer = await clients[at]?.call<T>(method, request, ATTEMPT_MS);
-        if (answer === undefined) throw new Error('no endpoints');
-        zxid = Math.max(zxid, answer.zxid);
-        return answer;
+        const response = await clients[at]?.call<T>(method, request, ATTEMPT_MS);
+        if (response === undefined) throw new Error('no endpoints');
+        zxid = Math.max(zxid, response.zxid);
+        return response;
       } catch (error) {
         if (!(error instanceof CallError)) throw error;
         const tookMs = performance.now() - startedMs;
         attempts.push(`${endpoints[at] ?? ''} after ${tookMs.toFixed(0)} ms: ${error.message}`);
         const isWorthAnother = error.status === UNAVAILABLE || error.status === DEADLINE_EXCEEDED || error.reason === 'OUTCOMEUNKNOWN';
-        if (!isWorthAnother || tookMs > ANSWER_MS) throw new Error(attempts.join('; '), { cause: error });
+        if (!isWorthAnother || tookMs > RESPONSE_TIMEOUT_MS) throw new Error(attempts.join('; '), { cause: error });
         if (error.status === DEADLINE_EXCEEDED) {
           clients[at]?.close();
           clients[at] = new UnaryClient(endpoints[at] ?? '');
@@ -133,12 +133,12 @@ class Worker {
     }
   }
 
-  private async timed<T>(what: string, call: () => Promise<T>): Promise<T> {
+  private async timed<T>(label: string, call: () => Promise<T>): Promise<T> {
     this.sinceMs = performance.now();
     try {
       return await call();
     } catch (error) {
-      this.failures.push(`${this.path}, ${what}: ${error instanceof Error ? `${error.name} ${error.message}` : String(error)}`);
+      this.failures.push(`${this.path}, ${label}: ${error instanceof Error ? `${error.name} ${error.message}` : String(error)}`);
       throw error;
     } finally {
       this.requests += 1;
@@ -150,7 +150,7 @@ class Worker {
 async function report(clients: string, workers: readonly Worker[]): Promise<LoadReport> {
   const before = workers.map(({ requests }) => requests);
   const failures: string[] = [];
-  await until('every client receives a response', LAST_ANSWERS_MS, () =>
+  await until('every client receives a response', LAST_RESPONSES_TIMEOUT_MS, () =>
     workers.every(({ requests }, at) => requests > (before[at] ?? 0) + 1),
   ).catch((error: unknown) => failures.push(String(error)));
   return {
@@ -170,20 +170,20 @@ async function main([service = '', ...endpoints]: readonly string[]): Promise<vo
   };
   const all = Object.values(kinds).flat();
   for (const worker of all) void worker.run();
-  await until('all clients are running', LAST_ANSWERS_MS, () => all.every(({ requests }) => requests > 1));
+  await until('all clients are running', LAST_RESPONSES_TIMEOUT_MS, () => all.every(({ requests }) => requests > 1));
   const obey: Readonly<Record<LoadOrder, () => unknown>> = {
     begin: () => all.forEach((worker) => worker.begin()),
     report: () => Promise.all(Object.entries(kinds).map(([name, workers]) => report(name, workers))),
     pause: () => {
       for (const worker of all) worker.isPaused = true;
-      return until('all clients are idle', LAST_ANSWERS_MS, () => all.every(({ isIdle }) => isIdle));
+      return until('all clients are idle', LAST_RESPONSES_TIMEOUT_MS, () => all.every(({ isIdle }) => isIdle));
     },
     resume: () => {
       for (const worker of all) worker.isPaused = false;
     },
   };
   process.on('message', (order: LoadOrder) => {
-    void Promise.resolve(obey[order]()).then((answer) => process.send?.(answer ?? 'done'));
+    void Promise.resolve(obey[order]()).then((reply) => process.send?.(reply ?? 'done'));
   });
   process.send?.('ready');
 }

@@ -7,7 +7,7 @@ const TYPES = { 4: 1, 6: 28 } as const;
 const CLASS_IN = 1;
 const TTL_S = 5;
 /** Header flags: response, authoritative, recursion desired and available. */
-const ANSWER = 0x85_80;
+const RESPONSE_FLAGS = 0x85_80;
 const NO_SUCH_NAME = 3;
 /** Compression pointer to the name in the question section. */
 const SAME_NAME = 0xc0_00 | HEADER_BYTES;
@@ -23,7 +23,7 @@ export class ClusterDns {
   static async start(address: string, keptMs: number, lookup: Lookup): Promise<ClusterDns> {
     const kept = cached(keptMs, lookup);
     const socket = createSocket(isIP(address) === 6 ? 'udp6' : 'udp4');
-    socket.on('message', (question, { port, address: asker }) => socket.send(answered(question, kept), port, asker));
+    socket.on('message', (question, { port, address: asker }) => socket.send(buildResponse(question, kept), port, asker));
     await new Promise<void>((resolve, reject) => {
       socket.once('error', reject);
       socket.bind(PORT, address, resolve);
@@ -37,17 +37,17 @@ export class ClusterDns {
 }
 
 function cached(keptMs: number, lookup: Lookup): Lookup {
-  const answers = new Map<string, { readonly found: readonly string[] | null; readonly untilMs: number }>();
+  const cache = new Map<string, { readonly found: readonly string[] | null; readonly untilMs: number }>();
   return (name) => {
-    const known = answers.get(name);
+    const known = cache.get(name);
     if (known !== undefined && performance.now() < known.untilMs) return known.found;
     const found = lookup(name);
-    answers.set(name, { found, untilMs: performance.now() + keptMs });
+    cache.set(name, { found, untilMs: performance.now() + keptMs });
     return found;
   };
 }
 
-function answered(question: Buffer, lookup: Lookup): Buffer {
+function buildResponse(question: Buffer, lookup: Lookup): Buffer {
   const labels: string[] = [];
   let at = HEADER_BYTES;
   for (let length = question.readUInt8(at); length > 0; length = question.readUInt8(at)) {
@@ -59,7 +59,7 @@ function answered(question: Buffer, lookup: Lookup): Buffer {
   const records = (found ?? []).filter((address) => TYPES[isIP(address) === 6 ? 6 : 4] === type).map(recordOf);
   const header = Buffer.alloc(HEADER_BYTES);
   question.copy(header, 0, 0, 2);
-  header.writeUInt16BE(ANSWER | (found === null ? NO_SUCH_NAME : 0), 2);
+  header.writeUInt16BE(RESPONSE_FLAGS | (found === null ? NO_SUCH_NAME : 0), 2);
   header.writeUInt16BE(1, 4);
   header.writeUInt16BE(records.length, 6);
   return Buffer.concat([header, question.subarray(HEADER_BYTES, at + 5), ...records]);

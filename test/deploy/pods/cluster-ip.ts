@@ -3,7 +3,7 @@ import { pause } from '../../cluster/until';
 
 /** Delay before a change in pod readiness reaches every node. */
 const PROPAGATION_MS = 1_000;
-const LOOK_EVERY_MS = 100;
+const POLL_INTERVAL_MS = 100;
 
 /** Emulates a Service's cluster IP: forwards each connection to a pod that was recently ready. */
 export class ClusterIp {
@@ -33,7 +33,7 @@ export class ClusterIp {
       setTimeout(() => {
         this.known = addresses;
       }, PROPAGATION_MS);
-      await pause(LOOK_EVERY_MS);
+      await pause(POLL_INTERVAL_MS);
     }
   }
 

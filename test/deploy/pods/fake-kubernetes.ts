@@ -58,7 +58,7 @@ export class FakeKubernetes {
     const bridge = await Bridge.make(family);
     const api = await KubernetesApi.start({ replicas: spec?.replicas ?? 1, statefulSet: name, namespace, host: bridge.address });
     const kubernetes = new FakeKubernetes(options, bridge, api);
-    await ClusterDns.start(bridge.address, options.namesKeptMs, (asked) => kubernetes.addressesOf(asked));
+    await ClusterDns.start(bridge.address, options.namesKeptMs, (queriedName) => kubernetes.addressesOf(queriedName));
     await ClusterIp.start(bridge.serviceAddress, servicePort?.port ?? 0, () => kubernetes.readyAddresses());
     return kubernetes;
   }
@@ -112,8 +112,8 @@ export class FakeKubernetes {
       const found = (await Promise.all(pods.map((pod) => this.status(pod)))).map(({ members }) =>
         members.map(({ id, voter }) => (voter ? id : -id)),
       );
-      const wanted = Array.from({ length: replicas }, (_, ordinal) => ordinal + 1).join();
-      if (found.some((ids) => ids.join() !== wanted)) throw new Error(`members (learners are negative): ${JSON.stringify(found)}`);
+      const expectedIds = Array.from({ length: replicas }, (_, ordinal) => ordinal + 1).join();
+      if (found.some((ids) => ids.join() !== expectedIds)) throw new Error(`members (learners are negative): ${JSON.stringify(found)}`);
       return true;
     });
   }
@@ -157,8 +157,8 @@ export class FakeKubernetes {
 
   private async status(pod: Pod): Promise<ReplicaStatus> {
     const host = this.options.family === 'IPv6' ? `[${pod.address ?? ''}]` : (pod.address ?? '');
-    const answer = await fetch(`http://${host}:${pod.portOf('http')}/status`, { signal: AbortSignal.timeout(STATUS_MS) });
-    return (await answer.json()) as ReplicaStatus;
+    const response = await fetch(`http://${host}:${pod.portOf('http')}/status`, { signal: AbortSignal.timeout(STATUS_MS) });
+    return (await response.json()) as ReplicaStatus;
   }
 
   /** Emulates one pass of the StatefulSet controller. */
@@ -241,12 +241,12 @@ export class FakeKubernetes {
   }
 
   /** Resolves the client Service's name and the pod names under the headless Service. */
-  private addressesOf(asked: string): readonly string[] | null {
+  private addressesOf(queriedName: string): readonly string[] | null {
     const domain = `${this.options.namespace}.${DOMAIN}`;
-    if (asked === `${name}.${domain}`) return [this.bridge.serviceAddress];
+    if (queriedName === `${name}.${domain}`) return [this.bridge.serviceAddress];
     const ending = `${headless.metadata?.name ?? ''}.${domain}`;
     const named = [...this.pods.values()].filter((pod) => pod.isReady || headless.spec?.publishNotReadyAddresses === true);
-    const meant = asked === ending ? named : named.filter((pod) => asked === `${pod.name}.${ending}`);
+    const meant = queriedName === ending ? named : named.filter((pod) => queriedName === `${pod.name}.${ending}`);
     const addresses = meant.flatMap(({ address }) => address ?? []);
     return addresses.length === 0 ? null : addresses;
   }

@@ -33,14 +33,14 @@ export class Pod {
   private readyAtMs: number | null = null;
   private ending = false;
   private starts = 0;
-  private tellGone: () => void = () => undefined;
+  private notifyGone: () => void = () => undefined;
 
   constructor(
     private readonly bridge: Bridge,
     readonly options: PodOptions,
   ) {
     this.gone = new Promise((resolve) => {
-      this.tellGone = resolve;
+      this.notifyGone = resolve;
     });
     void this.begin();
   }
@@ -102,7 +102,7 @@ export class Pod {
     this.stopProbes();
     this.sandbox?.close();
     this.sandbox = null;
-    this.tellGone();
+    this.notifyGone();
   }
 
   private async begin(): Promise<void> {
@@ -136,8 +136,8 @@ export class Pod {
 
   private startProbes(address: string, running: ServerProcess): void {
     const { startupProbe, livenessProbe, readinessProbe } = this.options.container;
-    const probe = (spec: typeof startupProbe, told: (passes: boolean) => void): void => {
-      if (spec !== undefined) this.probes.push(new Probe(spec, address, (name) => this.portOf(name), told));
+    const probe = (spec: typeof startupProbe, onResult: (passes: boolean) => void): void => {
+      if (spec !== undefined) this.probes.push(new Probe(spec, address, (name) => this.portOf(name), onResult));
     };
     const restart = (which: string): void => {
       this.problems.push(`${this.name} failed its ${which} probe`);

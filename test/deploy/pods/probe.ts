@@ -22,7 +22,7 @@ export class Probe {
     /** The address to probe. */
     private readonly host: string,
     private readonly portOf: (name: string | number) => number,
-    private readonly told: (passes: boolean) => void,
+    private readonly onResult: (passes: boolean) => void,
   ) {
     void this.run();
   }
@@ -35,12 +35,12 @@ export class Probe {
     const { periodSeconds = PERIOD_S, failureThreshold = FAILURES, successThreshold = SUCCESSES, initialDelaySeconds = 0 } = this.probe;
     await pause(initialDelaySeconds * 1_000);
     while (!this.stopped) {
-      const passes = await this.ask();
+      const passes = await this.attempt();
       // The probe may have been stopped during the request.
       if (this.isStopped()) return;
       this.alike = passes === this.last ? this.alike + 1 : 1;
       this.last = passes;
-      if (this.alike === (passes ? successThreshold : failureThreshold)) this.told(passes);
+      if (this.alike === (passes ? successThreshold : failureThreshold)) this.onResult(passes);
       await pause(periodSeconds * 1_000);
     }
   }
@@ -49,7 +49,7 @@ export class Probe {
     return this.stopped;
   }
 
-  private ask(): Promise<boolean> {
+  private attempt(): Promise<boolean> {
     const { httpGet, timeoutSeconds = TIMEOUT_S } = this.probe;
     if (httpGet === undefined) throw new Error('only HTTP probes are supported');
     return new Promise((resolve) => {

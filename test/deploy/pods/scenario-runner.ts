@@ -16,11 +16,11 @@ const PROGRAM_MS = 60_000;
 const SCENARIO_MS = 240_000;
 
 /** Compiles the programs that run inside the namespaces from their source files. */
-async function buildPrograms(folder: string): Promise<void> {
+async function buildPrograms(directory: string): Promise<void> {
   const packages = join(repositoryRoot, 'packages');
   await build({
     entryPoints: ['main.ts', 'clients.ts'].map((file) => join(repositoryRoot, 'test', 'deploy', 'pods', file)),
-    outdir: folder,
+    outdir: directory,
     bundle: true,
     platform: 'node',
     target: 'node20',
@@ -46,19 +46,19 @@ export function testScenarios(
     return;
   }
   describe(title, () => {
-    const folder = newDataDirectory('kubernetes');
+    const directory = newDataDirectory('kubernetes');
     const results: ScenarioResult[] = [];
     let program: ChildProcess;
     let passed = 0;
 
     beforeAll(async () => {
-      await buildPrograms(folder);
-      const plan: Plan = { family: 'IPv4', namespace: 'default', namesKeptMs: 0, ...circumstances, folder, scenarios: names };
-      program = fork(join(folder, 'main.js'), [JSON.stringify(plan)], {
+      await buildPrograms(directory);
+      const plan: Plan = { family: 'IPv4', namespace: 'default', namesKeptMs: 0, ...circumstances, folder: directory, scenarios: names };
+      program = fork(join(directory, 'main.js'), [JSON.stringify(plan)], {
         execPath: 'unshare',
         execArgv: ['--net', process.execPath],
         // Keep the program's temporary files in this directory, so that they are removed even if the program is killed.
-        env: { ...process.env, TMPDIR: folder },
+        env: { ...process.env, TMPDIR: directory },
       });
       if (program.pid !== undefined) registerProcess(program.pid);
       program.on('message', (result: ScenarioResult) => results.push(result));
@@ -72,7 +72,7 @@ export function testScenarios(
         await ended;
       }
       if (program.pid !== undefined) unregisterProcess(program.pid);
-      if (passed === names.length) rmSync(folder, { recursive: true, force: true });
+      if (passed === names.length) rmSync(directory, { recursive: true, force: true });
     }, PROGRAM_MS);
 
     it.each(names)(

@@ -19,8 +19,8 @@ export class Comparator {
     this.owners[1].set(subject, name);
   }
 
-  compare(asked: RequestContext, reference: readonly Item[], subject: readonly Item[]): string[] {
-    const expected = expectedOf(asked, reference, subject);
+  compare(context: RequestContext, reference: readonly Item[], subject: readonly Item[]): string[] {
+    const expected = expectedOf(context, reference, subject);
     const [left, right] = [expected.map(shapeOf), subject.map(shapeOf)];
     if (JSON.stringify(left) !== JSON.stringify(right)) return [`${JSON.stringify(left)}\n     !== ${JSON.stringify(right)}`];
     return expected.flatMap((item, at) => {
@@ -31,20 +31,20 @@ export class Comparator {
 
   private numbersOf(left: Item, right: Item): string[] {
     const found: string[] = [];
-    const say = (what: string, difference: string | null): void => {
-      if (difference !== null) found.push(`${what}: ${difference}`);
+    const report = (label: string, difference: string | null): void => {
+      if (difference !== null) found.push(`${label}: ${difference}`);
     };
-    if (left.kind === 'event' && right.kind === 'event' && left !== right) say('zxid of an event', this.zxids.same(left.zxid, right.zxid));
+    if (left.kind === 'event' && right.kind === 'event' && left !== right) report('zxid of an event', this.zxids.same(left.zxid, right.zxid));
     if (left.kind !== 'answer' || right.kind !== 'answer') return found;
     const wrote = WRITES.has(left.to) && left.error === 0 && (left.body.parts ?? []).every(({ error }) => error === 0);
     if (wrote && (left.to !== 'multi' || (left.body.parts ?? []).length > 0))
-      say('zxid of a write', this.zxids.same(left.zxid, right.zxid));
+      report('zxid of a write', this.zxids.same(left.zxid, right.zxid));
     const stats = [left, right].map(({ body }) => [body.stat, ...(body.parts ?? []).map((part) => part.body.stat)]);
     stats[0]?.forEach((stat, at) => {
       const other = stats[1]?.[at];
       if (stat !== undefined && other !== undefined) found.push(...this.stats(stat, other));
     });
-    if (!wrote) say('zxid of a state', this.zxids.sameState(left.zxid, right.zxid));
+    if (!wrote) report('zxid of a state', this.zxids.sameState(left.zxid, right.zxid));
     return found;
   }
 

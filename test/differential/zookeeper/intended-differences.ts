@@ -28,10 +28,10 @@ export function expectedOf({ requests, closes }: RequestContext, reference: read
       : closes
         ? expectedAfterSessionClose(reference, subject)
         : reference;
-  let answered = 0;
+  let responseCount = 0;
   return items.map((item) => {
     if (item.kind !== 'answer') return item;
-    const request = requests[answered++];
+    const request = requests[responseCount++];
     const { error, body } = request === undefined ? item : badPathFirst(request, item.error, item.body);
     return { ...item, error, body };
   });
@@ -45,8 +45,8 @@ export function expectedOf({ requests, closes }: RequestContext, reference: read
 function expectedAfterSetWatches(requests: readonly Operation[], reference: readonly Item[], subject: readonly Item[]): readonly Item[] {
   const from = requests.length - 1;
   const hidden = requests.flatMap((request, at) => {
-    const answer = reference[at];
-    return request.op === 'getData' && answer?.kind === 'answer' && answer.error === NOAUTH ? [request.path] : [];
+    const response = reference[at];
+    return request.op === 'getData' && response?.kind === 'answer' && response.error === NOAUTH ? [request.path] : [];
   });
   const all = reference.slice(from).filter((item): item is Event => item.kind === 'event' && !hidden.includes(item.path));
   const left = all.filter((event, at) => event.type !== NODE_DELETED || all.findIndex((other) => nameOf(other) === nameOf(event)) === at);
@@ -84,11 +84,11 @@ function badPathFirst(request: Operation, error: number, body: Body): { readonly
   return error !== 0 && isBad(request) ? { error: BADARGUMENTS, body } : { error, body };
 }
 
-function partsOf(requests: readonly MultiPart[], answers: readonly PartAnswer[]): readonly PartAnswer[] {
-  return answers.map((answer, at) => {
+function partsOf(requests: readonly MultiPart[], results: readonly PartAnswer[]): readonly PartAnswer[] {
+  return results.map((result, at) => {
     const request = requests[at];
-    const failed = answer.error !== 0 && answer.error !== RUNTIMEINCONSISTENCY;
-    return failed && request !== undefined && isBad(request) ? { ...answer, error: BADARGUMENTS } : answer;
+    const failed = result.error !== 0 && result.error !== RUNTIMEINCONSISTENCY;
+    return failed && request !== undefined && isBad(request) ? { ...result, error: BADARGUMENTS } : result;
   });
 }
 

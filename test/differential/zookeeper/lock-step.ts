@@ -28,7 +28,7 @@ export class LockStep {
   private readonly comparator = new Comparator();
   private readonly sides: readonly [Side, Side];
   private readonly opened: number[];
-  private readonly story: string[] = [];
+  private readonly recentSteps: string[] = [];
   private taken = 0;
 
   /** @param fenced Whether to collect every session's pending events after each step. If false, only `listen` steps collect them. */
@@ -48,8 +48,8 @@ export class LockStep {
    * outputs differ.
    */
   async take(step: Step): Promise<readonly Item[] | Divergence> {
-    this.story.push(`${this.taken}: session ${step.session} ${JSON.stringify(step.does)}`);
-    if (this.story.length > STEPS_KEPT) this.story.shift();
+    this.recentSteps.push(`${this.taken}: session ${step.session} ${JSON.stringify(step.does)}`);
+    if (this.recentSteps.length > STEPS_KEPT) this.recentSteps.shift();
     const [left, right] = await Promise.all([this.sides[0].take(step), this.sides[1].take(step)]);
     if (step.does.op === 'open') this.nameSession(step.session);
     const requests = requestsOf(step.does);
@@ -60,7 +60,7 @@ export class LockStep {
         .map((line) => `${at === 0 ? 'itself' : `then session ${at - 1}`}: ${line}`),
     );
     this.taken += 1;
-    return differences.length > 0 ? { step: this.taken - 1, differences, story: this.story } : (left[0] ?? []);
+    return differences.length > 0 ? { step: this.taken - 1, differences, story: this.recentSteps } : (left[0] ?? []);
   }
 
   /** Closes the sessions, so that their ephemeral znodes do not expire during a later test. */

@@ -31,7 +31,7 @@ interface Subject {
   stop(diverged: boolean): Promise<void>;
 }
 
-function wholeNumber(name: string, text: string): number {
+function parseInteger(name: string, text: string): number {
   const value = Number(text);
   if (!Number.isSafeInteger(value) || value < 0) throw new Error(`--${name} must be a whole number, not '${text}'`);
   return value;
@@ -53,25 +53,25 @@ async function main(): Promise<number> {
     console.log(HELP);
     return 0;
   }
-  const [seeds, from, steps] = [wholeNumber('seeds', values.seeds), wholeNumber('from', values.from), wholeNumber('steps', values.steps)];
+  const [seeds, from, steps] = [parseInteger('seeds', values.seeds), parseInteger('from', values.from), parseInteger('steps', values.steps)];
   const withScripts = !values['no-scripts'];
   const found = fetchedZooKeeper();
   if ('missing' in found) throw new Error(found.missing);
   let divergences = 0;
-  const tell = (what: string, divergence: Divergence | null): void => {
+  const report = (label: string, divergence: Divergence | null): void => {
     if (divergence === null) return;
     divergences += 1;
-    console.log(`${what}, ${describeDivergence(divergence)}\n`);
+    console.log(`${label}, ${describeDivergence(divergence)}\n`);
   };
   for (const pace of withScripts ? PACES : [PACES[0]]) {
     const reference = await startReference(found.classPath, pace);
     const subject = await subjectOf(values, pace);
     const sides = { reference: reference.endpoint, subject: subject.endpoints };
     try {
-      for (const script of withScripts ? SCRIPTS[pace] : []) tell(script.name, await runScript(script, sides));
+      for (const script of withScripts ? SCRIPTS[pace] : []) report(script.name, await runScript(script, sides));
       if (pace === 'timed') continue;
       for (let seed = from; seed < from + seeds && divergences < DIVERGENCES_MAX; seed++) {
-        tell(`seed ${seed}`, await runSeed(seed, steps, sides));
+        report(`seed ${seed}`, await runSeed(seed, steps, sides));
       }
     } finally {
       await reference.stop();

@@ -3,7 +3,7 @@ import { decodeBody, encodeOperation, OP, XID, type Body } from './codec';
 import { JuteReader, JuteWriter } from './jute';
 import type { Operation } from './operation';
 
-const ANSWER_MS = 20_000;
+const RESPONSE_TIMEOUT_MS = 20_000;
 
 /** One message or connection event from a server. */
 export type Item =
@@ -61,11 +61,11 @@ export class RawSession {
     from.int();
     const timeoutMs = from.int();
     const sessionId = from.long();
-    const given = from.buffer();
+    const receivedPassword = from.buffer();
     if (timeoutMs <= 0) await this.nextFrame('the connection to close');
     else {
       this.sessionId = sessionId;
-      this.password = Buffer.from(given ?? []);
+      this.password = Buffer.from(receivedPassword ?? []);
     }
     return { kind: 'connected', timeoutMs, alive: timeoutMs > 0 };
   }
@@ -122,9 +122,9 @@ export class RawSession {
 
   /** Returns the next event or response, or null if the connection has closed. */
   private async nextReply(
-    what: string,
+    description: string,
   ): Promise<Item | { readonly gotXid: number; readonly zxid: bigint; readonly error: number; readonly rest: Buffer } | null> {
-    const frame = await this.nextFrame(what);
+    const frame = await this.nextFrame(description);
     if (frame === null) return null;
     const from = new JuteReader(frame);
     const [gotXid, zxid, error] = [from.int(), from.long(), from.int()];
@@ -145,13 +145,13 @@ export class RawSession {
     this.wake();
   }
 
-  private async nextFrame(what: string): Promise<Buffer | null> {
-    const deadline = performance.now() + ANSWER_MS;
+  private async nextFrame(description: string): Promise<Buffer | null> {
+    const deadline = performance.now() + RESPONSE_TIMEOUT_MS;
     for (;;) {
       const frame = this.frames.shift();
       if (frame !== undefined) return frame;
       if (this.ended) return null;
-      if (performance.now() > deadline) throw new Error(`${this.endpoint}: timed out after ${ANSWER_MS} ms waiting for ${what}`);
+      if (performance.now() > deadline) throw new Error(`${this.endpoint}: timed out after ${RESPONSE_TIMEOUT_MS} ms waiting for ${description}`);
       await this.woken(deadline - performance.now());
     }
   }

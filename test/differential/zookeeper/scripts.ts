@@ -267,8 +267,8 @@ export async function runScript({ steps, name, isTimed = false }: Script, sides:
   try {
     await lockStep.open();
     for (const step of steps(base)) {
-      const said = await lockStep.take(step);
-      if ('differences' in said) return said;
+      const result = await lockStep.take(step);
+      if ('differences' in result) return result;
     }
     return null;
   } finally {

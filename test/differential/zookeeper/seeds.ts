@@ -13,9 +13,9 @@ export async function runSeed(seed: number, steps: number, sides: Sides): Promis
     await lockStep.open();
     let step: Step = { session: 0, does: generator.makeBase() };
     for (let taken = 0; taken < steps; taken++) {
-      const said = await lockStep.take(step);
-      if ('differences' in said) return said;
-      generator.learn(step, said);
+      const result = await lockStep.take(step);
+      if ('differences' in result) return result;
+      generator.learn(step, result);
       step = generator.next();
     }
     return null;

@@ -19,21 +19,21 @@ describe('Grove matches ZooKeeper 3.9.5 except for the intended differences', ()
       const reference = await startReference(found.classPath);
       const cluster = await startGrove(3);
       const sides: Sides = { reference: reference.endpoint, subject: cluster.zooKeeperEndpoints() };
-      const said: string[] = [];
+      const failures: string[] = [];
       try {
         for (const script of scripts) {
           const divergence = await runScript(script, sides);
-          if (divergence !== null) said.push(`${script.name}, ${describeDivergence(divergence)}`);
+          if (divergence !== null) failures.push(`${script.name}, ${describeDivergence(divergence)}`);
         }
         for (let seed = 1; seed <= SEEDS; seed++) {
           const divergence = await runSeed(seed, STEPS, sides);
-          if (divergence !== null) said.push(`seed ${seed}, ${describeDivergence(divergence)}`);
+          if (divergence !== null) failures.push(`seed ${seed}, ${describeDivergence(divergence)}`);
         }
       } finally {
         await reference.stop();
-        await cluster.close({ keepData: said.length > 0 });
+        await cluster.close({ keepData: failures.length > 0 });
       }
-      expect(said).toEqual([]);
+      expect(failures).toEqual([]);
     },
     120_000,
   );

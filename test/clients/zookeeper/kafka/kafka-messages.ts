@@ -29,9 +29,9 @@ export async function kafkaMessages(
   cluster: GroveCluster | null,
   isSecured = false,
 ): Promise<readonly string[]> {
-  const folder = newDataDirectory('kafka');
+  const directory = newDataDirectory('kafka');
   const ports = await freePorts(BROKERS);
-  const brokers = ports.map((port, n) => startBroker(join(folder, `broker-${n + 1}`), n + 1, port, endpoints, classPath, isSecured));
+  const brokers = ports.map((port, n) => startBroker(join(directory, `broker-${n + 1}`), n + 1, port, endpoints, classPath, isSecured));
   let isOver = false;
   try {
     const addresses = ports.map((port) => `127.0.0.1:${port}`).join(',');
@@ -41,10 +41,10 @@ export async function kafkaMessages(
     const { code, said } = await program.finally(() => (isOver = true));
     const killed = await killing;
     const oks = said.split('\n').filter((line) => line.startsWith('ok '));
-    if (code !== 0) throw new Error(`the client exited with ${code}; broker logs are in ${folder}\n${said}`);
+    if (code !== 0) throw new Error(`the client exited with ${code}; broker logs are in ${directory}\n${said}`);
     if (cluster !== null && killed < LEADERS_KILLED) throw new Error(`the run finished after only ${killed} leaders were killed`);
     await stopped(brokers);
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
     return cluster === null ? oks : [...oks, `ok ${killed} Grove leaders killed during the run`];
   } finally {
     await stopped(brokers);
@@ -63,25 +63,25 @@ export function securedKafkaMessages(classPath: string): Promise<readonly string
 }
 
 function startBroker(
-  folder: string,
+  directory: string,
   id: number,
   port: number,
   endpoints: readonly string[],
   classPath: string,
   isSecured: boolean,
 ): ServerProcess {
-  mkdirSync(folder, { recursive: true });
-  const config = join(folder, 'server.properties');
+  mkdirSync(directory, { recursive: true });
+  const config = join(directory, 'server.properties');
   const lines = [
     `broker.id=${id}`,
     `listeners=PLAINTEXT://127.0.0.1:${port}`,
     `zookeeper.connect=${endpoints.join(',')}/kafka`,
-    `log.dirs=${join(folder, 'data')}`,
+    `log.dirs=${join(directory, 'data')}`,
     `offsets.topic.replication.factor=${BROKERS}`,
     'offsets.topic.num.partitions=4',
     `zookeeper.set.acl=${isSecured}`,
   ];
-  const jaas = join(folder, 'jaas.conf');
+  const jaas = join(directory, 'jaas.conf');
   const login = `username="${SASL_USER.name}" password="${SASL_USER.password}"`;
   writeFileSync(jaas, `Client { org.apache.zookeeper.server.auth.DigestLoginModule required ${login}; };\n`);
   const jvm = isSecured ? [...SMALL_JVM, `-Djava.security.auth.login.config=${jaas}`] : SMALL_JVM;
@@ -90,7 +90,7 @@ function startBroker(
     name: `broker ${id}`,
     file: 'java',
     args: [...jvm, `-Dlog4j.configuration=file:${join(KAFKA_FOLDER, 'log4j.properties')}`, '-cp', classPath, 'kafka.Kafka', config],
-    logFile: join(folder, 'log'),
+    logFile: join(directory, 'log'),
   });
 }
 
