@@ -1,6 +1,6 @@
 import { TIMELINE, shown, type Row } from './report';
 
-/** The metrics to chart. The others appear only in the table. */
+/** The metrics to chart. All other metrics appear only in the table. */
 const DRAWN = new Set([
   'throughput',
   'latency p50',

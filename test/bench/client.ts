@@ -8,7 +8,7 @@ import { workload } from './workloads';
 
 const SECONDS = 3;
 const ROUNDS = 3;
-/** JIT warm-up time, mainly for the JVM. */
+/** Time allowed for JIT compilation before the measurement starts. It matters mainly for the Java client. */
 const WARM_UP_MS = 4_000;
 const SHAPE = { sessions: 30, outstanding: 100 };
 const WORKLOADS = [workload('read', 100, 1, SHAPE), workload('90/10', 100, 0.9, SHAPE), workload('write', 100, 0, SHAPE)];
@@ -23,7 +23,7 @@ interface MeasuredClient {
 const present = (): null => null;
 const missingJava = (): string | null => (spawnSync('javac', ['-version']).status === 0 ? null : 'apt-get install default-jdk-headless');
 
-/** The clients for each target. */
+/** The client libraries to measure against each target. */
 const CLIENTS: Readonly<Record<'grove' | 'zookeeper', readonly MeasuredClient[]>> = {
   grove: [{ name: 'grove client', protocol: 'grove-client', missing: present }],
   zookeeper: [

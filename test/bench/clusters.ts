@@ -71,7 +71,7 @@ export async function allServe(target: RunningTarget): Promise<void> {
   await target.leader();
 }
 
-/** host:port of one server. */
+/** Returns the host:port of one of the target's servers. */
 export function endpointOf(target: RunningTarget, server: number): string {
   const endpoint = target.endpoints[server];
   if (endpoint === undefined) throw new RangeError(`no server ${server}`);

@@ -9,7 +9,10 @@ import { GROVE_TARGETS, type RunningTarget } from './targets/target';
 import { QUICK_WORKLOADS, SIZES, WORKLOADS, workload, type Workload } from './workloads';
 
 const ROUNDS = 20;
-/** Length of a time slice: long relative to request latency, short relative to changes in machine speed. */
+/**
+ * How long one target runs before the benchmark switches to the next. This time slice is long relative to request latency, but short
+ * relative to changes in machine speed.
+ */
 const TURN_MS = { underLoad: 200, alone: 50 };
 const WARM_UP = workload('warm-up', 100, 0.5, { sessions: 30, outstanding: 100 });
 

@@ -7,7 +7,7 @@ import { Figures, type Suite } from './suite';
 
 const ZNODES = [1_000_000, 10_000_000];
 const QUICK_ZNODES = [30_000, 300_000];
-/** Free memory required per znode, in bytes. It allows for a replica using at most half of the machine's memory. */
+/** Free memory required per znode, in bytes. The value takes into account that a replica uses at most half of the machine's memory. */
 const NEEDED_BYTES_PER_ZNODE = 1_200;
 const RESTART_MS_MAX = 300_000;
 

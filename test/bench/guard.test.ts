@@ -4,14 +4,18 @@ import { TestClient, create } from '../../packages/engine/src/testing/test-clust
 import { CountedCluster, type OperationCounts } from './operation-counts';
 
 /**
- * Detects performance regressions without timing, by counting the work of three engines on virtual time. Counts must match exactly, and
- * byte totals within a margin. If a change intentionally alters them, update the numbers here and check the effect with `npm run bench`.
+ * Detects performance regressions without timing anything, by counting the work that three replicas do on virtual time. Counts must match
+ * exactly, and byte totals must be within a margin. If a change intentionally alters these numbers, update them here and check the effect
+ * with `npm run bench`.
  */
 const DATA_BYTES = 1024;
 const SET: Operation = { type: 'setData', path: '/guarded', data: new Uint8Array(DATA_BYTES).fill(7), version: -1 };
 const GET: Operation = { type: 'getData', path: '/guarded', watch: false };
 const GET_AND_WATCH: Operation = { type: 'getData', path: '/guarded', watch: true };
-/** Tests use the minimum over this many rounds, because heartbeats and 64 KiB buffer growth inflate some rounds. */
+/**
+ * Each measurement runs this many rounds and uses the minimum, because heartbeats and 64 KiB buffer allocations inflate the counts in some
+ * rounds.
+ */
 const ROUNDS = 6;
 const PIPELINED = 16;
 const READS = 32;
@@ -39,7 +43,7 @@ function world(at: Place, watchers = 0) {
     watcher.do(GET_AND_WATCH);
     return watcher;
   });
-  // Warm up the buffers, unless that would consume the watches.
+  // Warm up the buffers with some writes. Skip this if there are watchers, because the writes would trigger their one-shot watches.
   if (watchers === 0) for (let n = 0; n < 50; n++) client.do(SET);
   cluster.clock.run(100);
   const settle = (): void => {
@@ -82,7 +86,7 @@ function consecutiveWrites(watched: boolean): OperationCounts {
       new TestClient(cluster).open(follower).do({ type: 'getData', path: '/', watch: true });
     }
   }
-  // Session reports tell the leader which followers are waiting for commits.
+  // Let the followers send their periodic session reports, from which the leader learns which followers are waiting for commits.
   cluster.clock.run(1_000);
   return least(() => {
     const counts = cluster.count(() => {
@@ -141,8 +145,9 @@ function expectBytes(counts: OperationCounts, expected: Partial<ByteCounts>): vo
   expect(found).toEqual(Object.fromEntries(near));
 }
 
-// The tail marker and the key-value store are written later, in batches. The copied bytes include one extra copy of each journal and store
-// write, made by the in-memory disk, and one copy of each long block, made while checksumming.
+// These counts exclude the tail marker (a file that records the end of the log) and the key-value store, which are written later, in
+// batches. The copied bytes include an extra copy that the in-memory disk makes of each log write and store write, and a copy of each large
+// block of log entries that is made to compute its checksum.
 describe('cost of a 1 KiB write on three replicas', () => {
   test('a single write on the leader: two appends, two acknowledgements, two commit notifications, one fsync per replica, two deferred callbacks', () => {
     const counts = singleWrite('leader');
@@ -199,7 +204,7 @@ describe('cost of a 1 KiB write on three replicas', () => {
     const unwatched = consecutiveWrites(false);
     const watched = consecutiveWrites(true);
     expect([unwatched.messages, watched.messages]).toEqual([2 * PIPELINED + 4, 4 * PIPELINED]);
-    // The follower that completes the quorum is notified immediately. The other learns of the commit from the next append.
+    // The follower that completes the quorum is notified of the commit immediately. The other follower learns of it from the next append.
     expect([unwatched.controlMessages, watched.controlMessages]).toEqual([0, PIPELINED]);
   });
 

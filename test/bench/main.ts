@@ -14,7 +14,7 @@ async function main(): Promise<void> {
     process.stdout.write(options);
     return;
   }
-  // Validate the output file before starting a long run.
+  // If the JSON output file already exists, check that it is valid before starting a long run.
   if (options.json !== undefined) readRowsOrUsage(options.json);
   const context = contextOf(options);
   for (const [name, suite] of options.suites) {

@@ -2,30 +2,33 @@ import { roots } from 'protobufjs/minimal';
 import { TestCluster, type TestReplica } from '../../packages/engine/src/testing/test-cluster';
 
 /**
- * Counts of the work done by three engines on virtual time. Unlike timings, the counts are deterministic, so tests can detect work added to
- * the hot path.
+ * Counts of the work done by three replicas that run on virtual time. Unlike timings, the counts are deterministic, so tests can detect
+ * work added to the hot path.
  */
 export interface OperationCounts {
-  /** Peer messages on the log channel. */
+  /** Number of peer messages sent on the log replication channel. */
   messages: number;
   messageBytes: number;
-  /** Peer messages on the control channel: heartbeats, votes and commit notifications. */
+  /** Number of peer messages sent on the control channel: heartbeats, votes and commit notifications. */
   controlMessages: number;
-  /** Batches written to the stores. Each synced batch and each journal write counts as an fsync. */
+  /**
+   * Number of batches written to the key-value stores. Each synced batch, and each write to the journal (the write-ahead log), also counts
+   * in `fsyncs`.
+   */
   batches: number;
   fsyncs: number;
   journalBytes: number;
   rows: number;
   rowBytes: number;
   witnessWrites: number;
-  /** Callbacks deferred to the end of an event loop iteration (setImmediate in a real replica). */
+  /** Number of callbacks deferred to the end of an event loop iteration (setImmediate in a real replica). */
   deferred: number;
-  /** Buffer bytes allocated and copied. */
+  /** Total bytes allocated for buffers. `copiedBytes` is the total copied between buffers. */
   allocatedBytes: number;
   copiedBytes: number;
-  /** Buffer views created. */
+  /** Number of views created over existing buffers. */
   views: number;
-  /** Messages handled by the generic protobuf code, which the hot path avoids. */
+  /** Number of messages handled by the generic protobuf code. The hot path avoids that code. */
   genericMessages: number;
 }
 

@@ -29,7 +29,7 @@ export const SUITES: Readonly<Record<string, Suite>> = {
   tree: treeSuite,
 };
 
-/** Other targets run only if requested. */
+/** The targets that run by default. All other targets run only if they are requested on the command line. */
 const DEFAULT_TARGETS: readonly TargetName[] = ['grove', 'zookeeper', 'etcd'];
 /** Width of the suite name column in --help. */
 const NAME_WIDTH = Math.max(...Object.keys(SUITES).map((name) => name.length));
@@ -64,7 +64,7 @@ ${WORKLOADS.map(({ name }) => `  ${name}`).join('\n')}
 Results depend on the machine. Compare ratios within a run, not absolute numbers across runs.
 `;
 
-/** An invalid option. The message is a single line. */
+/** Thrown for an invalid command-line option. The message is a single line. */
 export class UsageError extends Error {}
 
 export interface BenchOptions {

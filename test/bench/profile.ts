@@ -1,6 +1,7 @@
 /**
- * `node test/dist/bench/profile.js DIR|FILE…` prints functions by self time for each V8 CPU profile written by `npm run bench -- --profile
- * DIR`.
+ * Usage: `node test/dist/bench/profile.js DIR|FILE…`
+ *
+ * For each V8 CPU profile written by `npm run bench -- --profile DIR`, prints the functions sorted by self time.
  */
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -13,7 +14,7 @@ interface CpuProfile {
     readonly callFrame: { readonly functionName: string; readonly url: string; readonly lineNumber: number };
   }[];
   readonly samples: readonly number[];
-  /** Microseconds since the previous sample. */
+  /** For each sample, the time since the previous sample, in microseconds. */
   readonly timeDeltas: readonly number[];
 }
 

@@ -14,10 +14,13 @@ import { commandInHub, Namespaces, namespacesMissing, isInHub } from './targets/
 import { SERVERS, type RunningTarget } from './targets/target';
 
 const ROUNDS = 20;
-/** Other systems get fewer rounds: each can take 30 s, and their results vary less. */
+/** Number of rounds for systems other than Grove. They get fewer rounds because a round can take 30 s and their results vary less. */
 const PEER_ROUNDS = 5;
 const QUICK_ROUNDS = 2;
-/** One write every 5 ms, which sets the time resolution. A higher rate would distort the result on a busy machine. */
+/**
+ * The write rate: one write every 5 ms, which is also the measurement's resolution. A higher rate would distort the result on a busy
+ * machine.
+ */
 const WRITES_PER_SECOND = 200;
 const DATA_BYTES = 100;
 const BEFORE_MS = 1_500;
@@ -146,7 +149,7 @@ async function faultsInTurn(
           await oneRound(fault, target, figures, generator);
         } catch (error) {
           context.signal.throwIfAborted();
-          // The servers are in an unknown state, so skip the remaining rounds.
+          // This target's servers are in an unknown state after the failure, so exclude the target from the remaining rounds.
           able = able.filter((one) => one !== target);
           context.failed(`${fault.name}  ${target.name}: FAILED: ${error instanceof Error ? error.message : String(error)}`);
         }
@@ -174,7 +177,7 @@ async function oneRound(fault: Fault, target: RunningTarget, figures: Figures, g
     inForceMs = nowOfMachineMs();
     say('next');
     await Promise.race([recovery, pause(RECOVERY_MS_MAX)]);
-    // Continue until the end of the charted timeline.
+    // Keep the writes running until the end of the period that the timeline chart covers.
     await pause(Math.max(AFTER_MS, faultMs + TIMELINE_TO_MS + STEP_MS - nowOfMachineMs()));
     say('stop');
   };
@@ -213,7 +216,7 @@ function note(
 ): void {
   const after = accepted.filter(({ sentMs }) => sentMs > inForceMs).map(({ answeredMs }) => answeredMs - faultMs);
   figures.tell(name, target.name, 'time to the next accepted write', 'ms', Math.min(RECOVERY_MS_MAX, ...after));
-  // Writes can stall again after the first one succeeds.
+  // Also measure the longest gap between successful writes, because writes can stall again after the first one succeeds.
   const answers = [0, ...after.sort((a, b) => a - b)];
   const gaps = answers.slice(1).map((ms, n) => ms - (answers[n] ?? 0));
   figures.note(name, target.name, 'longest time without an accepted write', 'ms', gaps.length === 0 ? RECOVERY_MS_MAX : Math.max(...gaps));

@@ -12,7 +12,9 @@ export interface Row {
   readonly max: number;
 }
 
-/** Prefix of timeline metrics, which appear only in the chart. It is followed by the start of the interval in milliseconds. */
+/**
+ * Name prefix of the timeline metrics, which appear only in the chart. The rest of the name is the start of the interval, in milliseconds.
+ */
 export const TIMELINE = 'accepted at ';
 
 /**

@@ -12,12 +12,15 @@ const DATA_BYTES = 100;
 const PER_PARENT = 1_000;
 const SNAPSHOT_EVERY = 100_000;
 const QUICK_SNAPSHOT_EVERY = 20_000;
-/** Grove's event loop lag gauge starts a new window at the first scrape after this interval. */
+/** Grove's event loop lag gauge covers a window of time. The first metrics scrape after this interval starts a new window. */
 const LAG_WINDOW_MS = 5_100;
 const LAG_POLL_MS = 1_000;
 const WRITE_MS = 8_000;
 const QUICK_WRITE_MS = 3_000;
-/** Maximum number of write runs while waiting for a snapshot. Allows for several snapshots of a million znodes on a slow disk. */
+/**
+ * Maximum number of times that the write load is run while waiting for a snapshot. This is long enough for several snapshots of a million
+ * znodes on a slow disk.
+ */
 const SNAPSHOT_RUNS_MAX = 12;
 const RESTART_MS_MAX = 120_000;
 const RESTARTS = 5;
@@ -58,7 +61,7 @@ export const scaleSuite: Suite = {
       for (const name of context.targets) {
         const snapshotEvery = context.quick ? QUICK_SNAPSHOT_EVERY : SNAPSHOT_EVERY;
         const alone = { ...context, targets: [name], start: { snapshotEvery } };
-        // Use a new cluster per part, so that a failure does not affect the others.
+        // Use a new cluster for each part of the suite, so that a failure in one part does not affect the other parts.
         for (const [part, measurePart] of PARTS) {
           if (!part.includes(context.only)) continue;
           if (name === 'etcd' && part === SESSIONS_PART) {
@@ -144,7 +147,7 @@ function noteStall(tell: Tell, when: string, gapMs: number, stallMs: number | nu
 /** Runs `work` and also returns the longest event loop stall that the servers report, or null if they report none. */
 async function withStalls<T>(target: RunningTarget, work: () => Promise<T>): Promise<readonly [T, number | null]> {
   if ((await target.loopStallMs()) === null) return [await work(), null];
-  // Wait out the current window, which includes earlier activity.
+  // Wait for the lag gauge's current window to end, because that window includes stalls from before `work` started.
   await pause(LAG_WINDOW_MS);
   await target.loopStallMs();
   const beganMs = performance.now();
@@ -157,7 +160,7 @@ async function withStalls<T>(target: RunningTarget, work: () => Promise<T>): Pro
   const watching = (async () => {
     while (working) {
       await pause(LAG_POLL_MS);
-      // Ignore a timeout: the next scrape covers the same window.
+      // Ignore a metrics scrape that times out, because the next scrape covers the same window.
       await look().catch(() => undefined);
     }
   })();
@@ -173,7 +176,7 @@ async function withStalls<T>(target: RunningTarget, work: () => Promise<T>): Pro
   }
 }
 
-/** Kills a follower and starts it again. */
+/** Kills a follower, starts it again and returns how long the restart took, in milliseconds. */
 async function restartMs(target: RunningTarget): Promise<number> {
   await allServe(target);
   const leader = await target.leader();
@@ -235,7 +238,7 @@ function largest(target: RunningTarget): number {
   return Math.max(...residentBytesOf(target));
 }
 
-/** Returns the total resident memory, because sessions and watches are spread across the servers. */
+/** Returns the resident memory summed over all servers. The sum is used because sessions and watches are spread across the servers. */
 function total(target: RunningTarget): number {
   return residentBytesOf(target).reduce((sum, bytes) => sum + bytes, 0);
 }

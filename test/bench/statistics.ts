@@ -18,7 +18,10 @@ export function spread(values: readonly number[]): Spread {
   return { median: (lower + upper) / 2, min, max };
 }
 
-/** Returns the ratio of the sums of paired samples as `median`, with `min` and `max` two standard errors away. */
+/**
+ * Computes sum(values) / sum(bases) for paired samples. In the result, `median` is this ratio, and `min` and `max` are two standard errors
+ * below and above it.
+ */
 export function ratioOfSums(values: readonly number[], bases: readonly number[]): Spread {
   const sum = (numbers: readonly number[]): number => numbers.reduce((total, number) => total + number, 0);
   const ratio = sum(values) / sum(bases);

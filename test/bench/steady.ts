@@ -12,7 +12,7 @@ import { workload } from './workloads';
 const MINUTES = 10;
 const QUICK_MINUTES = 0.6;
 const WARM_UP_MS = 5_000;
-/** Triggers a snapshot about every 15 seconds. */
+/** Number of writes between snapshots, chosen to trigger a snapshot about every 15 seconds. */
 const SNAPSHOT_EVERY = 200_000;
 const PROBE_EVERY_MS = 50;
 const PROBE_BYTES = 4_096;
@@ -21,7 +21,7 @@ const LOAD = workload('write', 100, 0, { sessions: 30, outstanding: 100 });
 
 /**
  * Runs at full load for several minutes and reports the one-second intervals with the lowest throughput. Also reports disk latency and
- * elections, which are possible causes.
+ * elections, because they may explain the slow intervals.
  */
 export const steadySuite: Suite = {
   summary: 'sustained writes with snapshots: slowest seconds relative to the median, elections and raw fdatasync latency',
@@ -75,7 +75,7 @@ class DiskProbe {
   private readonly folder = mkdtempSync(join(newDataDirectory('bench-disk'), 'probe-'));
   private readonly ended = this.work();
 
-  /** In milliseconds, ascending. */
+  /** The measured disk latencies in milliseconds, in ascending order. */
   get durations(): number[] {
     return sorted(this.found);
   }
@@ -115,7 +115,7 @@ function sorted(values: readonly number[]): number[] {
   return [...values].sort((a, b) => a - b);
 }
 
-/** `values` must be sorted in ascending order. */
+/** Returns the quantile `share` (0 to 1) of `values`, which must be sorted in ascending order. */
 function quantile(values: readonly number[], share: number): number {
   return values[Math.min(values.length - 1, Math.floor(values.length * share))] ?? 0;
 }

@@ -11,7 +11,7 @@ export interface SuiteContext {
   readonly rounds: number | undefined;
   /** Duration of one measurement, or undefined for the suite's default. */
   readonly seconds: number | undefined;
-  /** Duration of the `steady` suite. */
+  /** Duration of the `steady` suite in minutes, or undefined for the default. */
   readonly minutes: number | undefined;
   /** Use fewer workloads, rounds and znodes to finish within three minutes. */
   readonly quick: boolean;
@@ -44,7 +44,7 @@ export class Figures {
     string,
     { readonly row: Omit<Row, 'median' | 'min' | 'max'>; readonly values: number[]; readonly rounds: number[] }
   >();
-  /** The current round. Ratios are computed within a round. */
+  /** The number of the current round. Ratios between targets compare values from the same round. */
   round = 0;
 
   constructor(
@@ -69,7 +69,9 @@ export class Figures {
     this.say(`${workload}  ${target}: ${metric} ${shown(value)} ${unit}`);
   }
 
-  /** Returns the rows, plus per-round ratios to the `base` target for each metric in `ratios`. */
+  /**
+   * Returns the result rows. For each metric in `ratios`, it adds rows with each target's ratio to the `base` target, computed per round.
+   */
   rows(ratios: readonly string[] = [], base = 'zookeeper'): Row[] {
     const all = [...this.values.values()];
     const rows = all.map(({ row, values }) => ({ ...row, ...spread(values) }));

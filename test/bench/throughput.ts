@@ -13,12 +13,12 @@ const WARM_UP_SHARE = 0.4;
 /** The warm-up is long because JIT compilation in three JVMs takes many seconds on two cores. */
 const WARM_UP_MS = 30_000;
 const QUICK_WARM_UP_MS = 4_000;
-/** Ratios are relative to the first of these targets that is measured. */
+/** Candidate baselines for the reported ratios. The first target in this list that was measured is used. */
 const BASES = ['zookeeper', 'zookeeper-tls', 'zookeeper-five', 'baseline', 'grove'] as const;
 
 /**
- * Runs each workload against each target in the order A B C C B A, so that background noise affects all equally. All targets stay up
- * throughout, which keeps the JVMs warm.
+ * Runs each workload against each target in the order A B C C B A, so that background noise affects all targets equally. All targets stay
+ * up throughout, which keeps the JVMs warm.
  */
 export const throughputSuite: Suite = {
   summary: 'three replicas under load, compared with other systems: throughput, latency, CPU and memory',
@@ -90,7 +90,8 @@ function measureInTurn(
     const figures = new Figures(suite, say);
     for (const one of workloads) {
       for (let round = 1; round <= rounds; round++) {
-        // Reverse the order every other round, so that the dirty pages left by one target do not always slow down the same next target.
+        // Reverse the order every other round. A target leaves dirty pages that slow down the next target, and that should not always be
+        // the same target.
         for (const target of round % 2 === 1 ? running : [...running].reverse()) {
           figures.round = round;
           try {
@@ -113,7 +114,7 @@ function inShort({ operations, durationMs, p50Ms, cpuMs }: LoadResult): string {
   return `${perSecond} op/s, p50 ${p50Ms.toFixed(2)} ms, generator ${((cpuMs * 100) / durationMs).toFixed(0)} % of a core`;
 }
 
-/** Mixes reads and writes, so that the JIT compiles both paths before measuring. */
+/** Returns the warm-up workload. It mixes reads and writes, so that the JIT compiles both code paths before the measurement. */
 function warmUpOf(workloads: readonly Workload[]): Workload {
   return { name: 'warm-up', dataBytes: workloads[0]?.dataBytes ?? 0, readShare: 0.5, sessions: 30, outstanding: 100 };
 }

@@ -19,12 +19,12 @@ const DATA_BYTES = 100;
 const SMALL_TREE_ZNODES = 1000;
 const OPERATIONS_PER_TURN = 200;
 const SNAPSHOT_CHUNK_BYTES = 64 * 1024;
-/** Unacknowledged writes per session, as with a pipelining client. */
+/** Number of unacknowledged writes per session, to imitate a client that pipelines its requests. */
 const UNACKNOWLEDGED = 100;
 const FORGET_SHARE = 4;
 const LIMITS = { maxDataBytes: 1024 * 1024 - 1, maxMultiParts: 10_000, historyMaxBytes: 64 * 1024 * 1024 };
 
-/** Applies one session's writes, encoded in place without allocation. */
+/** Applies one session's writes to the tree. Each write is encoded into a reused buffer to avoid allocation. */
 class Writer {
   readonly tree = new Tree(LIMITS);
   private readonly origin: Origin = { replica: 1, epoch: 1, number: 0 };
@@ -48,7 +48,7 @@ class Writer {
       operationStart: 0,
       operationEnd: 0,
     };
-    // SessionOpened{timeout_ms 10,000, secret_hash of 32 bytes}.
+    // Encode a SessionOpened entry with timeout_ms = 10,000 and a 32-byte secret_hash.
     this.buffer.set([0x08, 0x90, 0x4e, 0x12, 32]);
     this.entry.operationEnd = 5 + 32;
     this.apply();
@@ -113,7 +113,7 @@ class Writer {
 /** The longest event loop iteration, in wall-clock time and in process CPU time. */
 interface LoopStalls {
   readonly longestMs: number;
-  /** If this is much lower than `longestMs`, other processes were using the CPU. */
+  /** The longest iteration in process CPU time. If it is much lower than `longestMs`, other processes were using the CPU. */
   readonly longestCpuMs: number;
 }
 
@@ -235,7 +235,10 @@ async function largeTree(options: TreeOptions, note: Note): Promise<void> {
   await snapshotUnderWrites(writer, write, name, note);
 }
 
-/** Writes and takes one snapshot chunk per event loop iteration, then loads the chunks to verify them. */
+/**
+ * Takes a snapshot under write load, with some writes and one snapshot chunk per event loop iteration. Then loads the chunks to verify
+ * them.
+ */
 async function snapshotUnderWrites(writer: Writer, write: () => void, name: string, note: Note): Promise<void> {
   const began = performance.now();
   let cursor: SnapshotCursor | undefined;

@@ -27,7 +27,7 @@ export const workersSuite: Suite = {
   },
 };
 
-/** `targets` is indexed by number of workers. */
+/** Measures the targets alternately. `targets[n]` is the replica that has n client workers. */
 async function inTurn(targets: readonly RunningTarget[], figures: Figures, context: SuiteContext): Promise<void> {
   const generator = context.generator();
   const measureMs = (context.seconds ?? SECONDS) * 1000;

@@ -1,7 +1,7 @@
 /** A closed-loop workload: a session sends a new request for each response. */
 export interface Workload {
   readonly name: string;
-  /** Bytes of each znode's data. */
+  /** Size of each znode's data, in bytes. */
   readonly dataBytes: number;
   /** Fraction of requests that are reads, from 0 to 1. The rest are setData. */
   readonly readShare: number;
@@ -23,7 +23,10 @@ const MIXES = [
   { label: 'write', readShare: 0 },
 ] as const;
 
-/** Many sessions with many outstanding requests measure throughput. A single outstanding request measures latency. */
+/**
+ * The concurrency settings to test. Many sessions with many outstanding requests measure throughput, and a single outstanding request
+ * measures latency.
+ */
 const SHAPES: readonly Pick<Workload, 'sessions' | 'outstanding' | 'at'>[] = [
   { sessions: 30, outstanding: 100 },
   { sessions: 300, outstanding: 10 },
@@ -51,7 +54,7 @@ export function workload(
   return { name: `${label} ${size} ${shape.sessions}x${shape.outstanding}${where}`, dataBytes, readShare, ...shape };
 }
 
-/** Returns the parent and its ZNODES children for a data size. */
+/** Returns the paths that workloads with this data size use: a parent znode and its `ZNODES` children. */
 export function znodePaths(dataBytes: number): { readonly parent: string; readonly paths: readonly string[] } {
   const parent = `/bench-${dataBytes}`;
   return { parent, paths: Array.from({ length: ZNODES }, (_, n) => `${parent}/n${String(n).padStart(4, '0')}`) };

@@ -6,7 +6,7 @@ import { repositoryRoot } from '../cluster/repository';
 import { goodHistory } from './checker/good-history.testkit';
 
 const MAIN = join(repositoryRoot, 'test', 'dist', 'chaos', 'main.js');
-/** Duration of fault injection. Excludes startup, settling and checking. */
+/** Duration of fault injection. It excludes the time for startup, recovery and checking. */
 const MINUTES = 0.25;
 
 /** Runs the chaos command in a child process and captures its output. */

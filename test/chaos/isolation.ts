@@ -4,8 +4,8 @@ import { constants } from 'node:os';
 /** Environment variable that marks the process running inside the private namespaces. */
 const ISOLATED = 'GROVE_CHAOS_ISOLATED';
 /**
- * `unshare` flags to try, in order. With private network and mount namespaces, bridges, links and mounts disappear when the last process
- * exits, even if it is killed.
+ * The `unshare` flags to try, in order. Private network and mount namespaces are used so that all bridges, links and mounts disappear when
+ * the last process exits, even if it is killed.
  */
 const UNSHARE_FLAGS = [
   ['--net', '--mount'],

@@ -6,7 +6,7 @@ import { UnaryCaller } from './unary-caller';
 import type { Workload } from './workload';
 
 const SESSION_TIMEOUT_MS = 6_000;
-/** Number of concurrent steps per client. */
+/** Number of workload steps that each client runs concurrently. */
 const LANES = 2;
 /** Probability per step that the client closes its session, or abandons it without closing. */
 const CLOSE_PROBABILITY = 0.004;
@@ -26,7 +26,7 @@ export interface LoadOptions {
 export class Load {
   private stopping = false;
   private readonly users: Promise<void>[] = [];
-  /** Clients that were still waiting for responses at the end. */
+  /** The clients that were still waiting for responses when the load stopped. */
   readonly stuck: number[] = [];
   private readonly current = new Set<WorkloadClient>();
 
@@ -62,7 +62,7 @@ export class Load {
       this.current.add(client);
       await client.opened();
       let over = false;
-      // No need to await: session order guarantees that these requests run first (P2).
+      // There is no need to await `begin`, because session ordering guarantees that its requests run before any later ones (P2).
       void workload.begin?.(client);
       const lane = async (): Promise<void> => {
         while (!this.stopping && !over && !client.hasEnded) {
@@ -89,13 +89,14 @@ export class Load {
       return new UnaryCaller(endpoints, by === 'unary' ? null : SESSION_TIMEOUT_MS, recorder, random.fork());
     }
     if (by !== 'readOnly') return new RecordedClient(endpoints, SESSION_TIMEOUT_MS, recorder);
-    // Connect to a single replica. With several endpoints, the client would switch to a replica that has a leader.
+    // Give the client a single endpoint, so that it stays in read-only mode. With several endpoints, it would switch to a replica that has
+    // a leader.
     return new RecordedClient([random.pick(endpoints)], SESSION_TIMEOUT_MS, recorder, { allowReadOnly: true });
   }
 
   private async leave(client: WorkloadClient, isOver: boolean): Promise<void> {
     if (client.hasEnded) return;
-    // Every pending watch event must arrive before the response to this sync.
+    // Finish with a sync, because every pending watch event must arrive before the response to the sync.
     await client.call({ type: 'sync', path: '/' });
     if (isOver || !client.hasEnded) await client.close();
   }

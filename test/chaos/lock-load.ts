@@ -20,7 +20,7 @@ export interface LockLoadResult {
   readonly violations: readonly string[];
 }
 
-/** Runs the lock workload against real replicas while `injectFaults` runs, which should stop at the first violation. */
+/** Runs the lock workload against real replicas for as long as `injectFaults` runs. `injectFaults` should stop at the first violation. */
 export async function runLockLoad(
   endpoints: readonly string[],
   random: SeededRandom,

@@ -138,7 +138,8 @@ async function run(options: Options): Promise<number> {
   let firstSignalMs = 0;
   for (const signal of ['SIGINT', 'SIGTERM'] as const) {
     process.on(signal, () => {
-      // A single Ctrl-C arrives several times: from the terminal, and forwarded by each parent process.
+      // Exit on a second signal, but only after a delay. A single Ctrl-C arrives several times, because the terminal sends it and each
+      // parent process forwards it.
       if (stopping.signal.aborted && performance.now() - firstSignalMs > ONE_SIGNAL_MS) process.exit(130);
       if (stopping.signal.aborted) return;
       firstSignalMs = performance.now();

@@ -18,7 +18,7 @@ export interface Network {
   heal(): void;
 }
 
-/** The environment that a nemesis acts on. */
+/** The environment that a nemesis (fault injector) acts on. */
 export interface NemesisContext {
   readonly cluster: GroveCluster;
   readonly random: SeededRandom;
@@ -35,7 +35,7 @@ export interface NemesisContext {
   readonly damaged: Set<number>;
 }
 
-/** One kind of fault. */
+/** An injector for one kind of fault. */
 export interface Nemesis {
   readonly name: string;
   /** Description shown in `--help`. */
@@ -60,7 +60,7 @@ export function shuffled({ cluster, random }: NemesisContext): number[] {
   return ids;
 }
 
-/** Picks a random minority of the replicas. Half of the time, the leader comes first. */
+/** Picks a random minority of the replicas. Half of the time, the leader is deliberately put first in the result. */
 export async function minority(world: NemesisContext): Promise<number[]> {
   const { cluster, random } = world;
   const most = Math.floor((cluster.ids.length - 1) / 2);

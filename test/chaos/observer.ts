@@ -4,8 +4,8 @@ import type { Recorder } from './recorder';
 import { USERS } from './users';
 
 /**
- * This znode is excluded from the history, because it is modified by membership changes rather than client writes. The quota znodes next to
- * it are recorded as usual.
+ * This znode is excluded from the history, because it is modified by membership changes rather than client writes. The quota znodes under
+ * /zookeeper are recorded as usual.
  */
 const CONFIG = '/zookeeper/config';
 

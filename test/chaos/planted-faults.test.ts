@@ -10,7 +10,9 @@ function planted(name: string): string {
   return join(repositoryRoot, 'test', 'chaos', 'planted', `${name}.cjs`);
 }
 
-/** Tests the recorder and checker end to end, using real replicas with planted faults and no nemesis. */
+/**
+ * Tests the recorder and checker end to end, using real replicas into which bugs were deliberately inserted. No other faults are injected.
+ */
 test('the checker detects faults planted in real replicas', async () => {
   const said: string[] = [];
   const result = await runRound({
@@ -36,7 +38,7 @@ test('a lock round detects a renewal that ignores a deleted lock node', async ()
   const result = await runRound({
     seed: 1,
     replicas: 3,
-    // The round ends at the first violation, usually after a few seconds.
+    // This is only an upper limit. The round ends at the first violation, usually after a few seconds.
     seconds: 120,
     nemeses: [],
     workloads: [],

@@ -4,7 +4,7 @@ import { ProxiedNetwork } from './proxied-network';
 
 const WAIT_MS = 10_000;
 
-/** Replica 1 connects through the proxy to replica 2, which is an echo server. */
+/** Two fake replicas: replica 1 connects through the proxy to replica 2, which is an echo server. */
 class Pair {
   received = '';
   isClosed = false;
@@ -107,6 +107,6 @@ test('throttling delays the data that a replica sends', async () => {
   const startMs = performance.now();
   pair.say(text);
   await pair.hears(`a${text}`);
-  // The payload is 80 kbit.
+  // The payload is 80 kbit, which takes 200 ms at 400 kbit/s.
   expect(performance.now() - startMs).toBeGreaterThan(190);
 });

@@ -81,7 +81,7 @@ export class ProxiedNetwork implements Network {
     near.pause();
     this.isUsed = true;
     this.keep(near);
-    // A TCP handshake needs both directions.
+    // Wait until the link is open in both directions, because a TCP handshake needs both.
     await this.open(from, to);
     await this.open(to, from);
     if (near.destroyed) return;
@@ -91,7 +91,10 @@ export class ProxiedNetwork implements Network {
     this.forward(far, near, to, from);
   }
 
-  /** Fails if the replicas bypass the proxies. Otherwise a fault with no effect would look like a tolerated fault. */
+  /**
+   * Throws if the replicas bypass the proxies. Without this check, a fault that had no effect would look like a fault that the cluster
+   * tolerated.
+   */
   private expectUsed(): void {
     if (!this.isUsed) throw new Error('no replica has connected through the proxies');
   }
@@ -114,7 +117,7 @@ export class ProxiedNetwork implements Network {
       inTurn(async () => {
         await this.open(from, to);
         await this.transmission(from, piece.length);
-        // The link may have been cut in the meantime.
+        // Wait for the link again, because it may have been cut during the delay.
         await this.open(from, to);
         if (!sink.write(piece) && !sink.destroyed) await new Promise((resolve) => sink.once('drain', resolve).once('close', resolve));
         source.resume();

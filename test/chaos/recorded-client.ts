@@ -41,7 +41,7 @@ export interface WorkloadClient {
 
 /**
  * A client library session that records each call, response, event and state change at the moment when the application would see it. It
- * uses the library's core, whose callbacks run in stream order. Promises would not preserve that order.
+ * uses the library's callback-based core, whose callbacks run in stream order. The promise API would not preserve that order.
  */
 export class RecordedClient implements WorkloadClient {
   readonly number: number;
@@ -153,7 +153,7 @@ export class RecordedClient implements WorkloadClient {
     this.core.abandon();
   }
 
-  /** Registers a watch as the library does: before the next message on the stream is processed. */
+  /** Registers a watch at the same point as the client library does: before the next message on the stream is processed. */
   private setWatch(operation: Operation, id: number, code: number): void {
     const { core, recorder, number: client } = this;
     const asked = operation.type === 'addWatch' ? operation : null;

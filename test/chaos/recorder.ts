@@ -13,7 +13,7 @@ export class Recorder {
   }
 
   add(line: Line): void {
-    // Ignore late lines: the file descriptor may already have been reused.
+    // Ignore lines that are added after the file was closed, because the file descriptor may already have been reused.
     if (this.isClosed) return;
     this.lines.push(line);
     writeSync(this.descriptor, `${JSON.stringify(line)}\n`);

@@ -35,7 +35,7 @@ export class ReplicaNetwork implements Network {
     run('ip', 'link', 'set', 'hub', 'up');
     const holders = new Map<number, ChildProcess>();
     for (const id of ids) {
-      // This process keeps the namespace alive. It exits when its standard input closes at the end of the run.
+      // Start a child process that keeps the namespace alive. It exits when its standard input closes at the end of the run.
       const holder = spawn('unshare', ['--net', 'sh', '-c', 'echo there; exec cat'], { stdio: ['pipe', 'pipe', 'inherit'] });
       holders.set(id, holder);
       if (holder.pid !== undefined) registerProcess(holder.pid);

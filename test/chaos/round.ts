@@ -29,8 +29,8 @@ const STAYS_MS = 4_000;
 const SETTLE_MS = 60_000;
 const SMALL_DISK = '192m';
 /**
- * Small limits, so that a short run includes snapshots, log segment rollovers, snapshot transfers and log truncation. The watch history
- * must still cover the entire run.
+ * Replica flags with small limits, so that a short run includes snapshots, log segment rollovers, snapshot transfers and log truncation.
+ * The watch history must still cover the entire run.
  */
 const FLAGS = {
   ...superuser.flags,
@@ -48,14 +48,17 @@ export interface RoundOptions {
   readonly seconds: number;
   readonly nemeses: readonly Nemesis[];
   readonly workloads: readonly Workload[];
-  /** Runs the lock workload instead of `workloads`. It has its own checker, because it changes the access policy. */
+  /**
+   * If true, runs the lock workload instead of `workloads`. The lock workload has its own checker, because it changes the access policy.
+   */
   readonly locks?: boolean;
   readonly clientsEach: number;
   readonly thinkMs: number;
   readonly log: (text: string) => void;
   readonly stopped: AbortSignal;
   /**
-   * Scripts to preload into a replica, used to plant faults when testing the harness itself. The replica then runs from unbundled modules.
+   * Returns the scripts to preload into a replica. They insert deliberate bugs in order to test the harness itself. A replica with preloads
+   * runs from unbundled modules.
    */
   readonly preloadsOf?: (id: number) => readonly string[];
 }
@@ -270,7 +273,7 @@ function inRandomOrder(nemeses: readonly Nemesis[], random: SeededRandom): Nemes
     .map(({ nemesis }) => nemesis);
 }
 
-/** Reads the final state linearizably at every replica, then waits for the observer to catch up. */
+/** Reads the final state linearizably at every replica, then waits until the observer (a watch on the whole tree) has caught up. */
 async function readAll(cluster: GroveCluster, recorder: Recorder, observer: Observer, workloads: readonly Workload[]): Promise<void> {
   const roots = READ_AT_THE_END.filter((path) => workloads.some(({ root }) => path === root || path.startsWith(`${root}-`)));
   let lastZxid = 0;
@@ -291,7 +294,7 @@ async function readAll(cluster: GroveCluster, recorder: Recorder, observer: Obse
 }
 
 async function recordDigests(cluster: GroveCluster, recorder: Recorder): Promise<void> {
-  // Throws if two digests differ at the same zxid.
+  // `waitSameDigest` throws if two replicas have different state digests at the same zxid.
   const { digest, digestZxid } = await cluster.waitSameDigest(SETTLE_MS);
   for (const replica of cluster.ids) recorder.add({ type: 'digest', replica, zxid: digestZxid, digest });
 }

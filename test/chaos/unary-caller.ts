@@ -66,7 +66,7 @@ export class UnaryCaller implements WorkloadClient {
     const { sessionTimeoutMs } = this;
     if (sessionTimeoutMs === null) return;
     for (; this.session === null && !this.isOver; await pause(PAUSE_MS)) {
-      // If the response is lost, the orphaned session expires.
+      // Open a session. If the response is lost, no cleanup is needed, because the orphaned session expires.
       const session = await this.random
         .pick(this.unaryClients)
         .openSession(sessionTimeoutMs)
@@ -99,7 +99,7 @@ export class UnaryCaller implements WorkloadClient {
       const id = this.nextId++;
       const atMs = performance.now();
       this.recorder.add({ type: 'call', client, id, operation: { type: 'close' }, linearizable: false, minZxid: 0, unary: true, atMs });
-      // If the close fails, the session has already ended or will expire.
+      // A failed close can be ignored, because the session has then either already ended or will expire.
       const closed = await this.random
         .pick(this.unaryClients)
         .closeSession(session)
@@ -123,7 +123,7 @@ export class UnaryCaller implements WorkloadClient {
   }
 
   private keepAlive(session: SessionHandle): void {
-    // Ignore failures, because a later attempt may reach another replica.
+    // Ignore a failed keepalive, because the next keepalive may reach another replica.
     this.random
       .pick(this.unaryClients)
       .keepAlive(session)

@@ -35,7 +35,8 @@ export const WORKLOADS: readonly Workload[] = [
 ];
 
 /**
- * Paths that are read at every replica at the end of a round. Excludes `/access`, where a session that ended may have left an unknown ACL.
+ * Paths that are read at every replica at the end of a round. `/access` is excluded, because a session may have ended with an ACL change
+ * there whose outcome is unknown.
  */
 export const READ_AT_THE_END = [
   '/register',

@@ -1,6 +1,9 @@
 import { TreeState } from '@grove/tree/dist/state/tree-state';
 
-/** Number of log entries between digest checkpoints. The production interval is longer than an entire run. */
+/**
+ * Number of log entries between checkpoints of the state digest (checksum). It is shortened here because the production interval is longer
+ * than an entire run.
+ */
 const INTERVAL = 64;
 const KEPT = 64;
 

@@ -11,14 +11,17 @@ export interface ObservedResponse {
 /** One session request or unary call, with its response. */
 export interface RequestRecord {
   readonly client: string;
-  /** 0 for none. Set when the response arrives, because a read-only connection may precede the session. */
+  /**
+   * The request's session ID, or 0 if it has no session. It is set when the response arrives, because a read-only connection can send
+   * requests before its session exists.
+   */
   sessionId: number;
   /**
-   * Sequence number of a session write, otherwise 0. Derived from the order of responses, because a write rejected for lack of a leader
-   * uses no number.
+   * The sequence number if this is a write in a session, and otherwise 0. It is derived from the order of responses, because a write that
+   * is rejected for lack of a leader does not consume a number.
    */
   sequence: number;
-  /** The request ID as text, or empty for none. */
+  /** The request ID as text, or an empty string if the request has no ID. */
   readonly requestId: string;
   readonly isWrite: boolean;
   readonly operation: Operation;
@@ -29,7 +32,7 @@ export interface RequestRecord {
   readonly sentMs: number;
   /** The highest zxid of any write that had been acknowledged to any client when this request was first sent. */
   readonly floorZxid: number;
-  /** For a paginated listing, the request whose page token this request uses. */
+  /** In a paginated listing, the request for the previous page, which supplied this request's page token. */
   readonly previousPage: RequestRecord | null;
   answer: ObservedResponse | null;
   /** Responses to later attempts with the same request ID. */
@@ -44,7 +47,7 @@ export interface ObservedEvent {
   readonly eventType: WatchEventType;
   readonly path: string;
   readonly zxid: number;
-  /** Null if the event marks the data as unavailable. Undefined if the event does not include the field. */
+  /** The znode's data. Null if the event marks the data as unavailable, and undefined if the event does not include the field. */
   readonly data?: string | null | undefined;
   readonly previousData?: string | null | undefined;
 }
@@ -52,7 +55,7 @@ export interface ObservedEvent {
 export type SessionEntry =
   | { readonly type: 'answer'; readonly request: RequestRecord; readonly answer: ObservedResponse }
   | ({ readonly type: 'event'; readonly watch: WatchName } & ObservedEvent)
-  /** A connection was established. */
+  /** The session connected to a replica. */
   | { readonly type: 'started'; readonly replica: number; readonly generation: number; readonly zxid: number }
   /** A persistent or recursive watch was lost because the history was compacted. */
   | { readonly type: 'lost'; readonly watch: WatchName };
@@ -60,14 +63,14 @@ export type SessionEntry =
 /** Everything that a session's client received, in order, across all of its connections. */
 export interface SessionRecord {
   readonly client: string;
-  /** 0 until the session is open. */
+  /** The session ID, or 0 until the session is open. */
   id: number;
   readonly timeoutMs: number;
   readonly identities: readonly string[];
   readonly entries: SessionEntry[];
 }
 
-/** Everything that a Watch client received, across streams resumed by cursor. */
+/** Everything that a client of the Watch RPC received, including on the streams that it resumed from its cursor. */
 export interface WatcherRecord {
   readonly name: string;
   readonly path: string;
@@ -77,7 +80,10 @@ export interface WatcherRecord {
   /** Event types to report. Empty means all types. */
   readonly types: readonly WatchEventType[];
   readonly identities: readonly string[];
-  /** Gap-free sequences of events. A new one begins at the initial start and after each loss of history. */
+  /**
+   * Gap-free sequences of events. The first sequence begins when the watcher starts, and a new sequence begins each time that the watcher
+   * misses events because the watch history was lost.
+   */
   readonly runs: { readonly startZxid: number; readonly events: ObservedEvent[]; endZxid: number }[];
 }
 
@@ -86,7 +92,7 @@ export interface CloseRecord {
   readonly client: string;
   readonly sessionId: number;
   readonly code: number;
-  /** 0 if the response had no zxid. */
+  /** The zxid in the response, or 0 if the response had no zxid. */
   readonly zxid: number;
 }
 

@@ -23,7 +23,7 @@ deterministic: the same seed always produces the same run.
 Exit codes: 0 no violations and full coverage, 1 a violation or a kind of event that never occurred, 2 usage error.
 Coverage is enforced only for runs of at least 20 seeds.`;
 
-/** Minimum number of seeds for enforcing coverage. Shorter runs are for debugging. */
+/** The coverage requirement is enforced only for runs with at least this many seeds. Shorter runs are for debugging. */
 const MIN_SEEDS_FOR_COVERAGE = 20;
 
 const PROGRESS_EVERY_MS = 20_000;

@@ -78,7 +78,7 @@ export const FAULTS = [
 export type Fault = (typeof FAULTS)[number];
 
 export interface ReplicaClockPlan {
-  /** Milliseconds on the replica's clock per simulated millisecond. */
+  /** Speed of the replica's clock, in clock milliseconds per simulated millisecond. */
   readonly rate: number;
   /** Constant offset of the replica's wall clock. */
   readonly wallOffsetMs: number;
@@ -115,7 +115,7 @@ export interface SimulationPlan {
   readonly downMsMax: number;
   readonly network: NetworkPlan;
   readonly disk: DiskPlan;
-  /** The replica whose wall clock steps during the run, while all others are correct; null if no clock steps. */
+  /** The replica whose wall clock jumps during the run, or null if no clock jumps. The clocks of all other replicas are correct. */
   readonly wrongClock: number | null;
   readonly clocks: readonly ReplicaClockPlan[];
   readonly snapshotEveryEntries: number;
@@ -139,7 +139,7 @@ export interface SimulationPlan {
 export const ENTRIES_MIN = 500;
 export const SIMULATED_MS_MIN = 30_000;
 
-/** Probability that a seed includes membership changes. Kept low, because data loss faults are disabled while a member is removed. */
+/** Probability that a seed includes membership changes. It is kept low, because data loss faults are disabled while a member is removed. */
 const MEMBERSHIP_CHANGES_CHANCE = 0.2;
 const MEMORY_CORRUPTED_CHANCE = 0.1;
 const UPGRADES_CHANCE = 0.25;
@@ -186,14 +186,14 @@ const WEIGHTS: Readonly<Record<Fault, number>> = {
   membersSwapped: 6,
 };
 const OF_THE_MEMBERS: readonly Fault[] = ['memberDemoted', 'memberRemoved', 'memberAdded', 'memberMoved', 'membersSwapped', 'strayStarted'];
-/** The weights of these faults come from separate random streams. */
+/** The weights of the faults in these two sets are drawn from their own random streams rather than from the plan's main stream. */
 const MEMBERSHIP_FAULTS: ReadonlySet<Fault> = new Set<Fault>(['memberAdded', 'memberMoved', 'strayStarted']);
 const JOURNAL_FAULTS: ReadonlySet<Fault> = new Set<Fault>(['corruptJournal', 'loseJournal']);
 
 const WRONG_CLOCK_CHANCE = 0.4;
-/** Probability that a seed runs without a journal, as on platforms other than Linux. */
+/** Probability that a seed runs without a journal (write-ahead log), as Grove does on platforms other than Linux. */
 const NO_JOURNAL_CHANCE = 0.1;
-/** Range of the journal size in pages. Small, so that the journal wraps around often. */
+/** Range of the journal size, in pages. The journal is kept small, so that it wraps around often. */
 const JOURNAL_PAGES = [8, 64] as const;
 
 export function planOf(seed: number, planted: PlantedFault | null = null): SimulationPlan {
@@ -217,7 +217,8 @@ export function planOf(seed: number, planted: PlantedFault | null = null): Simul
     else weights[fault] *= from.between(0.5, 2);
   }
   weights.crashInTurn = Math.max(weights.crashInTurn, 1);
-  // This planted fault is detectable only when several voters change at once, which happens in few ordinary seeds.
+  // Force membership changes for this deliberate bug. It is detectable only when several voters change at once, which happens in few
+  // ordinary seeds.
   const needsJointChanges = planted === 'joint-majority-forgotten';
   const changesMembers = random.chance(MEMBERSHIP_CHANGES_CHANCE) || needsJointChanges;
   if (needsJointChanges) weights.membersSwapped *= 10;

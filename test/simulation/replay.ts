@@ -31,7 +31,10 @@ export interface ReplayResult {
   readonly tree: ReferenceTree;
   /** Expected response to each session write with a sequence number, keyed by `writeKey`. */
   readonly numbered: ReadonlyMap<string, ReferenceAnswer>;
-  /** Expected responses for each request ID, keyed by zxid. There is more than one only if the ID expired between attempts. */
+  /**
+   * Expected responses to writes that have a request ID, keyed by request ID and then by zxid. An ID has several responses only if it
+   * expired between attempts.
+   */
   readonly identified: ReadonlyMap<string, ReadonlyMap<number, ReferenceAnswer>>;
   /** Expected response to each write with neither a sequence number nor a request ID, keyed by zxid. */
   readonly plain: ReadonlyMap<number, { readonly answer: ReferenceAnswer; readonly sessionId: number; readonly operation: string }>;
@@ -46,7 +49,7 @@ export interface ReplayResult {
   readonly lastZxid: number;
 }
 
-/** The server's default limit. The workload's data is far smaller. */
+/** The server's default limit on the size of a znode's data. The workload's data is far smaller. */
 const DATA_BYTES_MAX = 1024 * 1024 - 1;
 
 export function writeKey(sessionId: number, sequence: number): string {
@@ -178,7 +181,7 @@ export function replay(blocks: readonly DurableBlock[], reads: readonly RequestR
     },
     onEntry: (origin, entry) => {
       zxid++;
-      // A skipped entry does not apply its block's timestamp.
+      // Skip duplicate and out-of-order entries entirely. A skipped entry does not even advance the time to its block's timestamp.
       if (isNext(origins, origin)) apply(entry);
       readUpTo(zxid);
     },
@@ -220,8 +223,8 @@ function consumesSequence(code: number): boolean {
 }
 
 /**
- * Whether this is the next entry from its origin replica. Entries apply once and in order, and numbering restarts when the origin's process
- * restarts.
+ * Whether this is the next expected entry from the replica that submitted it (its origin). Each origin's entries are applied once and in
+ * order, and their numbering restarts when the origin's process restarts.
  */
 function isNext(origins: Map<number, { epoch: number; number: number }>, origin: Origin): boolean {
   if (origin.number === 0) return false;

@@ -42,7 +42,7 @@ export function runSeeds(options: RunOptions): Promise<Summary> {
       let task = first;
       const worker = fork(options.workerFile ?? join(__dirname, 'worker.js'), {
         stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
-        // Most objects live for only milliseconds. A larger young generation saves about 10% of the run time.
+        // Enlarge V8's young generation. Most objects live for only milliseconds, so this saves about 10% of the run time.
         execArgv: ['--max-semi-space-size=32'],
       });
       workers.push(worker);

@@ -11,9 +11,12 @@ import { describeViolation } from './summary';
  */
 const SEEDS = 60;
 const from = 1_000 + Number.parseInt(commit().slice(0, 7), 16) * SEEDS;
-/** A planted fault must be detected within this many seeds. */
+/** Each planted fault (deliberate bug) must be detected within this many seeds. */
 const SEEDS_FOR_A_FAULT = 360;
-/** First seed to try for each planted fault (default 1), chosen just before the first seed that detects it. */
+/**
+ * The first seed to try for each planted fault (deliberate bug). The default is 1. Each value is just before the first seed that detects
+ * the fault.
+ */
 const FROM: Readonly<Partial<Record<PlantedFault, number>>> = {
   'vote-forgotten': 323,
   'removed-origin-forgotten': 92,
@@ -24,7 +27,7 @@ const FROM: Readonly<Partial<Record<PlantedFault, number>>> = {
   'journal-not-replayed': 20,
   'write-applied-twice': 5,
   'close-leaves-ephemerals': 3,
-  // Skips seed 2, in which the replica itself detects the lost writes and throws.
+  // Start after seed 2, in which the replica itself detects the lost writes and throws before any invariant can fail.
   'fsync-skipped': 4,
   'own-clock-trusted': 4,
 };

@@ -59,9 +59,12 @@ const DRAIN_MS_MAX = 15_000;
 const WORKLOAD_MS_MAX = 90_000;
 const CONVERGENCE_MS_MAX = 10_000;
 const STEP_MS = 100;
-/** Deadline for cloned replicas to exit. Peers verify a clone again every second. */
+/** Time limit for cloned replicas to exit. Peers repeat their identity check of a clone every second. */
 const COPIES_END_MS_MAX = 5_000;
-/** Deadline for detecting a divergence. Covers two digest checkpoints and the peers' reports. */
+/**
+ * Time limit for detecting a diverged replica. It is long enough for two state digest checkpoints and for the peers to report their
+ * digests.
+ */
 const DIVERGENCE_MS_MAX = 15_000;
 
 /** Runs one seed, from an empty cluster to the final checks. The same seed always produces the same sequence of events. */
@@ -403,11 +406,12 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
 
   onStateExposed(replica: SimulatedReplica, process: ReplicaProcess, zxid: number): void {
     this.divergence.onStateExposed(process);
-    // `status()` is expensive, and the cached values are usually enough.
+    // Return early if the cached values show that the zxid is applied and durable. They usually do, and `status()` is expensive.
     if (zxid <= process.appliedIndex && this.answers.isKnownDurable(zxid)) return;
     const status = process.engine?.status();
     if (status === undefined) return;
-    // A response can be sent partway through applying a block, when the state is ahead of the last fully applied block.
+    // Also consider `digestZxid`. A response can be sent partway through applying a log block, when the state is ahead of `appliedIndex`,
+    // the end of the last fully applied block.
     process.appliedIndex = Math.max(status.appliedIndex, status.digestZxid);
     this.answers.onAnswer({ id: replica.id, appliedIndex: process.appliedIndex, commitIndex: status.commitIndex }, zxid);
   }
@@ -473,8 +477,8 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
     const found = this.replicas[replica - 1];
     const status = found?.status ?? null;
     if (found === undefined || status === null || !status.ready || status.appliedIndex < this.committed.lastIndex - 50) return false;
-    // A ready replica cannot vote until its log is durably repaired. Until then, losing another data directory would exceed the fault
-    // model.
+    // Being ready is not enough: a replica cannot vote until its log is durably repaired. Until then, losing another data directory would
+    // exceed the fault model.
     const inside = internalsOf(found);
     return inside?.live?.consensus.raft.damaged === false && inside.recovered?.log.damaged === false && this.areAllVoters(status.config);
   }
@@ -486,7 +490,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
   }
 
   private quorum(): number {
-    // This is a lower bound, based on the smallest voter set seen in the run.
+    // The result is a lower bound on the number of durable copies, because it is based on the smallest voter set seen in the run.
     return Math.floor(Math.min(this.plan.replicas, this.membership.votersMin) / 2) + 1 - (this.faults.recovering === null ? 0 : 1);
   }
 
@@ -501,7 +505,10 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
       .join('; ');
   }
 
-  /** Whether no replica has pending state. Polled, because forwarded writes are released slightly after their responses. */
+  /**
+   * Whether no replica has pending state. Callers must poll this, because a replica releases a forwarded write slightly after it has sent
+   * the response.
+   */
   private isIdle(): boolean {
     let found = false;
     const bounds = new MemoryBounds(() => (found = true), engineOptionsOf(this.plan, 1, []));

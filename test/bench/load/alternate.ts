@@ -2,7 +2,7 @@ import { setTimeout as passed } from 'node:timers/promises';
 import type { AlternateJob, JobReport } from './job';
 import { openLoad, type Load } from './run';
 
-/** Warm-up time per destination, because V8 recompiles hot code when the workload changes. */
+/** Warm-up time for each destination. A warm-up is needed because V8 recompiles hot code when the workload changes. */
 const WARM_UP_MS = 2_000;
 
 /** Sends load to one destination at a time, in the order A B B A, so that changes in machine speed affect all destinations equally. */

@@ -6,7 +6,9 @@ import { repositoryRoot } from '../../cluster/repository';
 const SOURCE = join(repositoryRoot, 'test', 'bench', 'load', 'unary-generator');
 const PROGRAM = join(repositoryRoot, '.grove', 'bench', 'unary-generator');
 
-/** Builds the Go generator. On failure, logs the reason and returns null, and the Node generator is used instead. */
+/**
+ * Builds the Go load generator. If the build fails, logs the reason and returns null, and the caller uses the Node load generator instead.
+ */
 export function buildUnaryGenerator(say: (line: string) => void): string | null {
   if (spawnSync('go', ['version']).status !== 0) return leftOut(say, 'no go on the PATH: apt-get install golang-go');
   say('unary generator: building (go build; a minute the first time)');

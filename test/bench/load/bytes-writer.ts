@@ -1,4 +1,7 @@
-/** Builds one frame at a time. Each frame gets a new buffer, sized like the previous one, because the transport may retain it. */
+/**
+ * Builds one frame at a time. Each frame gets a new buffer, because the transport may retain the previous buffer. The new buffer's size is
+ * based on the previous frame.
+ */
 export class BytesWriter {
   private buffer = Buffer.allocUnsafe(4096);
   private end = 0;

@@ -3,7 +3,7 @@ import type { Connect, ConnectionEvents, LoadConnection, ZnodeSet } from './conn
 
 const SESSION_TIMEOUT_MS = 30_000;
 
-/** A packages/client session, used as an application would: one promise per request. */
+/** Opens a session with the client library (packages/client) and uses it as an application would, with one promise per request. */
 export const connectGroveClient: Connect = async (endpoint, znodes, events) =>
   new ClientConnection(await connect({ endpoints: [endpoint], sessionTimeoutMs: SESSION_TIMEOUT_MS }), znodes, events);
 
@@ -11,7 +11,7 @@ class ClientConnection implements LoadConnection {
   private answers = 0;
   private failures = 0;
   private readonly answered = (): void => {
-    // Report once, after the continuations of all responses in this batch.
+    // Report the whole batch of responses once, after the promise callbacks of all its responses have run.
     if (this.answers === 0) queueMicrotask(this.tell);
     this.answers += 1;
   };

@@ -8,7 +8,7 @@ export interface ZnodeSet {
   readonly data: Buffer;
 }
 
-/** Connection callbacks. Responses arrive in request order, so a count identifies them. */
+/** Callbacks of a connection. Responses arrive in request order, so a count is enough to identify which requests have completed. */
 export interface ConnectionEvents {
   /** Called once per chunk of network input, with the number of responses and how many of them are errors. */
   onAnswers(count: number, failures: number): void;
@@ -19,8 +19,8 @@ export interface ConnectionEvents {
 }
 
 /**
- * A minimal session with one server. For every target, requests are buffered until `flush` and sent together. Creating an existing znode or
- * watching a missing one is not a failure.
+ * A minimal session with one server. Every implementation buffers requests until `flush` and then sends them together. Creating a znode
+ * that already exists, or watching a znode that does not exist, does not count as a failure.
  */
 export interface LoadConnection {
   create(path: string, data: Buffer): void;
@@ -30,7 +30,7 @@ export interface LoadConnection {
   write(znode: number): void;
   /** Lists the names of a znode's children. */
   list(path: string): void;
-  /** Sets a one-shot exists watch. Undefined if the protocol has none. */
+  /** Sets a one-shot exists watch. Undefined if the protocol has no such watch. */
   readonly watch?: (path: string) => void;
   /** Keeps the session alive; does not count as a request. Undefined if the protocol has no sessions. */
   readonly ping?: () => void;

@@ -7,7 +7,7 @@ const SESSIONS = 3;
 const OUTSTANDING = 200;
 const NO_DATA = Buffer.alloc(0);
 
-/** Creates the job's znodes: first the parents, then the rest across all servers. */
+/** Creates the job's znodes. The parents are created first, and then the child znodes are created through all servers. */
 export async function fill(job: FillJob): Promise<JobReport> {
   await createAll(job, 1, 1, [job.root], NO_DATA);
   if (job.perParent > 0) await createAll(job, 1, 1, parentsOf(job), NO_DATA);

@@ -13,7 +13,7 @@ import { watchers } from './watchers';
 process.once('message', (job: Job) => {
   work(job).then(finish, (error: unknown) => finish({ type: 'failed', reason: error instanceof Error ? error.message : String(error) }));
 });
-// Exit with the parent. Ignore Ctrl-C: the parent stops this process during its own cleanup.
+// Exit when the parent process exits. Ignore Ctrl-C, because the parent stops this process during its own cleanup.
 process.once('disconnect', () => process.exit(1));
 process.on('SIGINT', () => undefined);
 

@@ -3,8 +3,8 @@ import { BytesWriter, varintLength } from './bytes-writer';
 import { dial, type Connect, type ConnectionEvents, type LoadConnection, type ZnodeSet } from './connection';
 
 /**
- * A minimal hand-written codec for the grove.v1 session stream, so that the generator is cheaper than the server. Tags are (field number <<
- * 3 | wire type), from proto/grove/v1/coordination.proto.
+ * A minimal hand-written codec for the grove.v1 session stream, so that the load generator uses less CPU than the server. Each protobuf tag
+ * is (field number << 3 | wire type), with the field numbers from proto/grove/v1/coordination.proto.
  */
 const VARINT = 0;
 const BYTES = 2;
@@ -33,7 +33,7 @@ const ITEM_EVENT = tag(3, BYTES);
 const ITEM_ENDED = tag(6, BYTES);
 const CODE_TAG = tag(3, VARINT);
 
-/** The same receive window as in packages/client. */
+/** HTTP/2 receive window. It has the same size as in packages/client. */
 const RECEIVE_WINDOW_BYTES = 4 * 1024 * 1024;
 const MESSAGE_BYTES_MAX = 2 ** 31 - 1;
 const DAY_MS = 86_400_000;
@@ -83,7 +83,7 @@ export const connectGrove: Connect = (endpoint, znodes, events, entry) =>
     );
   });
 
-/** Servers never initiate calls. */
+/** No-op handlers for incoming calls. They are unused, because servers never initiate calls. */
 const ignoredCall: CallEvents = {
   onHeaders: () => undefined,
   onMessage: () => undefined,
@@ -97,7 +97,7 @@ class GroveConnection implements LoadConnection {
   private readonly writes: readonly Buffer[];
   private id = 0;
   private sequence = 0;
-  /** Sequence numbers of outstanding requests, oldest first from `pendingHead`. Reads use 0. */
+  /** Sequence numbers of the outstanding requests, in send order. The oldest is at index `pendingHead`. Reads have sequence number 0. */
   private pending: number[] = [];
   private pendingHead = 0;
   private acknowledged = 0;
@@ -115,7 +115,7 @@ class GroveConnection implements LoadConnection {
   ) {
     ({ reads: this.reads, writes: this.writes } = requestsOf(znodes));
     this.call = http2.call(SESSION_METHOD, endpoint, 'http', {
-      // The trailers carry the error, unless the connection itself failed.
+      // If the stream fails, the error is reported in the gRPC trailers, unless the connection itself failed.
       onHeaders: (headers) => {
         const status = headers.get('grpc-status') ?? '0';
         if (status !== '0') this.onEnd(new Error(`Grove ended the stream: ${status} ${headers.get('grpc-message') ?? ''}`));
@@ -286,7 +286,7 @@ class FrameReader {
     }
   }
 
-  /** Returns the code of the Answer at the current position. Assumes that fields are in ascending order. */
+  /** Returns the status code of the `Answer` message at the current position. Assumes that its fields are encoded in ascending order. */
   answerCode(end: number): number {
     while (this.at < end) {
       const field = this.varint();

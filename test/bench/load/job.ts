@@ -1,12 +1,15 @@
 import type { Workload } from '../workloads';
 
-/** `grove-unary` uses unary calls instead of the session stream. The last three use real client libraries. */
+/**
+ * The protocol or client that generates the load. `grove-unary` uses unary calls instead of the session stream. `grove-client`,
+ * `zookeeper-java` and `zookeeper-node` use real client libraries.
+ */
 export type Protocol =
   'grove' | 'grove-unary' | 'grove-zookeeper' | 'zookeeper' | 'etcd' | 'grove-client' | 'zookeeper-java' | 'zookeeper-node';
 
 /** Credentials and TLS settings for a connection. */
 export interface ConnectionAuth {
-  /** `user:password`. */
+  /** Credentials in the form `user:password`. */
   readonly password?: string;
   /** The CA certificate in PEM format. Enables TLS. */
   readonly ca?: string;
@@ -15,20 +18,20 @@ export interface ConnectionAuth {
 /** The servers that a generator connects to. */
 export interface Destination {
   readonly protocol: Protocol;
-  /** host:port. Sessions are assigned round-robin. */
+  /** Server addresses, as host:port. Sessions are assigned to them round-robin. */
   readonly endpoints: readonly string[];
   readonly entry?: ConnectionAuth | undefined;
 }
 
-/** Creates missing znodes. */
+/** A job that creates a range of znodes, unless they already exist. */
 export interface FillJob extends Destination {
   readonly type: 'fill';
-  /** The parent of all the znodes, which is created too. */
+  /** The path under which all the znodes are created. The job also creates this znode. */
   readonly root: string;
   /** The range of znode numbers: `from` inclusive, `to` exclusive. */
   readonly from: number;
   readonly to: number;
-  /** Children per intermediate parent. 0 puts all znodes directly below the root. */
+  /** Number of children per intermediate parent znode, or 0 to put all znodes directly below the root. */
   readonly perParent: number;
   readonly dataBytes: number;
 }
@@ -47,7 +50,7 @@ export interface AlternateJob extends Destination {
   readonly others: readonly Destination[];
   readonly workload: Workload;
   readonly turnMs: number;
-  /** Each round gives every destination two time slices. */
+  /** Number of rounds. Each round gives every destination two time slices. */
   readonly rounds: number;
 }
 
@@ -86,7 +89,7 @@ export interface LoadResult {
   readonly p999Ms: number;
   /** The longest interval without any response. */
   readonly longestGapMs: number;
-  /** Responses per interval of STEP_MS. */
+  /** Number of responses received in each interval of STEP_MS. */
   readonly steps: readonly number[];
   /** CPU time used by the generator, in milliseconds. */
   readonly cpuMs: number;
@@ -95,19 +98,22 @@ export interface LoadResult {
 /** Resolution of `LoadResult.steps` and of the failover timeline. */
 export const STEP_MS = 100;
 
-/** One probe write, timed with the machine's monotonic clock. */
+/** One write made by a `ProbeJob`, timed with the machine's monotonic clock. */
 export interface ProbedWrite {
   readonly sentMs: number;
   readonly answeredMs: number;
 }
 
-/** Messages from the generator. They mark the start and end of the measurement, so that server CPU is sampled at the same moments. */
+/**
+ * Messages from the load generator to its parent process. Some of them mark the start and end of the measurement, so that the parent can
+ * sample server CPU time at the same moments.
+ */
 export type JobReport =
   | { readonly type: 'done' }
   | { readonly type: 'filled'; readonly durationMs: number; readonly longestGapMs: number }
   | { readonly type: 'measuring' }
   | { readonly type: 'measured'; readonly result: LoadResult }
-  /** Indexed by round, then destination. */
+  /** `rounds` is indexed by round and then by destination. */
   | { readonly type: 'alternated'; readonly rounds: readonly (readonly { readonly operations: number; readonly ms: number }[])[] }
   | { readonly type: 'probing' }
   /** Reported when a write that was sent after the `next` command has succeeded. */
@@ -118,8 +124,11 @@ export type JobReport =
   | { readonly type: 'failed'; readonly reason: string };
 
 /**
- * `sessions`: all sessions are open. `fan-out`: all sessions received one change; the values are the event count and the milliseconds to
- * the first and last event. `watches`: the watches on distinct znodes are set.
+ * The steps of a `WatchersJob`:
+ * - `sessions`: all sessions are open.
+ * - `fan-out`: all sessions were notified of one change. The reported values are the event count and the times to the first and last event,
+ *   in milliseconds.
+ * - `watches`: the watches on distinct znodes are set.
  */
 export type WatchersStep = 'sessions' | 'fan-out' | 'watches';
 

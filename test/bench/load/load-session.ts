@@ -7,7 +7,10 @@ export interface LoadMix {
   readonly znodes: number;
 }
 
-/** Keeps a connection's request window full: each batch of responses is immediately replaced by new requests in one flush. */
+/**
+ * Keeps a fixed number of requests outstanding on a connection. After each batch of responses, it immediately sends the same number of new
+ * requests in one flush.
+ */
 export class LoadSession implements ConnectionEvents {
   private connection: LoadConnection | null = null;
   /** Ring buffer of send times for outstanding requests. Responses arrive in order. */

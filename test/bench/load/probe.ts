@@ -22,10 +22,10 @@ export async function probe(
   const perMs = job.writesPerSecond / probes.length / 1000;
   const timer = setInterval(() => {
     const elapsedMs = nowOfMachineMs() - beganMs;
-    // Stagger the endpoints.
+    // Offset each endpoint's schedule, so that the endpoints do not all receive a write at the same moment.
     probes.forEach((one, n) => one.sendUpTo(Math.floor(elapsedMs * perMs + n / probes.length)));
   }, TICK_MS);
-  // Wait out connection setup and JIT compilation before measuring.
+  // Wait until a write has succeeded on every endpoint, so that connection setup and JIT compilation are not measured.
   while (!probes.every((one) => one.flows)) {
     if (nowOfMachineMs() - beganMs > FLOWS_MS_MAX) throw new Error('no write was accepted before the fault');
     await new Promise((resolve) => setTimeout(resolve, TICK_MS));
@@ -41,7 +41,7 @@ export async function probe(
 
 class Accepted {
   readonly writes: ProbedWrite[] = [];
-  /** Writes sent before this time do not count as recovery. */
+  /** Time at which the fault started. Only a successful write that was sent after this time counts as recovery. */
   faultMs = Infinity;
   private recovered = false;
 

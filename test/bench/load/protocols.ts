@@ -6,7 +6,7 @@ import { connectEtcd, connectGroveUnary } from './unary-connection';
 import { connectZooKeeper } from './zookeeper-connection';
 import { connectZooKeeperNode } from './zookeeper-node-connection';
 
-/** The Java client has a separate generator. */
+/** The connect function for each protocol. The Java client is omitted because it has its own load generator. */
 const CONNECT: Readonly<Record<Exclude<Protocol, 'zookeeper-java'>, Connect>> = {
   grove: connectGrove,
   'grove-unary': connectGroveUnary,

@@ -43,7 +43,7 @@ export async function runJob(
     const onAbort = (): void => void child.kill('SIGKILL');
     signal.addEventListener('abort', onAbort, { once: true });
     child.once('error', reject);
-    // `close` fires after all output has been read.
+    // Wait for `close` rather than `exit`, because `close` fires after all of the child's output has been read.
     child.once('close', (code) => {
       if (pid !== undefined) unregisterProcess(pid);
       signal.removeEventListener('abort', onAbort);

@@ -4,8 +4,8 @@ import type { Connect, LoadConnection } from './connection';
 import { UNARY_METHODS, type UnaryMethods } from './unary-methods';
 
 /**
- * Unary calls. A LoadConnection must respond in order, so each concurrent call uses its own LoadConnection (a lane). All lanes to an
- * endpoint share one TCP connection.
+ * This file generates load with unary calls. A LoadConnection must deliver responses in order, so each concurrent call uses its own
+ * LoadConnection, called a lane. All lanes to an endpoint share one TCP connection.
  */
 const identity = (bytes: Buffer): Buffer => bytes;
 
@@ -16,7 +16,7 @@ const ALREADY_EXISTS = 6;
 export const connectEtcd = connectUnary(UNARY_METHODS.etcd);
 export const connectGroveUnary = connectUnary(UNARY_METHODS['grove-unary']);
 
-/** Opens lanes, each of which makes one call at a time. */
+/** Returns a function that opens a lane: a LoadConnection that makes one unary call at a time. */
 function connectUnary(methods: UnaryMethods): Connect {
   return (endpoint, znodes, events, entry) => {
     const client = clientOf(endpoint, entry?.ca);

@@ -11,7 +11,7 @@ export interface UnaryMethods {
   readonly listRequest: (path: string) => Buffer;
 }
 
-/** RangeRequest {serializable = 7}: a local read, as Grove's and ZooKeeper's are. */
+/** The encoded `serializable` field (number 7) of etcd's RangeRequest. It makes the read local, like reads in Grove and ZooKeeper. */
 const SERIALIZABLE = [0x38, 1];
 const KEYS_ONLY = [0x40, 1];
 
@@ -23,7 +23,7 @@ export const UNARY_METHODS: Readonly<Record<'etcd' | 'grove-unary', UnaryMethods
     afterRead: SERIALIZABLE,
     write: '/etcdserverpb.KV/Put',
     list: '/etcdserverpb.KV/Range',
-    // The range [`path/`, `path0`) covers all descendants, because '0' follows '/'.
+    // The key range [`path/`, `path0`) covers all descendants, because '0' follows '/' in ASCII.
     listRequest: (path) => message([`${path}/`, `${path}0`], [...SERIALIZABLE, ...KEYS_ONLY]),
   },
   'grove-unary': {
@@ -37,7 +37,7 @@ export const UNARY_METHODS: Readonly<Record<'etcd' | 'grove-unary', UnaryMethods
   },
 };
 
-/** Encodes the strings as fields 1, 2, …, followed by `after`. */
+/** Encodes the strings as protobuf fields 1, 2, …, followed by the bytes in `after`. */
 function message(texts: readonly string[], after: readonly number[]): Buffer {
   const out = new BytesWriter();
   texts.forEach((text, n) => {

@@ -9,7 +9,10 @@ const WATCHES_PER_FRAME = 200;
 /** The znode that all sessions watch. */
 const WATCHED = '/fan-out/n0000';
 
-/** Runs sessions that only watch. After each step it reports and waits, so that the parent can measure server memory. */
+/**
+ * Runs sessions that only watch. After each step, it sends a report and waits for the next command, so that the parent process can measure
+ * server memory.
+ */
 export async function watchers(job: WatchersJob, report: (news: JobReport) => void, next: () => Promise<void>): Promise<JobReport> {
   const crowd = new Crowd(job);
   const pings = setInterval(() => crowd.ping(), PING_EVERY_MS);

@@ -95,7 +95,8 @@ export const etcd: Target = {
       kill: (server) => servers.kill(server),
       restart: (server) => servers.restart(server),
       signal: (server, signal) => servers.signal(server, signal),
-      // Go makes system calls directly, bypassing the preloaded library.
+      // Disk hangs cannot be injected into etcd, because Go makes system calls directly and so bypasses the preloaded fault injection
+      // library.
       hangDisk: null,
       stop: () => servers.stop(),
     };

@@ -25,7 +25,7 @@ function watchTurns(file: string): () => void {
 }
 
 const file = process.env['BENCH_TURNS_FILE'];
-// A signal toggles the meter, because its timer would slow down other measurements.
+// The meter is switched on and off by a signal, because its timer would slow down other measurements if it ran all the time.
 if (file !== undefined && isMainThread) {
   let stop: (() => void) | null = null;
   process.on('SIGUSR2', () => {

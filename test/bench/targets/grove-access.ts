@@ -7,7 +7,10 @@ import type { Target } from './target';
 
 const RULES = 1_000;
 
-/** Grove with required authentication and the audit log. The load uses one user, and a tenth of the access rules match its znodes. */
+/**
+ * Grove with mandatory authentication and the audit log enabled. The load runs as a single user, and a tenth of the access rules match the
+ * znodes that it uses.
+ */
 export const groveAccess: Target = {
   ...grove,
   name: 'grove-access',

@@ -6,7 +6,7 @@ const HUB_ADDRESS = '10.213.7.254';
 const addressOf = (server: number): string => `10.213.7.${server + 1}`;
 const portOf = (server: number): string => `hub${server}`;
 
-/** Set in a process that runs in the hub, the private network namespace that holds the bridge. */
+/** Environment variable that marks a process running in the hub: the private network namespace that contains the network bridge. */
 const IN_HUB = 'GROVE_BENCH_HUB';
 
 /** Returns why this process cannot create network namespaces, or null if it can. */
@@ -23,7 +23,7 @@ export function namespacesMissing(): string | null {
   return tried.status === 0 ? null : `no network namespaces here: ${tried.stderr.trim()}`;
 }
 
-/** Whether this process runs in the hub namespace. */
+/** Whether this process runs in the hub: the private network namespace that contains the network bridge. */
 export function isInHub(): boolean {
   return process.env[IN_HUB] === '1';
 }
@@ -35,8 +35,8 @@ export function commandInHub(args: readonly string[]): { readonly file: string; 
 }
 
 /**
- * One network namespace per server, bridged in this process's namespace, where the clients run. A partitioned server's packets are dropped
- * without a TCP reset or loss of carrier.
+ * Creates one network namespace per server and connects them through a bridge in this process's namespace, where the clients run. A
+ * partitioned server's packets are dropped without a TCP reset or loss of carrier.
  */
 export class Namespaces {
   readonly hosts: readonly Host[];
@@ -57,7 +57,8 @@ export class Namespaces {
     const holders: ChildProcess[] = [];
     try {
       for (const server of SERVERS) {
-        // This process keeps the namespace alive. It prints a line once the namespace exists, then runs until its standard input closes.
+        // Start a child process that keeps the namespace alive. It prints a line once the namespace exists, then runs until its standard
+        // input closes.
         const holder = spawn('unshare', ['--net', 'sh', '-c', 'ip link set lo up && echo here && exec cat'], {
           stdio: ['pipe', 'pipe', 'inherit'],
         });

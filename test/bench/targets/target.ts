@@ -20,13 +20,16 @@ export interface RunningTarget {
   term(): Promise<number>;
   /** Whether the server responds and has a leader. */
   serves(server: number): Promise<boolean>;
-  /** Snapshots that the servers have taken so far. */
+  /** Returns the number of snapshots that the servers have taken so far. */
   snapshots(): Promise<number>;
   /** Returns the longest recent event loop stall on any server, or null if the target does not report it. */
   loopStallMs(): Promise<number | null>;
-  /** Starts recording the CPU time of long event loop iterations. The returned function reports them, in ms. Undefined if unsupported. */
+  /**
+   * Starts recording the CPU time of long event loop iterations, and returns a function that returns the recorded times in milliseconds.
+   * Undefined if the target does not support this.
+   */
   readonly watchTurns?: () => () => number[];
-  /** kill -9. */
+  /** Kills the server with SIGKILL. */
   kill(server: number): Promise<void>;
   /** Restarts a killed server. Poll `serves` for readiness. */
   restart(server: number): void;
@@ -36,7 +39,7 @@ export interface RunningTarget {
   stop(): Promise<void>;
 }
 
-/** A server's listen address and launcher. */
+/** The address that a server listens on, and the command prefix with which it is started. */
 export interface Host {
   readonly address: string;
   /** Command prefix, for example to enter a network namespace. */
@@ -55,15 +58,15 @@ export interface TargetOptions {
   readonly folder: string;
   /** Output directory for the servers' V8 profiles (Grove only). */
   readonly profileFolder?: string | undefined;
-  /** One host per server. Defaults to loopback. */
+  /** The host of each server. By default, all servers listen on the loopback address. */
   readonly hosts?: readonly Host[];
-  /** A library to preload that makes syncs hang on demand. */
+  /** Path of a library to preload into the servers. The library makes disk syncs hang on demand. */
   readonly shim?: string;
   /** Approximate number of writes between snapshots. Defaults to the target's setting. */
   readonly snapshotEvery?: number;
-  /** Defaults to 3. */
+  /** Number of servers. Defaults to 3. */
   readonly servers?: number;
-  /** TLS for clients and between the servers. */
+  /** If set, enables TLS both for client connections and between the servers. */
   readonly tls?: TlsFiles;
   /** Additional flags for Grove replicas. */
   readonly flags?: Readonly<Record<string, string>>;

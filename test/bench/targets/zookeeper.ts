@@ -12,8 +12,8 @@ const START_MS = 60_000;
 const ZXIDS_PER_EPOCH = 2 ** 32;
 
 /**
- * ZooKeeper with default settings, including forceSync. The exceptions: the per-address connection limit and the admin server are disabled,
- * and the heap size is the one that zkServer.sh uses.
+ * ZooKeeper with default settings, including forceSync, except that the per-address connection limit and the admin server are disabled. The
+ * heap size is the one that zkServer.sh uses.
  */
 export const zookeeper: Target = {
   name: 'zookeeper',
@@ -85,7 +85,8 @@ export const zookeeper: Target = {
           const leads = (await answers()).findIndex((answer) => answer.includes('Mode: leader'));
           return leads < 0 ? undefined : { leads };
         }).then(({ leads }) => leads),
-      // The upper 32 bits of a zxid are the leader's epoch. A follower reports the last one that it saw.
+      // The upper 32 bits of a zxid are the leader's epoch. Use the maximum over all servers, because a follower reports only the last zxid
+      // that it saw.
       term: async () =>
         Math.max(...(await answers()).map((answer) => Math.floor(Number(/Zxid: (0x[0-9a-f]+)/.exec(answer)?.[1] ?? 0) / ZXIDS_PER_EPOCH))),
       serves,

@@ -169,7 +169,7 @@ describe('pagination', () => {
     const unary = { unary: true } as const;
     const script = withChildren();
     script.answer(3, script.call(3, page(), unary), 13, { children: ['c', 'b'], nextPageToken: 'after b' });
-    // The znode had no children at zxid 10.
+    // The second page is empty because it is read at zxid 10, before any of the children were created.
     script.answer(3, script.call(3, page('after b'), unary), 10, { children: [] });
     expect(script.broken).toEqual([]);
     script.done(1, page(), 13, { children: ['c', 'b'], nextPageToken: 'after b' }).done(1, page('after b'), 13, { children: [] });

@@ -17,7 +17,7 @@ import { checkUnknownOutcomes } from './rules/unknown-outcomes';
 import { checkHeldWatches } from './rules/held-watches';
 import { checkWatches } from './rules/watches';
 
-/** Maximum number of violations reported per rule. Later ones rarely add information. */
+/** Maximum number of violations reported per rule. Further violations of the same rule rarely add information. */
 const MAX_REPORTS_PER_RULE = 5;
 
 /** Checks a history against all rules and returns the violations. */

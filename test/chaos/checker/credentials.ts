@@ -1,7 +1,7 @@
 import { digestIdentity } from '@grove/client';
 import type { OperationOf } from './history';
 
-/** Digest authentication, for credentials as they appear in histories. */
+/** This file models digest authentication for the credentials in recorded histories. */
 
 /** Whether the server must accept an `addAuth`: it uses the digest scheme and has a user and a password. */
 export function isValidCredential({ credential }: OperationOf<'addAuth'>): boolean {

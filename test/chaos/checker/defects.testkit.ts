@@ -221,7 +221,7 @@ export const defects: readonly Defect[] = [
     'a session expires although the leader received its requests',
     'ephemerals',
     (lines) => {
-      // Without the close call, the deletion of the ephemerals looks like an expiry right after a write.
+      // Remove a close call from the history. The deletion of the session's ephemerals then looks like an expiry right after a write.
       const at = middle(
         answers(
           lines,
@@ -237,7 +237,7 @@ export const defects: readonly Defect[] = [
     'two clients hold the same lock',
     'locks',
     (lines) => {
-      // Another client acquires the lock although the holder never released it.
+      // Edit the history so that another client acquires the lock although the holder never released it.
       const got = answers(lines, (operation, answer) => operation.type === 'create' && operation.path === '/lock/one' && isGood(answer));
       const given = answers(lines, (operation, answer) => operation.type === 'delete' && operation.path === '/lock/one' && isGood(answer));
       const at = given.find((n) => {

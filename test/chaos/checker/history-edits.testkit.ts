@@ -23,7 +23,7 @@ export function answers(lines: readonly Line[], fits: (operation: Operation, ans
     if (line.type === 'call') calls.set(`${line.client}/${line.id}`, line);
     if (line.type !== 'answer') return [];
     const call = calls.get(`${line.client}/${line.id}`) ?? callOf(lines, line);
-    // Skip calls with a request ID: they may be retried, so several lines would have to be edited.
+    // Skip calls that have a request ID. They may have been retried, and then a defect would require editing several history lines.
     return call.requestId === undefined && fits(call.operation, line, call) ? [at] : [];
   });
 }

@@ -75,11 +75,11 @@ export type Line =
       readonly event: EventType;
       readonly path: string;
       readonly zxid: number;
-      /** Null if the value was requested but is no longer retained. Omitted if it was not requested or does not exist. */
+      /** The znode's data. Null if the data was requested but is no longer retained. Omitted if it was not requested or does not exist. */
       readonly data?: string | null;
       readonly previousData?: string | null;
     }
-  /** The watch ended with COMPACTED. */
+  /** Records that a watch ended with the COMPACTED error. */
   | { readonly type: 'lost'; readonly client: number; readonly watch: number }
   /** The session state as seen by the client, and the replica it is connected to. */
   | { readonly type: 'state'; readonly client: number; readonly state: string; readonly endpoint: string | null }
@@ -92,7 +92,7 @@ export type Line =
       readonly data: string | null;
       readonly atMs: number;
     }
-  /** A replica's final state digest, taken when no requests are in flight. */
+  /** A replica's final state digest (checksum), taken when no requests are in flight. */
   | { readonly type: 'digest'; readonly replica: number; readonly zxid: number; readonly digest: string }
   | { readonly type: 'note'; readonly text: string; readonly atMs: number };
 
@@ -115,7 +115,7 @@ export interface Call {
   readonly identities?: readonly string[];
   readonly position: number;
   readonly atMs: number;
-  /** Null if no response arrived before the recording ended. */
+  /** The response to the call, or null if none arrived before the recording ended. */
   answer: Answer | null;
 }
 
@@ -138,7 +138,10 @@ export class History {
   readonly clients = new Map<number, ClientHistory>();
   /** All calls in the order sent, excluding `repeats`. */
   readonly calls: Call[] = [];
-  /** Calls that reuse the request ID of a completed call. They have no position of their own in the write order. */
+  /**
+   * Retries that reuse the request ID of a completed call. They are not applied again, so they have no position of their own in the write
+   * order.
+   */
   readonly repeats: { readonly call: Call; readonly first: Call }[] = [];
   readonly changes: LineOf<'change'>[] = [];
   readonly digests: LineOf<'digest'>[] = [];

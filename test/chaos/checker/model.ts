@@ -13,7 +13,7 @@ export interface ModelChange {
   readonly zxid: number;
   readonly kind: 'created' | 'deleted' | 'dataChanged';
   readonly path: string;
-  /** Empty if the znode was deleted. */
+  /** The znode's data after the change, or an empty string if the znode was deleted. */
   readonly data: string;
 }
 
@@ -21,7 +21,10 @@ export interface ModelChange {
 export type Caller = Pick<Call, 'identities'> & { readonly session: number };
 
 const MAX_DATA_BYTES = 1024 * 1024 - 1;
-/** Longer than every TTL in the workloads, and longer than the lifetime of an unused container znode. */
+/**
+ * How far the model's clock advances before it deletes expired znodes. This exceeds every TTL in the workloads, and the lifetime of an
+ * unused container znode.
+ */
 const REAPED_AFTER_MS = 3_600_000;
 
 /**
@@ -85,13 +88,16 @@ export class Model {
     this.follow();
   }
 
-  /** Reads the current state. A request for a page of children returns all children. */
+  /** Executes a read against the current state. Pagination is ignored: a request for one page of children returns all children. */
   read(operation: Read, { session, identities = [] }: Caller): ModelResponse {
     this.open(session);
     return toModelResponse(this.tree.read(asBytes<Operation>(operation), session, [`ip:${this.address}`, ...identities]));
   }
 
-  /** Returns a child's entry in a listing with data or Stat. Without the READ permission, the entry has only the name. */
+  /**
+   * Returns a child's entry as it appears in a listing that includes data or Stat. If the caller lacks the READ permission, the entry has
+   * only the name.
+   */
   child(path: string, { withData = false, withStat = false }: OperationOf<'getChildren'>, caller: Caller): Outcome {
     const { code, outcome } = this.read({ type: 'getData', path, watch: false }, caller);
     return { stat: withStat && code === 0 ? (outcome.stat ?? null) : null, data: withData && code === 0 ? (outcome.data ?? '') : '' };
@@ -117,7 +123,8 @@ function triggersWatches(change: ReferenceChange): change is ReferenceChange & M
 }
 
 function toModelResponse(answer: ReferenceAnswer | null): ModelResponse {
-  // The reference tree returns null only for duplicates, which cannot occur without sequence numbers.
+  // The reference tree returns null only for a duplicate request. Duplicates cannot occur here, because the model uses no request sequence
+  // numbers.
   if (answer === null) return { code: ErrorCode.OUTCOMEUNKNOWN, outcome: {} };
   return { code: answer.code, outcome: answer.result === null ? {} : asText(answer.result) };
 }

@@ -4,7 +4,10 @@ import type { AnswerLine, Defect } from './history-edits.testkit';
 import { isWrite } from './history';
 import type { Operation, OperationOf, Outcome } from './history';
 
-/** More defects, as in `defects.testkit.ts`: ACLs, quotas, pagination, request IDs, read-only mode and watch management. */
+/**
+ * Defects to introduce into a valid history, in addition to those in `defects.testkit.ts`. They cover ACLs, quotas, pagination, request
+ * IDs, read-only mode and watch management.
+ */
 export const operationDefects: readonly Defect[] = [
   [
     'a password digest is returned to a caller without ADMIN',

@@ -1,7 +1,7 @@
 import { ErrorCode } from '@grove/wire';
 import type { Call, Outcome } from './history';
 
-/** What the response implies about a write. */
+/** Whether a write was applied, as far as its response shows. */
 export type WriteStatus =
   /** The write has a position in the total order, whether it succeeded or failed. */
   | 'applied'
@@ -16,13 +16,13 @@ const REFUSED: ReadonlySet<number> = new Set([
   ErrorCode.THROTTLEDOP,
   ErrorCode.CONNECTIONLOSS,
   ErrorCode.NOTREADONLY,
-  // Returned for a rejected credential, and for all of the session's requests that were still pending.
+  // AUTHFAILED is returned for a rejected credential, and also for all of the session's requests that were still pending.
   ErrorCode.AUTHFAILED,
 ]);
 
 export function writeStatusOf(call: Call): WriteStatus {
   if (call.answer === null || call.answer.code === ErrorCode.OUTCOMEUNKNOWN) return 'unknown';
-  // If a close finds that its session has already ended, the response does not reveal when the session ended.
+  // SESSIONEXPIRED counts as refused even for a close, because that response does not reveal when the session ended.
   return REFUSED.has(call.answer.code) ? 'refused' : 'applied';
 }
 
@@ -31,10 +31,10 @@ export function isAnsweredRead(call: Call): boolean {
   return call.answer !== null && call.answer.zxid > 0 && writeStatusOf(call) === 'applied';
 }
 
-/** Array fields that are compared in order. All others are compared as sets. */
+/** The array fields that are compared in order. All other array fields are compared as sets. */
 const ORDERED: ReadonlySet<string> = new Set(['results', 'acl', 'quotas']);
 
-/** Timestamps come from the leader's clock and are checked by a separate rule. */
+/** The timestamp fields, which are not compared with the model. They come from the leader's clock and are checked by a separate rule. */
 const TIMES: ReadonlySet<string> = new Set(['ctimeMs', 'mtimeMs']);
 
 /**

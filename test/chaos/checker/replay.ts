@@ -115,7 +115,7 @@ class Replay {
   private compareRead(call: Call): void {
     const { operation } = call;
     if (isWrite(operation)) return;
-    // Watches are not part of the tree model.
+    // Skip watch operations, because the tree model does not track watches.
     if (operation.type === 'addWatch' || operation.type === 'removeWatches' || operation.type === 'checkWatches') return;
     const caller = this.callerOf(call);
     const expected = this.model.read(operation, caller);
@@ -164,7 +164,7 @@ class Replay {
       );
       return;
     }
-    // Several sessions can expire in one entry.
+    // One log entry can expire several sessions, so handle each owner of a deleted ephemeral znode.
     for (const owner of owners) {
       const client = this.clientOf.get(owner);
       const closed = client !== undefined && this.sentClose(client);

@@ -9,7 +9,7 @@ export type Text<T> = T extends Uint8Array
       ? { readonly [Key in keyof T]: Text<T[Key]> }
       : T;
 
-/** Names of the operation fields that hold bytes. The bytes of `credential` are nested in an object field of the same name. */
+/** Names of the operation fields that hold bytes. For `credential`, the bytes are nested one level down, in `credential.credential`. */
 const BYTE_FIELDS: ReadonlySet<string> = new Set(['data', 'pageToken', 'credential']);
 
 export function textOf(bytes: Uint8Array): string {

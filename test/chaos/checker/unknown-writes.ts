@@ -5,11 +5,12 @@ import { writeStatusOf } from './outcome';
 type ObservedChange = History['changes'][number];
 
 /**
- * Writes that never got a response, per session in the order sent. All data in a history is unique, so an observed change identifies its
- * write. A session's writes are applied in order, so a skipped write cannot be applied later. Unary calls are unordered.
+ * Holds the writes that never got a response, per session and in the order sent. Every write in a history has unique data, so an observed
+ * change identifies the write that caused it. A session's writes are applied in order, so once a write is observed, the session's earlier
+ * writes can no longer be applied. Unary calls are unordered.
  */
 export class UnknownWrites {
-  /** One queue per session, and one per unary call. */
+  /** Queues of unanswered writes: one queue per session, and one per unary call. */
   private readonly inOrder: { readonly client: number; readonly calls: Call[] }[] = [];
 
   constructor(history: History) {
@@ -27,7 +28,7 @@ export class UnknownWrites {
     }
   }
 
-  /** Removes and returns the write that caused the observed changes, or returns null. */
+  /** Removes and returns the write that caused the observed changes. Returns null if no unanswered write matches them. */
   take(observed: readonly ObservedChange[], isAlive: (client: number) => boolean): Call | null {
     const seen = observed[0]?.position ?? 0;
     for (const { client, calls } of this.inOrder) {
@@ -54,7 +55,7 @@ function hasEffect({ operation }: Call, observed: readonly ObservedChange[]): bo
       const [first] = effective;
       return first !== undefined && effective.length <= observed.length && partHasEffect(first, observed[0]);
     }
-    // A quota is stored as a znode, so identical quotas set by different clients are indistinguishable.
+    // A quota is stored as a znode that contains only the limits, so identical quotas set by different clients are indistinguishable.
     case 'setQuota':
       return observed.some(
         ({ event, path, data }) =>

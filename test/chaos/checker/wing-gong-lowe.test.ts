@@ -56,7 +56,7 @@ describe('the Wing-Gong-Lowe linearizability check', () => {
       if (expected) good++;
       expect(isLinearizable(register, history)).toBe(expected);
     }
-    // Both linearizable and non-linearizable histories were generated.
+    // Check that the generator produced both linearizable and non-linearizable histories.
     expect(good).toBeGreaterThan(20);
     expect(good).toBeLessThan(380);
   });

@@ -6,7 +6,9 @@
 
 export interface Interval<Input, Output> {
   readonly input: Input;
-  /** Null if the outcome is unknown: the operation took effect at any time after the call, or never. */
+  /**
+   * The operation's output, or null if the outcome is unknown. In that case the operation took effect at any time after the call, or never.
+   */
   readonly output: Output | null;
   readonly call: number;
   /** Position of the response, or Infinity if the outcome is unknown. */
@@ -66,7 +68,8 @@ function nextChoice<State, Input, Output>(
   state: State,
   from: number,
 ): { readonly operation: number; readonly state: State } | null {
-  // An operation that started after another one completed cannot be ordered before that one.
+  // Find the earliest response among the operations not yet linearized. An operation that started after that response cannot be linearized
+  // next.
   let firstAnswer = Infinity;
   for (const [at, { answer, call }] of operations.entries()) {
     if (call > firstAnswer) break;

@@ -16,7 +16,9 @@ function filesIn(folder: string): string[] {
     .sort();
 }
 
-/** Returns the file's length without trailing zeros, because the journal is preallocated. */
+/**
+ * Returns the file's length without trailing zeros. The journal (write-ahead log) is preallocated, so its unused part consists of zeros.
+ */
 function usedBytes(file: string): number {
   const bytes = readFileSync(file);
   let used = bytes.length;
@@ -24,7 +26,7 @@ function usedBytes(file: string): number {
   return used === 0 ? bytes.length : used;
 }
 
-/** Flips at least one bit of a random byte and returns a description of its location. */
+/** Flips at least one bit of a random byte in a data file, and returns a description of that byte's location. */
 export function flip(folder: string, random: SeededRandom): string {
   const file = random.pick(filesIn(folder));
   const offset = random.below(usedBytes(file));

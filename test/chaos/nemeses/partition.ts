@@ -25,7 +25,7 @@ const shapes: Readonly<Record<string, (ids: readonly number[]) => Cut[]>> = {
 export const partition: Nemesis = {
   name: 'partition',
   description: `drop packets between replicas (${Object.keys(shapes).join(', ')}); clients can still reach every replica`,
-  // Long enough for sessions that allow read-only mode to connect to a replica without a leader.
+  // The partition must be able to last long enough for read-only sessions to connect to a replica that has no leader.
   longestMs: 10_000,
   unavailableReason: () => null,
   inject(world) {

@@ -24,7 +24,7 @@ export const wiped: Nemesis = {
       what: `wiped the data directory of replica ${id}`,
       heal: async () => {
         cluster.startReplica(id);
-        // No other data directory may be lost until this replica is a voter again.
+        // Wait until this replica is a voter again, because it is not safe to wipe another data directory before then.
         await waitVoting(world, id);
       },
     };

@@ -1,4 +1,4 @@
-/* Planted fault, preloaded into a replica with `node --require`: drops one in every `ONE_IN` watch events. */
+/* A deliberate bug, preloaded into a replica with `node --require`: it drops one in every `ONE_IN` watch events. */
 'use strict';
 
 const { join } = require('node:path');

@@ -1,5 +1,5 @@
 /*
- * Planted fault, preloaded into every replica with `node --require`: one in every `ONE_IN` setData operations is acknowledged but not
+ * A deliberate bug, preloaded into every replica with `node --require`: one in every `ONE_IN` setData operations is acknowledged but not
  * applied. All replicas skip the same operations.
  */
 'use strict';

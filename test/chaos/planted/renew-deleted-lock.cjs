@@ -1,4 +1,4 @@
-/* Planted fault, preloaded into a replica with `node --require`: Hold returns HELD for a deleted lock node. */
+/* A deliberate bug, preloaded into a replica with `node --require`: the lock service's Hold RPC returns HELD for a deleted lock node. */
 'use strict';
 
 const { join } = require('node:path');

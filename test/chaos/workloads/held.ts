@@ -1,7 +1,7 @@
 import type { OperationOf } from '../checker/history';
 import { plain, type Workload } from '../workload';
 
-/** The watches to use. Each has fixed options, because a session has only one watch of each kind per path. */
+/** The watches that the workload adds. Each has fixed options, because a session can have only one watch of each kind per path. */
 const WATCHES: readonly OperationOf<'addWatch'>[] = [
   { type: 'addWatch', path: '/held/a', mode: 'persistent' },
   { type: 'addWatch', path: '/held/b', mode: 'persistentRecursive', types: ['dataChanged', 'deleted'], withPreviousData: true },

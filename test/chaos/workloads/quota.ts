@@ -34,7 +34,7 @@ export const quota: Workload = {
         await user.call({ type: 'listQuotas', path: top }, { linearizable: random.chance(0.5) });
         break;
       case 6: {
-        // A limit of 0 means unlimited.
+        // Each limit is at least 1, because 0 means unlimited.
         const limits = random.chance(0.5) ? { countHard: 1 + random.below(5) } : { bytesHard: 1 + random.below(39), countSoft: 1 };
         await user.call({ type: 'setQuota', path: own, quota: { ...NONE, ...limits } });
         break;

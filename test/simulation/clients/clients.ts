@@ -35,7 +35,7 @@ const IGNORED: SessionResponseVisitor = {
   onEnded: nothing,
 };
 
-/** All clients of the cluster: client package sessions, unary callers and Watch stream readers. */
+/** All simulated clients of the cluster: sessions that use the real client library, unary callers, and readers of Watch streams. */
 export class Clients {
   readonly clients: SimulatedClient[] = [];
   readonly callers: UnaryCaller[] = [];

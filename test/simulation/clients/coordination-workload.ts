@@ -146,7 +146,7 @@ export class CoordinationWorkload {
     try {
       await recipes.doubleBarrier('/gather', MEMBERS, async () => {
         this.groups += 1;
-        // A process that has since crashed may have been a participant.
+        // Count every other process whose call overlapped this call, even if that process has since crashed.
         const others = this.gatherings.filter(({ by, endMs }) => by !== process && endMs >= call.fromMs);
         if (others.length < MEMBERS - 1) this.deps.fail(`${process} entered the double barrier alone`);
         await this.deps.pause(process, 200);

@@ -25,7 +25,7 @@ export type Connect = (replica: SimulatedReplica, client: SimulatedClient, event
 
 const REQUESTS_WAITING_MAX = 40;
 
-/** The state of one client session: the client package's session core, and a record of what it delivered. */
+/** The state of one client session: the client library's session logic, and a record of what that logic delivered to the application. */
 interface ClientSession {
   readonly core: SessionCore;
   readonly watches: SessionWatches;
@@ -90,7 +90,7 @@ export class SimulatedClient implements EventOwner {
     return this.life.unanswered;
   }
 
-  /** ID of the session that the application may currently rely on, for example to hold a lock. 0 if there is none. */
+  /** ID of the session that the application may currently rely on, for example to hold a lock, or 0 if there is no such session. */
   get trustedSession(): number {
     const { state } = this.life.core;
     if (this.pausedUntilMs > this.queue.nowMs || this.life.left) return 0;
@@ -261,11 +261,12 @@ export class SimulatedClient implements EventOwner {
     } else if (!readOnly) this.history.moves++;
     if (record.id === 0) record.id = sessionId;
     if (sessionId !== record.id) this.report('session', `${this.name} attached to session ${record.id} but got session ${sessionId}`);
-    // A read-only attach writes no log entry, so the generation does not have to increase.
+    // The session's generation must increase on every attach, except on a read-only attach, which writes no log entry.
     if (readOnly ? generation < life.generation : generation <= life.generation) {
       this.report('session', `session ${record.id} went from generation ${life.generation} to ${generation}`);
     }
-    // Without a session, the replica does not know the client's last zxid. The responses are still checked.
+    // Skip this check if the connection has no session, because the replica then does not know the client's last zxid. The zxids of the
+    // responses are still checked elsewhere.
     if (sessionId !== 0 && zxid < life.core.lastZxidSeen) {
       this.report('single system image', `session ${record.id} had seen zxid ${life.core.lastZxidSeen} but was resumed at zxid ${zxid}`);
     }
@@ -343,7 +344,7 @@ export class SimulatedClient implements EventOwner {
     const { code, zxid } = answer;
     const { operation } = record;
     if (this.trace.enabled) this.trace.add(this.name, `${operation.type} sent at ${record.sentMs} ms: code ${code} at zxid ${zxid}`);
-    // The session has ended, as detected by the client or reported in a response.
+    // If the session has ended, the request's outcome is unknown. Either the client detected the end, or this response reports it.
     if (life.core.ending !== null || code === ErrorCode.SESSIONEXPIRED) {
       record.abandoned = true;
       return;

@@ -7,7 +7,7 @@ import type { ReplicaProcess, SimulatedReplica } from '../environment/simulated-
 import type { Trace } from '../trace';
 import type { Report } from '../violation';
 
-/** The watcher switches replicas if a stream delivers nothing, not even a bookmark, for this long. */
+/** The watcher switches replicas if its stream delivers nothing for this long, not even a bookmark (a progress notification). */
 const SILENCE_MS_MAX = 3_000;
 const CHECK_EVERY_MS = 500;
 
@@ -19,7 +19,7 @@ export interface WatcherPlan {
   /** Event types to watch. Empty means all types. */
   readonly types: readonly WatchEventType[];
   readonly delayMsMax: number;
-  /** Mean time before the watcher voluntarily switches to another replica. */
+  /** Mean time that the watcher stays connected to one replica before it voluntarily switches to another replica. */
   readonly stayMs: number;
 }
 

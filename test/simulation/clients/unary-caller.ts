@@ -12,7 +12,10 @@ import { USERS, digestOf, type Workload } from './workload';
 
 const ATTEMPT_MS_MAX = 3_000;
 const REQUEST_ID_BYTES = 16;
-/** Error codes for which an attempt had an unknown outcome or no effect. A call with a request ID can be retried after them. */
+/**
+ * Error codes that mean that an attempt had an unknown outcome or no effect. A call that has a request ID can be retried after these
+ * errors.
+ */
 const UNDECIDED: readonly number[] = [
   ErrorCode.OUTCOMEUNKNOWN,
   ErrorCode.CONNECTIONLOSS,
@@ -91,7 +94,7 @@ export class UnaryCaller {
     if (random.chance(0.01) && this.session !== null) this.close(this.session);
   }
 
-  /** Closes the session but keeps using it. Later requests must have no effect. */
+  /** Closes the session but keeps sending requests in it. Those later requests must have no effect. */
   private close(session: Session): void {
     const { sessionId } = session;
     this.send(this.workload.ephemeral(), session);
@@ -158,7 +161,7 @@ export class UnaryCaller {
     }
   }
 
-  /** Sends one attempt. An `extra` attempt runs concurrently with another and is not retried if it fails. */
+  /** Sends one attempt of a call. If `extra` is true, the attempt runs concurrently with another attempt and is not retried if it fails. */
   private attempt(record: RequestRecord, call: UnaryCall, extra = false): void {
     const { queue, random } = this;
     const replica = random.pick(this.replicas);
@@ -202,7 +205,8 @@ export class UnaryCaller {
       return;
     }
     this.history.unaryRepeated++;
-    // The server checks for an ended session before it looks up the request ID.
+    // A retry may get SESSIONEXPIRED instead of the original result, because the server checks whether the session has ended before it
+    // looks up the request ID.
     if (code === ErrorCode.SESSIONEXPIRED && record.sessionId !== 0) return;
     record.repeats.push({ zxid, code, result, atMs: this.queue.nowMs });
   }
@@ -242,7 +246,7 @@ export class UnaryCaller {
           process.effect();
           if (result.ok) this.onAnswer(replica, process, result.value.zxid);
           this.queue.after(this.delayMs(), null, Phase.io, () => {
-            // The response came too late. The orphaned session will expire.
+            // Ignore a response that arrives after the caller has given up. The session that it opened is orphaned and will expire.
             if (settled) return;
             if (!result.ok) {
               again();

@@ -2,16 +2,20 @@ import type { Acl, CreateOperation, MultiPart, Operation, Quota, ReadPart, Watch
 import { bytesOf } from '../history';
 import type { SeededRandom } from '@grove/test-kit';
 
-/** Each kind of watch has its own subtree, so that no change triggers two kinds of watch in one session. */
+/**
+ * Root of the subtree for recursive watches. Each kind of watch has its own subtree, so that no change triggers two kinds of watch in one
+ * session.
+ */
 export const RECURSIVE_WATCH_ROOT = '/w';
 export const PERSISTENT_WATCH_ROOT = '/k';
 /**
- * The root znodes, used for (in order): recursive watches; one-shot child watches; ephemerals and child watches; quotas; private znodes.
+ * The root znodes: /w for recursive watches, /q for one-shot child watches, /e for ephemerals and child watches, /k for quotas, and /a for
+ * private znodes.
  */
 const ROOTS = ['/w', '/q', '/e', '/k', '/a'] as const;
 
 export const USERS = ['anna', 'bert', 'cleo'] as const;
-/** Base64 SHA-1 of `user:secret`. See `digestIdentity` in the client package. */
+/** For each user, the Base64-encoded SHA-1 hash of `user:secret`. See `digestIdentity` in the client package. */
 const HASHES: Readonly<Record<string, string>> = {
   anna: 'Wap/fLaD11BLJBT+7fkDcVxaT7c=',
   bert: 'oWoY+EUDOb6rSReNivnPv5e4kLw=',
@@ -31,7 +35,7 @@ const whoever: Acl = { rights: 31, identity: { scheme: 'auth', id: '' } };
 /** Chooses a client's next operation. All data is unique, so that a duplicated or lost write is detectable. */
 export class Workload {
   private written = 0;
-  /** The last seen versions, so that conditional writes often succeed. */
+  /** The last version seen for each znode. Conditional writes use these versions, so that they often succeed. */
   private readonly versions = new Map<string, number>();
 
   constructor(
@@ -39,7 +43,7 @@ export class Workload {
     private readonly client: string,
   ) {}
 
-  /** Returns the setup operations that every client sends first. Only one client actually creates the root znodes. */
+  /** Returns the setup operations that every client sends first. All clients try to create the root znodes, and only one succeeds. */
   preparation(): Operation[] {
     const create = (path: string): Operation => ({ type: 'create', path, data: bytesOf(''), kind: 'persistent', sequential: false });
     return [...ROOTS.map(create), ...[0, 1, 2].map((n) => create(`/w/n${n}`))];
@@ -111,7 +115,7 @@ export class Workload {
     return { type: 'sync', path: '/' };
   }
 
-  /** Returns a getChildren with pagination, data or Stat. */
+  /** Returns a getChildren operation that requests pagination, data or Stat. */
   private list(): Operation {
     const { random } = this;
     const path = random.pick(['/q', '/e', '/w', '/a', this.wPath()]);
@@ -146,7 +150,7 @@ export class Workload {
     return { type: 'listQuotas', path: random.pick(['/', '/k', '']) };
   }
 
-  /** Picks a quota's limits znode or, less often, its usage znode. */
+  /** Returns the path of a znode that stores a quota's limits or, less often, a quota's usage. */
   private quotaPath(): string {
     const { random } = this;
     const top = random.pick(['/k', '/k', '/k/z0', '/q']);
@@ -158,7 +162,7 @@ export class Workload {
     const { random } = this;
     const path = this.quotaPath();
     const { countHard, countSoft, bytesHard, bytesSoft } = this.quota();
-    // The last field is not part of the quota format. It makes the data unique.
+    // The last field (`by`) is not part of the quota format. It is added to make the data unique.
     const data = bytesOf(
       `count=${countSoft},bytes=${bytesSoft}=;byteHardLimit=${bytesHard};countHardLimit=${countHard};by=${String.fromCharCode(...this.data())}`,
     );
@@ -182,14 +186,14 @@ export class Workload {
     return { type: 'getData', path, watch: false };
   }
 
-  /** Returns random limits of at least `least`. In the protocol and the log, 0 means unlimited. */
+  /** Returns random quota limits, each of which is at least `least`. In the protocol and the log, a limit of 0 means unlimited. */
   private quota(least = 0): Quota {
     const { random } = this;
     const limit = (max: number): number => (random.chance(0.4) ? -1 : Math.max(least, random.below(max)));
     return { countHard: limit(8), countSoft: limit(8), bytesHard: limit(200), bytesSoft: limit(200) };
   }
 
-  /** Returns an ACL that lets any client restore the permissions. */
+  /** Returns a random ACL that always grants ADMIN to everyone, so that any client can restore the other permissions. */
   private sharedAcl(): Acl[] {
     const { random } = this;
     const list = [world(random.pick([31, 31, 31, 31 - 2, 31 - 4, 31 - 8, 31 - 1]))];
@@ -198,8 +202,8 @@ export class Workload {
   }
 
   /**
-   * Returns a private ACL. Occasionally the ACL lets no one change it again, but any client can still delete the znode, because that is
-   * governed by the parent's ACL.
+   * Returns an ACL for a private znode. Occasionally the ACL grants nobody the permission to change it again. Any client can still delete
+   * the znode, because deletion is governed by the parent's ACL.
    */
   private privateAcl(): Acl[] {
     const { random } = this;

@@ -8,7 +8,7 @@ import type { ReplicaProcess, SimulatedReplica } from './simulated-replica';
 export interface LinkObserver {
   onServerSends(replica: SimulatedReplica, process: ReplicaProcess, frame: Uint8Array): void;
   onServerReceives(replica: SimulatedReplica, frame: Uint8Array): void;
-  /** `backlogBytes` is the amount that the replica has sent and the client has not yet read. */
+  /** Reports the connection's backlog. `backlogBytes` is the number of bytes that the replica has sent and the client has not yet read. */
   onBacklog(replica: SimulatedReplica, backlogBytes: number, frameBytes: number): void;
 }
 
@@ -20,7 +20,7 @@ export class ClientLink implements ClientConnection {
   private lastToServerMs = 0;
   private lastToClientMs = 0;
   private bytesOnTheWay = 0;
-  /** Frames sent before this time are delayed until this time. */
+  /** Frames that the client sends before this time are held back until this time. */
   private toServerHeldUntilMs = 0;
   private toClientHeldUntilMs = 0;
 

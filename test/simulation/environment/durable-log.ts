@@ -2,7 +2,7 @@ import type { BlockType } from '@grove/raft';
 import { decodeLogBase } from '@grove/storage/dist/record-codec';
 import { keyOf, type DurableObserver, type StoreName } from './simulated-disk';
 
-/** The header of a log block, parsed from the bytes on disk. The format is defined in packages/storage. */
+/** The header of a log block (a batch of log entries), parsed from the bytes on disk. The format is defined in packages/storage. */
 export interface DurableBlock {
   readonly key: string;
   readonly type: BlockType;
@@ -18,7 +18,7 @@ const HEADER_BYTES = 40;
 const MAGIC = 0x42565247;
 const TYPES: readonly (BlockType | undefined)[] = [undefined, 'entries', 'noop', 'config', 'level'];
 
-/** Key of the row that stores the index after which the log starts. */
+/** The log store key that holds the log's base index. The log starts after that index. */
 const BASE_KEY = 'm/base';
 
 /** Parses a block header. Returns null if the value is not a block. */
@@ -44,7 +44,7 @@ export function bodyOfBlock(block: DurableBlock): Uint8Array {
   return block.bytes.subarray(HEADER_BYTES);
 }
 
-/** Returns the feature level that a block of type `level` sets. */
+/** Returns the feature level that this log block sets. The block must be of type `level`. */
 export function levelOfBlock(block: DurableBlock): number {
   const body = bodyOfBlock(block);
   return new DataView(body.buffer, body.byteOffset, body.length).getUint32(0, true);
@@ -58,10 +58,13 @@ export interface LogListener {
 
 /** A replica's log as it would be after a power loss at this moment. */
 export class DurableLog implements DurableObserver {
-  /** Sorted by index. Contiguous unless the storage layer left a gap. */
+  /** The durable log blocks, sorted by index. They are contiguous unless the storage layer left a gap. */
   readonly blocks: DurableBlock[] = [];
   private readonly byKey = new Map<string, DurableBlock>();
-  /** Blocks up to this index count as deleted even if they are still on disk, because the next startup deletes them. */
+  /**
+   * The index after which the log starts. Blocks up to this index count as deleted even if they are still on disk, because the next startup
+   * deletes them.
+   */
   startIndex = 0;
   private added: DurableBlock[] = [];
   private truncatedFrom: number | null = null;
@@ -117,7 +120,7 @@ export class DurableLog implements DurableObserver {
     if (added.length > 0) this.listener.onDurableLogChanged(this.replica, this, added);
   }
 
-  /** Nothing to do: `journal-overlay.ts` reports journal records as log rows. */
+  /** Does nothing, because `journal-overlay.ts` already reports the journal's records as writes to the log store. */
   onDurableJournal(): void {}
 
   onWiped(): void {

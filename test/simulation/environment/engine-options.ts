@@ -2,10 +2,10 @@ import { defaultEngineOptions, type EngineOptions } from '@grove/engine';
 import { SUPERUSER } from '../invariants/final-state';
 import type { SimulationPlan } from '../plan';
 
-/** Interval between scans for expired container and TTL znodes. Short enough that some are deleted during a run. */
+/** Interval between scans for expired container and TTL znodes. It is short enough that some of these znodes are deleted during a run. */
 const REAP_INTERVAL_MS = 1_500;
 
-/** Limits small enough that queues fill up. */
+/** Replica limits that are small enough for queues to fill up during a run. */
 const SMALL_BOUNDS = {
   maxClientBacklogBytes: 20_000,
   maxPendingBytes: 20_000,

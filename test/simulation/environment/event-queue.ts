@@ -2,7 +2,7 @@
 export const Phase = { timer: 0, io: 1, check: 2 } as const;
 export type PhaseNumber = (typeof Phase)[keyof typeof Phase];
 
-/** The process that an event belongs to. Its events are dropped after it exits and deferred while it is paused. */
+/** The process that an event belongs to. A process's events are dropped after the process exits, and are deferred while it is paused. */
 export interface EventOwner {
   readonly alive: boolean;
   /** Simulated time, in milliseconds, until which the event loop is paused. */

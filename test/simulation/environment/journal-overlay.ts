@@ -10,29 +10,30 @@ import {
 import { bytesOfKey, keyOf, type DurableObserver, type StoreName } from './simulated-disk';
 import type { PagesWrite } from './simulated-journal';
 
-/** Key of the log store row that marks how much of the journal has been merged into the store. */
+/** The log store key that records how much of the journal (the write-ahead log) has been merged into the store. */
 const MARK_KEY = 'm/journal';
 
 /**
- * Overlays the journal on the log store, as recovery would, and reports the resulting durable state to `next`. Each operation reaches the
- * disk twice, first in the journal and then in the store, so only changes since the previous report are passed on.
+ * Overlays the journal (the write-ahead log) on the log store, as recovery would, and reports the resulting durable state to the `next`
+ * observer. Each operation reaches the disk twice, first in the journal and then in the store. To avoid duplicates, only changes since the
+ * previous report are passed on.
  */
 export class JournalOverlay implements DurableObserver {
-  /** The log store rows that would survive a power loss now. */
+  /** The key-value pairs of the log store that would survive a power loss now. */
   private readonly stored = new Map<string, Uint8Array>();
   private readonly reported = new Map<string, Uint8Array>();
   private journal: Uint8Array | null = null;
   /** The latest value of each key in the journal records that have not been merged into the store yet. */
   private above = new Map<string, Uint8Array | null>();
   private recordsAbove = 0;
-  /** Journal offset at which the unmerged records end, or −1 if there are none or other data follows them. */
+  /** Journal offset at which the unmerged records end. It is −1 if there are no unmerged records, or if other data follows them. */
   private end = -1;
   /** Keys changed by the current batch. */
   private readonly changed = new Set<string>();
 
   constructor(private readonly next: DurableObserver) {}
 
-  /** Number of records that exist only in the journal. */
+  /** Number of journal records that have not been merged into the log store yet. */
   get liveRecords(): number {
     return this.recordsAbove;
   }
@@ -62,7 +63,9 @@ export class JournalOverlay implements DurableObserver {
     this.tell();
   }
 
-  /** Called after each change to `content`. `change`, if given, is the only difference since the previous call. */
+  /**
+   * Called after each change to the journal's durable `content`. If `change` is given, it is the only difference since the previous call.
+   */
   onDurableJournal(content: Uint8Array, change?: PagesWrite): void {
     this.journal = content;
     if (change === undefined || !this.append(change)) this.readAgain();
@@ -95,8 +98,8 @@ export class JournalOverlay implements DurableObserver {
   }
 
   /**
-   * Fast path for a write that appends the next record. Returns false for any other write. Rereading the journal on every write would take
-   * a quarter of the run time.
+   * Fast path for a write that appends the next journal record. Returns false for any other write. Without this path, rereading the journal
+   * on every write would take a quarter of the run time.
    */
   private append({ pages, offset }: PagesWrite): boolean {
     const { mark } = this;

@@ -1,14 +1,17 @@
 import type { PeerChannel } from '@grove/engine';
 import { decodeControl, decodeSnapshot } from '@grove/wire';
 
-/** First byte of each relevant message: its field tag in ControlRequest or SnapshotRequest (peer.proto). */
+/**
+ * These constants identify a peer message by its first byte, which is its protobuf field tag in ControlRequest or SnapshotRequest (see
+ * peer.proto).
+ */
 const VOTE = (2 << 3) | 2;
 const VOTE_REPLY = (3 << 3) | 2;
 const SNAPSHOT_CHUNK = (2 << 3) | 2;
 const SNAPSHOT_CHUNK_REPLY = (3 << 3) | 2;
 
 export interface PeerMessageEvents {
-  /** Also called when a candidate votes for itself. */
+  /** Called when a replica grants a vote, including when a candidate votes for itself. */
   onVoteGranted(voter: number, term: number, candidate: number): void;
   onSnapshotInstalled(replica: number): void;
 }

@@ -13,11 +13,11 @@ export interface DiskPlan {
   /** Probability that an operation is delayed by an extra `slowMs`. */
   readonly slowChance: number;
   readonly slowMs: number;
-  /** Planted fault: synced writes are acknowledged without being durable. */
+  /** A deliberate bug for testing the simulator: if true, synced writes are acknowledged without being durable. */
   readonly syncsAreSkipped: boolean;
-  /** Planted fault: journal writes are acknowledged without being durable. */
+  /** A deliberate bug for testing the simulator: if true, journal writes are acknowledged without being durable. */
   readonly journalIsSkipped: boolean;
-  /** Journal size in pages, or null if the replica has no journal. */
+  /** Size of the journal (the write-ahead log) in pages, or null if the replica has no journal. */
   readonly journalPages: number | null;
 }
 
@@ -47,26 +47,26 @@ interface Write {
 const SLOW_FACTOR = 30;
 
 /**
- * One replica's disk, which outlives its processes. Writes to one store complete in call order. A crash keeps a random prefix of the
- * unsynced batches, including those in flight. Each batch is atomic.
+ * One replica's simulated disk, which persists across restarts of the replica. Writes to one store complete in call order. After a crash,
+ * the disk keeps a random prefix of the unsynced batches, including those in flight. Each batch is atomic.
  */
 export class SimulatedDisk {
   readonly log: SimulatedStore;
   readonly snapshots: SimulatedStore;
   readonly witness: SimulatedStore;
   readonly journal: SimulatedJournal | null;
-  /** No operation completes before this time. */
+  /** The disk hangs until this time: no operation completes earlier. */
   hangsUntilMs = 0;
-  /** Makes the next write fail: its callback gets an error and it is not stored, although later writes are. */
+  /** If true, the next write fails: its callback gets an error and its data is not stored. Later writes succeed. */
   failNextWrite = false;
   writeFailed = false;
   /** The disk is full, and all writes fail, until this time. */
   fullUntilMs = 0;
   /** Operations take `SLOW_FACTOR` times as long until this time. */
   slowUntilMs = 0;
-  /** Makes the next read return another row's value. */
+  /** If true, the next read returns the value of a different key. */
   misdirectNextRead = false;
-  /** Whether the disk has stored or returned corrupted data, in which case the process is allowed to exit. */
+  /** Whether the disk has stored or returned corrupted data. If it has, the replica is allowed to exit with a fatal error. */
   damaged = false;
 
   constructor(
@@ -127,7 +127,7 @@ export class SimulatedDisk {
   }
 }
 
-/** Converts bytes to a string with one code unit per byte. It sorts in the same order and can be used as a Map key. */
+/** Converts bytes to a string with one code unit per byte. The strings sort in the same order as the bytes and can be used as Map keys. */
 export function keyOf(bytes: Uint8Array): string {
   return Reflect.apply(String.fromCharCode, null, bytes) as string;
 }
@@ -140,7 +140,9 @@ export function bytesOfKey(key: string): Uint8Array {
 
 const WITNESS_KEY = 'witness';
 
-/** One key-value store on a disk. The tail marker file (`witness`) is modelled as a store with a single row. */
+/**
+ * One key-value store on a simulated disk. The file `witness`, which records the end of the log, is modelled as a store with a single key.
+ */
 export class SimulatedStore {
   private readonly rows = new Map<string, Uint8Array>();
   /** The keys of `rows`, sorted. */
@@ -238,7 +240,7 @@ export class SimulatedStore {
     }
     this.inFlight = [];
     this.finishers.length = 0;
-    // On open, RocksDB flushes what it recovers from its WAL to synced table files.
+    // Make the surviving writes durable. On open, RocksDB flushes the writes that it recovers from its WAL to synced table files.
     this.makeDurable(this.unsynced.length);
     this.lastFinishMs = 0;
   }
@@ -257,7 +259,7 @@ export class SimulatedStore {
     this.keys.push(...keys);
   }
 
-  /** Flips one bit of a random value with a key in [gte, lt). Returns false if there is none. */
+  /** Flips one bit of a random value whose key is in [gte, lt). Returns false if there is no such value. */
   corrupt(gte: string, lt: string): boolean {
     const from = this.position(gte);
     const to = this.position(lt);
@@ -340,7 +342,10 @@ export class SimulatedStore {
   }
 }
 
-/** The key-value store port of one process. Each operation first calls `effect`, at which point the process may crash. */
+/**
+ * The KeyValueStore implementation that one simulated process uses. Each operation first calls `effect`, at which point the process may
+ * crash.
+ */
 export class StorePort implements KeyValueStore {
   constructor(
     private readonly store: SimulatedStore,

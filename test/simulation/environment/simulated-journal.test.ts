@@ -26,7 +26,7 @@ const pagesOf = (...fills: readonly number[]): Uint8Array => {
 
 function setUp(seed: number, overrides: Partial<DiskPlan> = {}) {
   const queue = new EventQueue();
-  /** The durable log rows, and each change, as reported to the observer. */
+  /** The durable contents of the log store and the list of changes to them, as reported to the observer. */
   const durable = new Map<string, string>();
   const reported: string[] = [];
   const overlay = new JournalOverlay({
@@ -88,7 +88,7 @@ function setUp(seed: number, overrides: Partial<DiskPlan> = {}) {
   return { queue, disk, journal, port, overlay, durable, told: reported, drain, content, open, put, rows };
 }
 
-/** Sets up a journaled store with two batches that exist only in the journal. */
+/** Sets up a store with a journal, and writes two batches that have reached the journal but not yet the store. */
 function inUse(seed: number, overrides: Partial<DiskPlan> = {}) {
   const made = setUp(seed, overrides);
   const { store } = made.open();

@@ -8,18 +8,18 @@ export interface PagesWrite {
   readonly offset: number;
 }
 
-/** Maximum number of writes that the `journal-write-lost` planted fault can undo. */
+/** Maximum number of writes that the deliberate bug `journal-write-lost` can undo. */
 const LOST_WRITES_MAX = 8;
 
 /**
- * A disk's journal: a fixed-size file that is overwritten in place. A completed write is durable. A write interrupted by a crash or an
- * error may persist any prefix of its pages.
+ * A simulated journal (write-ahead log): a fixed-size file that is overwritten in place. A completed write is durable. A write interrupted
+ * by a crash or an error may persist any prefix of its pages.
  */
 export class SimulatedJournal {
   readonly byteLength: number;
   private content: Uint8Array;
   private inFlight: PagesWrite | null = null;
-  /** For the planted fault: the contents that the latest writes replaced, oldest first. */
+  /** The contents that the latest writes replaced, oldest first. The deliberate bug `journal-write-lost` uses them to undo those writes. */
   private readonly undoLog: PagesWrite[] = [];
   private generation = 0;
 
@@ -49,7 +49,8 @@ export class SimulatedJournal {
     const { queue, random } = disk;
     const write = { pages, offset };
     this.inFlight = write;
-    // The journal is preallocated. Most file systems can still overwrite it when the disk is full, but some cannot.
+    // A full disk fails only some journal writes. The journal is preallocated, so most file systems can still overwrite it when the disk is
+    // full, but some cannot.
     const isFull = disk.fullUntilMs > queue.nowMs && random.chance(0.3);
     const failed = disk.failNextWrite || isFull;
     if (failed) {
@@ -103,10 +104,11 @@ export class SimulatedJournal {
   }
 
   /**
-   * Flips one bit of the header or of a record that is not yet in the store. Returns false if the journal has never been used.
+   * Flips one bit of the journal's header, or of a record that has not been merged into the store yet. Returns false if the journal has
+   * never been used.
    *
-   * The last record is never corrupted, because that would be indistinguishable from a torn, unacknowledged write unless the tail marker
-   * had reached the disk.
+   * The last record is never corrupted. Unless the tail marker (a file that records the end of the log) had reached the disk, a replica
+   * could not distinguish that corruption from a torn, unacknowledged write.
    */
   corrupt(mark: JournalMark | null): boolean {
     // The journal has never been used, so there is nothing to lose.
@@ -122,7 +124,7 @@ export class SimulatedJournal {
     return true;
   }
 
-  /** Returns the byte ranges of the records after the mark. */
+  /** Returns the byte ranges of the records after `mark`, which are the records not yet merged into the store. */
   private recordsAfter(mark: JournalMark): { from: number; bytes: number }[] {
     const found: { from: number; bytes: number }[] = [];
     let from = JOURNAL_PAGE_BYTES;
@@ -162,7 +164,10 @@ export class SimulatedJournal {
   }
 }
 
-/** Sizes from the journal format (packages/storage): the used part of the first page, and a record header. */
+/**
+ * Sizes from the journal format in packages/storage. `HEADER_BYTES` is the used part of the first page, and `RECORD_HEADER_BYTES` is the
+ * header of each record.
+ */
 const HEADER_BYTES = 20;
 const RECORD_HEADER_BYTES = 32;
 const BODY_LENGTH_AT = 24;

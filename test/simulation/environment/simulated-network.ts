@@ -35,7 +35,8 @@ export interface NetworkObserver {
 
 const UNNAMED: PeerIdentity = { incarnation: '', process: '', volumeAge: null };
 /**
- * Timeouts matching `services/replica`: for identifying a peer, for a refused connection, and for closing an unverified peer's connection.
+ * These three timeouts match `services/replica`. In order, they apply to identifying a peer, to a refused connection, and to closing the
+ * connection of an unverified peer.
  */
 const IDENTIFY_MS = 1_000;
 const REFUSED_MS = 100;
@@ -58,29 +59,29 @@ interface Connection {
   state: 'closed' | 'dialling' | 'open';
   /** The remote process, while the connection is open or the dialer is being verified. */
   peer: NetworkProcess | null;
-  /** The dialer's verification status at the remote process. */
+  /** Whether the remote process has verified the dialer's identity. */
   standing: PeerStatus;
   /** Number of dial attempts. Results of earlier attempts are ignored. */
   dials: number;
   lastArrivalMs: number;
-  /** Messages sent but not yet delivered, in order. Those held by a partition have no scheduled event. */
+  /** Messages sent but not yet delivered, in order. A message that a partition is holding back has no delivery event scheduled. */
   inFlight: MessageInFlight[];
-  /** The time since which a partition has held messages, or null if none are held. */
+  /** The time since which a partition has been holding back messages, or null if no messages are held back. */
   heldSinceMs: number | null;
   dial: SimulatedEvent | null;
   keepalive: SimulatedEvent | null;
 }
 
 /**
- * The network between replicas. As the port guarantees, messages on one connection arrive in order or not at all, and are never duplicated.
- * Different channels can overtake each other. A partition holds messages back in each direction independently, as TCP does. When it heals,
- * they arrive late, or the connection is reset and they are lost.
+ * The simulated network between replicas. As the real transport guarantees, messages on one connection arrive in order or not at all, and
+ * are never duplicated. Messages on different channels can overtake each other. A partition holds messages back in each direction
+ * independently, as TCP does. When the partition heals, either the messages arrive late, or the connection is reset and they are lost.
  */
 export class SimulatedNetwork {
-  /** Several processes can share a replica ID if one was started by mistake. Each has its own address. */
+  /** The running processes. Several processes can have the same replica ID if one was started by mistake, but each has its own address. */
   private readonly processes = new Set<NetworkProcess>();
   private readonly connections = new Map<string, Connection>();
-  /** Blocked directions (`from>to`), with the number of faults that block each. */
+  /** The blocked directions, as `from>to`. Each maps to the number of faults that currently block it. */
   private readonly blocked = new Map<string, number>();
   /** The blocked directions that are black holes, which keepalives do not detect. */
   private readonly blackHoled = new Map<string, number>();
@@ -305,7 +306,7 @@ export class SimulatedNetwork {
       const { from, to } = connection;
       if (!from.alive) return;
       if (this.isCut(from, to) || this.isCut(from, to, true)) {
-        // The connection attempt times out.
+        // The link is cut, so the connection attempt times out. Retry after the backoff.
         this.dialLater(connection, this.plan.redialBackoffMs);
         return;
       }
@@ -340,13 +341,14 @@ export class SimulatedNetwork {
       this.queue.after(UNCOUNTED_MS, null, Phase.io, () => {
         if (connection.dials === dials && connection.peer === peer && from.alive) this.hangUp(connection);
       });
-      // An unverified dialer gets only the control channel.
+      // A dialer whose identity is not verified may open only the control channel.
       if (channel !== 'control') return;
     }
     connection.state = 'open';
     this.queue.after(0, from, Phase.io, () => {
       if (connection.peer !== peer || connection.dials !== dials) return;
-      // The peer is now reachable, so reset the connections on which it could not be verified earlier and verify it again.
+      // The dialer can now reach the peer. Reset the peer's connections that the dialer could not verify earlier, so that they are verified
+      // again.
       for (const other of this.connections.values()) {
         if (other.from === peer && other.peer === from && other.standing === 'unreached') this.hangUp(other);
       }
@@ -364,7 +366,7 @@ export class SimulatedNetwork {
   private send(from: NetworkProcess, to: number, channel: PeerChannel, bytes: Uint8Array): void {
     const connection = this.connections.get(connectionKey(from, to, channel));
     if (connection === undefined || connection.from !== from || connection.state !== 'open') return;
-    // Messages from a cloned replica are not attributed to the replica with the same ID.
+    // Do not report messages from a cloned replica to the observer, which would attribute them to the real replica with the same ID.
     if (from.isOnSeparateMachine !== true) this.observer.onSend(from.id, to, channel, bytes);
     const message: MessageInFlight = { bytes, event: null };
     connection.inFlight.push(message);
@@ -428,8 +430,8 @@ export class SimulatedNetwork {
   }
 
   /**
-   * Notifies a process of a connection reset. `notBeforeMs` ensures that delivered messages are read first. `of` is the process that dialed
-   * the connection.
+   * Notifies a process of a connection reset. The notification arrives no earlier than `notBeforeMs`, so that the process first reads the
+   * messages already delivered. `of` is the process that dialed the connection.
    */
   private notifyReset(process: NetworkProcess, peer: number, notBeforeMs = 0, of?: NetworkProcess): void {
     const atMs = Math.max(notBeforeMs, this.queue.nowMs + this.delayMs());

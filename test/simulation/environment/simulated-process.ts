@@ -5,12 +5,12 @@ import type { TestCluster, TestReplica } from '@grove/engine/dist/testing/test-c
 import { Recipes, Sessions } from '@grove/recipes';
 
 /**
- * A client process that runs the real recipes code, including its promises, in virtual time. After a pause it resumes as Node does: timers
- * first, then received frames.
+ * A client process that runs the real recipes code, including its promises, in virtual time. After a pause, it resumes as Node does: it
+ * runs overdue timers first and then handles received frames.
  */
 export class SimulatedProcess {
   renewed = 0;
-  /** Deliveries held back while the process is partitioned from all replicas. Null if it is not partitioned. */
+  /** Deliveries held back while the process is partitioned from all replicas, or null if the process is not partitioned. */
   private cutOff: (() => void)[] | null = null;
   private paused: { readonly timers: (() => void)[]; readonly frames: (() => void)[] } | null = null;
 
@@ -107,13 +107,13 @@ export class SimulatedProcess {
 
 /** Connects simulated processes to a cluster, and runs their promises in virtual time. */
 export class ProcessHost {
-  /** Set when a process has run, because its promise continuations must run before time advances. */
+  /** Whether a process has just run. If so, its pending promise callbacks must run before time advances. */
   isTouched = false;
   private readonly links = new Set<{ readonly replica: TestReplica; readonly drop: () => void }>();
 
   constructor(
     readonly cluster: TestCluster,
-    /** Planted fault: clients consider a session alive until they are notified of its end. */
+    /** A deliberate bug for testing the simulator: if true, clients consider a session alive until they are notified of its end. */
     readonly neverSuspends = false,
   ) {}
 
@@ -143,7 +143,7 @@ export class ProcessHost {
     let isOpen = true;
     const link = {
       replica,
-      // The close arrives after the frames already in flight.
+      // Closes the connection. The client sees the close after the frames that are already in flight.
       drop: () =>
         process.overNetwork(() =>
           process.whenAwake('frames', () => {

@@ -6,7 +6,10 @@ import { StorePort, WitnessPort, type SimulatedDisk } from './simulated-disk';
 import { JournalPort } from './simulated-journal';
 import type { NetworkProcess, SimulatedNetwork } from './simulated-network';
 
-/** Thrown through the engine to crash its process in the middle of an event loop iteration. None of the process's code runs afterwards. */
+/**
+ * This error is thrown through the engine to crash its process in the middle of an event loop iteration. None of the process's code runs
+ * afterwards.
+ */
 const PROCESS_ENDED = new Error('the simulated process has ended');
 
 /** The wall clock time at the start of a run. */
@@ -27,12 +30,12 @@ export interface ReplicaListener {
   onLog(replica: SimulatedReplica, level: string, message: string, fields: string): void;
 }
 
-/** One process lifetime of a replica, with its event loop, clock and engine. */
+/** One run of a replica's process, from start to exit, with its event loop, clock and engine. */
 export class ReplicaProcess implements NetworkProcess {
   alive = true;
   pausedUntilMs = 0;
   engine: EngineApi | null = null;
-  /** Number of port operations (effects) that remain before the process crashes, or null if no crash is scheduled. */
+  /** Number of I/O operations (calls to `effect`) that remain before the process crashes, or null if no crash is scheduled. */
   endsAfterEffects: number | null = null;
   effectsThisTurn = 0;
   /** The applied index at the last invariant check. */
@@ -80,7 +83,7 @@ export class ReplicaProcess implements NetworkProcess {
     }
   }
 
-  /** Called by every port before it performs an operation. Throws if the process has crashed or is due to crash. */
+  /** Called before every simulated I/O operation. Throws if the process has crashed or is due to crash. */
   readonly effect = (): void => {
     if (!this.alive) throw PROCESS_ENDED;
     if (this.endsAfterEffects !== null) {
@@ -105,7 +108,7 @@ export class SimulatedReplica {
   peerAddress: string;
   /** Whether the replica runs on a separate machine that partitions do not affect. */
   isOnSeparateMachine = false;
-  /** Added to the planned wall clock; survives restarts. */
+  /** An injected error that is added to the replica's wall clock, in milliseconds. It persists across restarts. */
   clockErrorMs = 0;
   private readonly random: SeededRandom;
 
@@ -116,7 +119,7 @@ export class SimulatedReplica {
     private readonly network: SimulatedNetwork,
     random: SeededRandom,
     private readonly clockPlan: ReplicaClockPlan,
-    /** Evaluated at each start, because peer addresses may have changed. */
+    /** Returns the engine options. It is called at each start, because peer addresses may have changed. */
     private readonly options: () => EngineOptions,
     private readonly makeEngine: EngineFactory,
     private readonly listener: ReplicaListener,
@@ -247,7 +250,7 @@ export class SimulatedReplica {
     const nothing = (): void => {};
     return {
       fatal: (reason, error) => {
-        // The engine caught the simulated crash and reported it as a fatal error.
+        // If the engine caught the simulated crash and reported it as a fatal error, rethrow it so that the crash continues.
         if (error === PROCESS_ENDED) throw PROCESS_ENDED;
         this.listener.onFatal(this, reason, error);
         process.end();

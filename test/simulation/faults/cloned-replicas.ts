@@ -14,9 +14,9 @@ const AT_ONCE_MAX = 2;
 const FIRST_PORT = 8_000;
 
 /**
- * Starts replicas from copies of a live replica's data directory, as an operator testing a backup might. A copy starts immediately or after
- * a delay, once or twice, while the original is running, down or partitioned. Faults on the original do not affect the copy. A copy must
- * never serve clients, and must exit once it finds the original at its registered address.
+ * Starts replicas from copies of a live replica's data directory, as an operator who tests a backup might do. A copy starts immediately or
+ * after a delay, once or twice, while the original is running, down or partitioned. Faults on the original do not affect the copy. A copy
+ * must never serve clients, and must exit once it finds that the original is running at the replica's registered address.
  */
 export class ClonedReplicas implements ReplicaListener {
   started = 0;
@@ -65,7 +65,9 @@ export class ClonedReplicas implements ReplicaListener {
     return null;
   }
 
-  /** Whether the copy knows the current address of any peer. If all peers have moved, it cannot learn that it is a copy. */
+  /**
+   * Whether the cloned replica knows the current address of any peer. If all peers have moved, the clone cannot find out that it is a copy.
+   */
   private knowsAnyPeerAddress({ id, status }: SimulatedReplica): boolean {
     return (
       status?.config.members.some((member) => member.id !== id && this.replicas[member.id - 1]?.peerAddress === member.peerAddress) === true

@@ -13,13 +13,13 @@ import type { Trace } from '../trace';
 
 const CHANNELS = ['control', 'append', 'snapshot'] as const;
 
-/** A key range that covers the entire log store, so that any row can be corrupted. */
+/** The lower bound of a key range that covers the entire log store, so that the value of any key can be corrupted. */
 const ANY_KEY = '';
 const PAST_ANY_KEY = '\uffff';
 
 /**
- * Injects faults at random times until it is stopped, then heals them. It stays within Grove's fault model: at most one data directory is
- * wiped or corrupted at a time, and the next only after that replica has recovered.
+ * Injects faults at random times until it is stopped, and then heals them. It stays within Grove's fault model: after one replica's data
+ * directory is wiped or corrupted, no other data directory is damaged until that replica has recovered.
  */
 export class FaultSchedule {
   readonly counts: Record<Fault, number> = {
@@ -79,7 +79,7 @@ export class FaultSchedule {
     private readonly trace: Trace,
     /** Whether a replica that lost its data is a voter again and has all committed entries. */
     private readonly hasRecovered: (replica: number) => boolean,
-    /** Returns the durable marker of how much of a replica's journal has been merged into its log store. */
+    /** Returns the durable record of how much of a replica's journal (write-ahead log) has been merged into its log store. */
     private readonly journalMark: (replica: number) => JournalMark | null,
     /** Reports that these replicas are impaired until `untilMs`. */
     private readonly disturbed: (replicas: readonly number[], untilMs: number) => void,
@@ -106,7 +106,9 @@ export class FaultSchedule {
     });
   }
 
-  /** Stops injecting faults, heals partitions and restarts stopped replicas. Current pauses run to completion. */
+  /**
+   * Stops injecting faults, heals partitions and restarts stopped replicas. A process that is paused stays paused for the planned duration.
+   */
   stop(): void {
     this.stopped = true;
     for (const heal of [...this.heals]) heal();
@@ -205,7 +207,7 @@ export class FaultSchedule {
         return this.block([[replica.id, other.id]], `traffic from r${replica.id} to r${other.id} is blocked`);
       }
       case 'bridge': {
-        // All replicas can reach the bridge replica, but they cannot reach each other.
+        // Partition the cluster so that `replica` acts as a bridge: the other replicas can reach it, but cannot reach each other.
         const pairs: [number, number][] = [];
         for (const a of this.replicas) {
           for (const b of this.replicas) {
@@ -351,7 +353,8 @@ export class FaultSchedule {
   }
 
   private loseVolume(replica: SimulatedReplica, harm: () => boolean): boolean {
-    // A majority must remain intact, so all replicas must be intact and no membership change may be in progress.
+    // Inject data loss only if all replicas are intact and no membership change is in progress, so that a majority remains intact
+    // afterwards.
     if (!this.allIntact() || this.membership.isBusy) return false;
     this.recovering = replica.id;
     replica.crash('crash before data loss', true);

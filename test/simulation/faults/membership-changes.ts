@@ -12,8 +12,8 @@ import type { Trace } from '../trace';
 const POLL_INTERVAL_MS = 50;
 const WATCH_EVERY_MS = 200;
 /**
- * Interval between early membership requests. Short enough to hit the window between a follower's first response and the leader's first
- * commit, which lasts one disk write.
+ * Interval between the membership requests that are sent to a newly elected leader. It is short enough to hit the window between a
+ * follower's first response and the leader's first commit. That window lasts for one disk write.
  */
 const EARLY_CHANGE_INTERVAL_MS = 0.5;
 /** Time that a replica's clients may need to notice that it was added or removed. */
@@ -21,7 +21,7 @@ const UNSETTLED_MS = 1_500;
 /** Maximum time that a request can remain in flight after the replica that received it has crashed. */
 const LATE_MS = 2_000;
 
-/** An operator task. It is complete when the replica is a member at its target address. */
+/** A membership task of the simulated operator. It is complete when the replica is a member at its target address. */
 interface OperatorTask {
   readonly replica: SimulatedReplica;
   /** The replica stays removed until this time. */
@@ -30,43 +30,44 @@ interface OperatorTask {
   wipes: boolean;
   /** The replica's target peer address. */
   readonly address: string;
-  /** Whether the replica moves before its address is changed in the membership. */
+  /** Whether the replica moves to the new address before that address is updated in the cluster membership. */
   readonly movesFirst: boolean;
 }
 
-/** Minimum number of voters that tolerates the loss of one. */
+/** The smallest number of voters with which the cluster tolerates the loss of one voter. */
 const VOTERS_MIN = 3;
 
 /**
- * Simulates an operator who changes the membership. The operator removes one or two members, sometimes wiping their data, and adds them
- * again; adds a new replica, sometimes replacing another that later rejoins; and moves a replica to a new address. A task starts only when
- * all replicas are intact.
+ * Simulates an operator who changes the membership. A task starts only when all replicas are intact. The tasks are:
+ * - Remove one or two members, sometimes wipe their data, and add them again.
+ * - Add a new replica, sometimes as a replacement for a member that rejoins later.
+ * - Move a replica to a new address.
  *
- * Two changes are made directly in the leader: demoting voters to learners, which the leader promotes again, and swapping an observer with
- * a voter in one step. A second operator sends small requests to any replica at any time.
+ * Two more changes are made directly in the leader: demoting voters to learners, which the leader promotes again, and swapping an observer
+ * with a voter in one step. A second operator sends small requests to any replica at any time.
  */
 export class MembershipChanges {
   changes = 0;
   grown = 0;
   moved = 0;
-  /** The lowest number of voters seen. */
+  /** The lowest number of voters seen during the run. */
   votersMin = Infinity;
   private task: OperatorTask | null = null;
   /** Tasks queued after the current one. */
   private readonly next: OperatorTask[] = [];
   /** The replica that was made an observer and will replace a voter. */
   private swapped: SimulatedReplica | null = null;
-  /** The replica to remove once the new one is a voter. */
+  /** The replica to remove once the newly added replica is a voter. */
   private replaced: SimulatedReplica | null = null;
-  /** A request may be in flight until this time. */
+  /** The time until which the operator's last membership request may still be in flight. */
   private askedUntilMs = -Infinity;
-  /** The last membership returned to the second operator. */
+  /** The last membership returned to the second operator (see `sendConcurrentRequest`). */
   private seen: Membership | null = null;
 
   constructor(
     private readonly queue: EventQueue,
     private readonly random: SeededRandom,
-    /** The cluster's replicas. Added replicas are appended. */
+    /** The cluster's replicas. This class appends the replicas that it adds to the cluster. */
     private readonly replicas: SimulatedReplica[],
     /** Spare replicas that can be added. */
     private readonly spares: SimulatedReplica[],
@@ -99,7 +100,7 @@ export class MembershipChanges {
     return true;
   }
 
-  /** Makes the replica an observer, then promotes it again in the same step that demotes another voter. */
+  /** Makes the replica an observer. A later membership change then promotes it and demotes another voter in a single step. */
   swap(replica: SimulatedReplica): boolean {
     if (this.isBusy || !this.hasJoint) return false;
     this.swapped = replica;
@@ -142,8 +143,8 @@ export class MembershipChanges {
   }
 
   /**
-   * Whether joint consensus is enabled. If an initial member restarted before the first write, the cluster may have bootstrapped at the
-   * previous feature level.
+   * Whether the cluster's feature level enables joint consensus. It may not: if an initial member restarted before the first write, the
+   * cluster may have bootstrapped at the previous feature level.
    */
   private get hasJoint(): boolean {
     return (this.leading()?.status?.featureLevel ?? 0) >= Feature.jointMembership;
@@ -155,7 +156,7 @@ export class MembershipChanges {
     return [replica, this.random.pick(this.replicas.filter((other) => other !== replica))];
   }
 
-  /** Adds a new replica, whose process starts either before or after the request. */
+  /** Adds a new replica to the cluster. Its process starts either before or after the request to add it. */
   grow(): boolean {
     const replica = this.isBusy ? undefined : this.spares.shift();
     if (replica === undefined) return false;
@@ -180,7 +181,10 @@ export class MembershipChanges {
     return true;
   }
 
-  /** The second operator: asks a random replica, of any version, to change a client address or to list the members. */
+  /**
+   * Simulates a second, concurrent operator. It asks a random replica, which may run either version, to change a client address or to list
+   * the members.
+   */
   sendConcurrentRequest(): boolean {
     const { random, seen } = this;
     const asked = random.pick(this.replicas);
@@ -233,7 +237,8 @@ export class MembershipChanges {
       const isIdle = queue.nowMs >= Math.max(undertaking.backAtMs, this.askedUntilMs);
       if (undertaking.movesFirst || isFound) this.moveReplica(undertaking);
       if (isFound && isIdle) {
-        // The replica was readmitted, was found at its new address, or was never removed because the request was rejected.
+        // The task is complete: the replica was readmitted, was found at its new address, or was never removed because the request was
+        // rejected.
         this.task = this.next.shift() ?? null;
         this.replaced = null;
         if (this.task !== null) queue.after(POLL_INTERVAL_MS, null, Phase.io, () => this.look());
@@ -271,7 +276,7 @@ export class MembershipChanges {
     this.ask({ joining: [{ replica: replica.id, peerAddress: address, clientAddress: mark }], ...replacing }, mark);
   }
 
-  /** Sends the request to a random replica, which may be the leader or the subject of the change. */
+  /** Sends a membership request to a random replica, which may be the leader or the replica that the change affects. */
   private ask(of: Partial<MembershipChange>, mark: string | null): boolean {
     const { queue } = this;
     const asked = this.random.pick(this.replicas);
@@ -323,7 +328,7 @@ export class MembershipChanges {
     for (const replica of this.replicas) {
       const { status } = replica;
       if (status === null || status.term < term) continue;
-      // Ignore a deposed leader that has not yet seen the newer term, because it does not know the outcome of the change.
+      // Discard a leader from an older term. It has been deposed, so it does not know the outcome of the membership change.
       if (status.term > term) found = null;
       if (status.role === 'leader') found = replica;
       term = status.term;

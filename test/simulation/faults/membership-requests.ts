@@ -17,13 +17,13 @@ const FIRST_MARK = 10_000;
 export interface MembershipRequestRecord {
   /** ID of the replica that received the request. */
   readonly by: number;
-  /** Null for a request to list the members. */
+  /** The requested change, or null for a request to list the members. */
   readonly change: MembershipChange | null;
-  /** A unique client address that identifies this change in the log, or null if the change sets none. */
+  /** A unique client address that identifies this change in the log, or null if the change does not set a client address. */
   readonly mark: string | null;
   /** The highest membership version that had been returned before this request was sent. */
   readonly versionTold: number;
-  /** Null until the response arrives. Stays null if the replica exits first. */
+  /** The response, or null until it arrives. It stays null if the replica exits before responding. */
   result: SessionResult<Membership> | null;
 }
 
@@ -74,7 +74,8 @@ export class MembershipRequests {
         if (result.ok) {
           const { members, version } = result.value;
           this.versionTold = Math.max(this.versionTold, version);
-          // A removed replica learns the new version from a peer without applying it.
+          // Report the version as exposed state only if the replica is still a member. A removed replica learns the new version from a peer
+          // without applying it.
           if (members.some((member) => member.replica === replica.id && member.incarnation !== ''))
             this.onStateExposed(replica, process, version);
         }

@@ -10,7 +10,10 @@ import { SimulatedReplica, type ReplicaListener } from '../environment/simulated
 import type { Trace } from '../trace';
 import type { Report } from '../violation';
 
-/** Maximum number of stray processes that run at once. More would add no coverage, and each one polls the cluster continuously. */
+/**
+ * Maximum number of stray processes (replicas started by mistake) that run at once. More would add no test coverage and would cost time,
+ * because each one polls the cluster continuously.
+ */
 const MAX_CONCURRENT_STRAYS = 2;
 const FIRST_PORT = 9_000;
 /** A no-op observer, for disks whose logs the invariants must ignore. */
@@ -29,7 +32,7 @@ export const UNOBSERVED: DurableObserver = {
  */
 export class Strays implements ReplicaListener {
   started = 0;
-  /** Maps the incarnation of each stray's data directory to the replica ID that it used. */
+  /** Maps each stray process's incarnation (the ID of its data directory) to the replica ID that the process used. */
   readonly volumes = new Map<string, number>();
   private readonly running = new Set<SimulatedReplica>();
 
@@ -41,14 +44,17 @@ export class Strays implements ReplicaListener {
     private readonly replicas: readonly SimulatedReplica[],
     private readonly report: Report,
     private readonly trace: Trace,
-    /** Reports that a replica is impaired until `untilMs`, because peers mistake a stray's disconnect for that of the real replica. */
+    /**
+     * Reports that a replica is impaired until `untilMs`. This happens when a stray process disconnects, because peers then assume that the
+     * real replica with that ID has disconnected.
+     */
     private readonly disturbed: (replica: number, untilMs: number) => void,
   ) {}
 
   start(original: SimulatedReplica): boolean {
     if (this.running.size >= MAX_CONCURRENT_STRAYS) return false;
-    // Allow strays for only one ID at a time. With strays for two IDs and the third initial member wiped, all initial members would have
-    // empty data directories and could legitimately bootstrap a new cluster.
+    // Allow stray processes for only one replica ID at a time. If strays used two IDs and the third initial member was wiped, all initial
+    // members would have empty data directories and could legitimately bootstrap a new cluster.
     if ([...this.running].some(({ id }) => id !== original.id)) return false;
     const { queue, random } = this;
     this.started++;
@@ -92,8 +98,8 @@ export class Strays implements ReplicaListener {
   }
 
   /**
-   * Creates a stray process. Its member list has the correct addresses for all other replicas. For its own ID, the list has either the
-   * stray's address or that of the real replica.
+   * Creates a stray process (a replica started by mistake). Its member list has the correct addresses for all other replicas. For its own
+   * ID, the list has either its own address or the real replica's address.
    */
   private createStray({ id, peerAddress }: SimulatedReplica, address: string): SimulatedReplica {
     const { plan, queue, random, network, replicas } = this;

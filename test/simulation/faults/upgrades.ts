@@ -14,7 +14,7 @@ const RETRY_MS = 700;
  * version is still occasionally started by mistake. It must refuse to open the data directory, or stop applying entries.
  */
 export class Upgrades {
-  /** Number of restarts in a different version. */
+  /** Number of times that a replica was restarted with a different version. */
   changes = 0;
   /** Number of times that the previous version refused to start because the feature level had been raised. */
   refused = 0;
@@ -88,7 +88,8 @@ export class Upgrades {
       if (this.trace.enabled) this.trace.add('operator', `starts replica ${replica.id} in the previous version by mistake`);
       this.mistaken.add(replica.id);
       this.restart(replica);
-      // If its data directory does not contain the raised level yet, the replica starts but cannot apply it. Restart it later.
+      // Restart the replica again later. If its data directory does not contain the raised feature level yet, the previous version starts
+      // successfully but cannot apply the entry that raises the level.
       this.queue.after(random.between(500, 2_000), null, Phase.io, () => {
         if (!this.stopped) this.restart(replica);
       });

@@ -6,7 +6,7 @@ import type { Trace } from '../trace';
 const STEP_EVERY_MS = 3_000;
 const ERROR_MS_MAX = 7_200_000;
 
-/** Repeatedly steps one replica's wall clock to a wrong time or back to the correct one, until `untilMs`. */
+/** Repeatedly steps one replica's wall clock to a wrong time or back to the correct time, until `untilMs`. */
 export function stepClock(replica: SimulatedReplica, queue: EventQueue, random: SeededRandom, untilMs: number, trace: Trace): void {
   queue.after(random.exponential(STEP_EVERY_MS), null, Phase.io, () => {
     const isOver = queue.nowMs >= untilMs;

@@ -8,8 +8,8 @@ export interface RespondingReplica {
 }
 
 /**
- * Checks that responses reflect only committed, applied state: the responding replica has applied the zxid, and the block containing it is
- * durable on a majority at that moment.
+ * Checks that responses reflect only committed, applied state. When a replica responds at a zxid, it must have applied that zxid, and the
+ * log block that contains the zxid must be durable on a majority.
  */
 export class AnswerAfterCommit {
   /** The highest zxid verified to be durable on a majority. */
@@ -31,7 +31,8 @@ export class AnswerAfterCommit {
     if (zxid > replica.appliedIndex) {
       this.report('answer after commit', `replica ${replica.id} responded at zxid ${zxid} but has applied only ${replica.appliedIndex}`);
     }
-    // State from a snapshot is served as soon as it is loaded. Raft's commit index catches up slightly later.
+    // Skip the commit index check if the state came from a snapshot. Such state is served as soon as it is loaded, and Raft's commit index
+    // catches up slightly later.
     const cameByLog = (this.logs.get(replica.id)?.lastIndex ?? 0) >= replica.appliedIndex;
     if (cameByLog && replica.appliedIndex > replica.commitIndex) {
       this.report(

@@ -2,10 +2,16 @@ import { BlockBodyReader } from '@grove/wire';
 import { bodyOfBlock, type DurableBlock } from '../environment/durable-log';
 import type { Report } from '../violation';
 
-/** Allows for the drift of correct clocks and for the skew within which clocks are considered to agree. */
+/**
+ * How far a timestamp may be ahead of true time. This allows for the drift of correct clocks, and for the skew within which clocks are
+ * considered to agree.
+ */
 const AHEAD_MS_MAX = 4_000;
 
-/** Checks that neither log time nor timestamps run ahead of true time while at most one clock is wrong. */
+/**
+ * Checks that neither the time recorded in the log nor znode timestamps run ahead of true time, provided that at most one replica's clock
+ * is wrong.
+ */
 export class ClusterTime {
   private offsetMs = 0;
 

@@ -7,7 +7,7 @@ import type { Report } from '../violation';
  */
 export class CommittedLog {
   readonly blocks: DurableBlock[] = [];
-  /** For each block, the term of the first replica that applied it. The block was committed in that term or earlier. */
+  /** For each log block, the current term of the first replica that applied the block. The block was committed in that term or earlier. */
   private readonly appliedInTerm: number[] = [];
   private readonly byFirstIndex = new Map<number, DurableBlock>();
   private readonly checkedUpTo = new Map<number, number>();
@@ -22,7 +22,7 @@ export class CommittedLog {
     return this.blocks[this.blocks.length - 1]?.lastIndex ?? 0;
   }
 
-  /** Total number of entries, including Raft's own. */
+  /** Total number of committed log entries, including Raft's internal entries. */
   get entries(): number {
     return this.lastIndex;
   }
@@ -83,7 +83,8 @@ export class CommittedLog {
       );
       return;
     }
-    // There is a gap if the first replica to commit a block exited before it was checked. Another replica's log will fill it.
+    // Skip this block for now if there is a gap before it. A gap occurs if the first replica to commit an earlier block exited before its
+    // log was checked. Another replica's log will fill the gap.
     if (block.firstIndex !== this.lastIndex + 1) {
       this.checkedUpTo.delete(replica);
       return;

@@ -29,7 +29,10 @@ export class ElectionSafety {
     return false;
   }
 
-  /** `voter` identifies a replica and its data directory. After a wipe, the replica counts as a different voter. */
+  /**
+   * Records a vote. `voter` identifies both a replica and its data directory, so a replica whose data was wiped counts as a different
+   * voter.
+   */
   onVoteGranted(voter: string, term: number, candidate: number): void {
     const key = `${voter}/${term}`;
     const known = this.votes.get(key);

@@ -6,8 +6,8 @@ export interface RequestedValues {
 }
 
 /**
- * Checks that an event carries exactly the requested values as of the change, or marks them as absent. Returns a description of the
- * problem, or null.
+ * Checks that a watch event carries exactly the requested values as of the change, or marks them as absent. Returns a description of the
+ * problem, or null if the event is correct.
  */
 export function checkEventValues(received: ObservedEvent, wanted: RequestedValues, expected: ObservedEvent): string | null {
   const { eventType } = received;

@@ -4,11 +4,11 @@ import type { ReplayResult } from '../replay';
 import type { Report } from '../violation';
 
 /**
- * Checks that a write retried by sequence number or request ID takes effect once (P8). Written data is unique, so a duplicate appears as
- * two changes to one path with the same data.
+ * Checks that a write that is retried with the same sequence number or request ID takes effect once (P8). Written data is unique, so a
+ * duplicate appears as two changes to one path with the same data.
  *
- * A duplicate is allowed if the request ID expired in between. After all replicas were down, log time may jump from one leader's wall clock
- * to another's by more than the retention period of request IDs.
+ * A duplicate is allowed if the request ID expired between the attempts. This can happen after all replicas were down: the time recorded in
+ * the log may then jump from one leader's wall clock to another's by more than the retention period of request IDs.
  */
 export function checkExactlyOnce(history: History, { identified }: Pick<ReplayResult, 'identified'>, report: Report): void {
   const wasForgotten = (before: number, zxid: number): boolean =>

@@ -51,7 +51,10 @@ export function readFinalState(engine: EngineApi, wait: (ms: number) => void): F
   return { znodes, zxid, sessions: engine.status().sessions };
 }
 
-/** Checks that the replicas' tree and sessions match the reference tree. One replica is enough, because their digests are equal. */
+/**
+ * Checks that the replicas' tree and sessions match the reference tree. Checking one replica is enough, because all replicas have the same
+ * state digest (checksum).
+ */
 export function checkFinalState(found: FinalState, replayed: ReplayResult, report: Report): void {
   const { tree } = replayed;
   if (found.zxid !== replayed.lastZxid) return;

@@ -3,8 +3,9 @@ import type { Report } from '../violation';
 import type { CommittedLog } from './committed-log';
 
 /**
- * Checks Leader Completeness (Raft §3.6.3): a leader's log contains everything committed in earlier terms. Later terms are excluded,
- * because a candidate whose own vote becomes durable late can win a term that is already over. Such a leader commits nothing.
+ * Checks Leader Completeness (Raft §3.6.3): a leader's log contains everything committed in earlier terms. Entries committed in later terms
+ * are not checked, because a candidate whose own vote becomes durable late can win a term that is already over. Such a leader commits
+ * nothing.
  */
 export class LeaderCompleteness {
   constructor(

@@ -2,8 +2,8 @@ import type { DurableBlock, DurableLog } from '../environment/durable-log';
 import type { Report } from '../violation';
 
 /**
- * Checks Log Matching (Raft §3.5): blocks with the same term and first index are identical, and so are all preceding blocks. The chain
- * checksum covers all preceding blocks, so equal checksums imply equal logs.
+ * Checks Log Matching (Raft §3.5): log blocks with the same term and first index are identical, and so are all preceding blocks. Each
+ * block's `chain` checksum also covers all preceding blocks, so equal checksums imply equal logs.
  */
 export class LogMatching {
   private readonly chains = new Map<string, number>();

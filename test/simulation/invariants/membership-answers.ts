@@ -13,9 +13,10 @@ export interface Version {
 const INVARIANT = 'membership answers';
 
 /**
- * Checks membership responses against the committed log. A confirmed change appears exactly once and is based on the version named in the
- * request. A rejected change never appears, and a change with an unknown outcome appears at most once. A member list matches its version,
- * which is not older than any version returned earlier.
+ * Checks membership responses against the committed log:
+ * - A confirmed change appears in the log exactly once, and is based on the membership version named in the request.
+ * - A rejected change never appears, and a change with an unknown outcome appears at most once.
+ * - A returned member list matches the configuration at its version, and that version is not older than any version returned earlier.
  */
 export function checkMembershipAnswers(
   requests: readonly MembershipRequestRecord[],

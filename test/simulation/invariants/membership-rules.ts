@@ -15,7 +15,7 @@ const INVARIANT = 'membership rules';
 export class MembershipRules {
   /** Number of joint configurations committed. */
   committed = 0;
-  /** For each term, the index of the configuration that its leader started with. */
+  /** For each term, the log index of the cluster configuration that was in effect when that term's leader was elected. */
   private readonly inherited = new Map<number, number>();
   private readonly joint = new Map<number, { readonly block: DurableBlock; readonly config: ClusterConfig }>();
 

@@ -24,7 +24,10 @@ interface EngineBuffers {
   } | null;
 }
 
-/** Allowed excess over a limit. Limits are checked before admission, so one group or block of writes can exceed them. */
+/**
+ * The amount by which a queue may exceed its limit. Limits are checked before writes are admitted, so one batch of writes can overshoot a
+ * limit.
+ */
 const OVERSHOOT_BYTES = 512 * 1024;
 /** The watch history can exceed its limit by up to one segment. */
 const HISTORY_SEGMENT_BYTES = 64 * 1024;
@@ -57,8 +60,8 @@ export class MemoryBounds {
   }
 
   /**
-   * Checks that a slow client is disconnected at the backlog limit. The allowance covers a resumed watch, whose replay is bounded by the
-   * history size.
+   * Checks that a slow client is disconnected when its backlog reaches the limit. The check allows extra bytes for the events replayed to a
+   * resumed watch, which are bounded by the size of the watch history.
    */
   onBacklog(replica: number, backlogBytes: number, frameBytes: number): void {
     const bound = this.options.maxClientBacklogBytes + frameBytes + 4 * this.options.historyMaxBytes;

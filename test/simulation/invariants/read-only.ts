@@ -3,7 +3,8 @@ import type { RequestRecord } from '../history';
 
 /**
  * Checks that a replica without a leader serves neither writes nor linearizable reads, and that only such a replica returns NOTREADONLY.
- * The checks for all reads validate the data separately. Returns a description of the problem, or null.
+ * The data in read responses is validated separately, by `checkReads`. Returns a description of the problem, or null if the response is
+ * correct.
  */
 export function checkReadOnlyResponse(isReadOnly: boolean, request: RequestRecord, code: number): string | null {
   const { isWrite, linearizable, operation } = request;

@@ -2,9 +2,12 @@ import { EntryKind, decodeSessionAttached, decodeSessionOpened, decodeSessionsEx
 import { bodyOfBlock, type DurableBlock } from '../environment/durable-log';
 import type { Report } from '../violation';
 
-/** Allowance for reporting activity to the leader, one round trip, one delayed message, and committing the expiry. */
+/**
+ * Extra time allowed for reporting session activity to the leader, for one round trip and one delayed message, and for committing the
+ * expiry.
+ */
 const SLACK_MS = 1_500;
-/** Activity within this period before an expiry may not have reached the leader, so it does not count. */
+/** Session activity within this period before an expiry is ignored, because it may not have reached the leader yet. */
 const REPORTED_WITHIN_MS = 500;
 const KEPT_MS = 10_000;
 /** Time that the replicas may need to recover after a fault. */
@@ -12,12 +15,15 @@ const SETTLE_MS = 1_000;
 
 /**
  * Checks that live sessions do not expire. A session must not expire if a replica received a request from it within its timeout, provided
- * that no fault has affected that replica or the leader since. A session must also never expire while its client still considers it valid,
- * so that a lock holder has always stopped first.
+ * that no fault has since affected that replica or the leader. A session must also never expire while its client still considers it valid.
+ * This guarantees that a lock holder stops working before its lock is released.
  */
 export class SessionExpiry {
   private readonly timeouts = new Map<number, number>();
-  /** Current generation of each session. A session that reattaches after the decision to expire it survives. */
+  /**
+   * The current generation of each session, which increases on every attach. If a session reattaches after the leader has decided to expire
+   * it, the session survives.
+   */
   private readonly generations = new Map<number, number>();
   /** Recent activity times, by session and then by replica. */
   private readonly activity = new Map<number, Map<number, number[]>>();

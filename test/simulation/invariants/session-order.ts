@@ -46,7 +46,7 @@ export function checkSessionOrder(history: History, replayed: ReplayResult, repo
 export function checkUnaryOrder(history: History, report: Report): void {
   const bySession = new Map<number, RequestRecord[]>();
   for (const request of history.requests) {
-    // Stream requests are covered by `checkSessionOrder`.
+    // Check only unary calls within a session. Requests on a session stream are covered by `checkSessionOrder`.
     if (request.sessionId === 0 || request.answer === null || !request.client.startsWith(UNARY_CALLER)) continue;
     const known = bySession.get(request.sessionId);
     if (known === undefined) bySession.set(request.sessionId, [request]);

@@ -2,17 +2,18 @@ import type { EngineApi } from '@grove/engine';
 import type { ReplicaProcess } from '../environment/simulated-replica';
 import type { Report } from '../violation';
 
-/** Access to a field of the replicated state that clients cannot see but the digest covers. */
+/** Gives access to a field of the replicated state that is invisible to clients but is included in the state digest (checksum). */
 interface EngineState {
   readonly live: { tree(): { readonly state: { featureLevel: number } } } | null;
 }
 
 /**
- * Checks P11 by corrupting one field of one replica's in-memory state while no other fault is active. The other replicas must detect the
- * divergence at one of the next digest checkpoints. The diverged replica must then stop serving and exit, so that it can be rebuilt.
+ * Checks that silent divergence is detected (P11), by corrupting one field of one replica's in-memory state while no other fault is active.
+ * The other replicas must detect the divergence at one of the next checkpoints at which state digests are compared. The diverged replica
+ * must then stop serving and exit, so that it can be rebuilt.
  */
 export class SilentDivergence {
-  /** The corrupted process. Still set after it exits, because its messages may be in flight. */
+  /** The process whose state was corrupted. The field stays set after the process exits, because its messages may still be in flight. */
   process: ReplicaProcess | null = null;
 
   constructor(

@@ -1,6 +1,6 @@
 import type { Report } from '../violation';
 
-/** Checks State Machine Safety from the state: all replicas have the same digest at the same index. */
+/** Checks State Machine Safety by comparing state: all replicas must have the same state digest (checksum) at the same log index. */
 export class StateDigests {
   private readonly digests = new Map<number, { digest: string; replica: number }>();
 

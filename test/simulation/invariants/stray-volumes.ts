@@ -2,7 +2,10 @@ import type { DurableBlock } from '../environment/durable-log';
 import type { Report } from '../violation';
 import { versionsIn } from './membership-answers';
 
-/** Checks that no committed configuration admits the data directory of a process that was started with another replica's ID. */
+/**
+ * Checks that no committed configuration admits a stray process (a process started by mistake with an existing replica's ID). Stray
+ * processes are identified by their data directories.
+ */
 export function checkStrayVolumes(strays: ReadonlyMap<string, number>, blocks: readonly DurableBlock[], report: Report): void {
   for (const { version, config } of versionsIn(blocks)) {
     for (const { id, incarnation } of config.members) {

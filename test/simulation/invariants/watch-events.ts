@@ -11,8 +11,8 @@ import { KINDS_OF, oneShotOf } from './watch-requests';
 const READ = 1;
 
 /**
- * Checks watch events across all connections of a session (P6, P7). Events are complete, ordered, not duplicated, caused by a change, and
- * delivered only to clients with READ permission. Each arrives before any response that shows its change.
+ * Checks watch events across all connections of a session (P6, P7). Events must be complete, ordered, not duplicated, caused by a change,
+ * and delivered only to clients with READ permission. Each event must arrive before any response that shows its change.
  */
 export function checkWatchEvents(history: History, replayed: ReplayResult, report: Report): void {
   for (const session of history.sessions) {
@@ -103,8 +103,8 @@ function removes({ request, answer }: Extract<SessionEntry, { type: 'answer' }>,
 }
 
 /**
- * Skips expected events that repeat the last one received. After an interrupted replay, identical changes within one multi may be reported
- * once.
+ * Skips expected events that are identical to the last event received. This is allowed only after a reconnect: if the replay of events was
+ * interrupted, identical changes within one multi may be reported only once.
  */
 function skipDuplicates(expected: readonly ObservedEvent[] | null, from: number, received: ObservedEvent | null, moved: boolean): number {
   if (expected === null || !moved) return from;
@@ -124,8 +124,8 @@ interface OneShotWatch {
   readonly zxid: number;
   due: ObservedEvent | undefined;
   /**
-   * If the watch was restored on another replica, a lower bound for the zxid of the restore. The event then reflects the current state
-   * rather than the first change.
+   * A lower bound for the zxid at which the watch was restored on another replica, or null if it has not been restored. The event of a
+   * restored watch may reflect the current state rather than the first change.
    */
   movedZxid: number | null;
 }
@@ -174,9 +174,11 @@ function arm(
 }
 
 /**
- * Skips the expected creation event if the znode was deleted again before the watch was restored. Such a creation is reported only if it is
- * still in the watch history. Uses the state at which the watch was restored, because the first responses after a reconnect may belong to
- * much older resent writes.
+ * Skips the expected creation event if the znode was deleted again before the watch was restored after a reconnect. The server reports such
+ * a creation only if it is still in the watch history.
+ *
+ * The cutoff is at least the zxid at which the watch was restored. `answeredZxid` alone is not enough, because the first responses after a
+ * reconnect may belong to much older resent writes.
  */
 function skipUndoneCreation(armed: OneShotWatch, answeredZxid: number, changes: readonly ReferenceChange[]): void {
   if (armed.movedZxid === null || armed.watch !== 'exists') return;
@@ -192,18 +194,19 @@ function skipUndoneCreation(armed: OneShotWatch, answeredZxid: number, changes: 
 function isExpectedEvent(armed: OneShotWatch, event: ObservedEvent, changes: readonly ReferenceChange[]): boolean {
   if (armed.due !== undefined && isSame(armed.due, event)) return true;
   if (armed.movedZxid === null || armed.due === undefined) return false;
-  // Check only that the znode is deleted. If the deletion is no longer in the watch history, the event has the zxid of the state that was
-  // inspected.
+  // For a deletion event, check only that the znode is deleted as of the event's zxid. If the deletion is no longer in the watch history,
+  // the event has the zxid of the state that the server inspected rather than the zxid of the deletion.
   if (event.eventType === 'deleted') {
     const last = changes.filter(({ path, zxid, kind }) => path === armed.path && zxid <= event.zxid && kind !== 'aclChanged').at(-1);
     if (last?.kind === 'deleted' && last.zxid > armed.zxid) return true;
   }
-  // Likewise, check only that the znode exists. The event may refer to a later creation.
+  // For a creation event, accept any creation of the znode at the event's zxid, because the event may refer to a later creation than the
+  // expected one.
   if (armed.watch === 'exists' && event.eventType === 'created') {
     const last = changes.filter(({ path, zxid, kind }) => path === armed.path && zxid <= event.zxid && kind !== 'aclChanged').at(-1);
     if (last?.kind === 'created' && last.zxid === event.zxid) return true;
   }
-  // Otherwise the event reflects the state at the restore: the last change of the znode or of its children.
+  // Any other event reflects the state at the time that the watch was restored: it reports the last change of the znode or of its children.
   return changes.some((change) => {
     if (change.zxid <= armed.zxid || change.zxid !== event.zxid || change.kind === 'aclChanged') return false;
     if (armed.watch === 'child') {

@@ -31,9 +31,9 @@ import {
 import type { EngineFactory } from '../environment/simulated-replica';
 
 /**
- * Plants a deliberate bug, to verify that the simulation detects it. The product has no test hooks: each bug is patched in from outside and
- * lasts until the process exits. Exceptions: `fsync-skipped` and `journal-write-lost` are options of the simulated disk (see DiskPlan), and
- * `answer-before-apply` is an engine subclass.
+ * Inserts a deliberate bug, to verify that the simulation detects it. The product has no test hooks, so each bug is patched in from outside
+ * and lasts until the process exits. Three bugs are not patches: `fsync-skipped` and `journal-write-lost` are options of the simulated disk
+ * (see DiskPlan), and `answer-before-apply` is an engine subclass.
  */
 export function plant(fault: PlantedFault): void {
   PLANTS[fault]?.();
@@ -74,7 +74,7 @@ export function engineFactory(fault: PlantedFault | null): EngineFactory {
     : (options, ports) => new Engine(options, ports);
 }
 
-/** Persists the term but not the vote, so that a restarted replica can vote again in the same term. */
+/** Makes replicas persist the term but not the vote, so that a restarted replica can vote again in the same term. */
 function forgetVotes(): void {
   const persist = LogStore.prototype.persist;
   LogStore.prototype.persist = function (hardState, truncateFrom, blocks, done): void {
@@ -91,7 +91,7 @@ interface CommitState {
   commitIndex: number;
 }
 
-/** Makes the leader commit any block stored on a majority, including blocks of older terms (Raft figure 3.7). */
+/** Makes the leader commit any log block that is stored on a majority, including blocks of older terms (Raft figure 3.7). */
 function commitOlderTerms(): void {
   const commit = raftModuleExporting('commit.js', 'advanceCommit');
   commit.advanceCommit = (core: CommitState): void => {
@@ -104,7 +104,7 @@ function commitOlderTerms(): void {
   };
 }
 
-/** Acknowledges writes on arrival, with a guessed zxid. */
+/** A deliberately buggy engine that acknowledges each write on arrival, with a guessed zxid. */
 class EarlyAckEngine extends Engine {
   override openStream(sink: ClientSink): SessionStream {
     const stream = super.openStream(sink);

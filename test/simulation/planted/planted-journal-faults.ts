@@ -1,6 +1,6 @@
 import { JOURNAL_PAGE_BYTES, JournaledStore } from '@grove/storage';
 
-/** Planted faults in the log journal, patched into the compiled modules. */
+/** This file patches deliberate bugs into the compiled journal (write-ahead log) modules, to verify that the simulation detects them. */
 
 interface JournaledStoreInternals {
   unflushed: unknown[];
@@ -8,7 +8,7 @@ interface JournaledStoreInternals {
   fits(ops: unknown): boolean;
 }
 
-/** Skips the journal replay on startup, but treats its records as merged into the store. */
+/** Deliberate bug: startup skips the journal replay, but treats the journal's records as merged into the store. */
 export function ignoreJournal(): void {
   const open = JournaledStore.open.bind(JournaledStore);
   JournaledStore.open = (store, journal, options, done): void => {
@@ -19,7 +19,7 @@ export function ignoreJournal(): void {
   };
 }
 
-/** Wraps a full journal before the store is synced, overwriting the only durable copy of some records. */
+/** Deliberate bug: a full journal wraps around before the store is synced, which overwrites the only durable copy of some records. */
 export function wrapJournalEarly(): void {
   const prototype = JournaledStore.prototype as unknown as JournaledStoreInternals;
   const { fits } = prototype;

@@ -2,11 +2,11 @@ import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import type { ClusterConfig } from '@grove/raft';
 
-/** Planted faults in the membership rules, patched into the compiled modules. */
+/** This file patches deliberate bugs into the compiled membership rules, to verify that the simulation detects them. */
 
 /**
- * Returns the compiled Raft module that exports `name`. Other modules call the function through the exports object, so it can be replaced
- * there.
+ * Returns the compiled Raft module that exports the function `name`. Other modules call the function through the module's exports object,
+ * so a test can replace the function on that object.
  */
 export function raftModuleExporting<Name extends string>(file: string, name: Name): Record<Name, unknown> {
   const require = createRequire(__filename);
@@ -16,14 +16,14 @@ export function raftModuleExporting<Name extends string>(file: string, name: Nam
   return found as Record<Name, unknown>;
 }
 
-/** Makes a joint configuration require a majority of the new voters only. */
+/** Deliberate bug: a joint configuration requires a majority of the new voters only. */
 export function forgetJointMajority(): void {
   raftModuleExporting('quorum.js', 'electorateOf').electorateOf = ({ members }: ClusterConfig) => [
     members.filter(({ voter }) => voter).map(({ id }) => id),
   ];
 }
 
-/** Lets a new leader accept a membership change before it has committed an entry of its term. */
+/** Deliberate bug: a new leader accepts a membership change before it has committed an entry of its term. */
 export function changeMembersEarly(): void {
   const membership = raftModuleExporting('membership.js', 'proposeConfig');
   const propose = membership.proposeConfig as (core: object, config: ClusterConfig) => void;

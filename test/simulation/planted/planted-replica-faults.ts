@@ -9,9 +9,9 @@ import { RequestIds } from '@grove/tree/dist/state/request-ids';
 import { RowWriter } from '@grove/tree/dist/snapshot/row-writer';
 import { EntryKind } from '@grove/wire';
 
-/** Planted faults in the tree, sessions and watches, patched into the compiled modules. */
+/** This file patches deliberate bugs into the compiled tree, session and watch modules, to verify that the simulation detects them. */
 
-/** One in this many watch events or snapshot rows is dropped. */
+/** The bugs that lose data drop one in this many watch events or snapshot records. */
 const DROPPED_ONE_IN = 25;
 
 export function dropWatchEvents(): void {
@@ -30,7 +30,7 @@ interface TreeInternals {
   applyWrite(zxid: number, entry: EntryView, outcome: Outcome): void;
 }
 
-/** Applies a duplicate session write again before returning its original response. */
+/** Deliberate bug: a duplicate session write is applied again before its original response is returned. */
 export function applyDuplicates(): void {
   const prototype = Tree.prototype as unknown as TreeInternals;
   const { applyWrite } = prototype;
@@ -47,12 +47,12 @@ export function forgetRequestIds(): void {
   RequestIds.prototype.find = () => false;
 }
 
-/** Makes the leader ignore all session activity except an attach. */
+/** Deliberate bug: the leader ignores all session activity except an attach, so active sessions expire. */
 export function expireActiveSessions(): void {
   SessionExpiry.prototype.touch = (): boolean => true;
 }
 
-/** Serves linearizable reads from local state. */
+/** Deliberate bug: linearizable reads are served from local state. */
 export function readStale(): void {
   ReadBarrier.prototype.linearizable = function (waiter): void {
     this.atLeast(0, waiter);
@@ -67,7 +67,7 @@ export function missSnapshotRows(): void {
   };
 }
 
-/** Skips one change when a watch resumes from its cursor. */
+/** Deliberate bug: one change is skipped when a watch resumes from its cursor. */
 export function skipOnResume(): void {
   const { positionAfter } = ChangeHistory.prototype;
   ChangeHistory.prototype.positionAfter = function (zxid, ordinal): number {
@@ -75,7 +75,7 @@ export function skipOnResume(): void {
   };
 }
 
-/** Makes a leader ignore the other voters' clocks. */
+/** Deliberate bug: the leader trusts its own clock and ignores the other voters' clocks. */
 export function trustOwnClock(): void {
   VoterClocks.prototype.evidence = function () {
     const { clock } = this as unknown as { clock: { wallMs(): number } };

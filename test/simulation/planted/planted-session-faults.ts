@@ -13,14 +13,17 @@ import { Field } from '@grove/tree/dist/memory/znode-columns';
 import { isWrite, operationTypeOf } from '@grove/wire';
 import type { RequestView, SessionResponseBuilder } from '@grove/wire';
 
-/** Planted faults in session features other than plain reads and writes, patched into the compiled modules. */
+/**
+ * This file patches deliberate bugs into the compiled modules, to verify that the simulation detects them. The bugs affect session features
+ * other than plain reads and writes.
+ */
 
 interface PagesInternals {
   readonly store: { readonly columns: { get(row: number, field: number): number } };
   firstAfter(token: unknown, parent: number): number;
 }
 
-/** Skips one child at the start of a page. */
+/** Deliberate bug: a paginated listing skips one child at the start of a page. */
 export function skipChildren(): void {
   const prototype = PagedChildren.prototype as unknown as PagesInternals;
   const { firstAfter } = prototype;
@@ -30,7 +33,7 @@ export function skipChildren(): void {
   };
 }
 
-/** Reports every event type, ignoring the watch's filter. */
+/** Deliberate bug: watches report every event type, ignoring their filters. */
 export function ignoreFilters(): void {
   const { add } = WatchTable.prototype;
   WatchTable.prototype.add = function (kind, path, watcher, options): void {
@@ -38,7 +41,7 @@ export function ignoreFilters(): void {
   };
 }
 
-/** Makes removeWatches succeed without removing anything. Watches are still removed when the client disconnects. */
+/** Deliberate bug: removeWatches succeeds without removing anything. Watches are still removed when the client disconnects. */
 export function keepRemovedWatches(): void {
   const { remove } = WatchTable.prototype;
   WatchTable.prototype.remove = function (path, watcher, kinds): boolean {
@@ -52,7 +55,7 @@ interface ConnectionInternals {
   takeReadOnly(frame: Uint8Array, request: RequestView): void;
 }
 
-/** Makes a replica without a leader acknowledge writes. */
+/** Deliberate bug: a replica without a leader acknowledges writes. */
 export function acceptWritesWithoutLeader(): void {
   const prototype = SessionConnection.prototype as unknown as ConnectionInternals;
   const { takeReadOnly } = prototype;
@@ -67,7 +70,7 @@ export function acceptWritesWithoutLeader(): void {
   };
 }
 
-/** Keeps a session's ephemeral znodes after it is closed. */
+/** Deliberate bug: a session's ephemeral znodes remain after the session is closed. */
 export function leaveEphemerals(): void {
   const { end } = SessionExecutor.prototype;
   SessionExecutor.prototype.end = function (session, expired): void {
@@ -76,7 +79,7 @@ export function leaveEphemerals(): void {
   };
 }
 
-/** Ignores the digests that peers report. */
+/** Deliberate bug: a replica ignores the state digests (checksums) that its peers report. */
 export function ignoreDigests(): void {
   DigestGuard.prototype.onReport = (): void => {};
 }
@@ -85,7 +88,7 @@ interface ReplicaInternals {
   tree(): { readonly state: { readonly origins: { readonly positions: Map<number, unknown> } } };
 }
 
-/** Discards a member's deduplication state for forwarded writes when the member is removed. */
+/** Deliberate bug: when a member is removed, the state that deduplicates its forwarded writes is discarded. */
 export function forgetRemovedOrigins(): void {
   const { onConfigApplied } = LiveReplica.prototype;
   LiveReplica.prototype.onConfigApplied = function (config, index, term): void {
@@ -101,7 +104,7 @@ interface RequestsInternals {
   succeeded(request: unknown, config: unknown, version: number): void;
 }
 
-/** Acknowledges a membership change as soon as the leader has appended it, before it is committed. */
+/** Deliberate bug: a membership change is acknowledged as soon as the leader has appended it, before it is committed. */
 export function ackMembershipEarly(): void {
   const prototype = ChangeRequests.prototype as unknown as RequestsInternals;
   prototype.settle = function (request): void {
@@ -109,13 +112,15 @@ export function ackMembershipEarly(): void {
   };
 }
 
-/** Accepts the newest process that connects with a member's ID, without verifying it. */
+/** Deliberate bug: the newest process that connects with a member's ID is accepted without verification. */
 export function acceptClones(): void {
   PeerProcesses.prototype.verify = (_peer, _dialler, judged): void => judged('counts');
   PeerProcesses.prototype.isAccepted = (): boolean => true;
 }
 
-/** Admits a new data directory under an unresponsive member's ID, regardless of its address. */
+/**
+ * Deliberate bug: a process with a new data directory is admitted under an unresponsive member's ID, regardless of the process's address.
+ */
 export function admitStrays(): void {
   IncarnationAdmission.prototype.take = function (probe): void {
     const { host } = this as unknown as { readonly host: IncarnationAdmissionDeps };

@@ -22,10 +22,10 @@ const PATH = '/locks/one';
 export interface HoldRunStats {
   readonly kind: string;
   readonly turns: number;
-  /** Number of acquisitions that were lost because the caller did not renew in time or its validity expired. */
+  /** Number of lock acquisitions that were lost because the caller did not renew in time or the validity period expired. */
   readonly lost: number;
   readonly crashes: number;
-  /** Number of work steps. A caller checks its validity before each step. */
+  /** Number of work steps done under the lock. Before each step, a caller checks that its hold on the lock is still valid. */
   readonly steps: number;
 }
 
@@ -33,8 +33,8 @@ export interface HoldRunStats {
  * Simulates callers of RecipeService.Hold that compete for one lock. Replicas crash, hang and are partitioned, and callers disappear or
  * pause until their lock nodes expire.
  *
- * Checks that conflicting holds never overlap under the protocol's validity rule, that fencing tokens increase, that every live caller
- * acquires the lock, and that no state is left at the end.
+ * Checks that the validity periods of conflicting acquisitions never overlap, that fencing tokens increase, that every live caller acquires
+ * the lock, and that no state is left at the end.
  */
 export class HoldRun implements ReplicaListener, LockChecker {
   private readonly queue = new EventQueue();
@@ -52,7 +52,7 @@ export class HoldRun implements ReplicaListener, LockChecker {
 
   constructor(
     private readonly seed: number,
-    /** Planted fault for testing the checker: callers multiply their validity period by this factor. */
+    /** Callers multiply their lock's validity period by this factor. A value above 1 is a deliberate bug for testing the checker. */
     private readonly validityFactor = 1,
   ) {
     this.plan = { ...planOf(seed), replicas: 3, smallBounds: false };
@@ -81,7 +81,8 @@ export class HoldRun implements ReplicaListener, LockChecker {
     for (const caller of this.callers) caller.finish();
     this.await('all callers are idle', () => this.callers.every(({ isIdle }) => isIdle));
     this.await('no sessions remain', () => this.replicas.every(({ status }) => status?.sessions === 0));
-    // The lock path itself may remain if a delayed first call created it. An unused container is deleted only after ten minutes.
+    // Check only the children. The lock's container znode may remain if a delayed first call created it, because an unused container is
+    // deleted only after ten minutes.
     this.await('no lock nodes remain', () => this.childrenOf(PATH).length === 0);
     this.await('no replica retains lock state', () =>
       this.replicas.every(({ process }) => {

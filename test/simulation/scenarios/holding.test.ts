@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import type { HoldRunStats } from './hold-run';
 
 const SEEDS = 10;
-/** First seed. The range includes a seed in which a lock holder is paused for longer than its timeout. */
+/** The first seed to run. It is chosen so that the range includes a seed in which a lock holder is paused for longer than its timeout. */
 const FROM = 1;
 
-/** Runs in a separate process, which is several times faster than Jest's sandbox. */
+/** Runs the simulation in a separate process, which is several times faster than running it in Jest's sandbox. */
 function run(from: number, count: number, validityFactor: number) {
   const program = join(__dirname, '..', '..', 'dist', 'simulation', 'scenarios', 'holdings.js');
   return spawnSync(process.execPath, [program, String(from), String(count), String(validityFactor)], { encoding: 'utf8' });

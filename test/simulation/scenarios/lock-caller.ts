@@ -20,7 +20,7 @@ export interface LockRequestSpec {
 export interface LockClaim {
   readonly caller: LockCaller;
   readonly token: number;
-  /** End of the validity period in simulated time. A later response may extend it. */
+  /** The simulated time until which the caller may assume that it holds the lock. A later response may extend this time. */
   untilMs: number;
   /** Whether the caller has finished its work or released the lock node. */
   isOver: boolean;
@@ -28,15 +28,15 @@ export interface LockClaim {
 
 /** Checks the callers' claims for mutual exclusion. */
 export interface LockChecker {
-  /** Called when a caller acquires the lock or extends its validity. */
+  /** Called when a caller acquires the lock or extends the lock's validity period. */
   onHeld(claim: LockClaim): void;
   /** Called before each work step, after the caller has checked by its own clock that it still holds the lock. */
   onStep(claim: LockClaim): void;
 }
 
 /**
- * A simulated Hold client with its own clock and event loop, equivalent to the locks in `test/clients/recipes`. It can be paused and
- * resumed, and its requests and responses can be lost, delayed or duplicated.
+ * A simulated client of the Hold RPC, with its own clock and event loop. It is equivalent to the lock implementations in
+ * `test/clients/recipes`. It can be paused and resumed, and its requests and responses can be lost, delayed or duplicated.
  */
 export class LockCaller implements EventOwner {
   alive = true;
@@ -57,12 +57,12 @@ export class LockCaller implements EventOwner {
     readonly spec: LockRequestSpec,
     private readonly queue: EventQueue,
     private readonly random: SeededRandom,
-    /** Milliseconds on the caller's clock per simulated millisecond. */
+    /** Speed of the caller's clock, in clock milliseconds per simulated millisecond. */
     private readonly clockRate: number,
     private readonly replicas: readonly SimulatedReplica[],
     private readonly holdingOf: (process: ReplicaProcess) => RecipeService | undefined,
     private readonly checker: LockChecker,
-    /** Factor applied to the validity period. Any value above 1 is a planted fault. */
+    /** Factor applied to the lock's validity period. A value above 1 is a deliberate bug for testing the checker. */
     private readonly validityFactor: number,
   ) {
     this.next = random.below(replicas.length);
@@ -81,7 +81,7 @@ export class LockCaller implements EventOwner {
     this.later(this.random.exponential(100), () => this.begin());
   }
 
-  /** Stops after the current or pending acquisition. */
+  /** Makes the caller stop after its current or pending lock acquisition. */
   finish(): void {
     this.finishing = true;
   }
@@ -127,7 +127,7 @@ export class LockCaller implements EventOwner {
     const settle = (response: HoldResponse | null): void => {
       if (isSettled) return;
       isSettled = true;
-      // The caller disconnects, or its connection is reset.
+      // Cancel the call on the server shortly afterwards, as happens when the caller disconnects or its connection is reset.
       this.queue.after(random.between(0, 5), null, Phase.io, () => cancels.forEach((cancel) => cancel()));
       if (response !== null) this.onAnswer(request, response, sentMs);
       this.later(response?.state === 'held' ? RENEW_MS : AGAIN_MS, () => {
@@ -137,7 +137,7 @@ export class LockCaller implements EventOwner {
     this.later(CALL_MS, () => settle(null));
     this.next = (this.next + 1) % this.replicas.length;
     this.send(request, this.next, random.between(0.1, 5), settle, cancels);
-    // Simulate a duplicate from a proxy or a retry. It may arrive very late, and its response is discarded.
+    // Simulate a duplicate request from a proxy or a retry. The duplicate may arrive very late, and its response is discarded.
     if (random.chance(0.1)) this.send(request, random.below(this.replicas.length), random.exponential(1_500), () => {}, []);
   }
 
@@ -198,7 +198,7 @@ export class LockCaller implements EventOwner {
     this.later(this.random.exponential(50), () => this.begin());
   }
 
-  /** Sends the next call, or ends the acquisition if the work is done or the validity has expired. */
+  /** Sends the next Hold call, or ends the acquisition if the work is done or the lock's validity period has expired. */
   private continueOrEnd(): void {
     if (this.id === '') return;
     if (this.claim !== null && !this.holds) {

@@ -31,7 +31,7 @@ export class LockRun {
   private readonly cluster: TestCluster;
   private readonly host: ProcessHost;
   private readonly holdings = new WeakMap<EngineApi, RecipeService>();
-  /** Runs the Hold clients and the operator. */
+  /** The simulated process that runs the clients of the Hold RPC and the operator. */
   private readonly main: SimulatedProcess;
   private membershipChanges = 0;
 
@@ -150,7 +150,10 @@ export class LockRun {
     await this.advanceUntil(`replica ${id} votes again`, () => member()?.voter === true);
   }
 
-  /** Retries a membership change, which is rejected while there is no leader or another change is pending. */
+  /**
+   * Retries a membership change until `isDone` returns true. The cluster rejects changes while there is no leader or another change is
+   * pending.
+   */
   private async changeMembers(via: TestReplica, change: Partial<MembershipChange>, isDone: () => boolean): Promise<void> {
     let request = requestChange(via, change);
     await this.advanceUntil(`the membership change ${JSON.stringify(change)}`, () => {

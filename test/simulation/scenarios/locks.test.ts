@@ -4,7 +4,7 @@ import type { LockRunResult } from './lock-run';
 
 const program = join(__dirname, '..', '..', 'dist', 'simulation', 'scenarios', 'lock-main.js');
 
-/** Runs in a separate process, which is several times faster than Jest's sandbox. */
+/** Runs the simulation in a separate process, which is several times faster than running it in Jest's sandbox. */
 function run(...args: readonly string[]): LockRunResult[] {
   const lines = execFileSync(process.execPath, [program, ...args], { encoding: 'utf8' });
   return lines

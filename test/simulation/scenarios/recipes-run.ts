@@ -14,7 +14,7 @@ const PERMITS = 2;
 export interface RecipesRunStats {
   readonly seed: number;
   readonly holds: number;
-  /** Number of holds that were lost rather than released. */
+  /** Number of times that a holder lost its lock rather than releasing it. */
   readonly lost: number;
   /** Number of sessions that had to be replaced. */
   readonly renewed: number;
@@ -51,7 +51,7 @@ export class RecipesRun {
 
   constructor(
     private readonly seed: number,
-    /** Planted fault: clients consider a session alive until they are notified of its end. */
+    /** A deliberate bug for testing the simulator: if true, clients consider a session alive until they are notified of its end. */
     neverSuspends = false,
   ) {
     this.cluster = new TestCluster(REPLICAS, {}, seed);
@@ -135,7 +135,7 @@ export class RecipesRun {
 
   private async write(recipes: Recipes): Promise<void> {
     const { client } = recipes;
-    // Read first, because an earlier write with an unknown outcome may have been applied.
+    // Read the znode's current state first, because an earlier write with an unknown outcome may have been applied.
     const stat = await client.exists('/shown');
     if (stat === null) await client.create('/shown', '0');
     const { data } = await client.getData('/shown');
@@ -151,7 +151,8 @@ export class RecipesRun {
     const steps = this.cluster.random() < 0.05 ? 100 : 1;
     for (let step = 0; step < steps && hold.isHeld; step++) {
       await this.pauseOf(process, 200);
-      // This may be the first code to run after the process was paused, before any timer has fired.
+      // Check mutual exclusion here too, because this may be the first code to run after the process was paused, before any timer has
+      // fired.
       this.checkExclusion();
     }
     if (!hold.isHeld) this.lost += 1;

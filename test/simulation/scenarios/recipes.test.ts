@@ -4,7 +4,7 @@ import type { RecipesRunStats } from './recipes-run';
 
 const program = join(__dirname, '..', '..', 'dist', 'simulation', 'scenarios', 'recipes-main.js');
 
-/** Runs in a separate process, which is several times faster than Jest's sandbox. */
+/** Runs the simulation in a separate process, which is several times faster than running it in Jest's sandbox. */
 const run = (...args: readonly string[]): { stdout: string; stderr: string } =>
   spawnSync(process.execPath, [program, ...args], { encoding: 'utf8' });
 
@@ -16,7 +16,7 @@ test('recipes provide mutual exclusion, and caches never return to an older valu
     .split('\n')
     .map((line) => JSON.parse(line) as RecipesRunStats);
   expect(seen).toHaveLength(2);
-  // Check coverage: sessions expired and holders lost their locks.
+  // Check that every run exercised the failure paths: sessions expired and holders lost their locks.
   expect(seen.every(({ holds, lost, renewed }) => holds > 100 && lost > 0 && renewed > 0)).toBe(true);
 }, 600_000);
 

@@ -4,7 +4,7 @@ import type { RecoveryRunStats } from './recovery-run';
 
 const SEEDS = 6;
 
-/** Runs in a separate process, which is several times faster than Jest's sandbox. */
+/** The simulation runs in a separate process, which is several times faster than running it in Jest's sandbox. */
 test('a cluster recovers from one of three data directories and rejects replicas that return with old data', () => {
   const program = join(__dirname, '..', '..', 'dist', 'simulation', 'scenarios', 'recoveries.js');
   const lines = execFileSync(process.execPath, [program, '1', String(SEEDS)], { encoding: 'utf8' })
@@ -12,7 +12,7 @@ test('a cluster recovers from one of three data directories and rejects replicas
     .split('\n');
   const seen = lines.map((line) => JSON.parse(line) as RecoveryRunStats);
   expect(seen).toHaveLength(SEEDS);
-  // Check coverage: every scenario occurred.
+  // Check that every recovery scenario occurred in at least one seed.
   expect(seen.filter(({ missing }) => missing === 0).length).toBeGreaterThan(0);
   expect(seen.filter(({ missing }) => missing > 0).length).toBeGreaterThan(0);
   expect(seen.every(({ acknowledged, acknowledgedAfter }) => acknowledged > 50 && acknowledgedAfter > 50)).toBe(true);

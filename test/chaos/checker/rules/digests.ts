@@ -1,7 +1,7 @@
 import type { History } from '../history';
 import type { Report } from '../report';
 
-/** Rule "digests": at the end of a run, all replicas have the same digest at the same zxid (P11). */
+/** Rule "digests": at the end of a run, all replicas have the same state digest (checksum) at the same zxid (P11). */
 export function checkDigests(history: History, report: Report): void {
   const [first, ...others] = history.digests;
   for (const other of first === undefined ? [] : others) {

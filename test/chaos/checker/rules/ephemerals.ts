@@ -4,16 +4,17 @@ import type { ReplayResult } from '../replay';
 import type { Report } from '../report';
 
 /**
- * Rule "ephemerals": a session does not expire if the leader received a request from it within its timeout. The replay checks that all of a
- * session's ephemerals are deleted at one zxid and that none of its writes is applied later.
+ * Rule "ephemerals": a session does not expire if the leader received a request from it within its timeout. Separately, `replay` checks
+ * that all of a session's ephemerals are deleted at one zxid and that none of its writes is applied later.
  */
 export function checkExpiries(history: History, replayed: ReplayResult, report: Report): void {
   for (const { client, session, timeoutMs, calls } of history.clients.values()) {
     const end = replayed.sessionEnds.get(session);
     if (end?.isExpiry !== true) continue;
-    // The observer sees an expiry only after it happens, so this time is an upper bound on the expiry time.
+    // The observer (a watch on the whole tree) sees an expiry only after it happens, so `seen.atMs` is an upper bound on the expiry time.
     const seen = history.changes.find(({ zxid }) => zxid === end.zxid);
-    // The leader cannot have received a write before it was sent, so the latest send time is a lower bound on the last contact.
+    // Find a lower bound on the leader's last contact with the session: the send time of the latest applied write. The leader cannot have
+    // received that write any earlier.
     const heardMs = calls.reduce(
       (latest, call) => (isWrite(call.operation) && writeStatusOf(call) === 'applied' ? Math.max(latest, call.atMs) : latest),
       0,

@@ -2,10 +2,13 @@ import { describe, type History } from '../history';
 import { writeStatusOf } from '../outcome';
 import type { Report } from '../report';
 
-/** The server generates the data of the znodes under this path from quota limits, so that data is not unique. */
+/** Znodes under this path are exempt from the rule. The server generates their data from quota limits, so the data is not unique. */
 const QUOTAS = '/zookeeper/quota/';
 
-/** Rule "exactly once": the unique data of a write appears at most once, and exactly once if the write was acknowledged. */
+/**
+ * Rule "exactly once": every write has unique data. That data appears in the observed changes at most once, and exactly once if the write
+ * was acknowledged.
+ */
 export function checkExactlyOnce(history: History, report: Report): void {
   const seen = new Map<string, number>();
   /** Zxids of the changes that were reported without data, because the data was no longer retained. */

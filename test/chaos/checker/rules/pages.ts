@@ -24,7 +24,8 @@ export function checkPages(history: History, replayed: ReplayResult, report: Rep
         ({ answer }, at) => answer !== null && namesOf(answer.outcome).includes(name) && isWithin(zxids[at] ?? 0, from, to),
       );
       if (given.length > 1) report('pages', `'${name}' appeared on two pages: ${given.map(describe).join(', ')}`);
-      // A unary call may reach a replica that is behind the one that served the previous page.
+      // Check that the child existed at the zxid of every page. The zxids need not increase, because a unary call may reach a replica that
+      // is behind the replica that served the previous page.
       const stays = zxids.every((zxid) => isWithin(zxid, from, to));
       if (stays && given.length === 0)
         report('pages', `'${name}' existed but is missing from all ${pages.length} pages starting at ${describe(first)}`);
@@ -35,7 +36,7 @@ export function checkPages(history: History, replayed: ReplayResult, report: Rep
 /** Returns the pages of each listing, in order. */
 function listingsOf(history: History): readonly (readonly Call[])[] {
   const lists: Call[][] = [];
-  /** Listings that are waiting for their next page. Several can share one page token. */
+  /** Listings that are waiting for their next page. Several listings can have the same page token. */
   const waiting = new Map<string, Call[][]>();
   for (const call of history.calls) {
     const { operation, answer } = call;
@@ -73,7 +74,7 @@ function childLifetimes(path: string, { changes }: ReplayResult): readonly Child
   return lives;
 }
 
-/** The range excludes `to`, the zxid of the deletion. */
+/** Whether `zxid` is in [from, to). The range excludes `to`, which is the zxid of the child's deletion. */
 function isWithin(zxid: number, from: number, to: number): boolean {
   return zxid >= from && zxid < to;
 }

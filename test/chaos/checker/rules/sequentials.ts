@@ -14,7 +14,8 @@ export function checkSequentials(history: History, report: Report): void {
     .sort((a, b) => a.zxid - b.zxid);
   const last = new Map<string, { readonly number: number; readonly path: string }>();
   for (const { path, zxid } of made) {
-    // Recreating a parent resets its counter, but the workloads never recreate the parent of sequential znodes.
+    // Recreating a parent would reset its sequence counter. This rule can ignore that case, because the workloads never recreate the parent
+    // of sequential znodes.
     const parent = path.slice(0, path.lastIndexOf('/'));
     const number = Number(path.slice(-DIGITS));
     const before = last.get(parent);

@@ -6,8 +6,9 @@ import type { Report } from '../report';
  * Rule "session order": responses arrive in request order, and their zxids never decrease, even after a reconnect. A session's writes have
  * increasing zxids and are visible to its later reads.
  *
- * Exception: a write that is resent after a reconnect may already have been applied, and its response follows those of the reads resent
- * before it. Such a write is compared only with responses received before it was first sent.
+ * There is one exception. A write that is resent after a reconnect may already have been applied, yet its response arrives after the
+ * responses to the reads that were resent before it. Such a write is therefore compared only with the responses received before it was
+ * first sent.
  */
 export function checkSessionOrder(history: History, report: Report): void {
   for (const { calls, states } of history.clients.values()) {
@@ -15,11 +16,11 @@ export function checkSessionOrder(history: History, report: Report): void {
     let lastWriteZxid = 0;
     let unanswered: Call | null = null;
     for (const call of calls) {
-      // Unary calls are unordered.
+      // Skip unary calls, which have no ordering guarantee.
       if (call.unary === true) continue;
       const { answer } = call;
       if (answer === null) {
-        // The response to a close is never recorded.
+        // A close does not count as unanswered, because its response is never recorded.
         if (call.operation.type !== 'close') unanswered ??= call;
         continue;
       }

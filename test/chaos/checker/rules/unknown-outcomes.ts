@@ -8,7 +8,8 @@ import type { Report } from '../report';
  */
 export function checkUnknownOutcomes(history: History, report: Report): void {
   for (const { calls, states } of history.clients.values()) {
-    // A client that was stopped deliberately is CLOSED without having sent a close.
+    // Check the session state rather than looking for a close call, because a client that was stopped deliberately is CLOSED without having
+    // sent a close.
     const hasEnded = states.some(({ state }) => state === 'EXPIRED' || state === 'CLOSED' || state === 'AUTH_FAILED');
     if (hasEnded) continue;
     const open = calls.find(

@@ -64,7 +64,7 @@ function checkPersistent(
     if (next === undefined || next.event !== event.event || next.path !== event.path || next.zxid !== event.zxid) {
       return `reported ${show(event)} (line ${event.position + 1}), but the next change was ${next === undefined ? 'none' : show(next)}`;
     }
-    // Null means that the data was no longer retained.
+    // A null value in these fields means that the server no longer retained the data.
     for (const field of ['data', 'previousData'] as const) {
       if (event[field] !== null && event[field] !== next[field]) {
         return `${show(event)} (line ${event.position + 1}) has ${field} '${event[field]}', expected '${next[field]}'`;
@@ -124,7 +124,8 @@ function checkOneShot(client: ClientHistory, call: Call, changes: readonly Model
   if (event === undefined) return shown === null ? null : `never reported ${show(due)}, which is visible to ${describe(shown)}`;
   if (shown?.answer !== null && shown !== null && shown.answer.position < event.position)
     return `${show(event)} arrived after the response to ${describe(shown)}`;
-  // After a reconnect, the new replica derives the event from the znode's current state.
+  // If the client reconnected, the event's type and zxid may differ from the original change, because the new replica derives the event
+  // from the znode's current state.
   const hasMoved = client.states.some(({ position }) => position > answer.position && position < event.position);
   const isDue = hasMoved
     ? event.path === due.path && event.zxid >= due.zxid
