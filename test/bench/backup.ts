@@ -109,7 +109,7 @@ async function recoverBeside(file: string): Promise<void> {
   try {
     rmSync(fresh.dataFolder(1), { recursive: true, force: true });
     const { code, said } = await recover(fresh, 1, '--from', file);
-    if (code !== 0) throw new Error(`recover exited with ${code}: ${said}`);
+    if (code !== 0) throw new Error(`the recover command exited with code ${code}: ${said}`);
     fresh.startAll();
     await fresh.waitReady(undefined, 120_000);
   } finally {

@@ -12,7 +12,7 @@ const NEEDED_BYTES_PER_ZNODE = 1_200;
 const RESTART_MS_MAX = 300_000;
 
 export const growthSuite: Suite = {
-  summary: 'one replica with 1,000,000 and with 10,000,000 znodes: time and memory for each znode',
+  summary: 'one replica with 1,000,000 and with 10,000,000 znodes: time and memory per znode',
   targets: ['grove', 'baseline'],
   async run(context) {
     const figures = new Figures('growth', context.say);

@@ -180,7 +180,7 @@ function countGenericMessages(counts: OperationCounts): () => void {
     };
     undo.push(() => Object.assign(type, { encode, decode }));
   }
-  if (undo.length === 0) throw new Error('the generated messages were not found');
+  if (undo.length === 0) throw new Error('found no generated protobuf message types to instrument');
   return () => {
     for (const one of undo) one();
   };

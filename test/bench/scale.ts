@@ -54,7 +54,7 @@ export const scaleSuite: Suite = {
     const generator = context.generator();
     const figures = new Figures('scale', context.say);
     const rounds = context.rounds ?? 1;
-    if (!PARTS.some(([part]) => part.includes(context.only))) throw new RangeError(`no part's name contains "${context.only}"`);
+    if (!PARTS.some(([part]) => part.includes(context.only))) throw new RangeError(`no part of the scale suite has a name that contains "${context.only}"`);
     for (let round = 0; round < rounds; round++) {
       figures.round = round;
       // Run one target at a time, so that each has all of the machine's memory.
@@ -136,7 +136,7 @@ async function writesAndSnapshot(target: RunningTarget, tell: Tell, context: Sui
     }
     if (run === 1) noteStall(tell, 'while written', load.longestGapMs, stall);
   }
-  context.say(`${target.name}: no snapshot within ${SNAPSHOT_RUNS_MAX} times ${WRITE_MS / 1000} s of writes`);
+  context.say(`${target.name}: no snapshot was taken during ${SNAPSHOT_RUNS_MAX} write runs of ${WRITE_MS / 1000} s each`);
 }
 
 function noteStall(tell: Tell, when: string, gapMs: number, stallMs: number | null): void {

@@ -10,8 +10,8 @@ const PROGRAM = join(repositoryRoot, '.grove', 'bench', 'unary-generator');
  * Builds the Go load generator. If the build fails, logs the reason and returns null, and the caller uses the Node load generator instead.
  */
 export function buildUnaryGenerator(say: (line: string) => void): string | null {
-  if (spawnSync('go', ['version']).status !== 0) return leftOut(say, 'no go on the PATH: apt-get install golang-go');
-  say('unary generator: building (go build; a minute the first time)');
+  if (spawnSync('go', ['version']).status !== 0) return leftOut(say, 'go was not found in PATH (install it with apt-get install golang-go)');
+  say('unary generator: building with go build (the first build takes about a minute)');
   mkdirSync(join(PROGRAM, '..'), { recursive: true });
   const { status, stderr } = spawnSync('go', ['build', '-buildvcs=false', '-o', PROGRAM, '.'], { cwd: SOURCE, encoding: 'utf8' });
   return status === 0 ? PROGRAM : leftOut(say, `go build failed: ${stderr.trim().split('\n').slice(-2).join(' ')}`);

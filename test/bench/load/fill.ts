@@ -55,7 +55,7 @@ async function createAll(
             const connection = connections[n];
             underWay -= count;
             counters.answers(count, failures, performance.now());
-            if (failures > 0) reject(new Error('a znode could not be created'));
+            if (failures > 0) reject(new Error('failed to create a znode'));
             else if (connection !== undefined) send(connection, count);
             if (underWay === 0) resolve();
           },

@@ -204,7 +204,7 @@ class GroveConnection implements LoadConnection {
     let watchEvents = 0;
     const reader = new FrameReader(frame);
     while (reader.more) {
-      if (reader.varint() !== ITEM_TAG) throw new Error('a server frame holds something other than items');
+      if (reader.varint() !== ITEM_TAG) throw new Error('a server frame contains an unexpected field; expected only items');
       const itemEnd = reader.varint() + reader.at;
       const kind = reader.varint();
       reader.varint();

@@ -18,7 +18,7 @@ export async function list(job: ListJob): Promise<JobReport> {
       lost = reject;
       answered = (failures) => {
         if (failures === 0) resolve();
-        else reject(new Error(`the children of ${job.path} were not listed`));
+        else reject(new Error(`failed to list the children of ${job.path}`));
       };
       connection.list(job.path);
       connection.flush();

@@ -66,7 +66,7 @@ export async function resultOf<T extends JobReport['type']>(
   await runJob(job, options, (report) => {
     if (is(report)) found = report;
   });
-  if (found === null) throw new Error(`the generator reported no ${type}`);
+  if (found === null) throw new Error(`the generator exited without sending a '${type}' report`);
   return found;
 }
 

@@ -56,7 +56,7 @@ class Crowd {
     });
     const events: ConnectionEvents = {
       onAnswers: (count, failures) => {
-        if (failures > 0) this.failed(new Error('a watch was refused'));
+        if (failures > 0) this.failed(new Error('the server rejected a watch request'));
         this.answersLeft -= count;
         if (this.answersLeft === 0) this.settled();
       },

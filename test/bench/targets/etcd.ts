@@ -28,7 +28,7 @@ export const etcd: Target = {
   missing() {
     return spawnSync(BINARY, ['--version']).status === 0
       ? null
-      : `no ${BINARY} on the PATH: apt-get install etcd-server (or set GROVE_BENCH_ETCD)`;
+      : `${BINARY} was not found in PATH: run apt-get install etcd-server, or set GROVE_BENCH_ETCD`;
   },
 
   async start(options) {

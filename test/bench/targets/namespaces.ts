@@ -17,10 +17,10 @@ export function namespacesMissing(): string | null {
     ['nsenter', 'util-linux'],
     ['unshare', 'util-linux'],
   ] as const) {
-    if (spawnSync(command, ['-V']).status !== 0) return `no ${command}: apt-get install ${packageName}`;
+    if (spawnSync(command, ['-V']).status !== 0) return `${command} was not found: run apt-get install ${packageName}`;
   }
   const tried = spawnSync('unshare', ['--net', 'true'], { encoding: 'utf8' });
-  return tried.status === 0 ? null : `no network namespaces here: ${tried.stderr.trim()}`;
+  return tried.status === 0 ? null : `network namespaces are unavailable: ${tried.stderr.trim()}`;
 }
 
 /** Whether this process runs in the hub: the private network namespace that contains the network bridge. */
@@ -66,7 +66,7 @@ export class Namespaces {
         registerProcess(pidOf(holder));
         await new Promise((resolve, reject) => {
           holder.stdout?.once('data', resolve);
-          holder.once('exit', () => reject(new Error('a network namespace could not be made')));
+          holder.once('exit', () => reject(new Error('failed to create a network namespace')));
         });
         ip('link', 'add', portOf(server), 'type', 'veth', 'peer', 'name', 'eth0', 'netns', String(pidOf(holder)));
         ip('link', 'set', portOf(server), 'master', 'hub', 'up');

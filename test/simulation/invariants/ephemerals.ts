@@ -12,7 +12,7 @@ export function checkEphemerals(history: History, replayed: ReplayResult, report
     if (answer.zxid >= endZxid) {
       report(
         'ephemerals',
-        `${client} saw at zxid ${answer.zxid} an ephemeral of session ${stat.ownerSessionId}, which ended at ${endZxid}`,
+        `at zxid ${answer.zxid}, ${client} saw an ephemeral znode of session ${stat.ownerSessionId}, which ended at zxid ${endZxid}`,
       );
       return;
     }

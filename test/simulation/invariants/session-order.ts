@@ -24,11 +24,11 @@ export function checkSessionOrder(history: History, replayed: ReplayResult, repo
       // were resent before it.
       const isRepeat = isWrite && answer.zxid <= startZxid;
       if (isWrite && answer.zxid <= writeZxid) {
-        report('session order', `session ${id}: a write at zxid ${answer.zxid} after one at ${writeZxid}`);
+        report('session order', `session ${id}: a write at zxid ${answer.zxid} followed a write at zxid ${writeZxid}`);
       } else if (answer.zxid < zxid && !isRepeat) {
-        report('session order', `session ${id}: a response at zxid ${answer.zxid} after one at ${zxid}`);
+        report('session order', `session ${id}: a response at zxid ${answer.zxid} followed a response at zxid ${zxid}`);
       } else if (isWrite && answer.zxid > endZxid) {
-        report('session order', `session ${id} ended at zxid ${endZxid} and wrote at ${answer.zxid}`);
+        report('session order', `session ${id} ended at zxid ${endZxid} but wrote at zxid ${answer.zxid}`);
       } else {
         zxid = Math.max(zxid, answer.zxid);
         if (isWrite) writeZxid = answer.zxid;

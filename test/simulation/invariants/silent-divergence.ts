@@ -37,6 +37,6 @@ export class SilentDivergence {
   /** Called when a process sends a message that exposes its state. */
   onStateExposed(process: ReplicaProcess): void {
     if (process !== this.process || process.engine?.status().diverged !== true) return;
-    this.report('P11', `replica ${process.id} served from its state at ${this.nowMs()} ms although it knew that it had diverged`);
+    this.report('P11', `replica ${process.id} served a client at ${this.nowMs()} ms although it knew that its state had diverged`);
   }
 }

@@ -69,7 +69,7 @@ export class RecipesRun {
     for (const endMs = cluster.clock.nowMs + FAULTS_MS; cluster.clock.nowMs < endMs;) await this.injectFaults();
     const before = this.holds;
     await this.advance(FAULT_FREE_MS);
-    if (this.holds < before + 20) this.fail(`only ${this.holds - before} holds in ${FAULT_FREE_MS} ms without faults`);
+    if (this.holds < before + 20) this.fail(`only ${this.holds - before} lock acquisitions in ${FAULT_FREE_MS} ms without faults`);
     this.isOver = true;
     await this.advance(3_000);
     await this.judgeTeamwork();
@@ -196,7 +196,7 @@ export class RecipesRun {
     }
     const { lock, leader, reader, writer, permit } = holders;
     const atMost = (permits: number, names: readonly string[]): void => {
-      if (names.length > permits) this.fail(`${names.join(' and ')} hold at the same time`);
+      if (names.length > permits) this.fail(`${names.join(' and ')} hold the same resource at the same time`);
     };
     atMost(1, lock);
     atMost(1, leader);

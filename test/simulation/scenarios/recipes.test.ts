@@ -21,5 +21,5 @@ test('recipes provide mutual exclusion, and caches never return to an older valu
 }, 600_000);
 
 test('detects clients that rely on their sessions for too long', () => {
-  expect(run('1', '3', 'planted').stderr).toContain('hold at the same time');
+  expect(run('1', '3', 'planted').stderr).toContain('hold the same resource at the same time');
 }, 600_000);
