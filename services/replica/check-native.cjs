@@ -35,7 +35,10 @@ function moduleToLoad() {
   return process.env.GROVE_ROCKSDB_MODULE || packageFolder();
 }
 
-/** Tests the binding. This runs in the child process, which may crash, so the parent creates and removes the temporary directory. */
+/**
+ * Tests the binding by writing to a temporary database. This function runs in a child process. The child may crash, so the parent creates
+ * and removes the temporary directory.
+ */
 function probe(modulePath, folder) {
   const end = (error) => {
     if (error) process.stderr.write(`${error.message}\n`);
@@ -141,7 +144,7 @@ async function main(force) {
       if (reason === null) return 0;
     }
   } catch (error) {
-    // The package is not installed, or the installation is read-only.
+    // The repair failed because the `rocksdb` package is not installed or the installation is read-only.
     reason = folder === undefined ? reason : `${reason}; ${error.message}`;
   }
   say(`the prebuilt RocksDB binding does not work on Node ${process.version}: ${reason}`);

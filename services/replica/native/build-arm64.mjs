@@ -19,7 +19,7 @@ import { brotliCompressSync, constants } from 'node:zlib';
 const ZIG = '0.17.1';
 const NODE_API_HEADERS = '1.9.0';
 
-/** The official Node.js binaries also require glibc 2.28. */
+/** Compiler targets by C library. The glibc version is 2.28, which the official Node.js binaries also require. */
 const TARGETS = { glibc: 'aarch64-linux-gnu.2.28', musl: 'aarch64-linux-musl' };
 
 const { values: options, positionals } = parseArgs({
@@ -51,7 +51,10 @@ function fetchTools() {
   must('npm', ['install', '--silent', '--ignore-scripts', '--prefix', headers, `node-api-headers@${NODE_API_HEADERS}`]);
 }
 
-/** Copies the sources so that all compiler paths are relative. Paths are embedded in the binary's messages. */
+/**
+ * Copies the sources into the work directory so that the compiler sees only relative paths. Source paths are embedded in the binary's
+ * messages.
+ */
 function copySources() {
   const require = createRequire(import.meta.url);
   const rocksdb = dirname(require.resolve('rocksdb/package.json'));
@@ -62,7 +65,8 @@ function copySources() {
   cpSync(join(work, 'headers', 'node_modules', 'node-api-headers', 'include'), include, { recursive: true });
   cpSync(createRequire(join(rocksdb, 'package.json')).resolve('napi-macros/napi-macros.h'), join(include, 'napi-macros.h'));
 
-  // `wfe` suspends the core until the next event, which is too long for a spin loop. Later RocksDB releases use `isb`.
+  // Replace the ARM instruction `wfe` with `isb`, as later RocksDB releases do. `wfe` suspends the core until the next event, which takes
+  // too long for a spin loop.
   const port = join(sources, 'deps/rocksdb/rocksdb/port/port_posix.h');
   const text = readFileSync(port, 'utf8');
   if (!text.includes('asm volatile("wfe")')) throw new Error(`${port} no longer contains "wfe"; check whether this patch is still needed`);
@@ -70,22 +74,25 @@ function copySources() {
 }
 
 /**
- * Returns the C++ files listed in a gyp file, except those for Windows and for range locks. Grove uses neither, and the package lacks some
- * of their dependencies.
+ * Returns the C++ files listed in a gyp file, except the files for Windows and for range locks. Grove needs neither feature, and the
+ * `rocksdb` package lacks some dependencies of those files.
  */
 function filesIn(gyp) {
   const names = [...readFileSync(join(sources, gyp), 'utf8').matchAll(/^[ ,]*'([^']+\.cc)'/gm)].map((match) => match[1]);
   return names.filter((name) => !/port\/win\/|lock\/range\//.test(name)).map((name) => join(dirname(gyp), name));
 }
 
-/** The same definitions that the package's gyp files use on Linux. */
+/** Preprocessor definitions. They match the definitions that the `rocksdb` package's gyp files use on Linux. */
 const defines = ['SNAPPY=1', 'ROCKSDB_PLATFORM_POSIX=1', 'OS_LINUX=1', 'ROCKSDB_LIB_IO_POSIX=1', 'ROCKSDB_AUXV_GETAUXVAL_PRESENT=1'];
 const includes = ['deps/rocksdb/rocksdb', 'deps/rocksdb/rocksdb/include', 'deps/snappy/linux', 'deps/snappy/snappy-1.1.7'];
 const rocksdbFlags = [...defines.map((it) => `-D${it}`), ...includes.map((it) => `-I${it}`)];
 const snappyFlags = ['-DHAVE_CONFIG_H=1', ...includes.slice(2).map((it) => `-I${it}`)];
 const bindingFlags = ['-DNODE_GYP_MODULE_NAME=leveldown', '-DBUILDING_NODE_EXTENSION', '-Iinclude', `-I${includes[1]}`];
 
-/** Only these files may use the CRC instructions, because they detect CPU support at run time. */
+/**
+ * Matches the only source files that may be compiled with CRC instructions. These files check at run time whether the CPU supports the
+ * instructions.
+ */
 const checksumFile = /\/crc32c(_arm64)?\.cc$/;
 const checksumFlags = [...rocksdbFlags, '-mcpu=generic+crc+aes+sha2'];
 

@@ -30,7 +30,8 @@ function readBinary(source, sum) {
 
 function unpack(source, sum, target) {
   const bytes = readBinary(source, sum);
-  // Write and then rename, so that neither a concurrent load nor a power loss exposes a partial file. Only *.node files are loaded.
+  // Write to a temporary file and then rename it, so that neither a concurrent load nor a power loss exposes a partial binary. The
+  // temporary file is never loaded, because its name does not end in `.node`.
   const unfinished = `${target}.${process.pid}.new`;
   try {
     fs.writeFileSync(unfinished, bytes, { mode: 0o755, flush: true });

@@ -29,14 +29,14 @@ function markOwnSymbols(bytes) {
     const start = number(header + 0x18);
     const end = start + number(header + 0x20);
     const names = number(section(bytes.readUInt32LE(header + 0x28)) + 0x18);
-    // The first symbol of every table is empty.
+    // Skip the first entry, because an ELF symbol table always starts with an empty symbol.
     for (let symbol = start + SYMBOL_BYTES; symbol < end; symbol += SYMBOL_BYTES) {
       const binding = bytes[symbol + 4] >> 4;
       const definedHere = bytes.readUInt16LE(symbol + 6) !== 0;
       if (!definedHere || binding === 0) continue;
       const nameAt = names + bytes.readUInt32LE(symbol);
       if (FOUND_FROM_OUTSIDE.test(bytes.toString('latin1', nameAt, bytes.indexOf(0, nameAt)))) continue;
-      bytes[symbol + 4] &= 0x0f; // Keep the symbol type.
+      bytes[symbol + 4] &= 0x0f; // Set the symbol's binding (high four bits) to STB_LOCAL, and keep its type (low four bits).
       bytes[symbol + 5] = (bytes[symbol + 5] & ~3) | STV_HIDDEN;
       changed = true;
     }

@@ -53,7 +53,9 @@ function sourceCount(folder) {
   return count;
 }
 
-/** Builds in place and reports progress through `say`. Resolves to null on success, or to an error message. */
+/**
+ * Builds the binding in the package directory and reports progress through a callback. Resolves to null on success, or to an error message.
+ */
 function buildFromSource(folder, say) {
   const [command, ...first] = nodeGyp();
   const jobs = Math.max(1, os.availableParallelism ? os.availableParallelism() : os.cpus().length);

@@ -40,7 +40,7 @@ describe('client authentication', () => {
         ...['--replica', '1', '--members', '1=127.0.0.1:7999', '--data-dir', folder, '--log-level', 'debug', '--form'],
         ...['--client-port', '0', '--peer-port', '0', '--http-port', '0'],
         ...['--client-tls-cert', files.file('cert'), '--client-tls-key', files.file('key'), '--client-tls-ca', files.file('ca')],
-        // base64(SHA-1('super:test-of-super'))
+        // The superuser digest is base64(SHA-1('super:test-of-super')).
         ...['--superuser-digest', 'super:2dBiE8Xi3dQ8uDGp0Nhc9OCMLYI=', '--superuser-x509', 'CN=root,O=Grove'],
       ],
       {},
@@ -83,7 +83,7 @@ describe('client authentication', () => {
   const digest = (text: string) => ({ scheme: 'digest', credential: Buffer.from(text) });
   const to = (scheme: string, id: string, rights: number = Right.all): Acl => ({ rights, identity: { scheme, id } });
 
-  /** Returns the result or the error name. */
+  /** Makes a call and returns its result, or the name of the error if the call fails. */
   function call(
     who: keyof typeof callers,
     operation: Extract<Operation, { readonly type: UnaryKind }>,
@@ -190,7 +190,7 @@ describe('client authentication', () => {
         .filter((entry) => entry.isFile())
         .map((entry) => readFileSync(join(entry.parentPath, entry.name))),
     );
-    // Confirm that this search can find stored data.
+    // As a control, check that searching the stored bytes finds a value that is known to be stored.
     expect(stored.includes('a-mark-to-be-found')).toBe(true);
     expect(stored.includes('digest:carol:')).toBe(true);
     const lines = JSON.stringify(logger.lines);

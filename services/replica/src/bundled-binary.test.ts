@@ -32,7 +32,7 @@ test('unpacks intact ARM64 binaries, only once', () => {
     const bytes = readFileSync(join(unpacked, name));
     expect(sums).toContain(`${createHash('sha256').update(bytes).digest('hex')}  ${name}\n`);
     expect(bytes.toString('latin1', 0, 4)).toBe('\x7fELF');
-    // A shared object (3) for AArch64 (183).
+    // The ELF header must describe a shared object (type 3) for AArch64 (machine 183).
     expect([bytes.readUInt16LE(16), bytes.readUInt16LE(18)]).toEqual([3, 183]);
     expect(statSync(join(unpacked, name)).mode & 0o700).toBe(0o700);
   }

@@ -47,7 +47,7 @@ afterEach(async () => {
   await replica.stop();
 });
 
-/** Returns the gRPC status code. */
+/** Makes a gRPC call and returns its status code. */
 function grpc(port: number, path: string, request: Uint8Array): Promise<number> {
   const client = new Client(`127.0.0.1:${port}`, credentials.createInsecure(), { 'grpc.use_local_subchannel_pool': 1 });
   const bytes = (message: Buffer): Buffer => message;

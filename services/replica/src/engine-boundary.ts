@@ -3,12 +3,13 @@ import { activeScope, inActiveScope } from './process/fault-scope';
 
 type Members = Record<string, unknown>;
 type AnyFunction = (...values: unknown[]) => unknown;
-/** Calls a method on behalf of a wrapper. */
+/** Calls `method` on `target`. Each engine wrapper supplies its own implementation to intercept the calls. */
 type Invoke = (method: AnyFunction, target: object, values: unknown[]) => unknown;
 
 /**
- * Wraps the engine so that an exception in any method calls `fatal` before a connection's fault scope can catch it. Such an exception may
- * have left replicated state partially updated. Methods are discovered at run time, so new ones are always covered.
+ * Wraps the engine so that an exception in any method calls `fatal` before a connection's error handler (FaultScope) can catch the
+ * exception. Such an exception may have left replicated state partially updated. Methods are discovered at run time, so newly added methods
+ * are always covered.
  */
 export function withFatalExceptions(engine: EngineApi, fatal: (error: Error) => void): EngineApi {
   const invoke: Invoke = (method, target, values) => {
@@ -31,8 +32,9 @@ export function withFatalExceptions(engine: EngineApi, fatal: (error: Error) => 
 }
 
 /**
- * Wraps the engine so that callbacks and sinks run in the caller's fault scope. An exception while sending a response then never unwinds
- * through the engine. Use this only for front ends whose callbacks belong to a single connection or call.
+ * Wraps the engine so that callbacks and sinks run in the caller's FaultScope, which confines an exception to one connection or call. An
+ * exception while sending a response then never unwinds through the engine. Use this wrapper only for front ends whose callbacks belong to
+ * a single connection or call.
  */
 export function withScopedCallbacks(engine: EngineApi): EngineApi {
   return wrap(engine, (method, target, values) => method.apply(target, values.map(scoped)));
@@ -48,7 +50,10 @@ function scoped(value: unknown): unknown {
   return Object.assign(value, { send: sendUnlessFailed, end: inActiveScope(value.end.bind(value)) });
 }
 
-/** Builds a plain object instead of a Proxy, because front ends read some members on every request. */
+/**
+ * Returns a wrapper that routes every engine method through `invoke`. The wrapper is a plain object, which is faster than a Proxy, because
+ * front ends read some of its members on every request.
+ */
 function wrap(engine: EngineApi, invoke: Invoke): EngineApi {
   const members = engine as unknown as Members;
   const wrapper = {};

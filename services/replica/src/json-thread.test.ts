@@ -27,7 +27,7 @@ describe('JSON conversion queue', () => {
     };
     await Promise.all([convert('request', 1_000), convert('response', 10)]);
     expect(order).toHaveLength(1_010);
-    // Responses wait only for the conversions that were already in flight.
+    // Response conversions have priority, so they wait only for the conversions that were already in flight, not for the queued requests.
     expect(order.lastIndexOf('response')).toBeLessThan(200);
   });
 

@@ -11,7 +11,10 @@ const TASK_OVERHEAD_BYTES = 256;
 /** Queue size above which callers must apply backpressure. */
 const FULL_BYTES = 4 * 1024 * 1024;
 
-/** Limit on conversions in flight, because Node.js delivers all available results in a single event loop iteration. */
+/**
+ * Maximum number of conversions in flight. The number is limited because Node.js delivers all of a worker's available results in a single
+ * event loop iteration.
+ */
 const IN_FLIGHT_MAX = 64;
 
 /** The converted bytes, or the gRPC status that the call should fail with. */
@@ -34,7 +37,10 @@ export class JsonThread {
   private waitingBytes = 0;
   private inFlight = 0;
   private readonly requests: (() => void)[] = [];
-  /** Responses have priority. They would otherwise accumulate, because every converted request produces a response. */
+  /**
+   * Queued response conversions. They run before queued request conversions. Otherwise responses would accumulate, because every converted
+   * request produces a response.
+   */
   private readonly responses: (() => void)[] = [];
 
   constructor(options: JsonThreadOptions = {}) {
@@ -75,7 +81,7 @@ export class JsonThread {
       return { code: GrpcStatus.UNAVAILABLE, details };
     } finally {
       this.waitingBytes -= costBytes;
-      // Pass the slot directly to the next task, so that no new task can overtake it.
+      // Hand the freed concurrency slot directly to the next queued task, so that a newly submitted task cannot overtake it.
       const next = this.responses.shift() ?? this.requests.shift();
       if (next === undefined) this.inFlight -= 1;
       else next();

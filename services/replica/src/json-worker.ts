@@ -33,7 +33,7 @@ export interface JsonConversionRequest {
 
 export interface JsonConversionResult {
   readonly id: number;
-  /** Null if the conversion failed. */
+  /** The converted message, or null if the conversion failed. */
   readonly bytes: Uint8Array<ArrayBuffer> | null;
   /** The error message, or empty on success. */
   readonly problem: string;
@@ -60,20 +60,22 @@ class Converter {
     }
   }
 
-  /** Throws an error whose message is suitable for the client. */
+  /** Converts one message. On failure, throws an error whose message is suitable for the client. */
   convert({ task, path, bytes }: JsonConversionRequest): Uint8Array {
     if (task === 'details') return encoded(this.details(bytes));
     const method = this.methods.get(path);
     if (method === undefined) throw new Error(`${path} does not support JSON`);
     if (task === 'response') return encoded(toJson(method.output, fromBinary(method.output, bytes), jsonOptions));
     const { text, value } = parsed(bytes);
-    // Unlike fromJson, this rejects duplicate keys.
+    // Use fromJsonString because, unlike fromJson, it rejects duplicate keys.
     const message = fromJsonString(method.input, text);
     validateValues(method.input, value);
     return toBinary(method.input, message);
   }
 
-  /** Returns a suffix that lists the valid field or enum names for a decoding error, or an empty string. */
+  /**
+   * Returns text to append to a decoding error that lists the valid field names or enum values. Returns an empty string if no list applies.
+   */
   known(problem: string): string {
     const [, kind, name = ''] = /^cannot decode (enum|message) (\S+) from JSON: /.exec(problem) ?? [];
     const type = kind === undefined ? undefined : this.registry.get(name);
@@ -123,7 +125,7 @@ function runWorker(): void {
   port.on('message', (question: JsonConversionRequest) => {
     let answer: JsonConversionResult;
     try {
-      // Copy the result, because transferring it gives away its entire underlying buffer.
+      // Copy the result into its own buffer, because transferring a view to another thread transfers the entire underlying buffer.
       answer = { id: question.id, bytes: new Uint8Array(converter.convert(question)), problem: '' };
     } catch (error) {
       const problem = error instanceof Error ? error.message : String(error);

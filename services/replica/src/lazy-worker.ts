@@ -98,7 +98,10 @@ export class LazyWorker<Question extends object, Answer extends { readonly id: n
     this.idleTimer.unref();
   }
 
-  /** Handles a worker's failure once. An 'exit' event follows an 'error' event, possibly after a new worker has started. */
+  /**
+   * Handles a worker's failure, at most once per worker. A failed worker emits 'error' and then 'exit', and a new worker may have started
+   * between the two events.
+   */
   private onWorkerLost(worker: Worker, error: Error, isOutOfMemory: boolean): void {
     if (this.worker !== worker) return;
     const waiting = this.detach();
@@ -107,7 +110,8 @@ export class LazyWorker<Question extends object, Answer extends { readonly id: n
       for (const { reject } of waiting) reject(error);
       return;
     }
-    // All earlier responses have been delivered, so the first pending request exhausted the memory. Retry the others.
+    // The worker handles requests in order and all earlier responses have been delivered, so the first pending request is the one that
+    // exhausted the memory. Fail that request and retry the remaining requests.
     waiting.shift()?.reject(new RequestTooLargeError(error.message));
     for (const asked of waiting) this.post(asked);
   }

@@ -52,7 +52,7 @@ export interface BoundPorts {
   readonly clientPort: number;
   readonly peerPort: number;
   readonly httpPort: number;
-  /** Null if the ZooKeeper protocol is disabled. */
+  /** The port of the ZooKeeper listener, or null if the ZooKeeper protocol is disabled. */
   readonly zooKeeperPort: number | null;
 }
 
@@ -60,15 +60,18 @@ export interface BoundPorts {
 const readinessEveryMs = 50;
 /** Shorter polling interval while client connections wait for the replica to first become ready. */
 const openingEveryMs = 10;
-/** Maximum time for active calls to finish before the engine stops. A write may have to wait for a new leader. */
+/**
+ * Maximum time for active calls to finish during shutdown, before the engine stops. It allows for writes that have to wait for a new
+ * leader.
+ */
 const drainMsMax = 5_000;
 /** Time allowed for active calls to end after the engine has stopped. */
 const callGraceMs = 500;
 /** Part of the shutdown timeout reserved for stopping the engine and closing the listeners. */
 const closeMs = 2_000;
 /**
- * Maximum time for which client connections are held at startup: `openWithoutLeaderMs` if there is no leader, or `openMs` if the replica is
- * catching up with a leader.
+ * Maximum time for which client connections wait at startup before they are served: `openWithoutLeaderMs` if there is no leader, or
+ * `openMs` if the replica is catching up with a leader.
  */
 const openWithoutLeaderMs = 3_000;
 const openMs = 30_000;
@@ -78,12 +81,12 @@ type Stage = 'starting' | 'running' | 'stopping' | 'stopped';
 /**
  * Runs one replica from startup to graceful shutdown.
  * Startup order: the HTTP endpoints (live but not ready), the stores, the engine, and then the peer and client listeners. Client
- * connections are held until the replica is ready.
+ * connections are accepted but not served until the replica is ready.
  * Shutdown order: report not ready, drain clients while the engine transfers leadership, stop the engine, and close the listeners.
  */
 export class Replica {
   private readonly clock = new SystemClock();
-  /** Distinguishes this process from all others, including those that use the same data directory. */
+  /** Random ID that distinguishes this process from all other processes, including those that use the same data directory. */
   private readonly processId = randomBytes(8).toString('hex');
   private readonly metrics: Metrics;
   private readonly certificates: CertificateManager;
@@ -97,15 +100,17 @@ export class Replica {
   private tokens: TokenVerifier | null = null;
   private audit: AuditWriter | null = null;
   private diagnostics: DiagnosticsCollector | null = null;
-  /** Null if tracing is disabled. */
+  /** Exports traces to the OpenTelemetry collector. Null if tracing is disabled. */
   private readonly traces: TraceExporter | null;
   private zooKeeperServer: ZooKeeperServer | null = null;
-  /** Null unless membership follows a StatefulSet. */
+  /** Keeps the cluster membership in line with the Kubernetes StatefulSet. Null if membership is not managed by a StatefulSet. */
   private readonly reconciler: MembershipReconciler | null;
   private stage: Stage = 'starting';
   private readinessTimer: NodeJS.Timeout | null = null;
   private served = false;
-  /** When the client port started holding connections, or null if it is not holding them. */
+  /**
+   * The time since which the client port has been accepting connections without serving them, or null if connections are not being delayed.
+   */
   private heldSinceMs: number | null = null;
 
   constructor(
@@ -152,7 +157,8 @@ export class Replica {
     const options = (await this.reconciler?.bootstrapOptions(configuration.engine)) ?? configuration.engine;
     const stores = await this.deps.openStores(configuration.dataDir, (error) => this.fatal('disk failure', error));
     const access = await this.openAccess();
-    // The transport and the engine depend on each other. This is safe because the transport dials nothing until the engine tells it to.
+    // The transport and the engine depend on each other. Creating the transport first is safe, because it opens no connections until the
+    // engine requests them.
     const events: PeerEvents = {
       onPeerHello: (from, dialler, judged) => this.engine?.onPeerHello(from, dialler, judged),
       onPeerMessage: (from, channel, bytes, incarnation, sender) => this.engine?.onPeerMessage(from, channel, bytes, incarnation, sender),
@@ -162,8 +168,8 @@ export class Replica {
         this.engine?.onPeerReset(peer, of);
       },
     };
-    // The message size limit must allow for the largest log block plus its framing, and for a snapshot record of one session with its
-    // cached responses.
+    // The limit on peer messages must fit the largest log block (a batch of entries) with its framing. It must also fit the snapshot record
+    // of one session, which includes the session's cached responses.
     const messageBytesMax = 2 * Math.max(options.appendMessageBytesMax, options.blockBytesMax, options.maxFrameBytes) + 16 * 1024 * 1024;
     const random = new SystemRandom();
     const transport = new GrpcPeerTransport(
@@ -250,7 +256,7 @@ export class Replica {
     this.clientServer?.disableKeepAlive();
     // Give load balancers time to notice that this replica is not ready.
     if (this.served) await pause(shutdownPauseMs);
-    // ZooKeeper clients have no health check, so stop accepting their connections.
+    // Stop accepting ZooKeeper connections now, because ZooKeeper clients use no health check that would steer them away from this replica.
     this.zooKeeperServer?.stopListening();
     const drained = this.clientServer?.drain(Math.min(drainMsMax, (shutdownTimeoutMs - shutdownPauseMs) / 2));
     const { engine } = this;
@@ -362,9 +368,9 @@ export class Replica {
   }
 
   /**
-   * Starts serving the held client connections once the replica is ready or the hold has timed out. Connections are held because plain gRPC
-   * clients send calls to any connected server, even one that is not ready. Without a leader the timeout is short, because status requests
-   * and stale reads can still be served.
+   * Starts serving the waiting client connections once the replica is ready or the wait has timed out. Connections are made to wait because
+   * plain gRPC clients send calls to any connected server, even a server that is not ready. If there is no leader, the timeout is short,
+   * because status requests and stale reads can still be served.
    */
   private releaseHeldConnections(isServing: boolean, heldMs: number): void {
     const isAlone = this.engine?.status().leader === 0;

@@ -1,7 +1,7 @@
 import { LazyWorker, workerScriptPath } from './lazy-worker';
 import type { ReflectionWorkerResponse, ReflectionWorkerRequest } from './reflection-worker';
 
-/** Keeps the worker running between requests, because tools send many in a row. */
+/** Idle time after which the worker exits. The worker stays running between requests because tools send many requests in a row. */
 const IDLE_TIMEOUT_MS = 30_000;
 
 const HEAP_MEGABYTES_MAX = 128;

@@ -22,7 +22,7 @@ export interface ReflectionWorkerResponse {
 
 type Message = object;
 
-/** Low priority, because reflection is not latency-sensitive. */
+/** Nice value of this thread. The priority is low because reflection is not latency-sensitive. */
 const NICE = 10;
 
 /** One version of the reflection service, as registered by the library. */
@@ -40,7 +40,7 @@ async function runWorker(): Promise<void> {
   const port = parentPort;
   lowerThreadPriority(NICE);
   const versions = await load();
-  // Requests that arrived during loading are queued in the port.
+  // Requests that arrived while the library was loading are not lost: the message port queues them until this listener is added.
   port.on('message', ({ id, service, request }: ReflectionWorkerRequest) => {
     const response = handleRequest(versions.get(service), request);
     const answer: ReflectionWorkerResponse = { id, response };
@@ -57,7 +57,7 @@ async function load(): Promise<ReadonlyMap<string, Version>> {
     addService: (definition: ServiceDefinition, implementation) => {
       for (const [name, method] of Object.entries<MethodDefinition<Message, Message>>(definition)) {
         const handle = implementation[name] as unknown as Version['handle'];
-        // The path is /package.Service/Method.
+        // Key the entry by service name, taken from the method path `/package.Service/Method`.
         versions.set(method.path.split('/')[1] ?? '', { method, handle });
       }
     },
@@ -94,7 +94,7 @@ function handleRequest(version: Version | undefined, request: Uint8Array): Uint8
   version.handle(call);
   call.emit('data', message);
   if (call.response === null) throw new Error('the reflection library did not respond');
-  // Copy the response, because transferring it gives away its entire underlying buffer.
+  // Copy the response into its own buffer, because transferring a view to another thread transfers the entire underlying buffer.
   return new Uint8Array(version.method.responseSerialize(call.response));
 }
 

@@ -44,7 +44,7 @@ export function runReplica(deps: Omit<ReplicaDeps, 'exit'>): void {
     logger.flush();
     exitNow(1);
   };
-  // An exception outside a connection's fault scope may have left shared state half changed, so the process exits.
+  // Exit on an uncaught exception. It was not confined to one connection, so it may have left shared state partially updated.
   process.on('uncaughtException', (error) => fail('fatal: uncaught exception', error));
   process.on('unhandledRejection', (reason) => fail('fatal: unhandled rejection', reason));
   preparePodVolume(configuration, logger);
@@ -54,7 +54,8 @@ export function runReplica(deps: Omit<ReplicaDeps, 'exit'>): void {
     configuration.engine.snapshotEveryBytes,
     { onSetAside: (event) => logger.log('error', 'a corrupted store was set aside', event) },
   );
-  // `replica.start` handles a rejection later. Until then, it must not count as unhandled.
+  // Attach an empty handler so that Node.js does not report an unhandled rejection. `replica.start` awaits this promise later and handles
+  // the error.
   stores.catch(() => undefined);
   const replica = new Replica(configuration, { ...deps, openStores: () => stores, exit: exitNow, onReady }, logger);
   stopOnSignals(replica, configuration.shutdownTimeoutMs, logger, fail);

@@ -1,7 +1,7 @@
 import type { AuditedOperation, Principal } from '@grove/engine';
 import { errorName } from '@grove/wire';
 
-/** Longer paths are truncated and end in an ellipsis. */
+/** Maximum length of a path in an audit record. Longer paths are truncated and end in an ellipsis. */
 const PATH_BYTES_MAX = 4_096;
 /** Maximum size of a record without the caller's identity, assuming that every byte of the path is escaped. */
 const REST_BYTES_MAX = 512 + 6 * PATH_BYTES_MAX;
@@ -17,8 +17,8 @@ const ZXID = Buffer.from(',"zxid":');
 const NO_BYTES: Uint8Array = new Uint8Array(0);
 
 /**
- * Encodes audit records directly into a buffer. This is on the write path, so it creates no strings. The writes in one frame differ only in
- * path and zxid, so the other fields are copied from the previous record.
+ * Encodes audit records directly into a buffer. The encoder runs for every write, so it avoids creating strings. Records of writes from the
+ * same request frame differ only in path and zxid, so the other fields are copied from the previous record.
  */
 export class AuditEncoder {
   length = 0;

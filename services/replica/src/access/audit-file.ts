@@ -2,7 +2,7 @@ import { mkdir, open, rename, type FileHandle } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
 const FILES = 10;
-/** Number of bytes to read from the end of a file. Larger than the longest audit record. */
+/** Number of bytes to read from the end of an audit file to find its last records. It exceeds the size of the longest record. */
 const TAIL_BYTES = 256 * 1024;
 
 /**

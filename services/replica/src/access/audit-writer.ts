@@ -10,8 +10,8 @@ const FLUSH_BYTES = 256 * 1024;
 /** Limit on records buffered for a slow disk. Further records are dropped and counted, so that auditing never blocks the cluster. */
 const WAITING_BYTES_MAX = 16 * 1024 * 1024;
 /**
- * Rate limits for records of denied requests, in bytes per second. Any client can cause denials, and they must not displace the records of
- * writes.
+ * Rate limits for records of denied requests, in bytes per second. Any client can cause denials, so without a limit these records could
+ * displace the records of writes.
  */
 const REFUSAL_BYTES = { ofAddress: 64 * 1024, ofAll: 256 * 1024 };
 
@@ -24,7 +24,7 @@ export class AuditWriter implements AuditLog {
   private writing: Promise<void> | null = null;
   /** Number of dropped records that have not yet been reported in the audit log. */
   private lost = 0;
-  /** Denied requests in the current second. */
+  /** Counters for rate limiting the records of denied requests. They cover the current second. */
   private refusals = { byAddress: new Map<string, number>(), bytes: 0, omitted: 0 };
   private readonly eachSecond = setInterval(() => this.renewBudget(), 1_000).unref();
   private readonly timer = setInterval(() => void this.flush(), FLUSH_MS).unref();

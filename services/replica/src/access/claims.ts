@@ -30,12 +30,12 @@ export function hasMalformedParent(claims: Claims, path: string): boolean {
   });
 }
 
-/** A missing `email_verified` counts as verified. */
+/** Returns whether the token's email address is verified. A token without an `email_verified` claim counts as verified. */
 export function isEmailVerified(claims: Claims): boolean {
   return isTrue(claims['email_verified'] ?? true);
 }
 
-/** Some issuers send booleans as strings. */
+/** Also accepts the string 'true', because some token issuers send booleans as strings. */
 function isTrue(value: unknown): boolean {
   return value === true || (typeof value === 'string' && value.toLowerCase() === 'true');
 }

@@ -2,7 +2,7 @@ import { createHmac, randomBytes } from 'node:crypto';
 import type { Verdict } from '@grove/engine';
 
 const ENTRIES_MAX = 10_000;
-/** Limit on calls per address that wait for a credential check. Each holds its request in memory. */
+/** Maximum number of calls from one client address that may wait for a credential check. Each waiting call keeps its request in memory. */
 const WAITING_MAX = 10_000;
 
 export const BUSY = { type: 'unavailable', reason: 'too many credential checks are queued on this replica' } as const;
@@ -22,8 +22,8 @@ export class CredentialCache<Proved> {
   }
 
   /**
-   * Calls `done` with the cached result, or runs `check`, which must never reject. `against` is any other input that the result depends on,
-   * such as the stored password hash.
+   * Calls `done` with the result of verifying a credential. If the result is not cached, runs `check`, which must never reject. `against`
+   * becomes part of the cache key: it is any other input that the result depends on, such as the stored password hash.
    */
   verify(
     credential: Uint8Array,
@@ -62,7 +62,7 @@ export class CredentialCache<Proved> {
     else this.waiting.set(address, waiting);
   }
 
-  /** Clears the cache. Results of checks in progress are not cached either. */
+  /** Clears the cache. Checks that are still in progress will not add their results to the cleared cache. */
   clear(): void {
     this.valid = new Map();
   }

@@ -1,6 +1,6 @@
 /**
- * Runs one task at a time, round-robin across client addresses. Credential checks share a thread pool with log writes. This queue limits a
- * flood of invalid credentials to one thread, and delays other addresses by only one check.
+ * Runs credential checks one at a time, round-robin across client addresses. The checks share a thread pool with log writes. With this
+ * queue, a flood of invalid credentials occupies only one thread, and delays a client at another address by only one check.
  */
 export class FairQueue {
   private readonly lanes = new Map<string, (() => Promise<void>)[]>();

@@ -19,19 +19,23 @@ export function proxyFor(url: URL, environment: Environment): URL | null {
 export async function tunnelOptions(proxy: URL, url: URL, timeoutMs: number): Promise<RequestOptions> {
   const { HttpsProxyAgent } = await import('https-proxy-agent');
   return {
-    // A request's own signal has no effect until the tunnel is established.
+    // Give the proxy agent its own timeout, because the request's abort signal has no effect until the tunnel is established.
     agent: new HttpsProxyAgent(proxy, { signal: AbortSignal.timeout(timeoutMs) }),
-    // For a URL with an IP address, Node would otherwise check the certificate against the proxy's name.
+    // Check the certificate against the URL's host explicitly. If the host is an IP address, Node.js would otherwise check the certificate
+    // against the proxy's name.
     checkServerIdentity: (_name, certificate) => checkServerIdentity(withoutBrackets(url.hostname), certificate),
   };
 }
 
-/** The lowercase spelling takes precedence, as in curl. */
+/** Reads an environment variable by its lowercase or uppercase name. The lowercase name takes precedence, as in curl. */
 function variable(environment: Environment, name: string): string {
   return [name.toLowerCase(), name].map((key) => environment[key]?.trim() ?? '').find((value) => value !== '') ?? '';
 }
 
-/** An entry is `*`, a domain with its subdomains, an IP address or a CIDR range, optionally with a port. */
+/**
+ * Returns true if a NO_PROXY entry matches the URL. An entry is `*`, a domain (which includes its subdomains), an IP address or a CIDR
+ * range, optionally with a port.
+ */
 function matches(url: URL, entry: string): boolean {
   if (entry === '*') return true;
   const [, pattern = entry, port] = /^(\[.*\]|[^:]+):(\d+)$/.exec(entry) ?? [];

@@ -4,20 +4,23 @@ import type { JWTVerifyGetKey } from 'jose' with { 'resolution-mode': 'import' }
 import type { Issuer } from './issuers';
 import type { KeySet } from './saved-keys';
 
-/** Minimum interval between key fetches, because any client can trigger one by sending a token with an unknown key. */
+/**
+ * Minimum interval between fetches of an issuer's keys. The rate is limited because any client can trigger a fetch by sending a token
+ * signed with an unknown key.
+ */
 const LOAD_GAP_MS = 1_000;
 
 /** Caches one token issuer's signing keys. If a refresh fails, the previous keys stay in use, even across a restart. */
 export class IssuerKeys {
   name: string | null;
-  /** Null until keys have been loaded. */
+  /** Looks up the issuer's signing key for a token. Null until the keys have been loaded. */
   keys: JWTVerifyGetKey | null = null;
-  /** The error from the last load, or null if it succeeded. */
+  /** The error from the last attempt to load the keys, or null if that attempt succeeded. */
   problem: string | null = null;
   /** Resolves after the first key load succeeds or, if it fails, after the saved keys have been read from disk. */
   readonly initialized: Promise<void>;
   private loaded = '';
-  /** The value of `loaded` that was last saved. */
+  /** The value of `loaded` when the keys were last saved to disk. */
   private written = '';
   private next: Promise<void> | null = null;
   private rested: Promise<unknown> = Promise.resolve();
@@ -65,7 +68,7 @@ export class IssuerKeys {
     }
   }
 
-  /** Returns false if these keys are already in use. */
+  /** Switches to the given key set. Returns false if that key set is already in use. */
   private async use({ name, keys }: KeySet): Promise<boolean> {
     const { createLocalJWKSet } = await import('jose');
     const loaded = JSON.stringify([name, keys]);

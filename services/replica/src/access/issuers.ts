@@ -11,7 +11,7 @@ import { SavedKeys, type KeySet } from './saved-keys';
 const TIMEOUT_MS = 5_000;
 const BODY_BYTES_MAX = 1024 * 1024;
 const DISCOVERY_PATH = '/.well-known/openid-configuration';
-/** Key refresh intervals. A revoked key remains valid for up to this long. */
+/** How often signing keys are reloaded from a file or from the issuer's server. A revoked key is still accepted until the next reload. */
 const REFRESH_MS = { file: 2_000, server: 60_000 };
 const NAME = /^\P{Cc}{1,1000}$/u;
 
@@ -20,7 +20,7 @@ export interface Issuer {
   /** The issuer's `iss` value, or null if it is known only after `load`. */
   readonly name: string | null;
   readonly refreshMs: number;
-  /** Null if the keys are not saved across restarts. */
+  /** On-disk copy of the issuer's keys, or null if the keys are not saved across restarts. */
   readonly saved: SavedKeys | null;
   load(): Promise<KeySet>;
   /** Returns the token's identities as `scheme:id`, with the subject first, or an error message if the claims are invalid. */
@@ -28,7 +28,7 @@ export interface Issuer {
 }
 
 export interface IssuerDeps {
-  /** Where fetched keys are saved. Default: they are not saved. */
+  /** Directory in which fetched signing keys are saved. If absent, the keys are not saved. */
   readonly dataDir?: string;
   /** Environment variables from which HTTPS_PROXY and NO_PROXY are read. By default, no proxy is used. */
   readonly environment?: Environment;

@@ -4,7 +4,10 @@ import { PASSWORD_COST, PASSWORD_HASH } from '@grove/wire';
 import { FairQueue } from './fair-queue';
 import { BUSY, CredentialCache } from './credential-cache';
 
-/** A hash that matches no password. It is checked for unknown users so that their rejection takes as long as any other. */
+/**
+ * A hash that matches no password. The password of an unknown user is checked against this hash, so that rejecting an unknown user takes as
+ * long as rejecting a wrong password.
+ */
 const DUMMY_HASH = `$scrypt$ln=${PASSWORD_COST.ln},r=8,p=${PASSWORD_COST.p}$${'A'.repeat(22)}$${'A'.repeat(43)}`;
 const MEMORY_BYTES_MAX = 80 * 1024 * 1024;
 const QUEUED_PER_ADDRESS_MAX = 32;

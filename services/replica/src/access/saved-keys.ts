@@ -3,16 +3,19 @@ import { join } from 'node:path';
 import { parseKeySet } from '../configuration/access';
 
 export interface KeySet {
-  /** The issuer's `iss`. */
+  /** The issuer's name, as it appears in the `iss` claim of its tokens. */
   readonly name: string;
   readonly keys: object[];
 }
 
-/** The last public keys fetched from an issuer, stored in the data directory for a restart while the issuer is unreachable. */
+/**
+ * Stores the public keys last fetched from a token issuer in the data directory, so that the replica can verify tokens if it restarts while
+ * the issuer is unreachable.
+ */
 export class SavedKeys {
   readonly file: string;
 
-  /** `source`: the issuer's configured URL. Keys saved for another URL are never used. */
+  /** @param source The issuer's configured URL. Keys that were saved for a different URL are never used. */
   constructor(
     dataDir: string,
     kind: 'oidc' | 'kubernetes',
@@ -21,7 +24,7 @@ export class SavedKeys {
     this.file = join(dataDir, `issuer-keys-${kind}.json`);
   }
 
-  /** Returns null if no keys were saved for this source. Throws if the file is unreadable or corrupted. */
+  /** Reads the saved keys. Returns null if no keys were saved for this issuer URL. Throws if the file is unreadable or corrupted. */
   async read(): Promise<KeySet | null> {
     let bytes: Buffer;
     try {

@@ -14,7 +14,7 @@ const WAITING_MAX = 10_000;
 const CLOCK_TOLERANCE_S = 60;
 const ALGORITHMS = ['RS256', 'RS384', 'RS512', 'PS256', 'PS384', 'PS512', 'ES256', 'ES384', 'ES512', 'EdDSA', 'Ed25519'];
 
-/** The only rejection that may be resolved by refreshing the issuer's keys. */
+/** The result for a token that no known key has signed. It is the only rejection that refreshing the issuer's keys can resolve. */
 const NOT_SIGNED = { type: 'refused', reason: "the token's signature does not match any of the issuer's keys" } as const;
 const NO_KEYS = { type: 'unavailable', reason: "cannot load the token issuer's keys; see the replica's log for the cause" } as const;
 

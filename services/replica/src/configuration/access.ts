@@ -18,7 +18,7 @@ export interface TokenSettings {
 }
 
 export interface AuditSettings {
-  /** Null means standard output. */
+  /** Path of the audit log file, or null to write audit records to standard output. */
   readonly file: string | null;
   /** Maximum total size of the current file and the rotated files. */
   readonly bytesMax: number;
@@ -56,7 +56,10 @@ export function auditSettings(values: SettingValues): AuditSettings | null {
   return to === '' ? null : { file: isOutput ? null : resolve(values['data-dir'], to), bytesMax: values['audit-log-max-bytes'] };
 }
 
-/** Returns true for HTTPS and loopback URLs. An attacker who can modify keys in transit can forge any token. */
+/**
+ * Returns true if signing keys can be fetched safely from the URL, which must use HTTPS or a loopback host. An attacker who can modify the
+ * keys in transit can forge any token.
+ */
 export function isSafeSource(url: string): boolean {
   const { protocol = '', hostname = '' } = URL.canParse(url) ? new URL(url) : {};
   return protocol === 'https:' || (protocol === 'http:' && /^(localhost|127(\.\d+){3}|\[::1\])$/.test(hostname));

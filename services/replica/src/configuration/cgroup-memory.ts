@@ -4,7 +4,7 @@ import { posix } from 'node:path';
 /** Memory limits of a cgroup, in bytes. Infinity means no limit. */
 export interface CgroupLimits {
   readonly own: number;
-  /** The lowest limit of any ancestor cgroup. This memory is shared with other processes. */
+  /** The lowest memory limit of any ancestor cgroup. Other processes also count against this limit. */
   readonly inherited: number;
 }
 

@@ -75,7 +75,7 @@ describe('configuration', () => {
   test('every numeric setting reaches the configuration', () => {
     for (const [flag, setting] of Object.values(settingGroups).flatMap((group) => Object.entries<Setting>(group))) {
       if (setting.kind !== 'number') continue;
-      // The default plus one differs from the default and satisfies all constraints between settings.
+      // Use the default plus one as the test value: it differs from the default and still satisfies all constraints between settings.
       const value = flag === 'zookeeper-buffer-max-bytes' ? 65_537 : setting.initial + 1;
       const args = flag.startsWith('kubernetes-')
         ? ['--kubernetes-service', 'peers', '--data-dir', '/tmp/grove']

@@ -25,13 +25,15 @@ export interface Configuration {
   readonly httpPort: number;
   readonly zooKeeper: ZooKeeperSettings;
   readonly tokens: TokenSettings;
-  /** Null if audit logging is disabled. */
+  /** Audit log settings, or null if audit logging is disabled. */
   readonly audit: AuditSettings | null;
   readonly peer: PeerSettings;
   readonly client: ClientSettings;
   /** The StatefulSet whose replica count determines the membership, or null if membership is changed only manually. */
   readonly statefulSet: StatefulSet | null;
-  /** How long the replica keeps serving after it reports not ready. Counts toward `shutdownTimeoutMs`. */
+  /**
+   * How long the replica keeps serving during shutdown after it starts to report that it is not ready. Counts toward `shutdownTimeoutMs`.
+   */
   readonly shutdownPauseMs: number;
   readonly shutdownTimeoutMs: number;
 }
@@ -41,7 +43,7 @@ export interface PeerSettings {
   readonly keepaliveMs: number;
   readonly keepaliveTimeoutMs: number;
   readonly backlogBytesMax: number;
-  /** Mutual TLS settings, or null for plaintext. */
+  /** Mutual TLS settings for connections between replicas, or null if they are plaintext. */
   readonly tls: Tls | null;
 }
 
@@ -54,7 +56,7 @@ export interface ClientSettings {
   readonly workers: number;
   readonly keepaliveMs: number;
   readonly keepaliveTimeoutMs: number;
-  /** Null for plaintext. */
+  /** TLS settings for client connections, or null if they are plaintext. */
   readonly tls: Tls | null;
   /** Whether clients must present a certificate signed by the client CA. */
   readonly tlsRequire: boolean;
@@ -90,10 +92,10 @@ export type ConfigurationResult =
 /** The default `jute.maxbuffer` of Java clients. */
 const JUTE_BUFFER_BYTES = 1024 * 1024 - 1;
 const BUFFER_BYTES_MIN = 64 * 1024;
-/** Headroom for unread responses that a client may have queued when its largest response arrives. */
+/** Space reserved in a client's backlog for earlier responses that are still unread when a maximum-size response is queued. */
 const BACKLOG_HEADROOM_BYTES = 2 * 1024 * 1024;
 
-/** Values of the settings that have no default. */
+/** Placeholder values for the settings that have no default, used when such a setting is not specified. */
 const unset = {
   replica: '',
   members: '',
@@ -122,7 +124,7 @@ const unset = {
   'peer-tls-ca': '',
 } as const;
 
-/** Removes line breaks, which user input quoted in a message may contain. */
+/** Removes line breaks from an error message. The message may quote user input that contains them. */
 function toSingleLine(message: string): string {
   return message.replaceAll(/\s*[\r\n]+\s*/g, ' ');
 }
@@ -183,7 +185,7 @@ function declareCommand(version: string, print: (text: string) => void): Command
       const option = new Option(`--${flag}${placeholderOf(setting)}`, setting.help).helpGroup(title);
       // Key the values by flag name instead of Commander's camel case, so that error messages can use the keys.
       option.attributeName = () => flag;
-      // Settings with no default, or with a computed default, describe it in their own help text.
+      // Show only real defaults in `--help`. If a setting has no default or a computed default, its help text already says so.
       if (setting.initial !== '' && setting.initial !== false) option.default(setting.initial);
       if (setting.kind !== 'switch') option.argParser((value) => parseValue(setting, value));
       command.addOption(option);
@@ -274,7 +276,10 @@ function buildConfiguration(
 
 type BootstrapSettings = Pick<EngineOptions, 'replica' | 'initialMembers' | 'joinsOnly' | 'mayFormAlone'>;
 
-/** Determines this replica's ID, the initial members, and whether it may bootstrap a cluster. `self` is its own member entry. */
+/**
+ * Determines this replica's ID, the initial members, and whether the replica may bootstrap a cluster. `self` in the result is this
+ * replica's entry in the member list.
+ */
 function parseBootstrapSettings(
   values: SettingValues,
   statefulSet: StatefulSet | null,
@@ -293,8 +298,8 @@ function parseBootstrapSettings(
     throw new ConfigurationError(
       '--join and --form are mutually exclusive: --join joins an existing cluster, and --form bootstraps a new one.',
     );
-  // In a StatefulSet, only the first pod bootstraps the cluster. Pods that read different replica counts could otherwise bootstrap two
-  // clusters.
+  // In a StatefulSet, only the first pod may bootstrap the cluster, and the other pods only join. Otherwise, pods that read different
+  // replica counts could bootstrap two separate clusters.
   const joinsOnly = values.join || statefulSet !== null;
   return { self, replica, initialMembers, joinsOnly, mayFormAlone: values.form };
 }

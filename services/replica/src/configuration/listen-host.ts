@@ -10,7 +10,7 @@ export async function usableHost(host: string): Promise<string> {
   return name === ANY_ADDRESS && !(await isUsable(name)) ? ANY_IPV4_ADDRESS : name;
 }
 
-/** Binds an ephemeral port, so that a failure can only be caused by the address. */
+/** Returns true if the process can listen on the address. The test binds an ephemeral port, so that a port conflict cannot make it fail. */
 function isUsable(host: string): Promise<boolean> {
   return new Promise((resolve) => {
     const server = createServer();

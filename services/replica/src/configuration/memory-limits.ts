@@ -11,8 +11,8 @@ const SHARE_OF_MACHINE = 1 / 2;
 /** Fixed memory overhead of a replica: 110 MiB for Node.js and code, 50 MiB for the history and log cache, and 40 MiB for RocksDB. */
 const FIXED_OVERHEAD_BYTES = 200 * MIB;
 /**
- * Fraction of the remaining memory that data may use. The rest is for buffers, the log replayed at startup, and copies made during a
- * snapshot.
+ * Fraction of the memory that data may use, after the fixed overhead is subtracted. The remainder is for buffers, the log replayed at
+ * startup, and copies made during a snapshot.
  */
 const DATA_SHARE = 0.65;
 const DATA_BYTES_MIN = 16 * MIB;

@@ -4,8 +4,8 @@ const block = /^-----BEGIN ([A-Z0-9 ]+)-----([A-Za-z0-9+/=\s]*)-----END \1-----\
 const lineLetters = /.{1,64}/g;
 
 /**
- * Normalizes a PEM file that has a byte-order mark, UTF-16 encoding, extra whitespace or other line endings. OpenSSL silently skips such
- * blocks, which could drop a CA from a bundle.
+ * Normalizes a PEM file that has a byte-order mark, UTF-16 encoding, extra whitespace or unusual line endings. OpenSSL silently skips PEM
+ * blocks with these defects, which could drop a CA from a bundle.
  */
 export function normalizePem(file: Buffer): Buffer {
   const lines = textOf(file)
@@ -18,13 +18,14 @@ export function normalizePem(file: Buffer): Buffer {
   return Buffer.from(written, 'latin1');
 }
 
-/** Decodes the file. Only ASCII matters in PEM, so other characters may be garbled. */
+/** Decodes a PEM file to text. Non-ASCII characters may be garbled, which is harmless because PEM blocks contain only ASCII. */
 function textOf(file: Buffer): string {
   if (file[0] === 0xef && file[1] === 0xbb && file[2] === 0xbf) return file.toString('latin1', 3);
   const firstDash = file.indexOf('-');
   const isWide = (file[0] === 0xff && file[1] === 0xfe) || (file[0] === 0xfe && file[1] === 0xff) || file.includes('-\0-\0-');
   if (!isWide) return file.toString('latin1');
-  // Keep the byte of each UTF-16 code unit that holds the ASCII value. Its position depends on the byte order.
+  // The file is UTF-16, so keep only the byte of each code unit that holds the ASCII value. Whether that byte comes first or second depends
+  // on the byte order.
   const ascii = file.filter((_, index) => index % 2 === firstDash % 2);
   return Buffer.from(ascii)
     .toString('latin1')

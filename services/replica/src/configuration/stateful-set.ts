@@ -9,7 +9,7 @@ export interface StatefulSet {
   readonly ordinal: number;
   /** The headless Service that provides the pods' DNS names. */
   readonly service: string;
-  /** True if this pod bootstraps the cluster once all pods report empty data directories. */
+  /** True if this pod is responsible for bootstrapping the cluster, which it does after all pods have reported empty data directories. */
   readonly forms: boolean;
   readonly peerPort: number;
   readonly clientPort: number;
@@ -35,7 +35,9 @@ export function apiServerAddress(environment: Readonly<Record<string, string | u
   return { host: environment['KUBERNETES_SERVICE_HOST'] || 'kubernetes.default.svc', port: port > 0 && port <= 65_535 ? port : 443 };
 }
 
-/** Returns the member addresses of the first `count` pods. The names are relative, so they resolve in any namespace. */
+/**
+ * Returns the member addresses of the first `count` pods. The DNS names are not fully qualified, so they work in any Kubernetes namespace.
+ */
 export function podsAsMembers({ name, service, peerPort, clientPort }: StatefulSet, count: number): MemberAddresses {
   return Array.from({ length: Math.min(count, PODS_MAX) }, (_, ordinal) => {
     const host = `${name}-${ordinal}.${service}`;
@@ -43,7 +45,7 @@ export function podsAsMembers({ name, service, peerPort, clientPort }: StatefulS
   });
 }
 
-/** Returns the pods that a replica contacts to join the cluster, and the replica itself. */
+/** Returns the member addresses of this replica and of the pods that it contacts to join the cluster. */
 export function seedPods(statefulSet: StatefulSet, replica: number): MemberAddresses {
   return podsAsMembers(statefulSet, Math.max(SEED_PODS_MIN, replica));
 }

@@ -115,7 +115,10 @@ describe('client TLS', () => {
     await server.close(0);
   });
 
-  /** Returns the identities that the engine received, or the status code if the call failed. */
+  /**
+   * Makes a call with the given credentials. Returns the caller identities that the engine received, or the gRPC status code if the call
+   * failed.
+   */
   function call(by: ChannelCredentials): Promise<readonly string[] | number> {
     const client = new Client(`localhost:${port}`, by);
     const request = Buffer.from(encodeUnaryRequest({ type: 'sync', path: '/' }, null));
@@ -136,7 +139,7 @@ describe('client TLS', () => {
     expect(await call(withCertificate(alice))).toEqual(['ip:127.0.0.1', 'x509:CN=alice,O=Example Org,C=DE']);
     expect(await call(credentials.createSsl(peers.cert))).toEqual(['ip:127.0.0.1']);
     expect(await call(withCertificate(strangers.issue('C=DE,O=Example Org,CN=alice')))).toEqual(['ip:127.0.0.1']);
-    // A second connection may resume the TLS session.
+    // Connect again: the identities must be the same, even if the second connection resumes the TLS session.
     expect(await call(withCertificate(alice))).toEqual(['ip:127.0.0.1', 'x509:CN=alice,O=Example Org,C=DE']);
   });
 

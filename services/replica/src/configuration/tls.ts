@@ -15,12 +15,12 @@ export interface Tls {
   readonly key: Buffer;
   /** CA bundle for verifying the remote side, or null if no certificate is requested. */
   readonly ca: Buffer | null;
-  /** The source files. Absent if the certificates were not read from files. */
+  /** The files that the certificates and key were read from. Absent if they did not come from files. */
   readonly origin?: TlsOrigin;
 }
 
 export interface TlsOrigin {
-  /** `client-tls` or `peer-tls`. */
+  /** The prefix of the flags that name the files: `client-tls` or `peer-tls`. */
   readonly name: string;
   readonly files: TlsFiles;
 }
@@ -51,7 +51,7 @@ export function readTls(name: string, files: TlsFiles): Tls | null {
   return validateTls({ name, files }, cert, key, ca);
 }
 
-/** Verifies that the certificates are valid and that the key matches. Throws like `readTls`. */
+/** Verifies that the certificates are valid and that the private key matches the certificate. Throws a ConfigurationError otherwise. */
 export function validateTls(origin: TlsOrigin, cert: Buffer, key: Buffer, ca: Buffer | null): Tls {
   const { name, files } = origin;
   const [own] = certificates(`--${name}-cert`, files.cert, cert);
@@ -84,7 +84,10 @@ function certificates(flag: string, file: string, pem: Buffer): readonly X509Cer
   return found;
 }
 
-/** Replaces OpenSSL's error message, which can span several lines and does not name the file. */
+/**
+ * Runs an OpenSSL operation and, if it fails, throws a ConfigurationError with the given message. OpenSSL's own message can span several
+ * lines and does not name the file.
+ */
 function attempt<T>(mistake: string, make: () => T): T {
   try {
     return make();
@@ -104,7 +107,7 @@ export function secureOptions(tls: Tls): SecureContextOptions {
 
 /** Options for a TLS listener whose certificates can be reloaded. */
 export interface ListenerOptions extends TlsOptions {
-  /** The current certificates. Read them again for each connection. */
+  /** The listener's current certificates. They can be reloaded, so read this field again for each connection. */
   readonly own: Tls;
 }
 

@@ -1,4 +1,4 @@
-/** OpenSSL's trust settings in DER: trusted for serverAuth and clientAuth. */
+/** DER encoding of the OpenSSL trust settings that mark a certificate as trusted for serverAuth and clientAuth. */
 const TRUSTED_FOR_TLS = Buffer.from('3016301406082b0601050507030106082b06010505070302', 'hex');
 
 /**

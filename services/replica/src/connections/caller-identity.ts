@@ -5,8 +5,8 @@ import type { Caller } from '@grove/engine';
 import { javaSubject } from './java-subject';
 
 /**
- * Maximum identity length, in bytes. It is limited because identities are stored in replicated state. A certificate with a longer subject
- * gets no identity.
+ * Maximum length of an identity, in bytes. The length is limited because identities are stored in replicated state. If a certificate's
+ * subject is longer, the subject is not used as an identity.
  */
 const identityBytesMax = 1_024;
 /** Cache of certificate subjects by fingerprint. Parsing a certificate costs more than serving a read. */
@@ -14,8 +14,8 @@ const subjects = new Map<string, readonly string[]>();
 const subjectsKept = 1_000;
 
 /**
- * Returns the identities that a connection authenticates: the remote address and, for a verified client certificate, its subject and SPIFFE
- * ID. Any TLS handshake must be complete.
+ * Returns the caller's identities that follow from the connection itself: the remote address and, if the client certificate was verified,
+ * its subject and SPIFFE ID. On a TLS connection, call this only after the handshake.
  */
 export function callerOf(socket: Socket): Caller {
   const identities: string[] = [];
@@ -68,7 +68,7 @@ function subjectFormats(fingerprint: string, raw: Buffer): readonly string[] {
   let spellings = subjects.get(fingerprint);
   if (spellings === undefined) {
     if (subjects.size >= subjectsKept) subjects.clear();
-    // Node 20 returns undefined for an empty subject, despite its type.
+    // For an empty subject, Node.js 20 returns undefined, although the declared type is string.
     const subject = (new X509Certificate(raw).subject as string | undefined) ?? '';
     spellings = [...new Set([distinguishedName(subject), javaSubject(raw)])].filter(
       (name): name is string => name !== null && Buffer.byteLength(`x509:${name}`) <= identityBytesMax,
@@ -79,9 +79,9 @@ function subjectFormats(fingerprint: string, raw: Buffer): readonly string[] {
 }
 
 /**
- * Formats a subject as in RFC 2253 and ZooKeeper: `CN=alice,O=Example`. Returns null if it is empty or too long.
- * Node.js provides one already escaped attribute per line, in the reverse order. Attributes that the RFC does not name, such as an email
- * address, keep their Node.js names.
+ * Formats a certificate subject as in RFC 2253 and ZooKeeper: `CN=alice,O=Example`. Returns null if the subject is empty or too long.
+ * The input is in Node.js format: one escaped attribute per line, in the reverse of RFC 2253 order. Attributes that the RFC does not name,
+ * such as an email address, keep their Node.js names.
  */
 export function distinguishedName(subject: string): string | null {
   const name = subject

@@ -3,7 +3,7 @@ import { ConnectionAcceptor, CONNECTIONS_PER_TICK } from './connection-acceptor'
 
 const dialled: Socket[] = [];
 
-/** Opens `count` connections at once. Each sends its index. */
+/** Opens `count` connections at once. Each connection sends its own index. */
 function dial(port: number, count: number): { closed: Set<number> } {
   const closed = new Set<number>();
   for (let n = 0; n < count; n += 1) {
@@ -53,7 +53,7 @@ test('closes connections above the limit, and accepts new ones after others clos
   expect(handedOn).toBeLessThanOrEqual(2);
   for (const socket of dialled) socket.destroy();
   await until(() => closed.size === 5);
-  // The server notices the close asynchronously.
+  // The server notices the closed connection asynchronously, so keep connecting until it accepts a new one.
   for (let before = handedOn; handedOn === before; await new Promise((resolve) => setTimeout(resolve, 10))) dial(port, 1);
   const done = new Promise<void>((resolve) => acceptor.close(resolve));
   for (const socket of dialled) socket.destroy();

@@ -12,9 +12,9 @@ const TICK_BUDGET_MS = 8;
 
 export interface AcceptorOptions {
   readonly connectionsMax: number;
-  /** The share of the open-file limit that these connections use. Default: `client`. */
+  /** Which share of the process's open-file limit these connections count against. Default: `client`. */
   readonly fileShare?: 'client' | 'peer';
-  /** Null for plaintext. */
+  /** TLS options, or null if connections are plaintext. */
   readonly tls: ListenerOptions | null;
   /** Called before a connection is set up. Returning false closes the connection. */
   readonly admits?: (socket: Socket) => boolean;
@@ -31,7 +31,7 @@ export interface AcceptorOptions {
  */
 export class ConnectionAcceptor {
   private readonly server: Server;
-  /** Null for plaintext. */
+  /** Performs the TLS handshakes. Null if connections are plaintext. */
   private readonly tls: TlsHandshakes | null;
   /** All admitted sockets, including those still in the TLS handshake. */
   private readonly sockets = new Set<Socket>();
@@ -61,7 +61,7 @@ export class ConnectionAcceptor {
 
   /** Queues a socket for setup. The socket must be paused. */
   take(socket: Socket): void {
-    // A queued socket has no other error listener. If it fails, it is skipped when it is dequeued.
+    // Ignore errors on the queued socket, which has no other error listener yet. A socket that has failed is skipped when it is dequeued.
     socket.on('error', () => undefined);
     this.waiting.push(socket);
     this.schedule();
@@ -84,7 +84,7 @@ export class ConnectionAcceptor {
     this.server.close();
   }
 
-  /** Stops accepting connections and calls `done` after the last one has closed. */
+  /** Stops accepting connections and calls `done` after all existing connections have closed. */
   close(done: () => void): void {
     this.stopListening();
     void Promise.all([...this.sockets].map((socket) => new Promise((resolve) => socket.once('close', resolve)))).then(() => done());
@@ -138,7 +138,7 @@ export function listenOn(server: Server, host: string, port: number): Promise<nu
     server.once('error', failed);
     server.listen(port, host, () => {
       server.off('error', failed);
-      // A failed accept (EMFILE, ENOBUFS) loses only that connection.
+      // Ignore accept errors (EMFILE, ENOBUFS). Each affects only one incoming connection, and the server keeps listening.
       server.on('error', () => undefined);
       resolve((server.address() as AddressInfo).port);
     });

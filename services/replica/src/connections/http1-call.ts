@@ -20,13 +20,13 @@ export interface Http1CallOptions {
   readonly unfinished?: ReassemblyBudget;
 }
 
-/** A connection is closed if the client reads nothing of a finished response for this long. */
+/** Maximum time for which a client may read nothing from a finished response before its connection is closed. */
 const UNREAD_MS_MAX = 30_000;
 const PREFIX_BYTES = 5;
 
 const noopEvents: CallEvents = { onMessage: () => undefined, onEnd: () => undefined, onLost: () => undefined };
 
-/** Adapts an HTTP/1.1 request and response to the HTTP/2 call interface, so that handlers work with both. */
+/** Adapts an HTTP/1.1 request and response to the HTTP/2 call interface, so that the same handlers serve both protocols. */
 export class Http1Call implements ByteCall, MessageEvents {
   private events = noopEvents;
   private reader: MessageReader | BodyReader;

@@ -39,7 +39,7 @@ describe('HTTP/1.1 server', () => {
     listener.close();
   });
 
-  /** `closed` resolves with everything received before the connection closed. */
+  /** Opens a connection and sends `text`. The returned `closed` promise resolves to everything received before the connection closed. */
   function talk(text: string): { socket: Socket; heard: () => string; closed: Promise<string> } {
     const socket = connect((listener.address() as AddressInfo).port, '127.0.0.1', () => socket.write(text));
     sockets.push(socket);

@@ -49,7 +49,7 @@ export class Http1Server {
     // Remove the header count limit, because Node.js silently drops excess headers, which could include `Origin`. The size limit still
     // applies.
     this.server.maxHeadersCount = 0;
-    // This server never listens, but Node.js starts enforcing timeouts only after this event.
+    // Emit 'listening' manually. This server never listens on a port, but Node.js enforces the HTTP timeouts only after that event.
     this.server.emit('listening');
   }
 
@@ -67,7 +67,8 @@ export class Http1Server {
   }
 
   /**
-   * Disables keep-alive and calls `drained` once no call is active. Idle connections stay open, because a client may be about to use them.
+   * Disables keep-alive and calls `drained` once no call is active. Idle connections stay open, because a client may be about to send a
+   * request on one of them.
    */
   drain(drained: () => void): void {
     this.disableKeepAlive();
@@ -109,7 +110,8 @@ export class Http1Server {
       this.notifyIfDrained();
     });
     const { turns } = this.options;
-    // Node's HTTP parser reads the socket directly and bypasses the socket's fault scope, so the request needs its own.
+    // Give the request its own fault scope, which closes this connection on an uncaught exception. Node's HTTP parser reads the socket
+    // directly, so the socket's fault scope does not cover the request.
     const scope = new FaultScope(() => socket.destroy());
     scope.cover(request);
     scope.cover(response);

@@ -2,7 +2,7 @@ import { javaSubject } from './java-subject';
 
 const sequence = (hex: string): string => `30${(hex.length / 2).toString(16).padStart(2, '0')}${hex}`;
 
-/** Subjects in DER, with the output of `new X500Principal(der).getName()` on OpenJDK 17. */
+/** Each case has a DER-encoded subject and the expected text, which is the output of `new X500Principal(der).getName()` on OpenJDK 17. */
 test.each([
   ['300e310c300a06035504030c03613d62', 'CN=a\\=b'],
   ['300e310c300a06035504030c03612362', 'CN=a\\#b'],
@@ -13,7 +13,7 @@ test.each([
   ['30223114300806035504030c01613008060355040b0c0162310a3008060355040a0c016f', 'O=o,CN=a+OU=b'],
   ['301e311c300806035504030c0161301006092a864886f70d0109011603614062', 'CN=a+1.2.840.113549.1.9.1=#1603614062'],
 ])('formats %s as %s', (subject, expected) => {
-  // A serial number, and an empty algorithm, issuer and validity.
+  // Build a minimal certificate: a serial number, then an empty algorithm, issuer and validity, then the subject.
   const certificate = sequence(sequence(`020101300030003000${subject}`));
   expect(javaSubject(Buffer.from(certificate, 'hex'))).toBe(expected);
 });

@@ -5,7 +5,7 @@ interface Element {
   readonly encoded: Buffer;
 }
 
-/** The attributes that RFC 2253 names. Java writes all others as an OID with a hexadecimal value. */
+/** Names of the subject attributes that RFC 2253 defines. Java writes any other attribute as an OID with a hexadecimal value. */
 const KEYWORDS: Readonly<Record<string, string>> = {
   '2.5.4.3': 'CN',
   '2.5.4.6': 'C',

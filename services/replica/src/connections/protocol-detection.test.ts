@@ -22,7 +22,7 @@ test('a connection error before the first byte is harmless', async () => {
   const socket = new Socket();
   detectProtocol(socket, 60_000, new ReadScheduler(), () => undefined);
   const closed = new Promise((resolve) => socket.once('close', resolve));
-  // Without an error listener, this would crash the process.
+  // Destroying the socket with an error would crash the process if the socket had no error listener.
   socket.destroy(new Error('reset'));
   await closed;
 });

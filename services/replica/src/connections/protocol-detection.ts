@@ -13,9 +13,9 @@ export function isHttp1(first: Buffer): boolean | null {
 }
 
 /**
- * Detects whether a connection uses HTTP/1.1 from its first bytes, calls `known`, and then replays the bytes to the socket's new listeners.
- * A connection that sends nothing for `silentMsMax` is closed. Connection setup runs on the `turns` scheduler, which limits the work per
- * event loop iteration.
+ * Detects from a connection's first bytes whether it uses HTTP/1.1, passes the result to `known`, and then replays the bytes to the
+ * socket's new listeners. A connection that sends nothing for `silentMsMax` is closed. Connection setup runs on the `turns` scheduler,
+ * which limits the work per event loop iteration.
  */
 export function detectProtocol(socket: Socket, silentMsMax: number, turns: ReadScheduler, known: (isHttp1: boolean) => void): void {
   let first: Buffer = Buffer.alloc(0);
@@ -40,7 +40,7 @@ export function detectProtocol(socket: Socket, silentMsMax: number, turns: ReadS
       socket.resume();
     });
   };
-  // The socket has no other error listener until its protocol is known.
+  // Ignore socket errors, which would otherwise crash the process: the socket has no other error listener until its protocol is known.
   socket.on('error', () => undefined);
   socket.setTimeout(silentMsMax);
   socket.on('timeout', cut);

@@ -37,7 +37,10 @@ describe('certificate reload on a listener', () => {
     await closed;
   });
 
-  /** Connects as `client` and sends data, so that post-handshake messages have arrived when it returns. */
+  /**
+   * Connects as `client` and sends data. Exchanging data ensures that the post-handshake TLS messages have arrived before this function
+   * returns.
+   */
   async function dial(
     client: Tls,
     options: ConnectionOptions = {},

@@ -7,7 +7,7 @@ import { secureOptions, type ListenerOptions, type Tls } from '../configuration/
  * session tickets, so reconnecting clients are verified again.
  */
 export class TlsHandshakes {
-  /** Never listens; connections are passed in through `begin`. */
+  /** The TLS server that performs the handshakes. It never listens on a port; connections are passed to it through `begin`. */
   private readonly server: Server;
   private presented: Tls;
 

@@ -22,14 +22,14 @@ export class WriteBacklog {
   /** Number of pending writes. `oldest` is the length of the first pending write, in bytes. */
   private count = 0;
   private oldest = 0;
-  /** Lengths of the other pending writes, starting at `head`, or null if there are none. */
+  /** Lengths of the pending writes after the oldest one, starting at index `head`. Null if there are no such writes. */
   private behind: number[] | null = null;
   private head = 0;
   private waiting = 0;
   private isReleased = false;
   private wasAbove = false;
 
-  /** The backlog also counts toward `total` until it is released. */
+  /** @param total The shared total to which this stream's unsent bytes are added until `release` is called. */
   constructor(
     stream: ByteWritable,
     private readonly total: TotalBacklog = { bytes: 0 },
@@ -52,7 +52,7 @@ export class WriteBacklog {
     this.stream.write(bytes, this.onWritten);
   }
 
-  /** Removes this backlog from the total after the stream has closed. */
+  /** Subtracts this stream's unsent bytes from the shared total. Called after the stream has closed. */
   release(): void {
     if (this.isReleased) return;
     this.isReleased = true;

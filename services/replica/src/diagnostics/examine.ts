@@ -4,7 +4,10 @@ import type { UnaryHandler } from '../grpc/unary-method';
 import { whenPermitted } from '../grpc/when-permitted';
 import type { DiagnosticsCollector } from './diagnostics-collector';
 
-/** Handles Examine. Its request has the same single field as ListMembersRequest, so it shares that decoder. */
+/**
+ * Returns the handler for the Examine RPC. The request has the same single field as ListMembersRequest, so the handler reuses the
+ * ListMembersRequest decoder.
+ */
 export function examineHandler(diagnosis: DiagnosisApi, examiner: DiagnosticsCollector): UnaryHandler {
   return (bytes, reply, caller) => {
     const call = decodeListMembersRequest(bytes);

@@ -14,7 +14,7 @@ export interface HealthInputs {
   /** Unix time, in milliseconds. */
   readonly nowMs: number;
   readonly recent: RecentCounts;
-  /** Number of checkpoints since startup at which a peer's state digest differed. */
+  /** Number of checkpoints since startup at which a peer's checksum of the replicated state differed from this replica's checksum. */
   readonly differences: number;
   /** Event loop lag, 99th percentile. */
   readonly loopLateMs: number;
@@ -33,10 +33,13 @@ export interface HealthInputs {
   readonly sinceStart: CountsSinceStart;
 }
 
-/** Cumulative counters. They produce no findings; clients compute rates from two samples. */
+/**
+ * Cumulative counters since startup. The health checks do not use them; they are reported so that clients can compute rates from two
+ * samples.
+ */
 export interface CountsSinceStart {
   readonly uptimeMs: number;
-  /** Reads and writes count only the requests of this replica's clients. */
+  /** Number of reads by clients connected to this replica. `writes` likewise counts only this replica's clients. */
   readonly reads: number;
   readonly writes: number;
   readonly writeSeconds: Buckets;
@@ -45,7 +48,7 @@ export interface CountsSinceStart {
 const dayMs = 86_400_000;
 /** Fraction of a limit above which a warning is reported. */
 const warningThreshold = 0.8;
-/** The disk is reported as slow if more than 1% of the fsyncs, and at least `slowSyncsMin`, were slow. */
+/** The disk is reported as slow if more than this fraction of the fsyncs were slow, and there were at least `slowSyncsMin` slow fsyncs. */
 const slowShare = 0.01;
 const slowSyncsMin = 5;
 const diskHangsMs = 5_000;
@@ -55,7 +58,7 @@ const leaderChangesMax = 3;
 const sessionsExpiredMax = 10;
 const loopLateMsMax = 250;
 const clusterTimeOffsetMsMax = 5_000;
-/** Maximum number of quotas that get their own finding. */
+/** Maximum number of quotas that are reported individually, each in a separate finding. */
 const quotasNamed = 10;
 
 type ReplicaFinding = Omit<Finding, 'ofCluster'>;
@@ -75,7 +78,10 @@ export function evaluateFindings(facts: HealthInputs): readonly Finding[] {
   return found.sort((one, other) => order.indexOf(one.severity) - order.indexOf(other.severity));
 }
 
-/** A missing leader is not reported here; `grove check` detects it by querying all replicas. */
+/**
+ * Yields the findings about whether this replica can serve clients. A missing leader is not reported: `grove check` detects that by querying
+ * all replicas.
+ */
 function* serving({ status, readiness }: HealthInputs): Iterable<ReplicaFinding> {
   if (status.diverged) {
     yield {

@@ -10,7 +10,7 @@ const root = mkdtempSync(join(tmpdir(), 'grove-background-'));
 afterAll(() => rmSync(root, { recursive: true, force: true }));
 
 const MIB = 1024 * 1024;
-/** Enough values to overflow the snapshot store's write buffer. */
+/** Number of values needed to overflow the snapshot store's write buffer, which makes RocksDB write a table file. */
 const VALUES_FOR_A_TABLE = 10;
 
 const run = (call: (done: (error: Error | null) => void) => void): Promise<void> =>
@@ -25,7 +25,7 @@ const open = (folder: string, onFailure: (error: Error) => void): Promise<RocksD
 
 const tables = (folder: string): string[] => readdirSync(folder).filter((name) => name.endsWith('.sst'));
 
-/** Flips a byte in place, because RocksDB has the file open. */
+/** Corrupts one byte of a file. The file is modified in place, because RocksDB has it open. */
 function flip(file: string, at: number): void {
   const descriptor = openSync(file, 'r+');
   const byte = Buffer.alloc(1);
@@ -39,7 +39,7 @@ test('S63 a compaction that reads a corrupted byte fails the store and any block
   let failure: Error | null = null;
   const store = await open(folder, (error) => (failure = error));
   const put = (n: number): KeyValueOp => ({ type: 'put', key: Uint8Array.of(n), value: randomBytes(MIB) });
-  // Corrupt every table, because a compaction may already have read the first one.
+  // Corrupt every table file, because a compaction may already have read the first file and would not notice damage to it.
   const flipped = new Set<string>();
   for (let written = 0; failure === null; written++) {
     await run((done) => store.batch([put(written % VALUES_FOR_A_TABLE)], false, done)).catch(() => undefined);

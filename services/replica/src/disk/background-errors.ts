@@ -8,9 +8,12 @@ export interface Properties {
 
 /** Interval between polls of RocksDB's error counter. Each poll costs about 2 µs. */
 const POLL_INTERVAL_MS = 250;
-/** Number of polls to wait for an error's cause. RocksDB increments the counter just before it logs the cause. */
+/**
+ * Number of polls to wait for the cause of an error to appear in RocksDB's info log. RocksDB increments its error counter just before it
+ * logs the cause.
+ */
 const POLLS_FOR_REASON = 4;
-/** Number of bytes at the end of RocksDB's info log to search for the cause. */
+/** Number of bytes at the end of RocksDB's info log to search for the cause of an error. */
 const TAIL_BYTES = 64 * 1024;
 
 /** RocksDB's info log in the database directory. Older logs have a timestamp suffix. */
@@ -29,7 +32,10 @@ const REASON = /Waiting after background (flush|compaction) error: (.*?)(?:, )?A
 export class BackgroundErrorMonitor {
   private readonly timer: NodeJS.Timeout;
   private pollsWithoutReason = 0;
-  /** The error count at the last tolerated out-of-space error. */
+  /**
+   * The value of RocksDB's error counter after the most recent out-of-space error. Those errors are tolerated, so only a higher count
+   * indicates a new error.
+   */
   private toleratedErrors = 0;
 
   /** `onError` is called at most once. Its message starts with RocksDB's error category, like the errors from other RocksDB calls. */
@@ -41,7 +47,7 @@ export class BackgroundErrorMonitor {
     this.timer = setInterval(() => this.poll(), POLL_INTERVAL_MS).unref();
   }
 
-  /** Must be called before the database is closed, because reading a property afterwards crashes the binding. */
+  /** Stops polling. Call this before closing the database, because reading a property of a closed database crashes the binding. */
   stop(): void {
     clearInterval(this.timer);
   }
@@ -78,7 +84,7 @@ function findErrorReason(folder: string): string | null {
   try {
     text = tailOf(join(folder, LOG_NAME));
   } catch {
-    // RocksDB could not write its info log either.
+    // The cause is unknown, because RocksDB also failed to write its info log.
     return null;
   }
   const last = [...text.matchAll(REASON)].pop();

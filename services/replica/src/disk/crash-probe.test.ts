@@ -22,7 +22,7 @@ beforeAll(async () => {
   const key = Uint8Array.of(1);
   for (const store of [stores.log, stores.snapshots]) await promisify(store.batch.bind(store))([{ type: 'put', key, value: key }], true);
   await close(stores);
-  // Opening flushes the write-ahead log to a table.
+  // Reopen the stores, which makes RocksDB flush its write-ahead log to a table file.
   await close(await openStores(intact, fail));
   for (const name of ['stretch-1', 'stretch-2']) cpSync(join(intact, 'snapshots'), join(intact, 'log', name), { recursive: true });
 });

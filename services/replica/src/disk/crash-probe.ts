@@ -15,10 +15,11 @@ interface Database {
 }
 
 /**
- * Script that opens and scans each database. It is a string so that it runs unchanged from source, from the bundle and from the package.
- * The first database stays open, because its lock protects the others. Ordinary errors are left for the parent to detect. The child exits
- * by SIGKILL, because exit handlers can crash while RocksDB's threads run. It also exits when the parent does, so that it does not hold the
- * lock during the next startup.
+ * The script that the child process runs to open and scan each database. The script is a string so that it runs unchanged from source, from
+ * the bundle and from the package.
+ * The first database stays open, because its lock also protects the other databases. The child ignores ordinary errors, which the parent
+ * detects when it opens the store. The child exits by SIGKILL, because exit handlers can crash while RocksDB's threads run. The child also
+ * exits if the parent exits, so that it does not hold the lock during the next startup.
  */
 const CHILD_SCRIPT = `
 const end = () => process.kill(process.pid, 'SIGKILL');

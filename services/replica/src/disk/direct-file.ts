@@ -4,8 +4,8 @@ import { close, constants, open, write } from 'node:fs';
 declare const WebAssembly: { readonly Memory: new (pages: { initial: number; maximum: number }) => { readonly buffer: ArrayBuffer } };
 
 /**
- * A second descriptor for synced page-aligned writes that bypass the page cache (O_DIRECT), which halves the kernel's work per write. Some
- * file systems do not support it, so callers need a buffered fallback.
+ * A second descriptor for an open file, used for synced page-aligned writes that bypass the page cache (O_DIRECT). Direct I/O halves the
+ * kernel's work per write. Some file systems do not support it, so callers need a buffered fallback.
  */
 export class DirectFile {
   private isUnsupported = false;
@@ -48,7 +48,7 @@ function alignedMemory(): Uint8Array | null {
   try {
     return new Uint8Array(new WebAssembly.Memory({ initial: 1, maximum: 1 }).buffer);
   } catch {
-    // WebAssembly is disabled, or the address space is limited.
+    // The allocation fails if WebAssembly is disabled or the process's address space is limited.
     return null;
   }
 }

@@ -48,7 +48,7 @@ test('a new journal is fully allocated, zero-filled and readable only by its own
   await close(file);
   const { size, blocks, mode } = statSync(path);
   expect(size).toBe(4 * 1024 * 1024);
-  // A sparse page would be allocated on its first write, which would slow that write.
+  // The file must be fully allocated. In a sparse file, the first write to each page would have to allocate it, which is slow.
   expect(blocks * 512).toBeGreaterThanOrEqual(size);
   expect(mode & 0o777).toBe(0o600);
 });
@@ -153,7 +153,7 @@ test('short writes are continued until complete', async () => {
   });
   const pages = filled(3 * JOURNAL_PAGE_BYTES);
   await write(file, pages, JOURNAL_PAGE_BYTES);
-  // These calls may follow one direct I/O attempt.
+  // Compare only the last three writes, because a direct I/O attempt may precede them.
   expect(calls.slice(-3)).toEqual([
     [4096, 12_288],
     [9096, 7_288],
@@ -235,7 +235,7 @@ test('S54 after the first error, nothing is written and every call fails with it
   const calls = writeBy((_fd, _bytes, _at, _length, _offset, done) => process.nextTick(done, new Error('EIO: i/o error, write'), 0));
   await expect(write(file, filled(JOURNAL_PAGE_BYTES), 0)).rejects.toThrow('EIO');
   expect(calls).toHaveBeenCalledTimes(1);
-  // The disk works again, but the failed journal must not write to it.
+  // Make the disk work again. A journal that has already failed must still refuse to write.
   jest.restoreAllMocks();
   const later = jest.spyOn(fs, 'write');
   await expect(write(file, filled(JOURNAL_PAGE_BYTES), JOURNAL_PAGE_BYTES)).rejects.toThrow('EIO');

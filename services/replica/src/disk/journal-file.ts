@@ -7,19 +7,20 @@ import { syncDirectory } from './sync-directory';
 type Done = (error: Error | null) => void;
 
 /**
- * Journal size, in pages. With blocks of a few kilobytes, the log store needs a sync only once per thousand blocks. A shorter file is
- * treated as truncated.
+ * Size of the journal (a fixed-size write-ahead file in front of the log store), in pages. If each log write is a few kilobytes, the log
+ * store needs a sync only once per thousand writes. A journal file shorter than this size is treated as truncated.
  */
 export const JOURNAL_PAGES = 1024;
 
 /**
- * The journal can be used only if O_DSYNC writes are durable. On platforms other than Linux, they may reach only the disk's volatile cache.
+ * Whether this platform supports the journal (the log's write-ahead file), which requires O_DSYNC writes to be durable. On platforms other
+ * than Linux, such writes may reach only the disk's volatile cache.
  */
 export const JOURNAL_IS_SUPPORTED = process.platform === 'linux';
 
 /**
- * Opens or creates the journal. Creation writes every page, so later writes change no metadata and never wait for the file system's own
- * journal.
+ * Opens or creates the journal (the log's write-ahead file). A new file is written in full, so later writes change no metadata and never
+ * wait for the file system's own journal.
  */
 export function openJournalFile(path: string, pages: number, done: (error: Error | null, file: FileJournal | null) => void): void {
   const { O_RDWR, O_CREAT, O_DSYNC } = constants;
@@ -73,7 +74,7 @@ function writeFully(fd: number, bytes: Uint8Array, offset: number, done: Done): 
   });
 }
 
-/** The file-backed implementation of JournalFile. After the first error, all calls fail. */
+/** The file-backed implementation of JournalFile, the log's write-ahead file. After the first error, all calls fail. */
 export class FileJournal implements JournalFile {
   readonly byteLength: number;
   private failure: Error | null = null;
@@ -81,7 +82,7 @@ export class FileJournal implements JournalFile {
   constructor(
     private readonly fd: number,
     private readonly direct: DirectFile | null,
-    /** The content at the time of opening. `read` returns it only once. */
+    /** The content of the file when it was opened. The first call to `read` returns this content and sets the field to null. */
     private content: Uint8Array | null,
   ) {
     this.byteLength = content?.length ?? 0;

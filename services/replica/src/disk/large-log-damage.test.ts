@@ -10,7 +10,7 @@ import type { Stores } from './stores';
 import { openStores } from './stores';
 import { openTailMarkerFile, type FileTailMarker } from './tail-marker-file';
 
-/** Enough blocks to produce several tables with a small write buffer. */
+/** Number of log blocks (batches of entries) to write. With a small write buffer, this is enough to produce several RocksDB table files. */
 const BLOCKS = 3_000;
 const BODY_BYTES = 600;
 const WRITE_BUFFER_BYTES = 256 * 1024;
@@ -58,7 +58,7 @@ function openSnapshots(stores: Pick<Stores, 'snapshots'>): Promise<SnapshotStore
 }
 
 async function close(stores: Stores): Promise<void> {
-  // Closing a failed store reports its failure again.
+  // Ignore errors from `close`, because a store that has failed reports the same failure again when it is closed.
   const files = [stores.log, stores.snapshots, stores.witness, ...(stores.journal === undefined ? [] : [stores.journal])];
   for (const store of files) await run((done) => store.close(done)).catch(() => undefined);
 }
@@ -70,7 +70,10 @@ const metaOf = (index: number): { index: number; term: number; chain: number; co
   config: CONFIG,
 });
 
-/** Writes varied blocks across several tables, and a snapshot. Returns the blocks' chain values. */
+/**
+ * Writes a snapshot and enough varied log blocks to fill several RocksDB tables. Returns each block's `chain` value (the running checksum
+ * of the log).
+ */
 async function written(dataDir: string): Promise<readonly number[]> {
   mkdirSync(dataDir, { recursive: true });
   const stores = {
@@ -138,7 +141,8 @@ function flip(file: string, at: number): void {
 }
 
 function placesIn(length: number): number[] {
-  // The tail marker file: the magic, counter and content of both slots.
+  // A file of this size is the tail marker, which records the end of the log. Corrupt the magic, the counter and the content in each of its
+  // two slots.
   if (length === 8192) return [0, 5, 40, 4096, 4101, 4136];
   const between = Array.from({ length: PLACES_BETWEEN }, (_, n) => Math.floor(((n + 0.5) * length) / PLACES_BETWEEN));
   return [...new Set([0, ...between, length - 60, length - 5, length - 1])].filter((at) => at >= 0 && at < length);
@@ -147,13 +151,14 @@ function placesIn(length: number): number[] {
 type Verdict = 'whole' | 'damaged' | 'new member' | 'refused';
 
 /**
- * Restarts the stores as a supervisor would. A failed startup must report its cause, and the next must recover. The result must never be a
- * silently shortened log or an altered snapshot.
+ * Reopens the stores, retrying as a process supervisor would. If a startup fails, it must report the cause, and the next startup must
+ * recover. A startup must never silently return a shortened log or an altered snapshot.
  */
 async function restarted(volume: string, at: string): Promise<Verdict> {
   let dataDir = volume;
   for (let start = 0; start < 3; start++) {
-    // A failed RocksDB stays open in this process, so simulate a new process by using a copy.
+    // Retry on a copy of the data directory to simulate a new process, because a RocksDB database that has failed stays open in this
+    // process.
     if (start > 0) dataDir = copyOf(dataDir);
     let stores: Stores;
     try {

@@ -19,7 +19,7 @@ export class OpeningMarker {
     try {
       writeFileSync(this.path, '');
     } catch {
-      // A new store has no directory yet. RocksDB reports a full or read-only disk itself.
+      // Ignore the error. Either the store is new and has no directory yet, or the disk is full or read-only, which RocksDB will report.
     }
   }
 

@@ -30,7 +30,7 @@ const scan = (store: RocksDbStore, gte: number, lt: number, limit: number, rever
   );
 const get = (store: RocksDbStore, key: number): Promise<Uint8Array | null> =>
   new Promise((resolve, reject) => store.get(Uint8Array.of(key), (error, value) => (error === null ? resolve(value) : reject(error))));
-// Uses a view into a larger buffer, like a block taken from a network frame.
+// Returns a put operation whose value is a view into a larger buffer, like log data taken from a network frame.
 const put = (key: number, length = 3): KeyValueOp => ({
   type: 'put',
   key: Uint8Array.of(9, key, 9).subarray(1, 2),
@@ -101,7 +101,7 @@ test('close waits for pending operations and rejects later ones', async () => {
   await expect(get(store, 1)).rejects.toThrow('closed');
 });
 
-/** A binding whose second write fails. */
+/** Creates a fake RocksDB binding whose second write fails. */
 function failing() {
   const asked: string[] = [];
   const answer = (name: string, done: (error: Error | null) => void): void => {

@@ -17,8 +17,8 @@ type Done = (error: Error | null) => void;
 export type StoreUse = 'log' | 'snapshots';
 
 /**
- * Limits on the log's write buffer size, as fractions of process memory and disk size. RocksDB holds up to three write buffers in memory.
- * It also compacts four tables of that size at once, which temporarily needs as much disk space again.
+ * Limits on the log's write buffer size, as fractions of process memory and of disk size. RocksDB holds up to three write buffers in
+ * memory. On disk, it compacts four buffer-sized tables at once, which temporarily doubles the space that they use.
  */
 const WRITE_BUFFER_SHARE_OF_MEMORY = 1 / 32;
 const WRITE_BUFFER_SHARE_OF_VOLUME = 1 / 64;
@@ -33,7 +33,7 @@ interface SegmentSettings {
 export function rocksDbSettings(folder: string, use: StoreUse | SegmentSettings): Readonly<Record<string, unknown>> {
   const common = { compression: false, cacheSize: 1024 * 1024, maxOpenFiles: openFiles.filesPerStore };
   if (typeof use === 'object' && use.readOnly === true) return { ...common, ...use, createIfMissing: false };
-  // Setting a level enables RocksDB's info log, the only place that records why background work failed.
+  // Setting `infoLogLevel` enables RocksDB's info log, which is the only place that records why a flush or compaction failed.
   const written = { ...common, createIfMissing: true, infoLogLevel: 'error' };
   if (use === 'snapshots') return { ...written, compression: true, writeBufferSize: 8 * 1024 * 1024 };
   return { ...written, writeBufferSize: use === 'log' ? logWriteBufferBytes(folder) : use.writeBufferSize };
@@ -48,7 +48,10 @@ export function logWriteBufferBytes(folder: string): number {
   return Math.max(1024 * 1024, Math.min(LOG_WRITE_BUFFER_BYTES_MAX, Math.floor(fitting)));
 }
 
-/** Maximum number of bytes that one call into the binding returns. The scan as a whole is limited by its row count. */
+/**
+ * Maximum number of bytes that one call into the binding returns during a scan. A scan may need several calls, and is limited only by its
+ * number of key-value pairs.
+ */
 const SCAN_BYTES = 16 * 1024 * 1024;
 
 const FIRST_KEY = Buffer.of(0);
@@ -82,10 +85,10 @@ export function openRocksDb(
 }
 
 /**
- * The RocksDB implementation of KeyValueStore. Batches and clears run one at a time, because the binding runs each on its own thread
- * without ordering.
- * The first error, including a flush or compaction error (S63), fails all later calls. RocksDB itself would continue after a failed fsync
- * (S54).
+ * The RocksDB implementation of KeyValueStore. Batches and clears run one at a time, because the binding would run them on separate threads
+ * in no defined order.
+ * After the first error, including a flush or compaction error (S63), all later calls fail. RocksDB itself would continue after a failed
+ * fsync (S54).
  */
 export class RocksDbStore implements KeyValueStore {
   private readonly writes = new SerialQueue();
@@ -110,7 +113,7 @@ export class RocksDbStore implements KeyValueStore {
   }
 
   batch(ops: readonly KeyValueOp[], sync: boolean, done: Done): void {
-    // The binding copies keys and values before the call returns.
+    // Keys and values are passed without copying, because the binding copies them before its `batch` call returns.
     this.enqueueWrite((end) => {
       const batch = ops.map((op) =>
         op.type === 'put'
@@ -154,10 +157,10 @@ export class RocksDbStore implements KeyValueStore {
   }
 
   /**
-   * Compacts the store to free the space of deleted data. RocksDB normally does this during later writes, which do not happen on a full
-   * disk.
-   * At most one compaction runs, concurrently with writes. If there is no space for the live data, it fails without effect. The background
-   * error monitor reports all other errors.
+   * Compacts the store to free the space of deleted data. RocksDB normally compacts as a side effect of later writes, but on a full disk
+   * there are no later writes.
+   * At most one compaction runs at a time, concurrently with writes. If the disk has no space for a copy of the live data, the compaction
+   * fails and changes nothing. The background error monitor reports all other errors.
    */
   reclaim(): void {
     if (this.isReclaiming || this.isClosing || this.failure !== null) return;

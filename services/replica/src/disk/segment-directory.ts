@@ -31,7 +31,8 @@ export function openSegmentDirectory(log: string, writeBufferSize: number, onFai
     },
     read(number, done) {
       openRocksDb(pathOf(number), { writeBufferSize, readOnly: true }, onFailure, (error, store) => {
-        // RocksDB has many messages for missing or corrupted files. Treat everything except a disk I/O failure as a lost segment.
+        // Treat every error except a disk I/O failure as a lost segment, because RocksDB has too many different messages for missing or
+        // corrupted files to match them individually.
         const isLost = error !== null && (!error.message.startsWith('IO error') || error.message.includes('No such file'));
         done(isLost ? null : error, store);
       });

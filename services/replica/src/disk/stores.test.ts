@@ -21,7 +21,7 @@ import { openStores as openStoresOf } from './stores';
 const folder = mkdtempSync(join(tmpdir(), 'grove-stores-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** These tests expect no disk failure. */
+/** Opens the stores for a test that does not expect a disk failure. */
 const openStores = (dataDir: string): Promise<Stores> =>
   openStoresOf(dataDir, (error) => {
     throw error;
@@ -37,7 +37,7 @@ const openLog = (stores: Stores, log: KeyValueStore = stores.log, options: Parti
     ),
   );
 
-/** Disables the timer that moves journaled data to the store. */
+/** Options that disable the timer that copies data from the journal (the log's write-ahead file) to RocksDB. */
 const NEVER: JournaledStoreOptions = {
   later: () => undefined,
   newGeneration: () => randomBytes(8),
@@ -46,7 +46,7 @@ const NEVER: JournaledStoreOptions = {
   },
 };
 
-/** Opens the log on top of the journal and RocksDB, as the engine does. */
+/** Opens the log as the engine does: on top of RocksDB and the journal (a write-ahead file). */
 async function openJournaled(stores: Stores): Promise<OpenedLog> {
   const { journal } = stores;
   if (journal === undefined) throw new Error('no journal');
@@ -55,7 +55,8 @@ async function openJournaled(stores: Stores): Promise<OpenedLog> {
       opened === null ? reject(error ?? new Error('nothing')) : resolve(opened),
     ),
   );
-  // The tail marker lags behind, as after a kill, so it does not reveal missing blocks.
+  // Never update the tail marker (the file that records the end of the log). It then lags behind the log, as it does after a kill, and
+  // cannot reveal that data is missing.
   return openLog(stores, store, { lost, later: NEVER.later });
 }
 
@@ -68,8 +69,9 @@ async function close(stores: Stores): Promise<void> {
 }
 
 /**
- * Creates a closed data directory with 40 individually synced blocks. After a bad record, RocksDB skips the rest of a 32 KiB unit of its
- * write-ahead log, so the blocks are large enough for a loss to fall in the middle.
+ * Creates a data directory with 40 individually synced log blocks, and closes it. After a corrupted record, RocksDB skips the rest of that
+ * 32 KiB unit of its write-ahead log. The blocks are large enough to span several units, so that the skipped data can be in the middle of
+ * the log.
  */
 async function filled(dataDir: string): Promise<Block[]> {
   const stores = await openStores(dataDir);
@@ -176,7 +178,7 @@ describe('S23 a RocksDB with a missing file', () => {
     stores = await openStoresOf(dataDir, onFailure);
     await expect(run((done) => stores.snapshots.get(key, done))).rejects.toThrow('No such file');
     expect(onFailure).toHaveBeenCalledTimes(1);
-    // A failed store cannot be closed, so reopen a copy.
+    // Reopen a copy of the data directory, because a store that has failed cannot be closed.
     const later = join(folder, 'no table, later');
     cpSync(dataDir, later, { recursive: true });
     await expect(close(stores)).rejects.toThrow('No such file');
@@ -194,7 +196,7 @@ onJournal('the journal beside them', () => {
     return run((done) => from.store.persist(null, null, chain.slice(-1), done));
   };
 
-  /** Writes blocks that are acknowledged but not yet in RocksDB, and copies the directory to simulate a killed process. */
+  /** Writes log blocks that are acknowledged but not yet in RocksDB, and then copies the data directory to simulate a killed process. */
   async function abandoned(name: string): Promise<{ readonly dataDir: string; readonly blocks: readonly Block[] }> {
     const stores = await openStores(join(folder, name));
     const opened = await openJournaled(stores);
@@ -249,7 +251,7 @@ onJournal('the journal beside them', () => {
       ['gone', (journal) => rmSync(journal), /missing or corrupted/],
       ['zeroed', (journal) => writeFileSync(journal, Buffer.alloc(4 * 1024 * 1024)), /missing or corrupted/],
       ['empty', (journal) => writeFileSync(journal, ''), /missing or corrupted/],
-      // Truncate in the middle of the records, where the remaining ones look intact.
+      // Truncate the journal partway through its records, so that the remaining records still look intact.
       ['cut-short', (journal) => truncateSync(journal, 20 * 4096), /missing or corrupted/],
       ['of-other', (journal) => cpSync(join(other.dataDir, 'journal'), journal), /does not belong to this log/],
     ];

@@ -12,7 +12,10 @@ import { openTailMarkerFile, type FileTailMarker } from './tail-marker-file';
 
 /** Maximum size of a log segment. The active segment is held in memory, and creating a segment costs several syncs. */
 const SEGMENT_BYTES_MAX = 16 * 1024 * 1024;
-/** A log segment can be deleted only when all its blocks are obsolete, so each snapshot interval should span several segments. */
+/**
+ * Target number of log segments per snapshot interval. A segment can be deleted only when all its entries are obsolete, so each interval
+ * should span several segments.
+ */
 const SEGMENTS_PER_SNAPSHOT = 8;
 
 /** The persistent stores of a replica. */
@@ -21,12 +24,15 @@ export interface Stores {
   readonly snapshots: KeyValueStore;
   readonly witness: TailMarkerFile;
   readonly journal?: JournalFile;
-  /** Call after the initial read of the stores. If the process exits before that, the next startup probes them for corruption. */
+  /**
+   * Records that startup has finished reading the stores. If the process exits before this is called, the next startup checks the stores
+   * for corruption.
+   */
   readonly markStarted?: () => void;
 }
 
 export interface OpenOptions {
-  /** Called after a corrupted store was renamed. */
+  /** Called after a corrupted store's directory was renamed to make way for an empty store. */
   readonly onSetAside?: (event: { readonly store: StoreUse; readonly movedTo: string; readonly reason: string }) => void;
   /**
    * Check the stores for corruption even if the previous startup was not interrupted. Used by commands that are not restarted after a
@@ -36,8 +42,8 @@ export interface OpenOptions {
 }
 
 /**
- * Opens the stores in a data directory: the RocksDB databases `log` and `snapshots`, the tail marker file `witness` and, on Linux, the
- * `journal` file. Rejects if the native binding cannot be loaded or a store cannot be opened.
+ * Opens the stores in a data directory: the RocksDB databases `log` and `snapshots`, the tail marker file `witness` (which records the end
+ * of the log) and, on Linux, the write-ahead file `journal`. Rejects if the native binding cannot be loaded or a store cannot be opened.
  * `onFailure` reports a later disk failure, after which the process must exit.
  */
 export async function openStores(
@@ -58,8 +64,8 @@ export async function openStores(
     logMarker.clear();
     snapshotsMarker.clear();
   };
-  // Open all stores concurrently, so that each replays its write-ahead log on its own thread. If one fails, the process exits, so the
-  // others need no cleanup.
+  // Open all stores concurrently, so that each store replays its write-ahead log on its own thread. If any store fails to open, the process
+  // exits, so the other stores need no cleanup.
   const [log, snapshots, witness, journal] = await Promise.all([
     openOrQuarantine(dataDir, 'log', logMarker, { ...options, onFailure }, (first, folder, onError) =>
       openLog(first, folder, snapshotEveryBytes / SEGMENTS_PER_SNAPSHOT, onError),
@@ -88,10 +94,11 @@ function openJournal(dataDir: string): Promise<FileJournal> {
 }
 
 /**
- * Opens a store. If it is corrupted, renames it (never deletes it) and creates an empty one. The tail marker prevents an empty log from
- * being mistaken for a new data directory (see packages/storage).
- * Corruption found at run time terminates the process and leaves an `.is-corrupt` file for the next startup. Corruption that crashes
- * RocksDB leaves only the opening marker, just as a kill does, so a probe distinguishes the two.
+ * Opens a store. A corrupted store is renamed (never deleted) and replaced with an empty store. The tail marker (a separate file that
+ * records the end of the log) prevents the empty log from being mistaken for a new data directory (see packages/storage).
+ * Corruption found at run time terminates the process and leaves an `.is-corrupt` file for the next startup. If corruption crashes RocksDB,
+ * only the `OPENING` marker file is left behind. Killing the process leaves the same file, so a child process reads the store to tell the
+ * two cases apart.
  */
 async function openOrQuarantine(
   dataDir: string,
@@ -133,7 +140,10 @@ async function openOrQuarantine(
   }
 }
 
-/** Returns an unused directory name, even if an operator has deleted some earlier ones. */
+/**
+ * Returns an unused name for the directory to which a corrupted store is moved, even if an operator has deleted some of the earlier
+ * directories.
+ */
 function nextQuarantineDirectory(dataDir: string, use: StoreUse): string {
   const pattern = new RegExp(`^${use}\\.corrupt-(\\d+)$`);
   const numbers = readdirSync(dataDir).map((name) => Number(pattern.exec(name)?.[1] ?? 0));
@@ -149,7 +159,7 @@ function openOne(folder: string, use: StoreUse, onFailure: (error: Error) => voi
 }
 
 function openLog(first: RocksDbStore, folder: string, bytesMax: number, onFailure: (error: Error) => void): Promise<KeyValueStore> {
-  // A log segment is closed well before its RocksDB write buffer fills, so the buffer is never flushed.
+  // Limit a log segment to half of its RocksDB write buffer, so that the segment is closed before the buffer fills and has to be flushed.
   const stretchBytes = Math.ceil(Math.min(SEGMENT_BYTES_MAX, bytesMax, logWriteBufferBytes(folder) / 2));
   const segments = openSegmentDirectory(folder, 2 * stretchBytes, onFailure);
   return new Promise((resolve, reject) => {

@@ -4,8 +4,8 @@ import { crc32c, type TailMarkerFile } from '@grove/storage';
 import { syncDirectory } from './sync-directory';
 
 /**
- * The tail marker file has two slots on separate pages, so that a torn write damages only one. Slot layout, little-endian: magic "GRVS" (4
- * bytes), counter (8), length (4), content, and a CRC32C of the preceding bytes (4).
+ * The tail marker file records the end of the log. It has two slots on separate pages, so that a torn write damages only one slot. Slot
+ * layout, little-endian: magic "GRVS" (4 bytes), counter (8), length (4), content, and a CRC32C of the preceding bytes (4).
  */
 const SLOT_BYTES = 4096;
 const FILE_BYTES = 2 * SLOT_BYTES;
@@ -39,15 +39,15 @@ function decodeSlot(bytes: Buffer): { readonly counter: number; readonly content
   return { counter: Number(bytes.readBigUInt64LE(4)), content: new Uint8Array(bytes.subarray(HEADER_BYTES, end)) };
 }
 
-/** Opens the tail marker file, or creates it with two empty slots, and syncs its directory. */
+/** Opens the tail marker file (which records the end of the log), or creates it with two empty slots, and syncs its directory. */
 export function openTailMarkerFile(path: string, done: (error: Error | null, file: FileTailMarker | null) => void): void {
   open(path, constants.O_RDWR | constants.O_CREAT, 0o600, (openError, fd) => {
     if (openError !== null) return done(openError, null);
     const fail = (error: Error): void => close(fd, () => done(error, null));
-    // Set the full size now, so that later syncs do not need to update it.
+    // Extend the file to its full size now, so that later syncs do not have to update the file size.
     ftruncate(fd, FILE_BYTES, (sizeError) => {
       if (sizeError !== null) return fail(sizeError);
-      // This also flushes anything that a killed process left in the page cache, so the slot read next is durable.
+      // This fsync also flushes any writes that a killed process left in the page cache, so the content that is read next is durable.
       fsync(fd, (syncError) => {
         if (syncError !== null) return fail(syncError);
         syncDirectory(dirname(path), (folderError) => {
@@ -81,8 +81,8 @@ function readSlots(fd: number, done: (error: Error | null, slots: Slots | null) 
 }
 
 /**
- * The file-backed tail marker. Each write goes to the slot that does not hold the last synced content, so a failed write cannot destroy
- * that content. After the first error, all calls fail.
+ * Stores the tail marker (a record of where the log ends) in a file with two slots. Each write goes to the slot that does not hold the last
+ * synced content, so a failed write cannot destroy that content. After the first error, all calls fail.
  */
 export class FileTailMarker implements TailMarkerFile {
   private content: Uint8Array | null;

@@ -22,7 +22,7 @@ export interface FailureDetails {
   readonly path: string;
   /** The zxid of the write or of the state that was read, or 0 if there is none. */
   readonly zxid: number;
-  /** How long the caller should wait before retrying, or 0. */
+  /** How long the caller should wait before retrying, or 0 if no delay is suggested. */
   readonly retryAfterMs: number;
   /** For a failed multi: the zero-based index of the failing operation, and the encoded MultiResponse. */
   readonly multi?: { readonly part: number; readonly response: Uint8Array };

@@ -10,7 +10,7 @@ const RECEIVE_WINDOW_BYTES = 256 * 1024;
  */
 const PREALLOCATED_BYTES_MAX = 2_048;
 
-/** The source of client calls: this process's connections or those of its workers. */
+/** The server through which client calls arrive, either from this process's own connections or from those of its worker processes. */
 export type ClientPort = Omit<GrpcServer, 'adopt'>;
 
 export interface ClientPortSettings {
@@ -25,7 +25,8 @@ export function clientPort({ client, engine }: ClientPortSettings): GrpcServer {
       receiveWindowBytes: RECEIVE_WINDOW_BYTES,
       preallocatedBytesMax: PREALLOCATED_BYTES_MAX,
       unfinished: { bytes: 0, bytesMax: engine.maxBacklogBytes },
-      // Higher than the engine's limit, so that a slightly oversized message gets a typed error instead of a broken stream.
+      // This limit is higher than the engine's, so that a slightly oversized message reaches the engine and gets a specific error instead
+      // of breaking the stream.
       messageBytesMax: engine.maxFrameBytes * 2 + 1024 * 1024,
       callsMax: connectionStreamsMax,
       keepaliveMs,

@@ -177,7 +177,7 @@ describe('client server', () => {
       [ErrorCode.NOTEMPTY, GrpcStatus.FAILED_PRECONDITION, 'NOTEMPTY'],
       [ErrorCode.BADARGUMENTS, GrpcStatus.INVALID_ARGUMENT, 'BADARGUMENTS'],
       [ErrorCode.OPERATIONTIMEOUT, GrpcStatus.DEADLINE_EXCEEDED, 'OPERATIONTIMEOUT'],
-      // This code must never map to UNAVAILABLE, because middleware automatically retries that status.
+      // OUTCOMEUNKNOWN must never map to UNAVAILABLE, because gRPC middleware automatically retries UNAVAILABLE.
       [ErrorCode.OUTCOMEUNKNOWN, GrpcStatus.UNKNOWN, 'OUTCOMEUNKNOWN'],
     ])('code %i becomes status %i with an ErrorInfo that names %s, path and zxid', async (code, status, reason) => {
       engine.answer = () => encodeAnswer({ zxid: 9, code, message: 'because', retryAfterMs: 0 });
@@ -364,7 +364,7 @@ describe('client server', () => {
       const frame = Buffer.alloc(100_000);
       for (let i = 0; i < 20; i += 1) sink?.send(frame);
       await new Promise((resolve) => setTimeout(resolve, 100));
-      // The HTTP/2 windows absorb some of the data, and the rest stays in the backlog.
+      // The HTTP/2 flow control windows let some of the data through, and the remaining data stays in the server's backlog.
       expect(sink?.backlogBytes()).toBeGreaterThan(1_800_000);
       sink?.end();
       await new Promise((resolve) => stream.once('close', resolve));
@@ -376,7 +376,7 @@ describe('client server', () => {
     test('the server advertises its limit on concurrent calls per connection', async () => {
       const session = connectHttp2(`http://127.0.0.1:${port}`);
       session.on('error', () => undefined);
-      // After a ping round trip, the server's settings have arrived.
+      // Wait for a ping round trip, which guarantees that the server's SETTINGS frame has arrived.
       await new Promise<void>((resolve) => session.once('connect', () => session.ping(() => resolve())));
       expect(session.remoteSettings.maxConcurrentStreams).toBe(5);
       session.destroy();
@@ -456,7 +456,8 @@ describe('client server', () => {
 
   describe('standard services', () => {
     test('health reflects the serving status', async () => {
-      // HealthCheckRequest { service = 1 }, HealthCheckResponse { status = 1 }: 1 is SERVING, 2 is NOT_SERVING.
+      // Encode the messages by hand. In HealthCheckRequest, field 1 is the service name. In HealthCheckResponse, field 1 is the status: 1
+      // is SERVING and 2 is NOT_SERVING.
       const request = Buffer.concat([Buffer.from([10, 28]), Buffer.from('grove.v1.CoordinationService')]);
       expect([...(await call('/grpc.health.v1.Health/Check', request))]).toEqual([8, 2]);
       server.setServing(true);

@@ -2,7 +2,7 @@ import { GrpcStatus } from '@grove/wire';
 import { FaultScope } from '../process/fault-scope';
 import type { Method } from './grpc-call';
 
-/** Time for the status to reach the client before the call is reset. */
+/** Time allowed for a failed call's error status to reach the client before the stream is reset. */
 const FAILURE_GRACE_MS = 5_000;
 
 const INTERNAL_FAILURE = {
@@ -10,7 +10,10 @@ const INTERNAL_FAILURE = {
   details: "the replica failed while handling this call, which may or may not have taken effect; see the replica's log",
 } as const;
 
-/** Wraps a method so that an exception fails only the current call, with INTERNAL. This applies to gRPC, JSON and relayed calls. */
+/**
+ * Wraps a method so that an exception fails only the current call, with status INTERNAL. The wrapper covers gRPC calls, JSON calls and
+ * calls relayed by worker processes.
+ */
 export function containedMethod(method: Method): Method {
   return (call) => {
     const scope: FaultScope = new FaultScope(() => {

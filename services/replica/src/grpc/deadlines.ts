@@ -1,4 +1,4 @@
-/** Timer resolution. A coarse one is enough, because clients usually cancel expired calls themselves. */
+/** Resolution of the deadline timer. A coarse resolution is enough, because clients usually cancel expired calls themselves. */
 const TICK_MS = 50;
 
 const unitMs: Readonly<Record<string, number>> = { H: 3_600_000, M: 60_000, S: 1_000, m: 1, u: 1e-3, n: 1e-6 };
@@ -15,12 +15,12 @@ export function parseGrpcTimeout(text: string): number | null {
 /** An operation that is cancelled if it does not finish by its deadline. */
 export interface Expiring {
   readonly isOver: boolean;
-  /** On the `performance.now()` clock. */
+  /** The time at which the operation expires, on the `performance.now()` clock. */
   readonly deadlineMs: number;
   expire(): void;
 }
 
-/** Maximum time that a finished call stays referenced. */
+/** Maximum interval between checks of a call. It limits how long a finished call stays referenced and cannot be garbage collected. */
 const KEPT_MS_MAX = 1_000;
 
 /**

@@ -14,7 +14,7 @@ interface Field {
 
 interface Message {
   readonly name: string;
-  /** Ordered by field number, starting at 1. */
+  /** The message's fields, ordered by field number and starting at field 1. */
   readonly fields: readonly Field[];
   readonly nested?: readonly Message[];
   readonly isMapEntry?: boolean;
@@ -29,7 +29,7 @@ interface File {
 
 const text = (name: string): Field => ({ name, type: 'string' });
 
-/** Descriptors of the standard types that `call-failure.ts` puts in `grpc-status-details-bin`. */
+/** Descriptors of the standard protobuf types that `call-failure.ts` puts in the `grpc-status-details-bin` trailer. */
 const files: readonly File[] = [
   {
     name: 'google/protobuf/any.proto',

@@ -15,7 +15,7 @@ export interface CallHandler {
   onClose(): void;
 }
 
-/** A method's view of a call, independent of the transport protocol. */
+/** The interface through which a method implementation handles a call. It is independent of the transport protocol. */
 export interface Call {
   /** The caller's identities and credentials. */
   readonly caller: Caller;
@@ -34,7 +34,7 @@ export interface Call {
   abort(): void;
 }
 
-/** Handles a new call. The call may already have finished when this returns. */
+/** Handles a new call and returns the handler for its events. The call may already have finished by the time the function returns. */
 export type Method = (call: Call) => CallHandler;
 
 /** The status of a failed call. */
@@ -54,7 +54,7 @@ const okFields: readonly HeaderField[] = [{ name: 'grpc-status', value: String(G
 
 const acceptedEncodings: HeaderField = { name: 'grpc-accept-encoding', value: [...encodings.keys()].join(',') };
 
-/** Statuses for rejected messages, following gRPC's table of status codes. */
+/** The gRPC status for each reason why a request message can be rejected, following gRPC's table of status codes. */
 const faults: { readonly [Fault in Exclude<MessageFault, 'too long'>]: CallFailure } = {
   malformed: { code: GrpcStatus.INTERNAL, details: 'malformed gRPC message' },
   'cut off': { code: GrpcStatus.INTERNAL, details: 'the request ended in the middle of a message' },
@@ -107,7 +107,7 @@ export class GrpcCall implements Call, CallEvents, Expiring {
     }
   }
 
-  /** Applies the `grpc-timeout` header. Returns false if that ended the call. */
+  /** Sets the call's deadline from the `grpc-timeout` header. Returns false, after failing the call, if the timeout is invalid or zero. */
   private applyDeadline(timeout: string): boolean {
     const timeoutMs = parseGrpcTimeout(timeout);
     if (timeoutMs === null) {
@@ -160,7 +160,7 @@ export class GrpcCall implements Call, CallEvents, Expiring {
     else this.behind.push(() => this.onMessage(message));
   }
 
-  /** Decompresses a message. Until that finishes, later events are queued and the connection is not read. */
+  /** Decompresses a message. Until decompression finishes, later events are queued and reading from the connection is paused. */
   onCompressed(message: Buffer): void {
     if (this.behind !== null) {
       this.behind.push(() => this.onCompressed(message));
@@ -238,8 +238,8 @@ function failureFields({ code, details, status }: CallFailure): HeaderField[] {
 }
 
 /**
- * Creates a method that takes exactly one request. `open` runs after the client half-closes, and the handler that it returns is notified
- * when the call ends.
+ * Creates a method that takes exactly one request. `open` runs after the client half-closes the call. The handler that `open` returns is
+ * notified when the call ends.
  */
 export function singleRequest(open: (request: Buffer, call: Call) => Pick<CallHandler, 'onClose'> | null): Method {
   return (call) => new SingleRequest(call, open);

@@ -94,8 +94,8 @@ export class GrpcServer {
   }
 
   /**
-   * Stops accepting connections and sends GOAWAY to all clients. Calls sent before a client receives it are still served. Resolves when no
-   * call remains, or after `msMax`.
+   * Stops accepting connections and sends GOAWAY to all clients. Calls that a client sent before it received the GOAWAY are still served.
+   * Resolves when no call remains, or after `msMax`.
    */
   async drain(msMax: number): Promise<void> {
     this.acceptor.stopListening();
@@ -169,7 +169,7 @@ export class GrpcServer {
       onClosed: () => this.connections.delete(connection),
     });
     this.connections.add(connection);
-    // This connection was still in its handshake when draining began.
+    // If shutdown began while this connection was still in its handshake, drain the connection now.
     if (this.isClosing) connection.drain();
   }
 }

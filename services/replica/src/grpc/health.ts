@@ -4,7 +4,7 @@ import { singleRequest, type Call } from './grpc-call';
 import type { GrpcServer } from './grpc-server';
 
 const SERVICE = 'grpc.health.v1.Health';
-/** `HealthCheckResponse.ServingStatus`. */
+/** Values of the `HealthCheckResponse.ServingStatus` enum in grpc.health.v1. */
 const ServingStatus = { serving: 1, notServing: 2, serviceUnknown: 3 } as const;
 
 /**

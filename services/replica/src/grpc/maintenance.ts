@@ -67,7 +67,7 @@ export function maintenanceCalls(engine: EngineApi): Readonly<Record<string, Una
   };
 }
 
-/** Adds the software version, which the engine does not know, to the snapshot header. */
+/** Wraps a sink so that the software version is added to the snapshot header. The engine does not know the version. */
 function withVersion(sink: PartSink): PartSink {
   let isFirst = true;
   return {

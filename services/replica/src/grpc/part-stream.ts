@@ -4,17 +4,17 @@ import { WriteBacklog } from '../connections/write-backlog';
 import { callFailure } from './call-failure';
 import type { Call } from './grpc-call';
 
-/** Time allowed to deliver the remaining parts after a call fails. */
+/** Time allowed to deliver the remaining response messages after a call fails. */
 const endGraceMs = 5_000;
 
-/** Streams a response in parts, with backpressure from the client. */
+/** Streams a large response as a sequence of messages (parts), with backpressure from the client. */
 export class PartStream implements PartSink {
   private readonly backlog: WriteBacklog;
   private readonly source: { cancel(): void };
   private hasEnded = false;
   private timer: NodeJS.Timeout | null = null;
 
-  /** `ended` is called once with the result code, unless the client disconnects first. */
+  /** @param ended Called once with the result code when the stream ends, unless the client disconnects first. */
   constructor(
     private readonly call: Call,
     private readonly ended: (code: number) => void,

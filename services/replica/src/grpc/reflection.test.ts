@@ -17,7 +17,7 @@ const Question = { fileByFilename: 3, fileContainingSymbol: 4, listServices: 7 }
 const question = (field: number, text: string): Buffer => {
   const writer = new ByteWriter();
   writer.stringField(field, text);
-  // An empty string must be encoded explicitly, because it selects a oneof member.
+  // Encode an empty string explicitly instead of omitting the field, because the field's presence selects a member of the oneof.
   return text === '' ? Buffer.from([(field << 3) | 2, 0]) : Buffer.from(writer.take());
 };
 const list = question(Question.listServices, '');
@@ -79,7 +79,7 @@ describe('reflection', () => {
     return file;
   }
 
-  /** Echoes the request. Stream tests do not need the reflection library, which takes a second to load. */
+  /** A stub worker that echoes each request. The stream tests use it instead of the reflection library, which takes a second to load. */
   const echo = workerThat('echo', "parentPort.on('message', ({ id, request }) => parentPort.postMessage({ id, response: request }));");
 
   test('both versions list services and find files by symbol and by name', async () => {
@@ -91,7 +91,7 @@ describe('reflection', () => {
         expect(services).toContain(name);
       const bySymbol = await ask(stream, question(Question.fileContainingSymbol, 'grove.v1.CoordinationService'));
       expect(bySymbol).toContain('CreateRequest');
-      // The library names a file after its package.
+      // The reflection library names each file after its protobuf package, so grove.v1 becomes grove_v1.proto.
       const byName = await ask(stream, question(Question.fileByFilename, 'grove_v1.proto'));
       expect(byName).toContain('CreateRequest');
       // Tools need the status detail types and their dependencies to decode errors.
@@ -213,7 +213,7 @@ describe('reflection', () => {
     );
     const thread = new ReflectionThread(file, 0);
     const first = await thread.handle('', list);
-    // The idle timer was set earlier, so it fires before this one.
+    // Wait for the worker to stop. Its idle timer was set earlier than this timer, so it fires first.
     await new Promise((resolve) => setTimeout(resolve, 2));
     const second = await thread.handle('', list);
     thread.close();
@@ -264,7 +264,7 @@ describe('reflection', () => {
         stream.on('error', () => undefined);
         stream.write(Buffer.from([58, 0]));
       });`;
-    // The timeout is shorter than the worker's 30 s idle time, so this fails unless the process exits by itself.
+    // The timeout is shorter than the worker's 30 s idle time, so the test fails if the idle worker keeps the child process alive.
     const output = execFileSync(process.execPath, ['-e', script], { cwd: join(__dirname, '..', '..'), encoding: 'utf8', timeout: 20_000 });
     expect(JSON.parse(output)).toEqual({ parsers: [], answered: true });
   });

@@ -9,7 +9,10 @@ import { StreamLimit } from './stream-limit';
 const METHOD = 'ServerReflectionInfo';
 const services = ['grpc.reflection.v1.ServerReflection', 'grpc.reflection.v1alpha.ServerReflection'] as const;
 
-/** Low limits are enough: tools send one request at a time, and each names only a symbol or a file. */
+/**
+ * Limits for reflection streams. They can be low, because tools send one request at a time, and a request contains only a symbol or file
+ * name.
+ */
 const STREAMS_MAX = 64;
 const REQUEST_BYTES_MAX = 64 * 1024;
 /** Estimated memory overhead of a queued request. */
@@ -18,8 +21,8 @@ const REQUEST_COST_BYTES = 128;
 const WAITING_BYTES_MAX = 256 * 1024;
 
 /**
- * Implements gRPC server reflection. It is rarely used and needs a slow .proto parser, so the work runs in a worker thread that starts on
- * the first request. This class only forwards bytes.
+ * Implements gRPC server reflection. Reflection is rarely used and needs a slow .proto parser, so requests are handled in a worker thread
+ * that starts on the first request. This class only forwards bytes to and from the worker.
  */
 export class ReflectionService {
   private readonly limit = new StreamLimit(STREAMS_MAX);
@@ -130,8 +133,8 @@ class ReflectionStream implements CallHandler {
   }
 
   /**
-   * Runs when a request completes. If the stream ended in the meantime, the stream is released here, because the request held memory until
-   * now.
+   * Runs when a request completes. If the stream ended while the request was in progress, the stream's resources are released only now,
+   * because the request was still using memory.
    */
   private settled(goOn: () => void): void {
     this.isRequestInFlight = false;

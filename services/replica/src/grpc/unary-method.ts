@@ -11,11 +11,11 @@ export interface UnaryReply {
   failed(facts: FailureDetails): void;
   /** Fails the call because the request could not be decoded. */
   malformed(): void;
-  /** Responds with a stream of parts. The `open` callback starts the stream. */
+  /** Responds with a stream of messages instead of a single message. The `open` callback starts the stream. */
   parts(open: (sink: PartSink) => { cancel(): void }): void;
 }
 
-/** The handler may retain `request`. */
+/** Handles one unary call. The handler may keep the `request` buffer after it returns. */
 export type UnaryHandler = (request: Buffer, reply: UnaryReply, caller: Caller) => void;
 
 /** Creates a method that takes one request. It enforces the size limit, records metrics, and converts failures to gRPC statuses. */

@@ -28,7 +28,7 @@ export interface ConnectRequest {
   /** True if errors and their details are sent as JSON. */
   readonly hasJsonErrors: boolean;
   readonly compression: string;
-  /** Null if the call has no deadline. */
+  /** The timeout that the client requested, or null if the call has no deadline. */
   readonly timeoutMs: number | null;
   /** Maximum accepted message size, in bytes. */
   readonly messageBytesMax: number;
@@ -47,7 +47,10 @@ export class ConnectCall implements Call, CallEvents, Expiring {
   /** True once the call has been ended, even if the final status is still queued. */
   private isEnding = false;
   private hasEnded = false;
-  /** These promise chains preserve message order across asynchronous conversions. An exception in either one aborts the call. */
+  /**
+   * These two promise chains keep received and sent messages in order across asynchronous conversions. An exception in either chain aborts
+   * the call.
+   */
   private received = Promise.resolve();
   private sent = Promise.resolve();
   private readonly scope = new FaultScope(() => this.abort());
@@ -166,7 +169,10 @@ export class ConnectCall implements Call, CallEvents, Expiring {
     });
   }
 
-  /** Counts `message` against the shared queue limit while `work` runs. Returns a failure if the limit would be exceeded. */
+  /**
+   * Runs `work`, and meanwhile counts the size of `message` against the limit on queued request bytes that all calls share. Returns a
+   * failure if the limit would be exceeded.
+   */
   private async counted(message: Buffer, work: () => Promise<Buffer | CallFailure>): Promise<Buffer | CallFailure> {
     const { requests } = this.deps;
     if (requests.bytes + message.length > requests.bytesMax) return this.faultOf('no room', message.length);

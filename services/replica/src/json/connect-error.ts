@@ -25,11 +25,13 @@ const codes: Readonly<Record<number, readonly [name: string, httpStatus: number]
 export interface ConnectError {
   readonly failure: CallFailure;
   readonly httpStatus: number;
-  /** `{"code": …, "message": …, "details": […]}`. */
+  /** The error as JSON text: `{"code": …, "message": …, "details": […]}`. */
   readonly json: string;
 }
 
-/** `details` is the JSON array of the details in the failure's google.rpc.Status. */
+/**
+ * Converts a call failure to a Connect error. `details` is the `details` array of the failure's google.rpc.Status, already encoded as JSON.
+ */
 export function connectError(failure: CallFailure, details?: string): ConnectError {
   const [code, httpStatus] = codes[failure.code] ?? codes[GrpcStatus.UNKNOWN] ?? ['unknown', 500];
   const words = JSON.stringify({ code, message: failure.details });

@@ -10,7 +10,7 @@ import { ConnectCall, type ConnectDeps } from './connect-call';
 import { connectError } from './connect-error';
 import { corsHeaders, preflightHeaders } from './cors';
 
-/** How requests of one content type are decoded and answered. */
+/** Describes how requests of one content type are decoded and how their responses are encoded. */
 interface ContentFormat {
   readonly isJson: boolean;
   /** True if the body is a single message without a length prefix. */
@@ -41,7 +41,7 @@ const forms: ReadonlyMap<string, ContentFormat> = new Map([
   ['application/grpc-web', web],
   ['application/grpc-web+proto', web],
 ]);
-/** Streaming over plain JSON, for clients without a Connect library. */
+/** The format for streaming newline-delimited JSON, for clients without a Connect library. */
 const lineForm: ContentFormat = { ...single, isJson: true, answer: ndjsonFormat };
 
 /** Limit on queued request bytes across all clients. Further requests are rejected. */
@@ -75,8 +75,8 @@ export class ConnectFrontEnd {
     const { call, headers, isCut } = request;
     if (isCut) return new StaticResponse(call, 431, 'text/plain', 'the request headers are too large');
     const origin = headers.get('origin');
-    // Any web page can send requests to this port, with the user's client certificate and under its own hostname (DNS rebinding), so the
-    // origin must be checked.
+    // Reject requests from browser origins that are not allowed. Any web page can make the browser send requests to this port, with the
+    // user's client certificate and even under the page's own hostname (DNS rebinding).
     if (origin !== undefined && !this.origins.has(origin)) {
       const details = `the origin ${origin.slice(0, LETTERS_MAX)} is not allowed; add it to --browser-origins`;
       return errorResponse(call, GrpcStatus.PERMISSION_DENIED, details);
@@ -146,7 +146,10 @@ function errorResponse(call: ByteCall, code: number, details: string, status?: n
   return new StaticResponse(call, status ?? httpStatus, 'application/json', json, fields);
 }
 
-/** Sends a fixed HTTP response without calling a method, as soon as the request's first body data or its end arrives. */
+/**
+ * Sends a fixed HTTP response without calling a method. The response is sent as soon as the first part of the request body arrives or the
+ * request ends.
+ */
 class StaticResponse implements CallEvents {
   private isOver = false;
 

@@ -91,7 +91,7 @@ function streamFormat(type: string, send: (call: ByteCall, bytes: Buffer, writte
 type LastPart = (error: ConnectError | null) => Buffer;
 
 /**
- * Connect streaming format: each message has a five-byte prefix, and the last one holds the status as JSON (Connect protocol,
+ * Connect streaming format: each message has a five-byte prefix, and the last message holds the status as JSON (Connect protocol,
  * "Streaming-Response").
  */
 export function connectStreamFormat(type: string): ResponseFormat {

@@ -3,7 +3,10 @@ import { ScalarType, type DescField, type DescMessage, type JsonValue } from '@b
 const DECIMAL = /^[+-]?\d+(\.\d+)?([eE][+-]?\d+)?$/;
 const INTEGERS = [ScalarType.INT32, ScalarType.SINT32, ScalarType.UINT32, ScalarType.INT64, ScalarType.SINT64, ScalarType.UINT64];
 
-/** Throws for values that the protobuf library silently coerces. Call it after the library has checked the structure and depth. */
+/**
+ * Throws if the JSON contains an invalid value that the protobuf library would silently coerce. Call this function after the library has
+ * checked the structure and nesting depth.
+ */
 export function validateValues(type: DescMessage, json: JsonValue): void {
   if (typeof json !== 'object' || json === null || Array.isArray(json)) return;
   for (const field of type.fields) {
@@ -18,7 +21,9 @@ export function validateValues(type: DescMessage, json: JsonValue): void {
   }
 }
 
-/** Returns an error message, or null if the value is valid. It never quotes a string, which may be a credential. */
+/**
+ * Returns an error message, or null if the value is valid. The message never quotes a string value, because the string may be a credential.
+ */
 function problemOf(field: DescField, value: JsonValue): string | null {
   if (field.enum !== undefined && typeof value === 'number') {
     const { values } = field.enum;

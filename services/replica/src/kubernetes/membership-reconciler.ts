@@ -24,7 +24,9 @@ export interface ReconcilerDeps {
  */
 const BOOTSTRAP_LOOKUP_MS = 3_000;
 const BOOTSTRAP_RETRY_MS = 250;
-/** Consecutive API failures before a warning is logged, so that an API server restart does not cause one. */
+/**
+ * Number of consecutive Kubernetes API failures before a warning is logged, so that a restart of the API server does not cause a warning.
+ */
 const FAILURES_BEFORE_WARNING = 3;
 /** Number of consecutive checks that find no leader before the reconciler tests whether enough pods exist for a quorum. */
 const LEADERLESS_CHECKS = 5;
@@ -36,7 +38,7 @@ const CALL = {
   sessionSecret: new Uint8Array(0),
   linearizable: false,
   minZxid: 0,
-  // An internal request that needs no authorization, because the StatefulSet defines the membership.
+  // Mark the request as internal. It needs no authorization, because the StatefulSet defines the membership.
   isOwn: true,
 } as const;
 const NO_CHANGE: MembershipChange = { version: null, joining: [], leaving: [], members: null };
@@ -117,8 +119,8 @@ export class MembershipReconciler {
   }
 
   /**
-   * Reads the replica count during shutdown, retrying until `untilMs`. This can delay a plain restart, but avoids leaving a dead voter
-   * behind after a scale-down.
+   * Reads the replica count during shutdown, retrying until `untilMs`. The retries can delay an ordinary restart, but they keep a
+   * scale-down from leaving a deleted pod in the cluster as a voter.
    */
   private async desiredCountAtShutdown(untilMs: number): Promise<number | null> {
     const { logger, nowMs } = this.deps;
@@ -157,14 +159,16 @@ export class MembershipReconciler {
     }
   }
 
-  /** Records on disk that a cluster exists, so that this pod never bootstraps another one after a restart, even if no peer responds. */
+  /**
+   * Records on disk that a cluster exists, so that this pod never bootstraps a second cluster after a restart, even if no peer responds.
+   */
   private disableBootstrap(): void {
     if (!this.mayBootstrap) return;
     this.mayBootstrap = false;
     this.deps.volume.initialMemberCount = null;
   }
 
-  /** Makes one membership change as the leader. Returns true if it succeeded, in which case another may be needed. */
+  /** Makes one membership change as the leader. Returns true if the change succeeded, in which case a further change may be needed. */
   private async reconcileAsLeader(engine: EngineApi): Promise<boolean> {
     const { logger, statefulSet } = this.deps;
     const wanted = await this.wanted();
@@ -192,8 +196,8 @@ export class MembershipReconciler {
   }
 
   /**
-   * Before bootstrap, restarts the process if the replica count has decreased or was unknown at startup. Otherwise, bootstrap would wait
-   * forever for pods that no longer exist.
+   * While the cluster is not yet bootstrapped, restarts the process if the StatefulSet's replica count has decreased or was unknown at
+   * startup. Without the restart, bootstrap would wait forever for pods that no longer exist.
    */
   private async recheckBootstrapCount(): Promise<void> {
     const { statefulSet, volume, logger, restart } = this.deps;
@@ -244,8 +248,8 @@ export class MembershipReconciler {
   }
 
   /**
-   * A member may have been added manually with a pod's replica ID but another address, so only the address shows whether the member is a
-   * pod.
+   * Converts a member to the reconciler's view of it. Whether the member is a pod is decided by its address, because a manually added
+   * member can have a pod's replica ID but a different address.
    */
   private observed({ replica, voter, peerAddress }: Membership['members'][number]): ObservedMember {
     const { name, service } = this.deps.statefulSet;

@@ -47,11 +47,14 @@ function randomOf(seed: number): (below: number) => number {
  */
 class Model {
   wanted = 3;
-  /** Remaining duration of an API outage, which is shorter than the time a terminating pod waits. */
+  /**
+   * Remaining duration of a Kubernetes API outage, in ticks. An outage is always shorter than the time for which a terminating pod waits
+   * for the API.
+   */
   apiAwayTicks = 0;
   members: ObservedMember[] = pods(3);
   readonly byHand: ObservedMember = { replica: 9, votes: false, isPod: false };
-  /** Running pods, with the remaining grace period of those that are terminating. */
+  /** Maps each running pod's replica ID to its remaining grace period, which is Infinity unless the pod is terminating. */
   readonly running = new Map<number, number>([1, 2, 3].map((replica) => [replica, Infinity]));
 
   get answering(): ReadonlySet<number> {
@@ -72,7 +75,7 @@ class Model {
     for (let replica = 1; replica <= this.wanted; replica++) if (!this.running.has(replica)) this.running.set(replica, Infinity);
   }
 
-  /** Returns true if a membership change was made. */
+  /** Runs one reconciliation step. Returns true if the step changed the membership. */
   decide(leaving: number | null): boolean {
     const { members, answering } = this;
     const wanted = this.apiAwayTicks === 0 ? this.wanted : null;

@@ -2,7 +2,10 @@
 export interface ObservedMember {
   readonly replica: number;
   readonly votes: boolean;
-  /** False for a member that was added manually at another address. The reconciler never removes those. */
+  /**
+   * True if the member is a pod of the StatefulSet. False if it was added manually at another address; the reconciler never removes such
+   * members.
+   */
   readonly isPod: boolean;
 }
 
@@ -12,7 +15,10 @@ export interface ObservedState {
   readonly members: readonly ObservedMember[];
   /** Replicas that respond at their addresses, whether or not they are members. */
   readonly answering: ReadonlySet<number>;
-  /** The ID of the pod that is shutting down and deciding whether to leave, or null if the leader is deciding. */
+  /**
+   * The replica ID of the pod that is shutting down and deciding whether to leave the cluster, or null if the leader is making the
+   * decision.
+   */
   readonly leaving: number | null;
 }
 
@@ -29,9 +35,9 @@ export function isReconciled({ wanted, members }: Pick<ObservedState, 'wanted' |
 
 /**
  * Returns the next membership change needed to match the StatefulSet, or null if there is none.
- * A pod that is deleted by a scale-down removes itself after draining its clients. The leader removes the member only if the pod exited
- * without doing so. A member is never removed unless the remaining reachable voters form a majority. A replica count of 0 stops the cluster
- * and keeps all members.
+ * A pod that is deleted by a scale-down removes itself from the cluster after draining its clients. The leader removes the member only if
+ * the pod exited without removing itself. A member is never removed unless the remaining reachable voters form a majority. A replica count
+ * of 0 stops the cluster and keeps all members.
  */
 export function nextStep(observed: ObservedState): Step | null {
   const { wanted, members, answering, leaving } = observed;

@@ -5,13 +5,19 @@ import type { Configuration } from '../configuration/configuration';
 import { blockBytes } from '../disk/block-size';
 import { listStores } from '../recovery/staging-directory';
 
-/** Marker file in the data directory of a replica that has left the cluster. The data next to it is obsolete. */
+/**
+ * Name of the marker file in the data directory of a replica that has left the cluster. If the file exists, the data in that directory is
+ * obsolete.
+ */
 const LEFT_CLUSTER_FILE = 'left-the-members';
 /** File that holds the initial member count on the pod that bootstraps the cluster. It is deleted once the cluster exists. */
 const INITIAL_MEMBERS_FILE = 'founders';
 const SET_ASIDE = 'removed-';
 
-/** Manages the marker files that a pod keeps in its data directory. The stores' files are moved only before the stores are opened. */
+/**
+ * Manages the marker files that a pod keeps in its data directory. Data files are moved aside only at startup, before the stores are
+ * opened.
+ */
 export class PodVolume {
   constructor(private readonly dataDir: string) {}
 
@@ -39,8 +45,8 @@ export class PodVolume {
   }
 
   /**
-   * If this replica has left the cluster, moves its old data aside so that it can rejoin with an empty data directory. Only the latest copy
-   * is kept, and only if free space covers its size plus the reserve.
+   * If this replica has left the cluster, moves its old data aside so that the replica can rejoin with an empty data directory. Only the
+   * latest copy of old data is kept, and only if the free disk space is at least its size plus `reserveBytes`.
    * Returns the new location, '' if the data was deleted, or null if the replica had not left.
    */
   archiveDataIfLeft(reserveBytes: number, nowMs: number): string | null {

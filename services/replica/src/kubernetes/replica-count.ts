@@ -8,7 +8,7 @@ export type ReplicaCount =
   | { readonly type: 'wanted'; readonly replicas: number }
   /** The StatefulSet was deleted or is being deleted. */
   | { readonly type: 'deleted' }
-  /** No reliable result. `problem` gives the cause and the remedy. */
+  /** The replica count could not be determined reliably. `problem` gives the cause and the remedy. */
   | { readonly type: 'unknown'; readonly problem: string };
 
 const TIMEOUT_MS = 5_000;
@@ -17,7 +17,10 @@ const BODY_BYTES_MAX = 4 * 1024 * 1024;
 
 /** Reads the StatefulSet's desired replica count from the API server. */
 export class ReplicaCounter {
-  /** The newest generation seen. Older responses from a lagging API server are ignored. */
+  /**
+   * The newest generation of the StatefulSet seen so far. A response with an older generation comes from a lagging API server and is
+   * ignored.
+   */
   private newest: { readonly uid: string; readonly generation: number } | null = null;
 
   constructor(private readonly statefulSet: StatefulSet) {}

@@ -5,18 +5,27 @@ import type { PeerSettings } from '../configuration/configuration';
 import { dialPeer } from './peer-connection';
 import { connectionOptions, decodeHello, encodeHello, identifyPath, identityOf, type PeerHello } from './peer-protocol';
 
-/** Time after which the peer counts as unreachable. It must be below the 2 s that a dialing peer waits for this check. */
+/**
+ * Time after which a peer that has not responded to Identify counts as unreachable. It must be shorter than the 2 s dial timeout, because a
+ * peer that dials this replica waits for this check.
+ */
 const TIMEOUT_MS = 1_000;
-/** Retry delays. A process that has just started may dial before its own listener is open. */
+/**
+ * Delays between attempts to call Identify. Retries are needed because a peer that has just started may dial this replica before the peer's
+ * own listener is open.
+ */
 const retryDelaysMs = [5, 20, 80];
 const ANSWER_BYTES_MAX = 4_096;
 
-/** The identity of a peer whose version does not implement Identify. */
+/** Placeholder identity for a peer that runs an older version without the Identify RPC. */
 const unknownIdentity: PeerIdentity = { incarnation: '', process: '', volumeAge: null };
 
 type IdentifyResult = PeerIdentity | 'nobody' | 'refused';
 
-/** Calls Identify to find out which process of replica `peer` is listening at the address. Passes null to `done` if none responds. */
+/**
+ * Calls the Identify RPC to find out which process is listening at the address of replica `peer`. Passes null to `done` if no process
+ * responds.
+ */
 export function identify(
   peer: number,
   address: string,

@@ -18,7 +18,7 @@ export interface PeerConnectionEvents {
 }
 
 type State =
-  /** Waiting for `redial` to be called. */
+  /** The connection is not dialed again until `redial` is called. */
   | { readonly type: 'held' }
   | { readonly type: 'waiting'; readonly timer: TimerHandle }
   | {
@@ -30,17 +30,17 @@ type State =
   | { readonly type: 'closed' };
 
 /**
- * Delays between successive connection attempts. After the last one, the configured maximum is used. Each delay is shortened by random
- * jitter. Only the control channel reconnects immediately.
+ * Delays between successive connection attempts. After the last delay in the list, the configured maximum is used. Each delay is shortened
+ * by random jitter. Only the control channel starts at the first delay and so reconnects immediately.
  */
 const redialDelaysMs = [0, 20, 50, 100, 200, 400, 800];
 /** Timeout for a dial that gets no response, for example because packets are dropped. */
 const dialTimeoutMs = 2_000;
 
 /**
- * An outgoing stream to one peer that reconnects automatically.
- * Each dial resolves the hostname again and uses a dedicated TCP connection. The stream is up once the peer has accepted the hello.
- * Messages sent while it is down are dropped.
+ * An outgoing stream to one peer. The stream reconnects automatically.
+ * Each dial resolves the hostname again and uses a dedicated TCP connection. The stream is up once the peer has accepted the hello message.
+ * Messages sent while the stream is down are dropped.
  */
 export class PeerConnection {
   private state: State;
@@ -48,7 +48,7 @@ export class PeerConnection {
   /** The peer's process ID on the latest established connection, or empty if the peer did not report one. */
   process = '';
   private status: PeerStatus = 'counts';
-  /** Null if no dial is in progress. */
+  /** The timer for the dial timeout, or null if no dial is in progress. */
   private dialTimer: TimerHandle = null;
 
   constructor(
@@ -60,7 +60,7 @@ export class PeerConnection {
     private readonly clock: Clock,
     private readonly random: Random,
     private readonly events: PeerConnectionEvents,
-    /** Whether to dial now. If it returns false, the connection waits for `redial`. */
+    /** Returns whether dialing is allowed now. If not, the connection stays down until `redial` is called. */
     private readonly mayDial: () => boolean,
   ) {
     this.state = this.scheduleDial(0);
@@ -84,7 +84,7 @@ export class PeerConnection {
       return false;
     }
     state.backlog.write(bytes);
-    // Flush now, because the message is already a batch for this event loop iteration.
+    // Flush immediately. The message already batches everything to be sent in this event loop iteration, so waiting would gain nothing.
     state.connection.flush();
     return true;
   }
@@ -158,7 +158,8 @@ export class PeerConnection {
   private lost(connection: Connection): void {
     const state = this.state;
     if ((state.type !== 'dialling' && state.type !== 'up') || state.connection !== connection) return;
-    // If the peer died, all its streams break in turn. The other channels wait longer, to see whether the control stream survives.
+    // If the peer has died, all its streams break one after another. Channels other than control therefore skip the shortest redial delays,
+    // which leaves time to see whether the control stream breaks too.
     const skipped = this.channel === 'control' ? 0 : 2;
     const delayMs = redialDelaysMs[skipped + this.failures] ?? this.settings.redialMsMax;
     this.failures += 1;
@@ -179,11 +180,11 @@ export class PeerConnection {
   }
 }
 
-/** Ignores incoming calls, which a dialed peer never makes. */
+/** A handler that ignores incoming calls. A peer never starts a call on a connection that this replica dialed. */
 const ignoredCall = { onMessage: () => undefined, onEnd: () => undefined, onLost: () => undefined };
 
 function certificateErrorOf(socket: Socket): string | null {
-  // At run time this is a string, despite its declared type.
+  // `authorizationError` is declared as an Error, but at run time it is a string.
   const error: unknown = socket instanceof TLSSocket ? socket.authorizationError : null;
   return typeof error === 'string' ? error : null;
 }

@@ -25,7 +25,10 @@ export const channelOfPath: ReadonlyMap<string, PeerChannel> = new Map(peerChann
 /** HTTP/2 flow control window. It fits several maximum-size append messages, so that flow control never stalls a partly sent log block. */
 const RECEIVE_WINDOW_BYTES = 8 * 1024 * 1024;
 
-/** Known values of `grove-not-counted`. An unknown value from a later version is treated as 'unreached', which only requires waiting. */
+/**
+ * Known values of the `grove-not-counted` header, which says why the peer does not recognize this process as a member. An unknown value
+ * from a later version is treated as 'unreached', for which the dialer only has to wait.
+ */
 const notCountedStatuses: readonly PeerStatus[] = ['copy', 'other', 'forgotten', 'superseded', 'foreign'];
 
 export function parsePeerStatus(notCounted: string | undefined): PeerStatus {

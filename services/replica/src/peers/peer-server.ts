@@ -20,9 +20,12 @@ import {
   type PeerHello,
 } from './peer-protocol';
 
-/** Each peer needs three connections, and may redial before its old ones are known to be closed. */
+/**
+ * Maximum number of incoming peer connections. Each peer needs three, and may reconnect before this replica notices that its old
+ * connections are closed.
+ */
 const CONNECTIONS_MAX = 1_000;
-/** A peer normally uses one call per connection. */
+/** Maximum number of concurrent calls per peer connection. A peer normally uses only one. */
 const CONNECTION_CALLS_MAX = 16;
 const HANDSHAKE_MS_MAX = 10_000;
 /**
@@ -112,7 +115,7 @@ export class PeerServer {
     };
   }
 
-  /** Accepts or rejects a stream based on its first message. */
+  /** Accepts or rejects a stream based on its first message, which identifies the peer. */
   hello(stream: PeerStream, message: Buffer): void {
     const hello = decodeHello(message);
     const rejectionReason = this.rejectionReason(hello);
@@ -136,8 +139,8 @@ export class PeerServer {
   }
 
   /**
-   * Called after this replica has connected to the peer. Closes the peer's incoming streams that have the status 'unreached', so that the
-   * peer reconnects and its membership is checked again.
+   * Called after this replica has connected to the peer. Closes the peer's incoming streams that were accepted while this replica could not
+   * reach the peer (status 'unreached'), so that the peer reconnects and its membership is checked again.
    */
   peerReached(peer: number): void {
     for (const stream of this.streamsOf(peer)) if (stream.status === 'unreached') stream.dismiss();
@@ -163,7 +166,8 @@ export class PeerServer {
   onStreamClosed(stream: PeerStream): void {
     if (stream.peer === 0 || this.current.get(stream.key) !== stream) return;
     this.current.delete(stream.key);
-    // This is the earliest sign of a dead process, because its kernel closes its connections.
+    // Notify the engine of the broken stream. A broken stream is the earliest sign that the peer process has died, because the kernel
+    // closes a dead process's connections.
     this.events.onPeerReset(stream.peer, stream.process);
   }
 
@@ -179,13 +183,13 @@ export class PeerServer {
 
 /** One incoming channel from a peer. */
 class PeerStream implements CallEvents {
-  /** The peer's replica ID, or 0 until its hello arrives. */
+  /** The peer's replica ID, or 0 until the peer's hello message arrives. */
   peer = 0;
   incarnation = '';
   process = '';
   key = '';
   status: PeerStatus = 'counts';
-  /** True once the stream was rejected, dismissed or lost. */
+  /** True once this replica has rejected or closed the stream, or the connection was lost. */
   isOver = false;
   private isAccepted = false;
   private timer: NodeJS.Timeout | null = null;

@@ -17,7 +17,10 @@ export class GrpcPeerTransport implements PeerTransport {
   /** The last certificate error reported for each peer. */
   private readonly certificateErrors = new Map<ReplicaId, string>();
 
-  /** `messageBytesMax` is the maximum message size. `hello` is called for every dial. */
+  /**
+   * `messageBytesMax` is the maximum message size. `hello` is called on every dial to build the first message, which identifies this
+   * replica.
+   */
   constructor(
     private readonly events: PeerEvents,
     private readonly hello: () => PeerHello,
@@ -29,8 +32,8 @@ export class GrpcPeerTransport implements PeerTransport {
     /** Called when the control connection to a peer is established. */
     private readonly onReached: (peer: ReplicaId) => void = () => undefined,
     /**
-     * Called when a peer's certificate fails verification. It is called again only if the reason changes or a connection has succeeded
-     * since.
+     * Called when a peer's certificate fails verification. Repeated failures are reported only if the reason has changed or a connection
+     * has succeeded in the meantime.
      */
     private readonly onCertificateRejected: (peer: ReplicaId, address: string, reason: string) => void = () => undefined,
   ) {}
@@ -55,7 +58,7 @@ export class GrpcPeerTransport implements PeerTransport {
     this.metrics.peerSentBytesTotal.add(channel, bytes.length);
   }
 
-  /** Redials the control connection. The other channels follow once it is up. */
+  /** Redials the control connection to a peer. The other channels reconnect once the control connection is up. */
   redial(to: ReplicaId): void {
     this.peers.get(to)?.connections.control.redial();
   }
@@ -73,7 +76,10 @@ export class GrpcPeerTransport implements PeerTransport {
     this.peers.set(id, this.connect(id, peer.address));
   }
 
-  /** Resets the backoff for a peer that has just dialed this replica, because it is evidently up. */
+  /**
+   * Resets the reconnect backoff for a peer that has just dialed this replica, because the incoming connection shows that the peer is
+   * running.
+   */
   peerDialled(from: ReplicaId): void {
     this.peers.get(from)?.connections.control.resetBackoff();
   }
@@ -91,8 +97,8 @@ export class GrpcPeerTransport implements PeerTransport {
   }
 
   /**
-   * Dials the control connection before the other channels. If it is refused, the others would be refused too, and each attempt wastes
-   * milliseconds of CPU time that an election may need.
+   * Creates the connections to a peer, and dials the control channel first. If the control connection is refused, the other channels would
+   * be refused too, and each attempt wastes milliseconds of CPU time that an election may need.
    */
   private connect(id: ReplicaId, address: string): Peer {
     const open = (channel: PeerChannel, onUp: (standing: PeerStatus) => void, mayDial: () => boolean): PeerConnection =>

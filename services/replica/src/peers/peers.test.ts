@@ -126,7 +126,7 @@ describe('peers', () => {
   });
 
   describe("verifying a dialer's identity at the member's address", () => {
-    /** Creates a shell that verifies dialers as the engine does. */
+    /** Creates a test replica that verifies the identity of connecting peers as the engine does. */
     function judging(id: number, process = ''): Shell {
       const made = new Shell(id, 'grove', null, settings, `i${id}`, process);
       open.push(made);
@@ -150,7 +150,7 @@ describe('peers', () => {
       open.push(copy);
       await speaksTo(copy, b, port);
       await copy.engine.until(() => copy.engine.connected.length === 2);
-      // The copy gets only the control channel, and redials after a second.
+      // The duplicate process (`copy`) can connect only on the control channel, and reconnects after a second.
       expect([copy.engine.connected.map(({ channel }) => channel), standings(copy)]).toEqual([
         ['control', 'control'],
         ['copy', 'copy'],
@@ -187,7 +187,7 @@ describe('peers', () => {
       await speaksTo(old, b, own);
       await old.engine.until(() => old.engine.connected.length === 3);
       await b.engine.until(() => b.engine.connected.length === 3);
-      // The address now leads to another machine. Existing connections stay open.
+      // Point the proxy at another server, as if the address now belonged to another machine. Existing connections stay open.
       unread.target = await young.server.listen('127.0.0.1', 0);
       await speaksTo(young, b, own);
       await young.engine.until(() => young.engine.connected.length === 3);
@@ -268,7 +268,7 @@ describe('peers', () => {
   test('only the control stream of a dead peer is redialed, even if another stream broke first', async () => {
     const { a, b } = await connected();
     const reset = a.engine.onPeerReset.bind(a.engine);
-    // Redial on reset, as consensus does when it loses the leader.
+    // Redial when the connection is reset, as the consensus module does when it loses its connection to the leader.
     a.engine.onPeerReset = (peer) => {
       reset(peer);
       a.transport.redial(peer);
@@ -290,7 +290,7 @@ describe('peers', () => {
     await b.server.listen('127.0.0.1', port);
     b.transport.setPeers([{ id: 1, address: `127.0.0.1:${await a.server.listen('127.0.0.1', 0)}` }]);
     await a.engine.until(() => a.engine.connected.length === 3);
-    // The backoff was at least 30 seconds.
+    // The reconnect must not have waited for the backoff, which was at least 30 seconds.
     expect(performance.now() - startMs).toBeLessThan(10_000);
   });
 
@@ -366,7 +366,7 @@ describe('peers', () => {
       a.transport.setPeers([{ id: 2, address: `${name}:${port}` }]);
       await a.engine.until(() => a.engine.resets.length >= 3);
       expect(a.engine.connected).toEqual([]);
-      // The hostname now resolves.
+      // Make the hostname resolve from now on.
       address = '127.0.0.1';
       await a.engine.until(() => a.engine.connected.length === 3);
       // The peer restarts at another address under the same hostname. The old address refuses connections.
@@ -406,7 +406,7 @@ describe('peers', () => {
       code: status.FAILED_PRECONDITION,
       details: "cluster name mismatch: the dialer has 'other', but this replica has 'grove'",
     });
-    // The name is truncated inside a surrogate pair.
+    // The error message truncates this name in the middle of a UTF-16 surrogate pair.
     const strange = await dial(`${'a'.repeat(63)}\u{1f600}`).failure;
     expect(strange).toMatchObject({
       code: status.FAILED_PRECONDITION,
@@ -443,7 +443,7 @@ describe('peers', () => {
     heard.length = 0;
     isWelcome = true;
     await a.engine.until(() => a.engine.connected.some(({ channel }) => channel === 'control'));
-    // Ten times HTTP/2's initial window.
+    // The message is about ten times the size of HTTP/2's initial flow control window.
     const large = Buffer.alloc(700_000, 3);
     a.transport.send(2, 'control', large);
     a.transport.send(2, 'control', Uint8Array.of(1));

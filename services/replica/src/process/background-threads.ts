@@ -45,7 +45,7 @@ export class BackgroundThreads {
     try {
       return readdirSync(TASKS);
     } catch {
-      // Not Linux.
+      // The thread directory in /proc does not exist on platforms other than Linux.
       return [];
     }
   }
@@ -58,6 +58,6 @@ function lowerPriority(task: string): void {
     const nice = name.startsWith(COMPACTION) ? COMPACTION_NICE : NICE;
     if (getPriority(Number(task)) < nice) setPriority(Number(task), nice);
   } catch {
-    // The thread has exited, or the change is not permitted.
+    // Ignore the error: the thread has exited, or the process is not permitted to change its priority.
   }
 }

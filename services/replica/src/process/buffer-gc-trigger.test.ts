@@ -41,7 +41,7 @@ test('buffer growth triggers a minor collection first, and live buffers trigger 
 test('this V8 version supports forced collections', async () => {
   const watch = startBufferGcTrigger();
   const before = process.memoryUsage().arrayBuffers;
-  // Allocate in a separate function, so that no reference survives.
+  // Allocate the buffer in a separate function, so that no reference to it remains and it can be collected.
   const makeGarbage = (): number => new Uint8Array(128 * MIB).length;
   for (let round = 0; round < 8; round += 1) {
     makeGarbage();

@@ -4,7 +4,7 @@ import { processMemoryBytes } from '../configuration/memory-limits';
 
 const MIB = 1024 * 1024;
 const POLL_INTERVAL_MS = 200;
-/** Buffer memory growth that triggers a collection: this fraction of process memory, clamped to the bounds below. */
+/** A garbage collection is triggered when buffer memory has grown by this fraction of the process's memory, clamped to the bounds below. */
 const GROWTH_SHARE = 1 / 16;
 const GROWTH_BYTES_MIN = 24 * MIB;
 const GROWTH_BYTES_MAX = 256 * MIB;
@@ -12,9 +12,10 @@ const GROWTH_BYTES_MAX = 256 * MIB;
 type Collect = (options?: { readonly type: 'minor' }) => void;
 
 /**
- * Forces garbage collection when buffer memory grows, so that dead buffers do not take the memory that the data needs.
+ * Forces garbage collection when buffer memory grows, so that unreachable buffers do not occupy memory that is needed for data.
  * V8 lets its heap grow severalfold between major collections (`v8-settings.ts`), and buffers account for most of that growth. Without this
- * class, loading 1.2 GiB of data at startup took 2.3 GiB. The cost is one collection of a small heap per growth step.
+ * class, loading 1.2 GiB of data at startup took 2.3 GiB of memory. The cost is one collection of a small heap each time buffer memory
+ * grows by the threshold.
  */
 export class BufferGcTrigger {
   private leastBytes = 0;
@@ -41,7 +42,10 @@ export class BufferGcTrigger {
     this.leastBytes = this.measure();
   }
 
-  /** `process.memoryUsage()` opens a file, so it throws if the open-file limit is reached. A failed measurement is treated as no growth. */
+  /**
+   * Measures buffer memory. A failed measurement is treated as no growth: `process.memoryUsage()` opens a file, so it throws if the
+   * open-file limit is reached.
+   */
   private measure(): number {
     try {
       return this.bufferBytes();

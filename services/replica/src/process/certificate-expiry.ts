@@ -3,14 +3,14 @@ import { parseCertificates } from '../configuration/pem';
 import type { Tls } from '../configuration/tls';
 
 const dayMs = 86_400_000;
-/** How long before expiry the warnings start. */
+/** How long before a certificate expires the replica starts to warn about it. */
 const warningMs = 21 * dayMs;
 /** The maximum value of a Date. */
 const NEVER_MS = 8.64e15;
 
 /**
- * Returns the earliest expiry time in the certificate chain. This includes the issuing CA if it is in the CA bundle, as it is for peer
- * certificates. If several CA certificates match, the one that expires last counts.
+ * Returns the earliest expiry time in the certificate chain. The chain includes the issuing CA if that CA is in the CA bundle, which is the
+ * case for peer certificates. If several CA certificates match the issuer, the latest of their expiry times is used.
  */
 export function chainExpiryMs({ cert, ca }: Tls): number {
   const chain = parseCertificates(cert);

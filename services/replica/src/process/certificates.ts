@@ -29,7 +29,7 @@ export class CertificateManager {
     this.sides = [this.client, this.peer].filter((side) => side !== null);
   }
 
-  /** Polls the files until `stop` is called. */
+  /** Starts polling the certificate files for changes, until `stop` is called. */
   start(): void {
     if (this.sides.length === 0) return;
     this.logExpiryWarnings();
@@ -53,7 +53,9 @@ export class CertificateManager {
     return this.sides.map(({ side, endMs }) => `[+]${side} certificate ${formatExpiry(endMs, this.nowMs())}`);
   }
 
-  /** Polls are sequential and never overlap, so a hung file system blocks at most one thread. */
+  /**
+   * Checks the certificate files for changes. Polls run sequentially and never overlap, so a hung file system blocks at most one thread.
+   */
   private async poll(): Promise<void> {
     if (this.isPolling) return;
     this.isPolling = true;

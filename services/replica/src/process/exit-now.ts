@@ -9,13 +9,13 @@ const hangMs = 1_500;
 /**
  * Exits immediately, without sending queued data or closing anything.
  * Node.js joins its worker threads on exit, so `process.exit` never returns while a thread hangs in fsync. A small watchdog process
- * therefore kills this one after 1.5 s, in which case the exit status is SIGKILL instead of `code`.
+ * therefore kills this process after 1.5 s, in which case the exit status is SIGKILL instead of `code`.
  */
 export function exitNow(code: number): never {
   const script = `setTimeout(() => { if (process.ppid === ${process.pid}) process.kill(${process.pid}, 'SIGKILL') }, ${hangMs})`;
   try {
     const watcher = spawn(process.execPath, ['-e', script], { stdio: 'ignore', detached: true, env: {} });
-    // Without a watchdog the exit could hang forever, so fall back to SIGKILL.
+    // If the watchdog process could not be started, kill this process with SIGKILL now, because a normal exit could hang forever.
     watcher.once('error', () => undefined);
     if (watcher.pid === undefined) process.kill(process.pid, 'SIGKILL');
     watcher.unref();

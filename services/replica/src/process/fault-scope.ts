@@ -4,7 +4,7 @@ import type { Socket } from 'node:net';
 /** Minimum interval between exception reports, because a client could flood the log by repeating a request that causes an exception. */
 const REPORT_GAP_MS = 1_000;
 
-/** `suppressed` is the number of unreported exceptions since the last report. */
+/** Receives an exception that a FaultScope caught. `suppressed` is the number of exceptions that went unreported since the last report. */
 export type FaultListener = (error: Error, suppressed: number) => void;
 
 let listener: FaultListener = (error) => process.emitWarning(error);
@@ -13,7 +13,7 @@ let suppressed = 0;
 /** The innermost scope that is currently executing `run`, or null. */
 let active: FaultScope | null = null;
 
-/** Sets the function that logs contained exceptions in this process. */
+/** Sets the function that logs the exceptions caught by any FaultScope in this process. */
 export function onContainedFault(report: FaultListener): void {
   listener = report;
   reportedMs = -Infinity;
@@ -37,10 +37,16 @@ export function reportFault(error: unknown): void {
 export class FaultScope {
   hasFailed = false;
 
-  /** `abort` ends the connection or call. The engine may be on the stack, so `abort` must not call it synchronously. */
+  /**
+   * @param abort Ends the connection or call after an exception. It must not call the engine synchronously, because the engine may already
+   * be on the call stack.
+   */
   constructor(private readonly abort: () => void) {}
 
-  /** Returns undefined if `work` throws. Still runs `work` after a failure, so that cleanup happens. */
+  /**
+   * Runs `work` in this scope and returns its result, or undefined if it throws. `work` runs even if the scope has already failed, so that
+   * cleanup code still runs.
+   */
   run<T>(work: () => T): T | undefined {
     const outer = active;
     // eslint-disable-next-line @typescript-eslint/no-this-alias -- recorded for activeScope()

@@ -13,7 +13,7 @@ export interface HttpSources {
   limitation(): string | null;
   /** Returns one line per readiness check and per certificate. */
   readinessLines(): readonly string[];
-  /** Returns null during startup. */
+  /** Returns the body of the `/status` response, or null during startup. */
   status(): object | null;
 }
 
@@ -93,7 +93,7 @@ export class HttpEndpoints {
         const { contentType, text } = await this.sources.metrics();
         return { code: 200, contentType, body: text };
       }
-      // Any response shows that the event loop is running, which is all that liveness means.
+      // The liveness probe always succeeds: it only checks that the event loop is running, and any response shows that.
       case '/livez':
         return plain(200, 'ok');
       case '/readyz': {
@@ -114,7 +114,7 @@ export class HttpEndpoints {
     }
   }
 
-  /** Uses the same format as the Kubernetes API server. */
+  /** Builds the response to `/readyz?verbose`, in the same format as the Kubernetes API server. */
   private verbose(isReady: boolean): Reply {
     const lines = [...this.sources.readinessLines(), `readyz check ${isReady ? 'passed' : 'failed'}`];
     return plain(isReady ? 200 : 503, lines.join('\n'));

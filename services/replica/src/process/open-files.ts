@@ -39,7 +39,10 @@ export class OpenFiles {
     this.filesPerStore = partOf(reserveOf(limit), 4, 20, 1_000);
   }
 
-  /** Counts the socket until it closes. If the share is used up, destroys the socket and returns false. */
+  /**
+   * Counts the socket against the given share of the open-file limit until the socket closes. If the share is used up, destroys the socket
+   * and returns false.
+   */
   admit(share: keyof Shares, socket: Socket): boolean {
     if (this.used[share] >= this.shares[share]) {
       socket.destroy();

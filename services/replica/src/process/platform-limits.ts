@@ -1,7 +1,7 @@
 /**
- * Returns a warning about this platform, or null.
- * On macOS, RocksDB uses `fsync`, which leaves data in the drive's cache. An extra full sync from Node.js would not help, because RocksDB
- * deletes a write-ahead log right after syncing the tables built from it, with no hook in between.
+ * Returns a warning if writes are not fully durable on this platform, or null otherwise.
+ * On macOS, RocksDB uses `fsync`, which leaves data in the drive's cache. An extra full sync from Node.js would not help: RocksDB deletes a
+ * write-ahead log right after syncing the tables built from it, and offers no hook between the two steps.
  */
 export function platformWarning(platform: NodeJS.Platform): string | null {
   if (platform !== 'darwin') return null;

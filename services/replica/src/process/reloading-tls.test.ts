@@ -32,7 +32,7 @@ describe('certificate reloading', () => {
     const write = (what: Partial<Record<keyof typeof paths, Buffer | string>>): void => {
       for (const [name, content] of Object.entries(what)) writeFileSync(paths[name as keyof typeof paths], content);
     };
-    /** Polls until the files are stable. */
+    /** Polls the certificate files until they have stopped changing. */
     const settle = async (nowMs = Date.now()): Promise<void> => {
       while (await tls.poll(nowMs));
     };

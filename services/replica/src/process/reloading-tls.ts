@@ -6,10 +6,13 @@ import { parseCertificates, isTruncated, normalizePem } from '../configuration/p
 import { validateTls, unreadableFileError, type Tls, type TlsOrigin } from '../configuration/tls';
 import { chainExpiryMs, timeText, whyNotValid } from './certificate-expiry';
 
-/** Interval for validating rejected files again, because a certificate may become valid over time. Validation takes about 10 ms. */
+/**
+ * Interval at which rejected certificate files are validated again, because a certificate that is not yet valid becomes valid later.
+ * Validation takes about 10 ms.
+ */
 const revalidateMs = 60_000;
 
-/** The contents of the three files at one poll. */
+/** The contents of the certificate, key and CA files, as read by one poll. */
 interface Contents {
   readonly cert: Buffer;
   readonly key: Buffer;
@@ -26,9 +29,9 @@ export class ReloadingTls implements Tls {
   endMs: number;
   /** The changed content or read error from the last poll, or null if the files match the certificates in use. */
   private changed: Contents | ConfigurationError | null = null;
-  /** The last logged rejection reason, to avoid repeating it. */
+  /** The reason last logged for rejecting the files. It is kept so that the same reason is not logged repeatedly. */
   private lastRejection = '';
-  /** When `changed` was last rejected. */
+  /** The time at which the changed files last failed validation. */
   private refusedMs = -Infinity;
 
   constructor(
@@ -90,7 +93,9 @@ export class ReloadingTls implements Tls {
     }
   }
 
-  /** Validates new files more strictly than at startup, because they would replace working certificates. */
+  /**
+   * Validates changed certificate files. The checks are stricter than at startup, because the new certificates would replace working ones.
+   */
   private validate(origin: TlsOrigin, { cert, key, ca }: Contents, nowMs: number): Tls {
     const { name, files } = origin;
     for (const [flag, pem] of Object.entries({ cert, key, ca })) {
@@ -106,7 +111,10 @@ export class ReloadingTls implements Tls {
   }
 }
 
-/** Reads the files. Returns null if one is not a regular file, such as a pipe from `<(command)` that can be read only once. */
+/**
+ * Reads the certificate, key and CA files. Returns null if any of them is not a regular file, such as a pipe from `<(command)` that can be
+ * read only once.
+ */
 async function contentsOf({ name, files }: TlsOrigin): Promise<Contents | ConfigurationError | null> {
   const contents: { cert: Buffer; key: Buffer; ca: Buffer | null } = { cert: Buffer.alloc(0), key: Buffer.alloc(0), ca: null };
   for (const each of ['cert', 'key', 'ca'] as const) {

@@ -42,7 +42,7 @@ export class TraceExporter {
     /** The collector's URL, such as http://HOST:4318. */
     private readonly endpoint: string,
     private readonly source: TraceSource,
-    /** Called on the first failure, and not again until an export has succeeded. */
+    /** Called when an export fails. Further failures are not reported until an export has succeeded. */
     private readonly onFailure: (reason: string) => void,
   ) {}
 
@@ -120,12 +120,12 @@ function text(key: string, stringValue: string): Attribute {
   return { key, value: { stringValue } };
 }
 
-/** Returns a string, because nanosecond timestamps exceed the safe integer range. */
+/** Converts milliseconds to nanoseconds. The result is a string, because nanosecond timestamps exceed the safe integer range. */
 function nanoseconds(ms: number): string {
   return String(BigInt(Math.round(ms * 1_000)) * 1_000n);
 }
 
-/** Unwraps the cause, because `fetch` rejects with a generic error. */
+/** Returns the message of the error's underlying cause, because `fetch` rejects with a generic error that wraps the real one. */
 function reasonOf(error: unknown): string {
   const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
   return cause instanceof Error ? cause.message : String(cause);

@@ -1,10 +1,10 @@
 import { setFlagsFromString } from 'node:v8';
 
 /**
- * Heap growth allowed between major garbage collections, in percent. V8 includes buffer memory in this growth. The object heap is small
- * (about 20 MB, because the tree is in typed arrays), but message buffers are allocated at 100 MB/s or more, so the default causes four
- * major collections per second. These are unnecessary, because minor collections already free the buffers. See DESIGN.md, "Garbage
- * collection".
+ * Heap growth allowed between major garbage collections, in percent. V8 counts buffer memory toward this growth. The object heap is small
+ * (about 20 MB, because the tree is in typed arrays), but message buffers are allocated at 100 MB/s or more, so V8's default causes four
+ * major collections per second. Those collections are unnecessary, because minor collections already free the buffers. See DESIGN.md,
+ * "Garbage collection".
  */
 const HEAP_GROWTH_PERCENT = 300;
 
@@ -29,7 +29,10 @@ const NEW_SPACE_GROWTH_FACTOR = 1;
 const INLINED_BYTES_MAX = 1_000;
 const INLINED_TOGETHER_BYTES_MAX = 3_000;
 
-/** Call once, before anything else. Does not change the heap limit (`--max-old-space-size`). */
+/**
+ * Applies Grove's V8 settings. Call this function once, at the very start of the process. It does not change the heap limit
+ * (`--max-old-space-size`).
+ */
 export function setUpV8(): void {
   setFlagsFromString(`--heap-growing-percent=${HEAP_GROWTH_PERCENT}`);
   setFlagsFromString(`--semi-space-growth-factor=${NEW_SPACE_GROWTH_FACTOR}`);

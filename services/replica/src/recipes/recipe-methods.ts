@@ -13,7 +13,10 @@ export function recipeMethods(engine: EngineApi, streamsMax: number, clock: Cloc
   return { Hold: holdMethod(holding, metrics), FollowHolders: followMethod(holding, new StreamLimit(streamsMax), metrics) };
 }
 
-/** Implements Hold. Its latency is not recorded, because it includes waiting for other holders. */
+/**
+ * Implements the Hold RPC, which acquires a lock or a similar resource. Its latency is not recorded, because the latency includes the time
+ * spent waiting for other holders.
+ */
 function holdMethod(holding: RecipeService, metrics: Metrics): Method {
   return singleRequest((bytes, call) => {
     const request = decodeHoldRequest(bytes);

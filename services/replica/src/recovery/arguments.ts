@@ -1,6 +1,6 @@
 /** The parsed arguments of `grove-replica recover`. */
 export interface RecoveryArguments {
-  /** A data directory or backup file, or null for the replica's own data directory. */
+  /** The data directory or backup file to recover from, or null to use the replica's own data directory. */
   readonly from: string | null;
   /** Proceed even if another member is running and has data. */
   readonly isForced: boolean;

@@ -21,7 +21,7 @@ export interface RecoveryOutput {
 }
 
 interface Source extends RescuedState {
-  /** The ID of the replica that owns the data, or 0 if there is none. */
+  /** The ID of the replica that the recovered data came from, or 0 if the data does not belong to a replica. */
   readonly replica: number;
   readonly summary: readonly string[];
 }
@@ -47,7 +47,7 @@ export async function recoverCluster(
   if (!existsSync(source)) throw new Error(`${source} does not exist`);
   const isTargetUsed = listStores(target).length > 0;
   await assertNoMemberRunning(configuration, isForced, output);
-  // Open the target once, to verify that no running replica holds its lock.
+  // Open and close the target data directory, to verify that no running replica holds its lock.
   if (!isInPlace && isTargetUsed) await withStores<boolean>(target, output, (_ports, done) => done(null, true));
 
   const state = statSync(source).isDirectory()
@@ -83,7 +83,10 @@ export async function recoverCluster(
   );
 }
 
-/** Throws, unless forced, if another member is running and has data. It may be part of a majority with newer data than the source. */
+/**
+ * Throws if another member is running and has data, unless `isForced` is true. That member may be part of a majority whose data is newer
+ * than the data being recovered.
+ */
 async function assertNoMemberRunning({ engine, peer }: Configuration, isForced: boolean, output: RecoveryOutput): Promise<void> {
   const { replica, clusterName, featureLevel, initialMembers } = engine;
   const hello = { replica, cluster: clusterName, featureLevel, incarnation: '', process: randomBytes(8).toString('hex'), joins: true };

@@ -3,12 +3,13 @@ import { join } from 'node:path';
 import { syncDirectory } from '../disk/sync-directory';
 
 /**
- * The stores in a data directory. The tail marker (`witness`) is moved out last and moved in first. If the move is interrupted, its
- * presence prevents the replica from bootstrapping a new cluster.
+ * Names of the stores in a data directory. When the stores are replaced, the old tail marker (the `witness` file, which records the end of
+ * the log) is moved out last and the new one is moved in first. If the replacement is interrupted, the tail marker's presence prevents the
+ * replica from bootstrapping a new cluster.
  */
 const STORE_NAMES = ['log', 'snapshots', 'journal', 'witness'] as const;
 
-/** Lists the stores in a data directory, including those set aside as corrupted, with the tail marker last. */
+/** Lists the stores in a data directory, including those set aside as corrupted. The tail marker file (`witness`) is listed last. */
 export function listStores(folder: string): readonly string[] {
   if (!existsSync(folder)) return [];
   const names = readdirSync(folder).filter((name) => STORE_NAMES.some((part) => name === part || name.startsWith(`${part}.`)));
@@ -16,8 +17,8 @@ export function listStores(folder: string): readonly string[] {
 }
 
 /**
- * A staging directory for recovered data, whose content replaces the current stores once it is complete. It is inside the data directory,
- * because that may be a mount point whose parent is not writable.
+ * A staging directory for recovered data. Once the data is complete, it replaces the current stores. The staging directory is inside the
+ * data directory, because the data directory may be a mount point whose parent is not writable.
  */
 export class StagingDirectory {
   readonly folder: string;

@@ -113,7 +113,7 @@ export class FakeEngine implements EngineApi {
     return this.state.ready;
   }
 
-  /** Operation fields for which `hasRoomFor` returns false. */
+  /** The operation types (as protobuf field numbers) that the fake engine throttles: `hasRoomFor` returns false for them. */
   readonly throttledOperations = new Set<number>();
 
   hasRoomFor(operationField: number): boolean {
@@ -246,7 +246,7 @@ export class FakeEngine implements EngineApi {
     this.changed();
   }
 
-  /** Resolves once `condition` is true. It is checked whenever the fake records an event. */
+  /** Resolves once `condition` returns true. The condition is checked whenever the fake engine records an event. */
   until(condition: () => boolean): Promise<void> {
     return new Promise((resolve) => {
       const check = (): void => {

@@ -24,6 +24,6 @@ export class SilentLogger implements Logger {
   }
 
   flush(): void {
-    // Nothing is buffered.
+    // There is nothing to flush, because this logger does not buffer output.
   }
 }

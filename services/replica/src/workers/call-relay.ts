@@ -4,8 +4,8 @@ import { decodeFailure, encodeOpening } from './relay-codec';
 import { RecordKind, RelayReader, RelayWriter } from './relay-records';
 
 /**
- * Bookkeeping records are delayed so that they can be sent with the next request. They are sent anyway after LAZY_MS, or once they
- * acknowledge LAZY_BYTES bytes.
+ * A worker delays bookkeeping records, such as acknowledgments, so that it can send them to the replica together with the next request. It
+ * sends them without a request after LAZY_MS, or once they acknowledge LAZY_BYTES bytes.
  */
 const LAZY_MS = 2;
 const LAZY_BYTES = 256 * 1024;
@@ -15,7 +15,7 @@ interface OpenCall {
   unwritten: number;
 }
 
-/** The worker's side of the relay. It forwards all calls to the replica in arrival order. */
+/** Runs in a worker process and forwards all client calls to the replica process, in arrival order. */
 export class CallRelay {
   private readonly calls = new Map<number, OpenCall>();
   private readonly reader = new RelayReader((kind, number, payload) => this.handleRecord(kind, number, payload));
@@ -75,7 +75,7 @@ export class CallRelay {
   private writeCounted(number: number, open: OpenCall, message: Buffer): void {
     const { length } = message;
     open.unwritten += 1;
-    // Copy messages that queue up for a slow reader, so that they do not retain the entire input chunk.
+    // Copy the message if it will be queued behind others for a slow client, so that it does not keep the entire input chunk in memory.
     open.call.write(open.unwritten > 1 ? new Uint8Array(message) : message, () => {
       open.unwritten -= 1;
       this.sendLazily(RecordKind.written, number, length);

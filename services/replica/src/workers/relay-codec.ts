@@ -4,8 +4,8 @@ import type { CallFailure } from '../grpc/grpc-call';
 const base64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString('base64');
 
 /**
- * Encodes an `open` record as lines. A client cannot inject a line break, because `path` is a known method and the other fields are JSON or
- * base64.
+ * Encodes the payload of an `open` record, with one field per line. A client cannot inject a line break, because `path` is a known method
+ * and the other fields are JSON or base64.
  */
 export function encodeOpening(path: string, { authorization, ...caller }: Caller): Buffer {
   const proof = authorization === undefined ? '' : `\n${authorization.scheme}\n${base64(authorization.credential)}`;

@@ -1,17 +1,17 @@
 /** Record types of the relay between a replica and a worker. A record is a kind (1 byte), a call number (4), a length (4) and a payload. */
 export const RecordKind = {
-  /** From the worker: the path, caller and authorization, on separate lines. */
+  /** Sent by the worker to start a call. The payload has the method path, the caller and the authorization, on separate lines. */
   open: 1,
-  /** Both directions: a message. */
+  /** Sent in both directions. Carries one request or response message. */
   message: 2,
-  /** From the replica: a message that the worker must acknowledge with `written`. */
+  /** Sent by the replica. Carries a response message that the worker must acknowledge with a `written` record. */
   countedMessage: 3,
   written: 4,
-  /** Both directions: the sender's half of the call has ended. */
+  /** Sent in both directions. The sender will send no more messages on this call. */
   end: 5,
-  /** From the replica: the code, details and status of a failure, as JSON. */
+  /** Sent by the replica to fail a call. The payload has the failure's code, details and status, as JSON. */
   fail: 6,
-  /** Both directions: the call is closed. */
+  /** Sent in both directions when the call is closed. */
   gone: 7,
 } as const;
 
@@ -25,7 +25,10 @@ export class RelayWriter {
   private start = 0;
   private end = 0;
 
-  /** `write` returns true if it no longer needs these or any earlier bytes, so that the buffer can be reused. */
+  /**
+   * @param write Sends a batch of records. It returns true if it no longer references this batch or any earlier batch, in which case the
+   * buffer is reused.
+   */
   constructor(private readonly write: (bytes: Uint8Array) => boolean) {}
 
   add(kind: number, call: number, payload: Uint8Array = NO_BYTES): void {

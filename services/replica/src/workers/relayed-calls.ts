@@ -7,7 +7,7 @@ import { RecordKind, RelayReader, RelayWriter } from './relay-records';
 
 const RECORDS_WITHOUT_CLOCK = 16;
 
-/** The replica's side of the relay. It presents one worker's calls to methods as if they were local. */
+/** Runs in the replica process and receives the calls that one worker process forwards. Methods see these calls as if they were local. */
 export class RelayedCalls {
   private readonly calls = new Map<number, RelayedCall>();
   private readonly reader = new RelayReader((kind, number, payload) => this.take(kind, number, payload));

@@ -47,12 +47,15 @@ function report(news: WorkerEvent): void {
   process.send?.(news, () => undefined);
 }
 
-/** Blocks until the replica has accepted the bytes. The worker reads nothing meanwhile, so backpressure reaches clients through TCP. */
+/**
+ * Writes to the replica's pipe, and blocks until the replica has accepted the bytes. The worker reads no client input while it is blocked,
+ * so backpressure reaches clients through TCP.
+ */
 function writeBlocking(bytes: Uint8Array): true {
   try {
     for (let at = 0; at < bytes.length;) at += writeSync(TO_REPLICA, bytes, at);
   } catch {
-    // The replica has exited.
+    // The write failed because the replica process has exited, so the worker exits too.
     process.exit(1);
   }
   return true;

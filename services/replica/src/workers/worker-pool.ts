@@ -38,7 +38,7 @@ export class WorkerPool implements ClientPort {
   }
 
   serveNonGrpc(): void {
-    // Each worker converts JSON itself.
+    // No handler is needed here, because each worker process converts JSON requests itself.
   }
 
   async listen(host: string, port: number): Promise<number> {

@@ -8,7 +8,10 @@ export const WORKER_ARGUMENT = 'client-worker';
 export const FROM_REPLICA = 4;
 export const TO_REPLICA = 5;
 
-/** Heartbeat interval. After `SILENT_BEATS_MAX` missed heartbeats, either side terminates the worker so that its clients reconnect. */
+/**
+ * Interval of the heartbeats between the replica and a worker. If either process misses `SILENT_BEATS_MAX` heartbeats from the other, it
+ * terminates the worker so that the worker's clients reconnect.
+ */
 export const HEARTBEAT_MS = 1_000;
 export const SILENT_BEATS_MAX = 10;
 

@@ -4,7 +4,9 @@ import type { Socket } from 'node:net';
 export class AddressCounts {
   private readonly counts = new Map<string, number>();
 
-  /** Counts a connection until it closes. Returns false if its address already has `max` connections. 0 means no limit. */
+  /**
+   * Counts a connection until it closes. Returns false if the client's address already has `max` connections. A `max` of 0 means no limit.
+   */
   take(socket: Socket, max: number): boolean {
     const address = socket.remoteAddress;
     // A socket that is already closed has no address.

@@ -2,8 +2,8 @@
 const RETRY_MS = 100;
 
 /**
- * Delays a write, and all later requests of its client, while the replica lacks memory or disk space for it. ZooKeeper applies backpressure
- * in the same way. If the condition persists, the connection is closed so that the client tries another server.
+ * Delays a write, and all later requests from the same client, while the replica lacks the memory or disk space for the write. ZooKeeper
+ * applies backpressure in the same way. If the condition persists, the connection is closed so that the client tries another server.
  */
 export class CapacityWait {
   private timer: NodeJS.Timeout | null = null;
@@ -20,14 +20,15 @@ export class CapacityWait {
   }
 
   /**
-   * Schedules a retry. Call this after each failed capacity check. The wait is limited to a third of the session timeout: a client
-   * reconnects after two thirds of the timeout without a response, and one third may already have passed since the last response.
+   * Schedules a retry. Call this after each failed capacity check. The total wait is limited to a third of the session timeout, so that it
+   * ends before the client gives up. A client reconnects after two thirds of the timeout without a response, and one third may already have
+   * passed when the wait starts.
    */
   wait(nowMs: number, timeoutMs: number): void {
     if (this.timer !== null) return;
     if (this.untilMs === 0) this.untilMs = nowMs + timeoutMs / 3;
     const isOver = nowMs >= this.untilMs;
-    // Always use a timer, because the caller is in the middle of processing input.
+    // Always continue from a timer, never synchronously, because the caller is in the middle of processing input.
     this.timer = setTimeout(
       () => {
         this.timer = null;

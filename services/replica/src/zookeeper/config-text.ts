@@ -9,8 +9,8 @@ const PORT_MAX = 65_535;
 const TEXT = new TextDecoder();
 
 /**
- * Parses the members from the stored data of /zookeeper/config, or returns null before the first membership change. Unlike the engine's
- * current status, the result always matches the znode's version.
+ * Parses the members from the stored data of /zookeeper/config. Returns null if the membership has never changed. Unlike the members in the
+ * engine's current status, the parsed members always match the znode's version.
  */
 export function parseMembers(data: Uint8Array): Members | null {
   if (data.length === 0) return null;

@@ -5,11 +5,11 @@ import type { ConnectionStatistics } from './statistics';
 export interface ConnectionHandle {
   readonly socket: Socket;
   readonly statistics: ConnectionStatistics;
-  /** 0 if the connection has no session. */
+  /** The ID of the connection's session, or 0 if it has no session. */
   readonly sessionId: number;
   readonly timeoutMs: number;
   /** Number of unanswered requests. */
   readonly outstanding: number;
-  /** Closes the connection after its pending output. */
+  /** Closes the connection after its pending output has been sent. */
   close(): void;
 }

@@ -19,13 +19,13 @@ export interface ConnectionServices {
   /** Maximum response size, in bytes. */
   readonly responseBytesMax: number;
   /**
-   * True if the operator set `responseBytesMax` to the clients' buffer size. If false, that limit is derived from how much the replica can
-   * queue for one client.
+   * True if the operator set `responseBytesMax` to match the clients' buffer size. If false, `responseBytesMax` is derived from how much
+   * data the replica can queue for one client.
    */
   readonly knowsClientBuffer: boolean;
   /** Whether writes that exceed a hard quota are rejected. */
   readonly enforcesQuota: boolean;
-  /** Returns the offset from each member's gRPC port to its ZooKeeper port. Null if reconfig is disabled. */
+  /** A function that returns the offset from each member's gRPC port to its ZooKeeper port, or null if reconfig is disabled. */
   readonly reconfigDistance: (() => number) | null;
   /** Returns the response to a four-letter-word command, or null if the command is unknown. */
   runFourLetterWord(word: string): string | Promise<string> | null;

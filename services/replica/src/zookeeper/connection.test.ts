@@ -119,7 +119,7 @@ describe('requests', () => {
     ]);
     engine.state = {
       ...engine.state,
-      // The engine's membership has changed again since the reconfig.
+      // Simulate a further membership change in the engine after the reconfig.
       config: { members: [{ id: 5, incarnation: 'v', voter: true, peerAddress: 'h5:7420', clientAddress: 'h5:7411' }] },
     };
     const self = { replica: engine.status().replica, voter: true, incarnation: 'v', peerAddress: 'h1:7420', clientAddress: 'h1:7411' };
@@ -202,7 +202,7 @@ describe('requests', () => {
     const answered = (): number => client.received.length - 1;
     for (let id = 1; id <= 11; id += 1) {
       await engine.until(() => describeRequests(stream).length >= id);
-      // The engine never has more than four outstanding requests.
+      // At no point may the engine have more than four outstanding requests.
       expect(describeRequests(stream).length - (id - 1)).toBeLessThanOrEqual(4);
       answer(stream, id, 60 + id);
     }
@@ -353,7 +353,7 @@ test('requests pipelined after the connect request are answered in order, locall
     { type: 'delete', path: '/a', version: -1 },
     { type: 'auth', scheme: 'nonsense', proof: new Uint8Array(0) },
   ]);
-  // Send everything in one chunk, and pass the replies to the conversation that made the requests.
+  // Send all requests in one chunk. Collect the raw replies so that they can be passed to the test connection that encoded the requests.
   const told: Buffer[] = [];
   client.socket.removeAllListeners('data').on('data', (piece: Buffer) => told.push(piece));
   client.socket.write(Buffer.concat(bytes));
@@ -379,7 +379,7 @@ test('replies to requests that precede a malformed packet are delivered in order
     stream.frames.push(Buffer.from(frame));
     for (let id = 1; id <= 8; id += 1) answer(stream, id, 60 + id, 0, { type: 'getData', data, stat: STAT });
   };
-  // The last packet has a truncated header and arrives in the same chunk as the others, whose replies exceed the socket buffers.
+  // Send valid requests whose replies exceed the socket buffers. In the same chunk, follow them with a packet that has a truncated header.
   client.socket.cork();
   const replies = client.requests(Array.from({ length: 8 }, () => ({ type: 'getData', path: '/a', watch: false }) as const));
   client.socket.write(Buffer.concat([Uint8Array.of(0, 0, 0, 7, 0, 0, 0, 1, 0, 0, 0), new Uint8Array(200_000)]));
@@ -417,7 +417,7 @@ test('reading stops if a client floods locally answered requests without reading
   void new TestConnection((bytes) => packets.push(bytes)).request({ type: 'auth', scheme: 'ip', proof: new Uint8Array(0) });
   const flood = Buffer.concat(new Array<Uint8Array>(1_000_000).fill(packets[0] ?? new Uint8Array(0)));
   client.socket.write(flood);
-  // Data flows only until both socket buffers are full.
+  // Wait until the client can write no more, which happens when the socket buffers on both sides are full.
   for (
     let last = -1;
     last !== client.socket.bytesWritten - client.socket.writableLength;
@@ -472,7 +472,7 @@ test('responses produced during request processing count as backlog immediately'
   };
   void client.requests(Array.from({ length: 8 }, () => ({ type: 'getData', path: '/a', watch: false }) as const));
   while (unread.length < 8) await new Promise((resolve) => setImmediate(resolve));
-  // The client does not read, and no write completes in this event loop iteration.
+  // The backlog grows with every large response, because the client does not read and no write completes in this event loop iteration.
   expect(unread.map((bytes) => Math.floor(bytes / data.length))).toEqual([0, 1, 1, 2, 2, 3, 3, 4]);
   expect(unread.every((bytes, at) => bytes > (unread[at - 1] ?? 0))).toBe(true);
 });
@@ -554,7 +554,8 @@ test('with --zookeeper-buffer-max-bytes, oversized data is rejected and an overs
   await server.close(0);
   await serve('--zookeeper-buffer-max-bytes', '1048575');
   const { client, stream } = await connectWithSession();
-  // The response adds 88 bytes to the data, and Java clients accept 1,048,575.
+  // The largest data that a Java client can read: it accepts responses of up to 1,048,575 bytes, and the response adds 88 bytes to the
+  // data.
   const largest = new Uint8Array(1_048_487);
   const refused = { type: 'setData', path: '/a', data: new Uint8Array(1_048_488), version: -1 } as const;
   expect(await client.request(refused)).toMatchObject({ error: ErrorCode.MARSHALLINGERROR });
@@ -581,7 +582,7 @@ test('hard quotas reject writes if enforced, and otherwise only warn', async () 
     answer(stream, 1, 60, ErrorCode.QUOTAEXCEEDED);
     return [stream.options?.quotaWarnsOnly, (await reply)?.error];
   };
-  // An older member may still return the quota error. Its code is not passed to clients.
+  // A member that runs an older version may still return QUOTAEXCEEDED. The client must receive the generic error code -1 instead.
   expect(await asked()).toEqual([true, -1]);
   await server.close(0);
   await serve('--zookeeper-enforce-quota');

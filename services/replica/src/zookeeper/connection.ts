@@ -39,18 +39,30 @@ const LEADER_POLL_MS = 200;
 export const OUTSTANDING_MAX = 1_000;
 /** Limit on the size of outstanding requests. One request is always admitted, whatever its size. */
 const OUTSTANDING_BYTES_MAX = 4 * 1024 * 1024;
-/** Limit on unsent responses, above which the socket is not read. The engine's limits do not cover responses generated here. */
+/**
+ * Limit on the size of unsent responses, above which the socket is not read. A separate limit is needed because the engine's limits do not
+ * cover the responses that this front end generates itself.
+ */
 const UNREAD_BYTES_MAX = 1024 * 1024;
-/** A partial packet up to this size is always allowed, even if the shared limit is exceeded. */
+/**
+ * A partially received packet up to this size is always accepted, even if all connections together have exceeded the memory limit for
+ * partial packets.
+ */
 const PARTIAL_PACKET_ALLOWANCE_BYTES = 64 * 1024;
-/** Buffered output of this size is flushed immediately instead of at the end of the input chunk. */
+/** Once this much output is buffered, it is flushed immediately instead of after the current input chunk has been processed. */
 const FLUSH_BYTES = 64 * 1024;
-/** Estimated growth of a request or reply in translation, used for initial buffer sizes. */
+/**
+ * Estimated number of bytes by which a request or reply grows when it is translated between the ZooKeeper and Grove protocols. Used for
+ * initial buffer sizes.
+ */
 const REQUEST_GROWTH_BYTES = 32;
 const REPLY_BYTES = 4 + REPLY_HEADER_BYTES + STAT_BYTES;
 /** Size of a getData response, excluding the data. */
 const GET_DATA_OVERHEAD_BYTES = REPLY_HEADER_BYTES + 4 + STAT_BYTES;
-/** Interval of the pings that keep the session alive during a reconfig, while the socket is not read. */
+/**
+ * Interval at which the replica pings the engine on the client's behalf during a reconfig. The pings keep the session alive while the
+ * client's socket is not being read.
+ */
 const PING_MS = 1_000;
 
 /**
@@ -80,7 +92,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
   /** False for clients older than 3.4, whose protocol has no read-only flag. */
   private knowsReadOnly = false;
   private lastZxid = 0;
-  /** Arrival time of the current frame. */
+  /** The time at which the engine frame that is being translated arrived. */
   private nowMs = 0;
   private isReadOnly = false;
   /** True once the client has been sent AUTHFAILED. */
@@ -127,10 +139,11 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     return this.pending.length;
   }
 
-  // Input from the client.
+  // The following methods handle input from the client.
 
   private onData(piece: Uint8Array): void {
-    // Ignore input after an invalid packet length, so that a pending four-letter-word command runs only once.
+    // Ignore all input after an invalid packet length. A four-letter-word command looks like an invalid length, and further input must not
+    // run the command again.
     if (this.phase === 'ended' || this.packets.failed) return;
     this.statistics.all.bytesReceived += piece.length;
     this.packets.push(piece);
@@ -155,7 +168,10 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     this.updateFlowControl();
   }
 
-  /** Counts a partial packet against the shared memory limit, and closes the connection if it exceeds that limit. */
+  /**
+   * Counts this connection's partially received packet against the memory limit that all connections share, and closes the connection if
+   * the limit is exceeded.
+   */
   private hold(bytes: number): void {
     const { held, heldBytesMax } = this.host;
     held.bytes += bytes - this.heldBytes;
@@ -164,8 +180,8 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
   }
 
   /**
-   * Handles an invalid packet length, after which the stream cannot be parsed. At the start of a connection, it may be a four-letter-word
-   * command.
+   * Handles an invalid packet length, after which the stream cannot be parsed. At the start of a connection, the four length bytes may
+   * instead be a four-letter-word command.
    */
   private onInvalidLength(): void {
     const { refusedLength } = this.packets;
@@ -214,13 +230,14 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     this.isBehind = full;
     this.statistics.received(count, nowMs);
     if (pings > 0) {
-      // Combine all pings into one engine ping, whose ID is their count.
+      // Combine the client's pings into a single ping to the engine, and use the number of client pings as its ID.
       const bytes = pingFrame(pings);
       if (writer === null) this.stream?.receive(bytes);
       else writer.append(bytes);
     }
     if (writer !== null && writer.byteLength > 0) this.stream?.receive(writer.view());
-    // As in ZooKeeper, requests before a malformed one are still executed, and their available responses are sent.
+    // Disconnect after a malformed request. As in ZooKeeper, the requests before it are still executed, and any of their responses that are
+    // ready are sent.
     if (isMalformed) this.disconnect();
   }
 
@@ -249,7 +266,8 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
       if (this.isOver) return;
       const number = host.engine.status().replica;
       if (result.ok && !result.value.members.some(({ replica }) => replica === number)) {
-        // This replica was removed, so it will never apply the change. Build the reply from the result.
+        // The change removed this replica, so this replica will never apply it to its own /zookeeper/config. Build the reply from the
+        // result of the change instead.
         const { version } = result.value;
         this.lastZxid = Math.max(this.lastZxid, version);
         writeChange(this.writer, pending.headXid(), result.value, host.reconfigDistance?.() ?? 0);
@@ -292,7 +310,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     this.lastZxidSeen = request.lastZxidSeen;
     const start = sessionStart(request);
     if (start === null) {
-      // The session belongs to another system, so report it as expired.
+      // Grove cannot have issued this session ID or password, so report the session as expired.
       writeSessionExpired(this.writer, this.knowsReadOnly);
       this.end();
       return;
@@ -320,7 +338,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     this.stream.receive(start);
   }
 
-  // Output from the engine.
+  // The following methods handle output from the engine.
 
   send(frame: Uint8Array): void {
     if (this.phase === 'ended') return;
@@ -328,7 +346,8 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     this.nowMs = this.host.nowMs();
     this.replies.translate(frame);
     if (this.isReading) {
-      // Immediate responses are flushed at the end of the input chunk, unless they are large.
+      // Responses produced while an input chunk is being processed are normally flushed after the chunk. Flush earlier if much output has
+      // accumulated.
       if (this.writer.position >= FLUSH_BYTES) this.flush();
     } else {
       this.flush();
@@ -336,7 +355,10 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     }
   }
 
-  /** Includes buffered output, because the engine may answer many reads before the next flush. */
+  /**
+   * Returns the number of unsent bytes. The count includes output that has not been flushed yet, because the engine may respond to many
+   * reads before the next flush.
+   */
   backlogBytes(): number {
     return this.backlog.bytes + this.writer.position;
   }
@@ -369,7 +391,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
       this.stream = null;
       this.destroy();
       if (stream === null) return;
-      // Defer this, because the engine is on the call stack.
+      // Close the session in a later event loop iteration, because the engine is on the call stack and must not be re-entered.
       setImmediate(() => {
         if (session.secret.length > 0) stream.receive(closeFrame());
         stream.disconnected();
@@ -392,7 +414,8 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
       readOnly: this.knowsReadOnly ? session.readOnly : null,
     });
     this.statistics.sent(1);
-    // Send the local replies to requests that were pipelined after the connect request.
+    // Now that the connect response is written, send the locally generated replies to any requests that the client pipelined after the
+    // connect request.
     this.sendLocalReplies();
   }
 
@@ -425,7 +448,8 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     if (type === OpCode.auth) writeBareReply(this.writer, xid, 0, answer.code);
     else if (type === OpCode.sasl) this.writeSaslReply(xid, answer.code, this.admission.sasl?.confirmation ?? null);
     else if (!this.replies.reply(xid, type, answer, note, this.host.knowsClientBuffer)) {
-      // Disconnect, which is also what happens with ZooKeeper if a response exceeds the client's buffer.
+      // The reply is too large for the client, so disconnect. With ZooKeeper, a response that exceeds the client's buffer also ends the
+      // connection.
       this.disconnectDeferred();
       return;
     }
@@ -440,7 +464,8 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
 
   onEnded(code: number): void {
     if (this.phase === 'starting' && isSessionGone(code)) writeSessionExpired(this.writer, this.knowsReadOnly);
-    // The credentials have expired. Clients accept this reply at any time, and report AUTH_FAILED instead of reconnecting forever.
+    // The session's credentials have expired, so send an AUTHFAILED auth reply. Clients accept such a reply at any time, and then report
+    // AUTH_FAILED instead of reconnecting forever.
     else if (code === ErrorCode.AUTHFAILED && !this.wasRefused) writeBareReply(this.writer, Xid.auth, 0, code);
   }
 
@@ -513,7 +538,8 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
       !this.backpressure.isWaiting &&
       this.admission.change === null;
     if (this.isBehind && hasRoom && !this.willReadOn) {
-      // Always defer this, because the engine may be on the call stack in the middle of a frame.
+      // Always resume reading in a later event loop iteration, because the engine may be on the call stack in the middle of processing a
+      // frame.
       this.willReadOn = true;
       setImmediate(this.readOn);
     }

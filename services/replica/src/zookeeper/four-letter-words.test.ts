@@ -94,7 +94,7 @@ describe('four-letter words', () => {
     expect(figures('server_state', 'ephemerals_count', 'znode_count')).toEqual(['leader', '2', '12']);
     expect(figures('watch_count')).toEqual(['3']);
     expect(figures('learners', 'synced_followers', 'synced_observers', 'quorum_size')).toEqual(['1', '0', '1', '1']);
-    // An outgoing voter still counts until the change completes.
+    // A voter that is being removed still counts as a voter until the membership change completes.
     engine.state = { ...engine.state, config: { members: engine.state.config.members, joint: { votersBefore: [1, 2], leaving: [2] } } };
     expect(await ask('mntr')).toMatch(/zk_quorum_size\t2\n[^]*zk_synced_followers\t1\nzk_synced_observers\t0\n/);
     // The counters reflect one client's connect request and its response.

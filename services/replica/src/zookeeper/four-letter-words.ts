@@ -35,13 +35,13 @@ export class FourLetterWords {
   answer(word: string): string | Promise<string> | null {
     if (!fourLetterWords.includes(word)) return null;
     if (!this.configuration.zooKeeper.words.has(word)) return `${word} is not executed because it is not in the whitelist.\n`;
-    // The same response as from a ZooKeeper server without a leader.
+    // If the replica is not ready, respond as a ZooKeeper server does when it has no leader.
     if (!this.engine.status().ready && !ANSWERED_ALWAYS.has(word)) return 'This ZooKeeper instance is not currently serving requests\n';
     return this.text(word);
   }
 
   private text(word: string): string | Promise<string> {
-    // These commands reveal paths, and the caller is not authenticated.
+    // Refuse these commands if an access policy is set, because they reveal znode paths and the caller is not authenticated.
     if (this.engine.policyZxid !== 0 && ['dump', 'wchc', 'wchp'].includes(word)) {
       return `${word} is not executed because the cluster has an access policy; use grove sessions.\n`;
     }

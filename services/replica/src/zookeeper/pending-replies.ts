@@ -1,6 +1,6 @@
 /** The component that produces a request's reply. */
 export const ReplySource = {
-  /** The engine, which replies in request order. */
+  /** The engine produces the reply. Its replies arrive in request order. */
   engine: 0,
   /** The ZooKeeper front end replies without involving the engine. */
   here: 1,
@@ -10,12 +10,13 @@ export const ReplySource = {
   members: 3,
 } as const;
 
-/** Must be a power of two. */
+/** Initial capacity of the ring buffers. Must be a power of two. */
 const FIRST_SLOTS = 16;
 
 /**
- * The queue of one connection's unanswered requests. It uses parallel ring buffers to avoid an allocation per request. Local replies and
- * engine replies share the queue, because responses must be in request order.
+ * The queue of one connection's requests that are waiting for a reply. It uses parallel ring buffers to avoid an allocation per request.
+ * Requests that the front end handles itself share the queue with requests that the engine handles, because replies must be sent in request
+ * order.
  */
 export class PendingReplies {
   private xids = new Int32Array(FIRST_SLOTS);
@@ -39,7 +40,10 @@ export class PendingReplies {
     return this.tail + 1;
   }
 
-  /** `note` holds any request data needed to build the reply. `error` is the result code of a local reply. */
+  /**
+   * Appends a request to the queue. `note` holds any request data needed to build the reply. `error` is the result code if the front end
+   * replies without the engine.
+   */
   push(xid: number, type: number, answerer: number, error: number, size: number, atMs: number, note: Uint8Array | null): void {
     if (this.length === this.xids.length) this.grow();
     const slot = this.tail & (this.xids.length - 1);

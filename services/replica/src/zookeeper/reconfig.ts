@@ -17,8 +17,8 @@ const SERVER = /^server\.([0-9]{1,9})\s*=\s*(HOST):([0-9]+):[0-9]+(?::([a-z]+))?
 const server = new RegExp(SERVER.source.replaceAll('HOST', '\\[[0-9a-fA-F:.]+\\]|[^\\s:;|=\\[\\]]+'));
 /**
  * A placeholder for changes that ZooKeeper supports but Grove does not: a complete member list that creates observers, or a member with
- * several addresses. It removes a nonexistent replica, so it fails with BADARGUMENTS after the permission check, which preserves
- * ZooKeeper's order of checks.
+ * several addresses. The placeholder removes a nonexistent replica, so the engine rejects it with BADARGUMENTS, but only after checking
+ * permissions. This preserves ZooKeeper's order of checks.
  */
 export const UNSUPPORTED_CHANGE: MembershipChange = { version: null, joining: [], leaving: [999_999_999], members: null };
 const ANY_HOST: ReadonlySet<string> = new Set(['0.0.0.0', '[::]', '[0:0:0:0:0:0:0:0]']);
@@ -30,7 +30,7 @@ const ANY_HOST: ReadonlySet<string> = new Set(['0.0.0.0', '[::]', '[0:0:0:0:0:0:
  */
 export function membershipChangeOf(reconfig: Reconfig, distance: number, present: Members): MembershipChange | string {
   const { configId } = reconfig;
-  // Map out-of-range versions to -2, which never matches.
+  // Map an out-of-range version to -2, which matches no configuration version and so makes the version check fail.
   const version = configId === -1n ? null : configId < 0n || configId > BigInt(Number.MAX_SAFE_INTEGER) ? -2 : Number(configId);
   const members =
     reconfig.members === null
@@ -83,8 +83,8 @@ function isObserver(part: string): boolean {
 }
 
 /**
- * Parses server specifications. Returns an error message if they are malformed, or null if Grove does not support them. `observers` lists
- * the IDs that may be observers; null allows all.
+ * Parses the `server.N=…` entries of a reconfig request. Returns an error message if the entries are malformed, or null if Grove does not
+ * support them. `observers` lists the IDs that may be observers; if it is null, any member may be an observer.
  */
 function membersOf(
   specifications: readonly string[],

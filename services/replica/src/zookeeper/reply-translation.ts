@@ -12,7 +12,7 @@ const PACKET_LENGTH_BYTES = 4;
 const ItemField = { started: 1, answer: 2, event: 3, pong: 4, ended: 6 } as const;
 const FIRST_RESULT = OperationField.create;
 
-/** A response's header and the position of its result. The object is reused. */
+/** The header of an engine response, and the position of its result in the frame. The same object is reused for every response. */
 export interface AnswerHead {
   id: number;
   zxid: number;
@@ -32,7 +32,7 @@ export interface StartedSession {
 /** Receives the items of an engine frame in order. */
 export interface FrameListener {
   onStarted(started: StartedSession): void;
-  /** The listener writes the reply by calling `ReplyTranslation.reply`. */
+  /** Called for each response in the frame. The listener writes the ZooKeeper reply by calling `ReplyTranslation.reply`. */
   onAnswer(answer: AnswerHead): void;
   onPong(id: number, zxid: number): void;
   onEnded(code: number): void;
@@ -110,7 +110,7 @@ export class ReplyTranslation {
         break;
       }
       default:
-        // Skip bookmarks, which ZooKeeper's protocol does not have.
+        // Skip bookmarks (notices that all events up to a zxid have been sent), because ZooKeeper's protocol has no equivalent.
         reader.position = reader.end;
     }
     reader.leave(outer);
@@ -186,10 +186,11 @@ export class ReplyTranslation {
     this.results.write(reader, type, answer.code !== 0, note);
     writer.endPacket(at);
     if (writer.position - at - PACKET_LENGTH_BYTES <= this.responseBytesMax && !this.results.isIncomplete) return true;
-    // A client that receives an oversized packet disconnects and retries, so discard the reply. A multi may still have been applied.
+    // The reply is too large or incomplete, so discard it: a client that receives an oversized packet disconnects and retries. If the
+    // request was a multi, its writes may still have been applied.
     writer.position = at;
     if (!isMulti && !reportsTooLong) return false;
-    // After CONNECTIONLOSS, clients that batch their reads retry in smaller pieces.
+    // Report CONNECTIONLOSS for a multi, because clients that batch their reads react to that error by retrying with smaller batches.
     writeBareReply(writer, xid, answer.zxid, isMulti ? ErrorCode.CONNECTIONLOSS : ErrorCode.MARSHALLINGERROR);
     return true;
   }

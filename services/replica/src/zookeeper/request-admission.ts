@@ -8,7 +8,8 @@ import { membershipChangeOf } from './reconfig';
 import type { RequestTranslation } from './request-translation';
 
 /**
- * Maps ZooKeeper write opcodes to Grove operations for the capacity check. The type matters because deletes are accepted on a full disk.
+ * Maps ZooKeeper write opcodes to Grove operation types, for checking whether the engine has capacity for a write. The check depends on the
+ * type, because deletes are accepted even if the disk is full.
  */
 const WRITES: ReadonlyMap<number, number> = new Map([
   [OpCode.create, OperationField.create],
@@ -29,7 +30,7 @@ const WRITES: ReadonlyMap<number, number> = new Map([
 export class RequestAdmission {
   /** The membership change that is queued or in progress. No further requests are read until it completes. */
   change: MembershipChange | null = null;
-  /** Null until the client requests a SASL challenge. */
+  /** State of the SASL DIGEST-MD5 exchange, or null until the client requests a challenge. */
   sasl: DigestMd5 | null = null;
 
   constructor(
@@ -60,8 +61,8 @@ export class RequestAdmission {
       return true;
     }
     if (view.type === OpCode.closeSession && !hasSession) {
-      // The client has no session, so only the connection needs to be closed. Closing a session would be a write, which a read-only replica
-      // rejects.
+      // The client has no session, so reply locally and close the connection. Do not forward the request: closing a session is a write,
+      // which a read-only replica rejects.
       pending.push(view.xid, view.type, ReplySource.hereAtLast, 0, size, nowMs, null);
       return true;
     }
@@ -118,7 +119,8 @@ export class RequestAdmission {
   }
 
   /**
-   * Handles an auth packet. Passwords and tokens go to the engine. The `ip` and `x509` schemes are already authenticated by the connection.
+   * Handles an auth packet. Passwords and tokens are passed to the engine. The `ip` and `x509` schemes need no check, because those
+   * identities come from the connection itself.
    */
   private auth(writer: ByteWriter, size: number, nowMs: number): boolean {
     const { requests, pending } = this;

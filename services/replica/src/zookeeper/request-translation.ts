@@ -38,9 +38,12 @@ export const CONFIG_PATH = '/zookeeper/config';
 const NOTHING = new Uint8Array(0);
 const TEXT = new TextDecoder();
 
-/** A sentinel note, compared by identity. It marks a read of /zookeeper/config, whose data must be converted. */
+/**
+ * A sentinel value for a request's `note` (the data saved for building its reply), compared by identity. It marks a read of
+ * /zookeeper/config, whose data must be converted to ZooKeeper's format.
+ */
 export const CONFIG_NOTE = new Uint8Array(0);
-/** Replaces the opcode of a multiRead operation that reads /zookeeper/config. */
+/** In the opcodes saved for a multiRead reply, this value marks an operation that reads /zookeeper/config. */
 export const CONFIG_PART = 255;
 
 /**
@@ -51,7 +54,7 @@ export class RequestTranslation {
   readonly view = new RequestView();
   /** Request data that is needed later to build the reply. */
   note: Uint8Array | null = null;
-  /** Returns the cluster's feature level. It is needed only for ACLs that have entries without permissions. */
+  /** Returns the cluster's feature level. The level is needed only to translate ACLs that have entries without permissions. */
   featureLevel: () => number = () => FEATURE_LEVEL_NEWEST;
   private readonly reader = new JuteReader();
   private readonly acl = new AclView();
@@ -144,7 +147,7 @@ export class RequestTranslation {
       case OpCode.delete:
         return this.versioned(writer, OperationField.delete);
       case OpCode.check: {
-        // Grove supports `check` only inside a multi.
+        // Wrap the `check` in a multi, because Grove does not support `check` as a standalone operation.
         const multi = writer.beginMessage(OperationField.multi);
         const part = writer.beginMessage(MultiField.parts);
         this.versioned(writer, MultiField.check);
@@ -196,7 +199,7 @@ export class RequestTranslation {
         writer.presentBytesField(OperationField.close, NOTHING);
         return 0;
       case OpCode.reconfig:
-        // If reconfig is enabled, RequestAdmission handles it and this case is not reached.
+        // This case is reached only if reconfig is disabled. Otherwise, RequestAdmission handles the request.
         return ErrorCode.RECONFIGDISABLED;
       default:
         return ErrorCode.UNIMPLEMENTED;
@@ -283,9 +286,9 @@ export class RequestTranslation {
 
   /**
    * Writes the ACL of a create or setACL request.
-   * An empty ACL is INVALIDACL in ZooKeeper but open access in Grove, so it becomes an invalid entry that the tree rejects in the proper
-   * order. A fully open ACL on create is omitted, which saves the tree from parsing it. Undefined permission bits are dropped; ZooKeeper
-   * stores them, but they grant nothing.
+   * An empty ACL causes INVALIDACL in ZooKeeper but means open access in Grove. It is therefore encoded as an invalid entry, which the tree
+   * rejects at the same point in its checks as ZooKeeper would. A fully open ACL on create is omitted, so that the tree does not have to
+   * parse it. Undefined permission bits are dropped; ZooKeeper stores them, but they grant nothing.
    */
   private acls(writer: ByteWriter, field: number): void {
     const { view, acl } = this;
@@ -303,7 +306,7 @@ export class RequestTranslation {
       this.range(writer, 1, acl.scheme);
       this.range(writer, 2, acl.id);
       writer.endMessage(identity);
-      // Marks the empty permission set as intentional.
+      // If the entry grants no permissions, set the flag that marks the empty permission set as intentional.
       writer.booleanField(3, rights === 0);
       writer.endMessage(entry);
     }

@@ -8,7 +8,7 @@ const VARINT = 0;
 const MESSAGE = 2;
 const FIRST_MESSAGE = (1 << 3) | MESSAGE;
 const SECOND_MESSAGE = (2 << 3) | MESSAGE;
-/** `no_data` of a GetDataResponse. */
+/** Protobuf key of the `no_data` field of a GetDataResponse. */
 const NO_DATA = (3 << 3) | VARINT;
 /** The only NodeKind that affects the Stat. ZooKeeper does not reveal container or TTL status to clients. */
 const EPHEMERAL = 2;
@@ -84,7 +84,7 @@ export class ResultTranslation {
         this.multi(reader, type, failed, note ?? NOTHING);
         break;
       case OpCode.addWatch:
-        // The body is an ErrorResponse with code 0.
+        // The body of this result is a ZooKeeper ErrorResponse with error code 0.
         writer.int32(0);
         break;
       default:

@@ -72,7 +72,7 @@ export class ZooKeeperServer {
         ? null
         : {
             ...listenerOptions(tls, tls.ca === null ? 'none' : tlsRequire ? 'required' : 'asked'),
-            // A TLS handshake gets the same time limit as a connection that has not started a session.
+            // Give the TLS handshake the same time limit that a new connection has for starting its session.
             handshakeTimeout: sessionTimeoutMsMin,
           };
     this.acceptor = new ConnectionAcceptor(

@@ -1,7 +1,7 @@
 import { SessionRequestBuilder, closeOperation } from '@grove/wire';
 import { PASSWORD_BYTES, writeConnectResponse, type ConnectRequest, type JuteWriter } from '@grove/zookeeper-wire';
 
-/** ZooKeeper session IDs have 64 bits, but Grove's are safe integers. */
+/** The largest session ID that Grove can issue. ZooKeeper session IDs have 64 bits, but Grove's IDs are JavaScript safe integers. */
 const SESSION_ID_MAX = BigInt(Number.MAX_SAFE_INTEGER);
 export const NO_PASSWORD = new Uint8Array(PASSWORD_BYTES);
 
@@ -19,7 +19,8 @@ export function sessionStart(request: ConnectRequest): Uint8Array | null {
   const start = new SessionRequestBuilder();
   const allowReadOnly = request.readOnly === true;
   if (request.sessionId === 0n) {
-    // The engine treats a timeout of 0 as a request for the default, but ZooKeeper uses the minimum timeout. Passing 1 selects the minimum.
+    // Request a timeout of at least 1 ms, which the engine raises to the minimum session timeout. For a timeout of 0, ZooKeeper uses the
+    // minimum, but the engine would use the default.
     start.open(Math.max(1, request.timeoutMs), allowReadOnly);
   } else {
     start.attach(Number(request.sessionId), new Uint8Array(request.password), Math.max(0, request.lastZxidSeen), allowReadOnly);

@@ -1,7 +1,7 @@
 import type { ZooKeeperRefusal } from '@grove/telemetry';
 import { opCodeName } from '@grove/zookeeper-wire';
 
-/** Latencies in milliseconds. */
+/** Summary statistics of request latencies, in milliseconds. */
 export class LatencySummary {
   count = 0;
   min = 0;

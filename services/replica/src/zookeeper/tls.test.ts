@@ -29,7 +29,7 @@ async function serve(...flags: string[]): Promise<void> {
   port = await server.listen('127.0.0.1', 0);
 }
 
-/** Connects a client that presents a certificate for `subject`, or none if it is null. */
+/** Connects a client that presents a certificate for `subject`, or no certificate if `subject` is null. */
 function dial(issuer: TestAuthority, subject: string | null): TestConnection {
   const own = subject === null ? null : issuer.issue(subject);
   const certificate = own === null ? {} : { cert: own.cert, key: own.key };
