@@ -47,7 +47,7 @@ export class AtomicFile {
 
 /** Follows symbolic links, including one whose target does not exist yet. Throws if the target exists but is not a regular file. */
 async function resolveRegularFile(path: string): Promise<string> {
-  // A symbolic link cycle fails here with ELOOP.
+  // If the symbolic links form a cycle, `stat` fails with ELOOP, so the recursion below always ends.
   const found = await stat(path).catch((error: unknown) => {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return null;
     throw error;
@@ -65,7 +65,7 @@ async function refuseExisting(path: string): Promise<void> {
   if (exists) throw new BackupError(path, 'already exists');
 }
 
-/** Makes the rename durable. Errors are ignored, because some platforms cannot open a directory. */
+/** Syncs a directory so that a rename inside it is durable. Errors are ignored, because some platforms cannot open a directory. */
 async function syncDirectory(path: string): Promise<void> {
   const directory = await open(path, 'r').catch(() => null);
   await directory?.sync().catch(() => undefined);

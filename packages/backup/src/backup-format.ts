@@ -9,7 +9,10 @@ import type { BackupHeader } from './backup-header';
 
 export const FORMAT = 1;
 
-/** The first line must stay the same in all future formats, so that any version can report a file's format and writer. */
+/**
+ * Matches the first line of a backup. This line must stay the same in all future formats, so that any Grove version can report the format
+ * of a file and the version that wrote it.
+ */
 const FIRST = /^Grove backup, format (\d{3}): (\d{8}) bytes of header, crc32 ([0-9a-f]{8})\n$/;
 const FIRST_BEGINNING = 'Grove backup, format ';
 export const FIRST_BYTES = 67;
@@ -28,7 +31,7 @@ export const CHUNK_HEAD_BYTES = 13;
 const CRC_OFFSET = 9;
 export const ChunkKind = { stored: 0x73, deflated: 0x64 } as const;
 
-/** Sanity limit, far above any real chunk size. */
+/** Upper bound on the chunk size that a chunk header may declare. It is a sanity check, far above the size of any real chunk. */
 const CHUNK_BYTES_MAX = 256 * 1024 * 1024;
 
 export interface ChunkHead {
@@ -59,7 +62,7 @@ export function encodeBeginning(header: BackupHeader): Buffer {
 export interface FirstLine {
   readonly format: number;
   readonly headerBytes: number;
-  /** CRC of the preceding part of the line and of the header. */
+  /** CRC-32 of the text that precedes the checksum in the first line, followed by the JSON header. */
   readonly crc: number;
 }
 
@@ -119,8 +122,8 @@ export function parseEnd(line: Buffer): (BackupEnd & { readonly isIntact: (crc: 
 }
 
 /**
- * Returns true if an unparsable last line still has some of its fixed text at the expected offset. The file is then corrupted, not
- * truncated.
+ * Returns true if a last line that cannot be parsed still has some of its fixed text at the expected offset. In that case the end of the
+ * file is present, so the file is corrupted rather than truncated.
  */
 export function endsLikeBackup(line: Buffer): boolean {
   const text = line.toString('latin1');

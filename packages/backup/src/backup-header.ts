@@ -11,9 +11,9 @@ export interface BackupHeader {
   readonly znodes: number;
   /** Number of sessions that were active when the snapshot was taken. */
   readonly sessions: number;
-  /** Digest of the replicated state, as 16 hexadecimal digits. The loaded state must match it. */
+  /** Checksum of the replicated state, as 16 hexadecimal digits. The state that is loaded from the backup must have the same checksum. */
   readonly digest: string;
-  /** The replicated feature level. */
+  /** The cluster's feature level (the version number that determines which replicated features are enabled). */
   readonly featureLevel: number;
   /** ID of a recovered or restored cluster. Empty for a cluster that was bootstrapped from scratch. */
   readonly clusterId: string;
@@ -33,7 +33,7 @@ export function headerText(header: BackupHeader): string {
   return JSON.stringify({ cluster, time: timeText(timeMs), zxid, znodes, ...more, saved: timeText(savedMs) });
 }
 
-/** Returns null if the text is not a JSON object. Unknown fields are ignored. */
+/** Parses the JSON header of a backup, ignoring unknown fields. Returns null if the text is not a JSON object. */
 export function parseHeader(text: string): BackupHeader | null {
   let value: unknown;
   try {

@@ -9,7 +9,7 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 const first = Date.UTC(2026, 11, 22, 4, 30);
 
-/** Saves a backup whose name and header are dated `hour` hours after the first. */
+/** Saves a backup whose file name and header are dated `hour` hours after the test's fixed start time. */
 async function save(hour: number, cluster = 'grove', clusterId = '', zxid = 100 + hour): Promise<string> {
   const savedMs = first + hour * 3_600_000;
   const header = { cluster, clusterId, zxid, timeMs: savedMs, digest: '', znodes: 5, sessions: 0 };

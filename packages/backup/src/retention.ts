@@ -77,9 +77,9 @@ export async function keepNewest(
 
 /**
  * Sorts backups newest first by zxid, because clocks can be wrong; the save time only breaks ties.
- * A backup with a higher zxid than `justSaved` is a special case. If it was saved after `justSaved`, it comes from a concurrent run and is
- * omitted, so that two runs do not delete each other's backups. If it was saved before, it comes from an earlier cluster with the same
- * name, and is sorted as the oldest.
+ * A backup with a higher zxid than `justSaved` is a special case. If that backup was saved after `justSaved`, it comes from a concurrent
+ * run and is omitted, so that two runs do not delete each other's backups. If it was saved before `justSaved`, it comes from an earlier
+ * cluster with the same name, and is sorted as the oldest.
  */
 function newestFirst(found: readonly BackupFile[], justSaved: string | undefined): BackupFile[] {
   const sorted = [...found].sort(

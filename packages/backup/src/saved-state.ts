@@ -7,8 +7,8 @@ import type { BackupHeader } from './backup-header';
 import type { OpenedBackup } from './open-backup';
 
 /**
- * `historyMaxBytes` is large enough for a snapshot's entire history; a lower limit would make the loader repeatedly create and drop history
- * segments. The other limits are unused here, because they apply only to writes.
+ * Options for the tree into which a backup is loaded. `historyMaxBytes` is large enough for a snapshot's entire change history; a lower
+ * limit would make the loader repeatedly create and drop history segments. The other limits are 0 because they apply only to writes.
  */
 const TREE_OPTIONS = { maxDataBytes: 0, maxMultiParts: 0, historyMaxBytes: 16 * 1024 * 1024 };
 const OPERATOR: ReadCaller = { sessionId: 0, identities: ['super:backup'] };
@@ -19,7 +19,9 @@ export interface SavedZnode {
   readonly stat: Stat;
 }
 
-/** The znodes of a backup, loaded into memory as a replica would load them, and verified against the state digest. */
+/**
+ * The znodes of a backup, loaded into memory as a replica would load them, and verified against the state checksum in the backup's header.
+ */
 export class SavedState {
   private readonly acls = new Map<number, readonly Acl[]>();
 
@@ -53,13 +55,13 @@ export class SavedState {
     );
   }
 
-  /** Returns null if the znode does not exist. */
+  /** Returns the stat of a znode, or null if the znode does not exist. */
   stat(path: string): Stat | null {
     const value = this.tree.currentValue(path);
     return value === null ? null : readStat(new ByteReader(value.stat));
   }
 
-  /** Returns null if the znode does not exist or has null data, which is distinct from empty data. */
+  /** Returns the data of a znode. Returns null if the znode does not exist or has null data, which is distinct from empty data. */
   data(path: string): Uint8Array | null {
     const value = this.tree.currentValue(path);
     return value === null || value.noData ? null : value.data;
@@ -92,7 +94,7 @@ export class SavedState {
       for (const { name, stat } of page?.entries ?? []) if (stat !== null) found.push({ path: `${parent}/${name}`, stat });
       pageToken = page?.nextPageToken;
     } while (pageToken !== undefined);
-    // The tree lists the newest child first.
+    // The tree lists the newest child first, so reverse the list to get creation order.
     return found.reverse();
   }
 

@@ -12,9 +12,9 @@ export interface SubtreeSize {
 export interface StateSizes {
   /** Number of znodes of each kind. */
   readonly kinds: Readonly<Record<string, number>>;
-  /** Total data size, in bytes. */
+  /** Total data size of all znodes, in bytes. */
   readonly bytes: number;
-  /** One entry for each znode that has children. */
+  /** The size of the subtree under each znode that has children. */
   readonly subtrees: readonly SubtreeSize[];
 }
 
@@ -22,7 +22,7 @@ export function sizesOf(state: SavedState, root = '/'): StateSizes {
   const kinds: Record<string, number> = {};
   const subtrees: SubtreeSize[] = [];
   let bytes = 0;
-  /** Ancestors of the current znode, root first, with the running totals at the time each was entered. */
+  /** Ancestors of the current znode, root first. Each entry holds the running totals from when the traversal reached that ancestor. */
   const ancestors: { readonly path: string; readonly prefix: string; readonly znodesBefore: number; readonly bytesBefore: number }[] = [];
   let znodes = 0;
   const leave = (): void => {

@@ -9,13 +9,13 @@ const deflate = promisify(deflateRaw);
 
 /** Number of chunks compressed concurrently. Matches the default size of the libuv thread pool. */
 const CHUNKS_AT_A_TIME = 4;
-/** Smaller chunks are merged, because each chunk costs a thread pool task and a disk write. */
+/** Chunks smaller than this are merged before they are written, because each chunk costs a thread pool task and a disk write. */
 const CHUNK_BYTES_MIN = 256 * 1024;
 
 export interface WriteBackupOptions {
-  /** Overwrite an existing file instead of throwing a BackupError. */
+  /** If true, an existing file is overwritten. Otherwise an existing file causes a BackupError. */
   readonly replaces?: boolean;
-  /** Called after each chunk with the uncompressed bytes and the file bytes so far. */
+  /** Called after each chunk with the totals so far: the number of uncompressed bytes, and the number of bytes written to the file. */
   readonly onProgress?: (bytes: number, fileBytes: number) => void;
 }
 
@@ -41,7 +41,10 @@ export async function writeBackup(
   }
 }
 
-/** Writes a backup sequentially to `target`. After an error, the bytes written lack the last line, so `openBackup` rejects them. */
+/**
+ * Writes a backup sequentially to `target`. If an error occurs, the backup's closing line is not written, so `openBackup` rejects the
+ * partial output.
+ */
 export async function streamBackup(
   target: { write(piece: Uint8Array): Promise<void> },
   header: Omit<BackupHeader, 'savedMs'>,

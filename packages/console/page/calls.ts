@@ -15,9 +15,9 @@ export class CallError extends Error {
 }
 
 export interface CallOptions {
-  /** Defaults to CoordinationService. */
+  /** The gRPC service that has the method. Defaults to CoordinationService. */
   readonly service?: string;
-  /** Sends the request to this replica only. By default, any available replica serves it. */
+  /** ID of the replica that must serve the request. By default, any available replica serves it. */
   readonly replica?: number;
   readonly signal?: AbortSignal;
 }
@@ -95,7 +95,8 @@ async function post(method: string, request: object, { service = 'CoordinationSe
     throw new CallError('unavailable', 'CONNECTIONLOSS', `${why} (${String(error)})`);
   });
   const endpoint = answer.headers.get('grove-replica');
-  // A request addressed to a specific replica does not change which replica the page shows as connected.
+  // Record which replica responded, so that the page can show it as the connected replica. Skip this if the caller addressed a specific
+  // replica.
   if (endpoint !== null && replica === undefined) recordResponse(endpoint);
   if (answer.ok) return answer;
   const error = errorOf((await answer.json().catch(() => ({}))) as ErrorBody);

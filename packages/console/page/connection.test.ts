@@ -1,6 +1,6 @@
 import { recordResponse, connection, recordFailure, watchResumed, watchInterrupted, watchEnded } from './connection';
 
-/** These tests render nothing, so the hooks are not needed. */
+/** Replace the Preact hooks with an empty mock, because these tests render no components. */
 jest.mock('preact/hooks', () => ({}));
 
 beforeEach(() => {

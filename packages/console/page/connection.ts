@@ -2,9 +2,9 @@ import { Store } from './store';
 
 /** State of the page's connection to the cluster. */
 export interface Connection {
-  /** host:port of the replica that responded last. Empty before the first response. */
+  /** Address (host:port) of the replica that sent the most recent response. Empty before the first response. */
   readonly replica: string;
-  /** The error message while no replica responds or a watch is disconnected. Otherwise empty. */
+  /** The error message to show while no replica responds or a watch is disconnected. Empty if the connection is healthy. */
   readonly trouble: string;
   /** True if the console server itself is unreachable. */
   readonly isConsoleGone: boolean;
@@ -23,8 +23,8 @@ let answeredLast = '';
 const brokenWatches = new Set<object>();
 
 /**
- * Records a response from a replica. A partitioned replica also responds, so the connection counts as healthy only after all watches have
- * resumed.
+ * Records a response from a replica. A response alone does not prove that the connection is healthy, because a replica that is partitioned
+ * from the cluster also responds. The connection counts as healthy only after all watches have resumed.
  */
 export function recordResponse(replica: string): void {
   answeredLast = replica;
@@ -43,12 +43,15 @@ export function recordResponse(replica: string): void {
   forget = setTimeout(() => connection.set({ ...connection.get(), lost: '' }), failoverNoticeMs);
 }
 
-/** Records that a request reached no replica, or not even the console server. */
+/** Records that a request failed because no replica was reachable, or because the console server itself was unreachable. */
 export function recordFailure(why: string, isConsoleGone = false): void {
   connection.set({ ...connection.get(), trouble: why, isConsoleGone });
 }
 
-/** Records an interrupted watch. If the console server is unreachable, that remains the reported cause. */
+/**
+ * Records that a watch was interrupted. If the console server is already known to be unreachable, the page keeps showing that error instead
+ * of `why`.
+ */
 export function watchInterrupted(watch: object, why: string): void {
   brokenWatches.add(watch);
   if (!connection.get().isConsoleGone) recordFailure(why);

@@ -16,11 +16,11 @@ interface WatchResponse {
 }
 
 export interface ChangeListener {
-  /** Receives every event once, in order. */
+  /** Called with each batch of events. Every event is delivered once, in order. */
   onEvents(events: readonly ChangeEvent[]): void;
   /**
-   * Called when the watch starts and after events were missed. Changes after this zxid will be delivered; data read earlier may be stale
-   * and must be reloaded.
+   * Called when the watch starts, and whenever events were missed. Changes after `zxid` will be delivered. Data that the listener read
+   * earlier may be stale and must be reloaded.
    */
   onReset(zxid: string | undefined): void;
   /** Called on a permanent failure, such as denied access to the path. */
@@ -34,8 +34,9 @@ const pauseMsMax = 2_000;
 const retryableCodes = new Set(['unavailable', 'deadline_exceeded', 'resource_exhausted', 'unknown', 'internal']);
 
 /**
- * Watches a subtree for events of the given types, across replica failovers. Browsers allow only six connections per server for all tabs,
- * so the watch pauses while the tab is hidden and then resumes from its cursor. Returns a function that cancels the watch.
+ * Watches a subtree for events of the given types, across replica failovers. Browsers allow only six connections per server, shared by all
+ * tabs. The watch therefore pauses while the tab is hidden, and resumes from its cursor when the tab is visible again. Returns a function
+ * that cancels the watch.
  */
 export function followChanges(path: string, types: readonly ChangeEvent['type'][], listener: ChangeListener): () => void {
   let cursor = '';
@@ -58,7 +59,8 @@ export function followChanges(path: string, types: readonly ChangeEvent['type'][
         listener.onFailure(error);
         return;
       }
-      // The cursor was compacted or belongs to another cluster. Restart the watch and reload the data.
+      // The watch cannot resume, because the history at its cursor was compacted or the cursor belongs to another cluster. Restart the
+      // watch and reload the data.
       cursor = '';
     } else {
       watchInterrupted(listener, error?.message ?? 'the replica closed the stream');

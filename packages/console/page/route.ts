@@ -3,10 +3,10 @@ import { Store } from './store';
 export const views = ['tree', 'locks', 'sessions', 'cluster'] as const;
 export type ViewName = (typeof views)[number];
 
-/** A parsed URL fragment. For `#/tree/app/a%20b`, the view is `tree` and the rest is `/app/a b`. */
+/** A parsed URL fragment. For `#/tree/app/a%20b`, `view` is `tree` and `rest` is `/app/a b`. */
 export interface Route {
   readonly view: ViewName;
-  /** Empty if nothing follows the view name. */
+  /** The decoded part of the URL fragment that follows the view name. Empty if nothing follows the view name. */
   readonly rest: string;
 }
 
@@ -25,7 +25,7 @@ function decoded(text: string): string {
   try {
     return decodeURIComponent(text);
   } catch {
-    // Invalid percent-encoding, such as a lone %.
+    // The text has invalid percent-encoding, such as a lone %, so return it undecoded.
     return text;
   }
 }

@@ -4,12 +4,12 @@ import { Store } from './store';
 const key = 'grove-token';
 
 /**
- * The access token that authenticates the page to the console server. It arrives in the URL fragment, which browsers never send, and is
- * stored for reloads and other tabs. The server generates a new token at every start.
+ * The access token that authenticates the page to the console server. The token arrives in the URL fragment, which browsers never send to a
+ * server, and is stored so that it is available after a reload and in other tabs. The server generates a new token at every start.
  */
 export const token = new Store(readToken());
 
-/** False if there is no token or the server rejected it. */
+/** Whether the page is authenticated to the console server. False if there is no access token or the server rejected the token. */
 export const isAuthenticated = new Store(token.get() !== '');
 
 function readToken(): string {

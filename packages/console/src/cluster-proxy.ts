@@ -9,7 +9,7 @@ import { ReplicaUnavailableError, ReplicaConnections, type Credential, type Repl
 const responseTimeoutMs = 3_000;
 /** Response timeout for calls that must not be sent twice. */
 const nonRetryableTimeoutMs = 60_000;
-/** Total time to keep trying replicas before reporting a failure. It is longer than an election. */
+/** Total time to keep trying replicas before reporting a failure. It is long enough for a leader election to finish. */
 const retryBudgetMs = 5_000;
 const pauseMs = 100;
 /** Refresh interval for the members' addresses. */
@@ -20,7 +20,7 @@ const retryableErrors = new Set(['CONNECTIONLOSS', 'OPERATIONTIMEOUT', 'THROTTLE
 
 /** An RPC from the page. */
 export interface ClusterCall {
-  /** Fully qualified name, such as `grove.v1.CoordinationService`. */
+  /** Fully qualified name of the gRPC service, such as `grove.v1.CoordinationService`. */
   readonly service: string;
   readonly method: string;
   readonly body: Readonly<Record<string, unknown>>;
@@ -76,8 +76,9 @@ export class ClusterProxy {
   }
 
   /**
-   * Tries the replicas in rotation. Rejects if none returns a final response. A replica without a leader may queue a write and forward it
-   * later, so `wasSent` records whether any attempt reached a replica.
+   * Sends a call to each replica in turn until one returns a response that is not retryable, and rejects if none does. The error's
+   * `wasSent` field records whether any attempt reached a replica. If one did, a write may still take effect, because a replica without a
+   * leader may queue the write and forward it later.
    */
   private async callWithFailover(call: ClusterCall, signal: AbortSignal): Promise<ProxiedResponse> {
     const untilMs = performance.now() + retryBudgetMs;
@@ -127,7 +128,7 @@ export class ClusterProxy {
     return { endpoint, status, type, content: isStream ? message : await readResponseBody(message, endpoint, withinMs) };
   }
 
-  /** Fails over from `endpoint`, unless a concurrent call has already done so. */
+  /** Switches from `endpoint` to the next replica, unless a concurrent call has already switched. */
   private failOverFrom(endpoint: string): void {
     if (this.endpoints[this.current] === endpoint) this.current = (this.current + 1) % this.endpoints.length;
   }
@@ -136,7 +137,8 @@ export class ClusterProxy {
     if (!this.addresses.has(replica)) {
       await this.readAddresses(signal);
     } else if (performance.now() - this.addressesReadMs > addressRefreshMs) {
-      // Refresh in the background: the replica that serves the refresh may hang while the target is healthy.
+      // Refresh the member addresses in the background. Waiting would delay this call if the replica that serves the refresh hangs, even
+      // though the target replica is healthy.
       this.addressesReadMs = performance.now();
       void this.readAddresses(new AbortController().signal).catch(() => undefined);
     }

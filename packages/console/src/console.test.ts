@@ -2,7 +2,7 @@ import { request } from 'node:http';
 import { startConsole, type ConsoleOptions, type RunningConsole } from './start-console';
 import { FakeReplica, json, type RecordedRequest } from './replicas.testkit';
 
-/** Stub the page, which esbuild builds separately. */
+/** Stub the web page's files, because esbuild builds them in a separate step. */
 jest.mock('./page-files', () => ({ readPage: () => new Map([['/', { type: 'text/html', content: Buffer.from('<p>the page</p>') }]]) }));
 
 const open: { stop(): Promise<void> }[] = [];
@@ -30,7 +30,7 @@ interface Got {
 
 const getData = '/grove.v1.CoordinationService/GetData';
 
-/** Sends a request as the page would, with header overrides. An empty value omits the header. */
+/** Sends a request as the web page would. `changed` overrides request headers; an empty value omits the header. */
 function post(console: RunningConsole, path: string, body: string, changed: Readonly<Record<string, string>> = {}): Promise<Got> {
   const { host, port, hash, origin } = new URL(console.url);
   const all = { host, origin, 'content-type': 'application/json', authorization: `Bearer ${hash.slice(1)}`, ...changed };

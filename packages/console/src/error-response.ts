@@ -4,7 +4,7 @@ import type { ServerResponse } from 'node:http';
 export interface ErrorResponse {
   readonly status: number;
   readonly code: string;
-  /** Starts with the Grove error name, if there is one. */
+  /** The error message. It starts with the Grove error name, such as NONODE, if the error has a name. */
   readonly message: string;
 }
 

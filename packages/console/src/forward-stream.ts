@@ -4,8 +4,9 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 const refusalBytesMax = 8_192;
 
 /**
- * Forwards a streaming response with backpressure. Resolves when the stream ends, with false if the caller should fail over to another
- * replica. If the replica disconnects or times out, the downstream connection is destroyed too, because a message may be truncated.
+ * Forwards a replica's streaming response to the browser, with backpressure. Resolves when the stream ends; the result is false if the
+ * caller should fail over to another replica. If the replica disconnects or times out, the browser's connection is destroyed too, because
+ * the last message may be truncated.
  */
 export function forwardStream(stream: IncomingMessage, response: ServerResponse, silenceMs: number): Promise<boolean> {
   return new Promise((resolve) => {
@@ -17,7 +18,7 @@ export function forwardStream(stream: IncomingMessage, response: ServerResponse,
     };
     const end = (isComplete: boolean): void => {
       clearTimeout(timer);
-      // A downstream disconnect also ends the stream, but is not the replica's fault.
+      // The stream also ends if the browser disconnects, which must not count as a failure of the replica.
       const hasLeft = response.destroyed;
       if (isComplete) response.end();
       else response.destroy();
@@ -43,7 +44,7 @@ export function forwardStream(stream: IncomingMessage, response: ServerResponse,
   });
 }
 
-/** Detects the `unavailable` error with which a replica ends its streams when it has no leader or shuts down. */
+/** Returns true if a stream ends with an `unavailable` error. A replica sends this error when it has no leader or is shutting down. */
 function endsWithUnavailable(last: string): boolean {
   return /(?:^|\n)\{"error":\s*\{"code":\s*"unavailable"[^\n]*\n?$/.test(last);
 }

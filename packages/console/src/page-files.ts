@@ -7,8 +7,8 @@ export interface PageFile {
 }
 
 /**
- * Candidate directories of the built page, relative to this file. They cover the compiled code, the sources (in tests) and the published
- * package, where this code is bundled into the CLI.
+ * Directories in which to look for the built web page, relative to this file. The location depends on whether this code runs compiled, from
+ * source (in tests), or bundled into the CLI of the published package.
  */
 const pageDirectories = ['page', '../dist/page', '../../console', 'console'];
 

@@ -3,9 +3,9 @@ import { Agent as TlsAgent, request as tlsRequest } from 'node:https';
 
 /** A credential, as given to `--auth`. */
 export interface Credential {
-  /** `password`, `bearer` or `digest`. */
+  /** The authentication scheme: `password`, `bearer` or `digest`. */
   readonly scheme: string;
-  /** `user:password` or a token. A function is evaluated for every call. */
+  /** The credential: `user:password` or a token. If it is a function, the function is called for every RPC to get the current value. */
   readonly credential: string | Uint8Array | (() => string);
 }
 
@@ -20,7 +20,7 @@ export interface ReplicaTls {
   readonly serverName?: string;
 }
 
-/** The replica did not return a complete response. */
+/** Thrown if a replica did not return a complete response. */
 export class ReplicaUnavailableError extends Error {
   constructor(
     message: string,
@@ -43,7 +43,10 @@ export class ReplicaConnections {
     this.connected = tls === undefined ? 'connect' : 'secureConnect';
   }
 
-  /** Resolves when the response headers arrive. Rejects with ReplicaUnavailableError on a connection failure or after `timeoutMs`. */
+  /**
+   * Sends a POST request to a replica, and resolves when the response headers arrive. Rejects with ReplicaUnavailableError on a connection
+   * failure or after `timeoutMs`.
+   */
   post(endpoint: string, path: string, body: Buffer, timeoutMs: number, signal: AbortSignal): Promise<IncomingMessage> {
     return new Promise((resolve, reject) => {
       let wasSent = false;
@@ -58,7 +61,8 @@ export class ReplicaConnections {
         clearTimeout(timer);
         resolve(answer);
       });
-      // This can also fire after the response has started. The response stream then emits its own error.
+      // The request can also emit 'error' after the response has started. In that case the response stream emits its own error, which the
+      // reader of the response handles.
       request.on('error', (error) => {
         clearTimeout(timer);
         reject(new ReplicaUnavailableError(`${endpoint}: ${describeError(error)}`, wasSent));

@@ -8,9 +8,9 @@ import type { ErrorResponse } from './error-response';
 export const noToken = 'NOTOKEN';
 
 /**
- * Authenticates requests to the console. Any website can make the browser send requests to a loopback address, so only the access token,
- * which browsers never send automatically, authenticates a caller. The Host, Origin and content type checks block cross-site requests even
- * if the token leaks.
+ * Authenticates requests to the console. Listening on a loopback address is not enough, because any website can make the browser send
+ * requests to that address. A caller must therefore present the access token, which browsers never send automatically. The Host, Origin and
+ * content type checks block cross-site requests even if the token leaks.
  */
 export class RequestGuard {
   private readonly hosts: readonly string[];

@@ -4,7 +4,7 @@ import type { RequestGuard } from './request-guard';
 import type { PageFile } from './page-files';
 import { sendError } from './error-response';
 
-/** Maximum request body size. It fits the largest znode data in base64, with headroom for a multi. */
+/** Maximum request body size. It is enough for the largest znode data in base64, with headroom for a multi request. */
 const bodyBytesMax = 16 * 1024 * 1024;
 
 const callPath = /^(?:\/replica\/([1-9]))?\/(grove\.v1\.[A-Za-z]+)\/([A-Za-z]+)$/;
@@ -69,7 +69,7 @@ async function handleCall(request: IncomingMessage, response: ServerResponse, pa
   await calls.answer({ service, method, body, replica: replica === undefined ? null : Number(replica) }, response);
 }
 
-/** Returns null if the body is too large, and an empty string if the client disconnected. */
+/** Reads the request body. Returns null if the body is too large, and an empty string if the client disconnected. */
 async function readBody(request: IncomingMessage): Promise<string | null> {
   if (Number(request.headers['content-length'] ?? 0) > bodyBytesMax) return null;
   const pieces: Buffer[] = [];

@@ -28,10 +28,10 @@ const reads = new Set([
   'Examine',
 ]);
 
-/** RPCs whose request has no `call` field. */
+/** RPCs whose request has no `call` field (the field that carries credentials and the request ID). */
 const withoutOptions = new Set(['GetServerInfo', 'OpenSession', 'KeepAlive', 'CloseSession', 'Status']);
 
-/** Returns true for a read-only RPC, whose outcome can never be ambiguous. */
+/** Returns true if an RPC is read-only. If such an RPC fails, there is no doubt about whether it changed any data. */
 export function isReadOnly(method: string): boolean {
   return reads.has(method);
 }

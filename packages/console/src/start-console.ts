@@ -15,13 +15,13 @@ const tokenBytes = 24;
 export class ConsoleError extends Error {}
 
 export interface ConsoleOptions {
-  /** 0 selects a free port. */
+  /** The port to listen on, or 0 to select a free port. */
   readonly port: number;
   /** Replica addresses (host:port), in the order in which they are tried. */
   readonly endpoints: readonly string[];
   /** Credentials added to the page's requests. */
   readonly auth?: readonly Credential[];
-  /** If omitted, connections to the replicas use plaintext. */
+  /** TLS settings for connections to the replicas. If omitted, the connections use plaintext. */
   readonly tls?: ReplicaTls;
 }
 

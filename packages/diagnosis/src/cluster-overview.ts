@@ -4,13 +4,18 @@ import { isResponding, type ProbedReplica } from './probed-replica';
 /** The cluster's state, combined from the responses of all replicas. */
 export interface ClusterOverview {
   readonly asked: readonly ProbedReplica[];
-  /** Membership according to the most up-to-date replica. Empty if no replica's version reports it. */
+  /**
+   * The cluster's members according to the most up-to-date replica. Empty if all replicas run a Grove version that does not report members.
+   */
   readonly members: readonly ClusterMember[];
   /** ID of the leader in the highest reported term, or 0 if there is no leader. */
   readonly leader: number;
-  /** IDs of the leader and the members that are caught up with it. */
+  /** IDs of the leader and of the members that are caught up with the leader. */
   readonly heard: readonly number[];
-  /** Lagging replicas: at the last poll, they still had not applied the entries that were already committed at the first poll. */
+  /**
+   * Replicas that are lagging. A replica is lagging if, at the last poll, it still had not applied the entries that were already committed
+   * at the first poll.
+   */
   readonly behind: readonly Lag[];
 }
 
@@ -19,7 +24,7 @@ export interface Lag {
   readonly entries: number;
 }
 
-/** A finding and the replicas it affects. An empty list means the whole cluster. */
+/** A health finding and the replicas that it affects. If the list of replicas is empty, the finding applies to the whole cluster. */
 export interface ClusterFinding extends Omit<Finding, 'ofCluster'> {
   readonly replicas: readonly number[];
 }
@@ -42,8 +47,8 @@ export function highestCommitIndex(asked: readonly ProbedReplica[]): number {
 }
 
 /**
- * Returns the replicas that have not applied `committed`, a commit index from an earlier poll. Replicas without a leader are reported
- * separately.
+ * Returns the replicas that have not applied the log up to `committed`, a commit index from an earlier poll. Replicas without a leader are
+ * excluded, because a separate finding reports them.
  */
 export function laggingReplicas(asked: readonly ProbedReplica[], committed: number): readonly Lag[] {
   return asked.filter(isResponding).flatMap(({ replica, status }) => {

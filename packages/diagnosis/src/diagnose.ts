@@ -7,7 +7,10 @@ const CLOCK_SKEW_WARNING_MS = 2_000;
 
 const order = ['problem', 'warning', 'note'];
 
-/** Returns the cluster's health findings, most severe first. They combine each replica's own findings with checks across replicas. */
+/**
+ * Returns the cluster's health findings, most severe first. The list combines the findings that each replica reports about itself with the
+ * results of checks that compare replicas.
+ */
 export function diagnoseCluster(cluster: ClusterOverview): readonly ClusterFinding[] {
   const found = [
     ...leadership(cluster),
@@ -82,7 +85,7 @@ function peerOf(members: readonly ClusterMember[], replica: number): string {
   return members.find((member) => member.replica === replica)?.peerAddress ?? `replica ${replica}`;
 }
 
-/** Reports unresponsive members and dead endpoints. */
+/** Reports members that do not respond, and endpoints at which no replica responds. */
 function* unreachableReplicas({ asked, members, leader, heard }: ClusterOverview): Iterable<ClusterFinding> {
   for (const each of asked) {
     const { replica, endpoint, silence } = each;
@@ -174,7 +177,7 @@ function* faultTolerance(cluster: ClusterOverview): Iterable<ClusterFinding> {
   }
 }
 
-/** Collects the replicas' own findings and merges identical ones. */
+/** Collects the findings that each replica reports about itself, and merges identical findings. */
 function ownFindings({ asked }: ClusterOverview): ClusterFinding[] {
   const merged = new Map<string, ClusterFinding>();
   for (const { replica, examination } of asked) {
@@ -197,7 +200,7 @@ function lag({ behind }: ClusterOverview): ClusterFinding[] {
   }));
 }
 
-/** Reports only clock skew that request latency cannot explain. */
+/** Reports clock skew between replicas, but only if the skew is too large to be explained by request latency. */
 function* clockSkew({ asked }: ClusterOverview): Iterable<ClusterFinding> {
   const known = asked.flatMap(({ replica, clockAheadMs }) =>
     replica === null || clockAheadMs === null ? [] : [{ replica, ...clockAheadMs }],

@@ -6,7 +6,10 @@ export interface KnownSession extends SessionDetails {
   readonly replica: number | null;
 }
 
-/** Merges one replica's report of a session. The report with the most recent activity wins. */
+/**
+ * Adds one replica's report of a session to `known`. If several replicas report the same session, the report with the most recent activity
+ * is kept.
+ */
 export function addSession(known: Map<number, KnownSession>, session: SessionDetails, replica: number | null): void {
   const other = known.get(session.sessionId);
   const isNearer = (session.silentMs ?? Infinity) < (other?.silentMs ?? Infinity);

@@ -14,9 +14,9 @@ export interface ProbedReplica {
   readonly endpoint: string;
   /** The replica ID, or null if it is not known which replica is at this endpoint. */
   readonly replica: number | null;
-  /** Null if the replica did not respond. */
+  /** The replica's status, or null if the replica did not respond. */
   readonly status: ReplicaStatus | null;
-  /** Null if the request failed; `silence` has the reason. */
+  /** The replica's diagnostics, or null if the request failed. In that case the `silence` field holds the reason for the failure. */
   readonly examination: Examination | null;
   readonly silence: ProbeFailure | null;
   /** Lower and upper bound on how far the replica's clock is ahead of the local clock. Null if unknown. */

@@ -3,7 +3,7 @@ import type { Traffic, TrafficShare } from '@grove/wire';
 /** Per-second rates for one client or path. */
 export interface Rate {
   readonly name: string;
-  /** Null if the rate is summed over replicas. */
+  /** ID of the replica that measured the rate, or null if the rate is summed over replicas. */
   readonly replica: number | null;
   readonly reads: number;
   readonly writes: number;
@@ -12,9 +12,9 @@ export interface Rate {
 }
 
 export interface TrafficRates {
-  /** Null if no replica responded. */
+  /** The total rate over all replicas, or null if no replica responded. */
   readonly total: Rate | null;
-  /** Clients and paths are sorted by descending request rate. */
+  /** Rates per client. Both `clients` and `paths` are sorted by descending request rate. */
   readonly clients: readonly Rate[];
   readonly paths: readonly Rate[];
 }

@@ -17,7 +17,10 @@ export class BodyReader {
     private readonly budget: ReassemblyShare,
   ) {}
 
-  /** @throws ProtocolError if the reassembly budget is exhausted and this connection holds a large share of it */
+  /**
+   * Appends received data to the body.
+   * @throws ProtocolError if the memory budget for partial messages is exhausted and this connection uses a large share of that budget
+   */
   take(part: Buffer): void {
     if (this.isOver) return;
     const length = this.length + part.length;
@@ -46,7 +49,7 @@ export class BodyReader {
     this.isOver = true;
   }
 
-  /** Grows the buffer. Returns false if the reassembly budget is exhausted. */
+  /** Grows the buffer to hold at least `length` bytes. Returns false if the memory budget for partial messages is exhausted. */
   private ensureCapacity(length: number): boolean {
     if (length <= this.body.length) return true;
     const bytes = Math.min(this.bytesMax, GROWTH_FACTOR * length);

@@ -2,21 +2,22 @@ import type { HeaderField, Headers } from './header-fields';
 import type { MessageFault } from './message-reader';
 import type { ErrorCode } from './protocol-error';
 
-/** Events of a call. None are delivered after both directions have ended, or after `onLost`. */
+/** Callbacks for the events of a call. No callback runs after both directions of the stream have ended, or after `onLost`. */
 export interface CallEvents {
   /** Receives the response headers or trailers. Client only. */
   onHeaders?(headers: Headers): void;
-  /** Receives a complete message. The buffer may share memory with other data from the same read. */
+  /** Receives a complete message. The buffer may share memory with other data from the same socket read. */
   onMessage(message: Buffer): void;
-  /** Receives a compressed message. If this is not set, a compressed message resets the stream. */
+  /** Receives a compressed message. If this callback is not set, a compressed message resets the stream. */
   onCompressed?(message: Buffer): void;
   /**
-   * Reports a rejected message of `bytes` bytes; no further messages are read. If this is not set, a rejected message resets the stream.
+   * Called if a message of `bytes` bytes is rejected; no further messages are read. If this callback is not set, a rejected message resets
+   * the stream.
    */
   onFault?(fault: MessageFault, bytes: number): void;
-  /** The peer has half-closed the stream. */
+  /** Called when the peer has half-closed the stream. */
   onEnd(): void;
-  /** The peer reset the stream, or the connection closed. */
+  /** Called if the peer resets the stream or the connection closes. */
   onLost(): void;
 }
 
@@ -25,8 +26,8 @@ export interface ByteCall {
   /** Sends the headers that start a request or response. */
   sendHeaders(fields: readonly HeaderField[]): void;
   /**
-   * Sends a length-prefixed message. `bytes` must not be modified until `written` runs, which happens in message order once the bytes have
-   * left the process or been discarded.
+   * Sends a length-prefixed message. `bytes` must not be modified until the `written` callback runs. The callbacks run in message order,
+   * after the bytes have left the process or been discarded.
    */
   sendMessage(bytes: Uint8Array, written?: () => void): void;
   /** Like `sendMessage`, but without a length prefix, for plain HTTP bodies. `bytes` must not be empty. */
@@ -36,14 +37,15 @@ export interface ByteCall {
   /** Treats the incoming data as one plain HTTP body instead of length-prefixed messages. Must be called before any data arrives. */
   takeBody(): void;
   /**
-   * Half-closes the stream after the queued data. A server passes trailers, which form the entire response if no headers were sent. `sent`
-   * runs once the final frame is on its way.
-   * On a server this ends the call: a client that has not half-closed is told to stop sending (RFC 9113, section 8.1).
+   * Half-closes the stream after the queued data has been sent. A server passes trailers, which form the entire response if no headers were
+   * sent. The `sent` callback runs once the final frame is being sent.
+   * On a server, this method ends the call. If the client has not half-closed the stream, the server resets the stream so that the client
+   * stops sending (RFC 9113, section 8.1).
    */
   end(trailers?: readonly HeaderField[], sent?: () => void): void;
   /**
-   * Applies backpressure: pauses reading from the connection until the returned function is called. Messages in the data being processed
-   * are still delivered.
+   * Applies backpressure: pauses reading from the connection until the returned function is called. Messages in the data that is currently
+   * being processed are still delivered.
    */
   hold(): () => void;
   /** Resets the stream with `code` (default CANCEL) and drops any data blocked by flow control. */

@@ -131,7 +131,7 @@ class BlockedSocket extends Duplex {
   private waiting = (): void => undefined;
 
   override _read(): void {
-    // Tests push input explicitly.
+    // There is nothing to read here, because the tests supply input by calling `push`.
   }
 
   override _write(chunk: Buffer, _encoding: string, done: () => void): void {
@@ -591,7 +591,7 @@ describe('handcrafted frames', () => {
     second.socket.write(Buffer.concat([PREFACE, call(1), smallFrame(frameType.data, 0, 1, begun)]));
     await until(() => echo.calls[1]?.words.includes('lost') === true);
     expect(echo.closed).toEqual([]);
-    // A connection that holds a large share of the budget is closed.
+    // When the memory budget for partial messages is exhausted, a connection that uses a large share of the budget is closed.
     const third = await raw(port);
     third.socket.write(Buffer.concat([PREFACE, call(1), call(3), smallFrame(frameType.data, 0, 1, begun.subarray(0, 1_000))]));
     third.socket.write(smallFrame(frameType.data, 0, 3, begun));
@@ -599,7 +599,7 @@ describe('handcrafted frames', () => {
     expect(echo.closed).toEqual(['too much memory held by partially received messages']);
     first.socket.write(numberFrame(frameType.rstStream, 1, 8));
     await until(() => budget.bytes === 0);
-    // A completed message also releases its share.
+    // Completing a message also releases the memory that the message reserved from the budget.
     first.socket.write(
       Buffer.concat([call(3), smallFrame(frameType.data, 0, 3, begun), smallFrame(frameType.data, 0, 3, Buffer.alloc(45_536))]),
     );

@@ -41,18 +41,21 @@ export interface ConnectionOptions {
    * Memory budget for partial messages and header blocks, shared by all connections that are given the same object. Unlimited by default.
    */
   readonly unfinished?: ReassemblyBudget;
-  /** Maximum size of a received frame, from 16,384 to 16,777,215 bytes. Defaults to the largest, so that messages are rarely split. */
+  /**
+   * Maximum size of a received frame, from 16,384 to 16,777,215 bytes. Defaults to the largest value, so that messages are rarely split
+   * across frames.
+   */
   readonly frameBytesMax?: number;
-  /** Maximum number of concurrent calls from the peer. 0 on a client. */
+  /** Maximum number of concurrent calls that the peer may start. On a client, this is 0. */
   readonly callsMax: number;
   /** Interval between keepalive pings. The connection closes if nothing arrives within `keepaliveTimeoutMs` of a ping. */
   readonly keepaliveMs: number;
   readonly keepaliveTimeoutMs: number;
-  /** Shares read time fairly among untrusted connections. By default, all input is processed immediately. */
+  /** Scheduler that divides input processing time fairly among untrusted connections. If omitted, all input is processed immediately. */
   readonly turns?: ReadScheduler;
   /**
-   * Receives exceptions thrown while input is handled; the connection then closes with INTERNAL_ERROR. If this is not set, the exceptions
-   * propagate.
+   * Receives exceptions that are thrown while input is handled; the connection then closes with INTERNAL_ERROR. If this callback is not
+   * set, the exceptions propagate.
    */
   readonly onException?: (error: unknown) => void;
 }
@@ -60,7 +63,7 @@ export interface ConnectionOptions {
 export interface ConnectionEvents {
   /** Handles an incoming call on a server. `isTruncated` is true if the headers exceeded the size limit and were truncated. */
   onCall(call: ByteCall, headers: Headers, isTruncated: boolean): CallEvents;
-  /** Called once when the connection closes, after `onLost` of its calls. */
+  /** Called once when the connection closes, after `onLost` has been called for each open call. */
   onClosed(reason: string): void;
 }
 
@@ -74,8 +77,8 @@ const UNSENT_BYTES_MAX = 4 * 1024 * 1024;
 /** A server refuses new calls while more than this many bytes are blocked by flow control or waiting to be written to the socket. */
 const WAITING_BYTES_MAX = 64 * 1024 * 1024;
 /**
- * Token bucket (burst and refill rate) for streams that the peer resets or causes to be reset. Such streams cost work but do not count
- * toward the concurrent call limit.
+ * Limit on streams that the peer resets or causes to be reset, as a token bucket (burst size and refill rate). Such streams need their own
+ * limit because they consume CPU time but do not count toward the limit on concurrent calls.
  */
 const RESETS_MAX = 10_000;
 const RESETS_PER_SECOND = 1_000;
@@ -85,8 +88,8 @@ const DRAIN_PING = Buffer.from('farewell', 'latin1');
 /** Maximum time to wait for the ACK of `DRAIN_PING`. */
 const DRAIN_PING_TIMEOUT_MS = 1_000;
 /**
- * Number of parser steps that run before the time slice is checked. Two steps cover one frame's header and data, which is all that most
- * reads contain.
+ * Number of parser steps that run before the connection first checks whether its time slice has ended. Two steps parse the header and data
+ * of one frame, and most socket reads contain only one frame, so most reads skip the check.
  */
 const STEPS_WITHOUT_CLOCK = 2;
 const PRIORITY_BYTES = 5;
@@ -108,13 +111,16 @@ export class Connection implements FrameEvents, Reader, CallOwner {
   /** A header block that is waiting for CONTINUATION frames. */
   private block: HeaderBlock | null = null;
   private prefaceLeft: Buffer;
-  /** Received bytes that have not been processed yet. The socket is paused until they are. */
+  /** Received bytes that have not been processed yet. The socket stays paused until these bytes have been processed. */
   private unread: Buffer | null = null;
   /** Number of active reasons to pause reading: `hold` calls, a full socket buffer, or waiting for the read scheduler. */
   private holds = 0;
   private isWaitingForDrain = false;
   private isReadScheduled = false;
-  /** True if a send window has grown. Blocked data is sent once after the read, not after each of possibly many frames. */
+  /**
+   * True if a send window has grown during the current socket read. Data that was blocked by flow control is sent once at the end of the
+   * read, instead of after every frame that grows a window.
+   */
   private windowGrew = false;
   private resets = RESETS_MAX;
   private resetsMs = performance.now();
@@ -122,7 +128,10 @@ export class Connection implements FrameEvents, Reader, CallOwner {
   private unreturnedBytes = 0;
   private lastCall: number;
   private isClosed = false;
-  /** Graceful shutdown state of a server: 'told' after the first GOAWAY, 'heard' once the client has acknowledged it. */
+  /**
+   * Graceful shutdown state of a server: 'told' after the server has sent the first GOAWAY, and 'heard' after the client has acknowledged
+   * that GOAWAY.
+   */
   private drainState: 'no' | 'told' | 'heard' = 'no';
   private drainTimer: NodeJS.Timeout | null = null;
   private readonly whenDrained: (() => void)[] = [];
@@ -183,8 +192,8 @@ export class Connection implements FrameEvents, Reader, CallOwner {
   }
 
   /**
-   * Starts a graceful shutdown on a server (RFC 9113, section 6.8): sends GOAWAY, accepts the calls that the client sent before receiving
-   * it, and closes after the last call. `drained` runs once no calls remain and no more can start.
+   * Starts a graceful shutdown on a server (RFC 9113, section 6.8). Sends GOAWAY, still accepts the calls that the client sent before it
+   * received the GOAWAY, and closes the connection after the last call ends. `drained` runs once no calls remain and no more can start.
    */
   drain(drained?: () => void): void {
     if (drained !== undefined) this.whenDrained.push(drained);
@@ -197,7 +206,10 @@ export class Connection implements FrameEvents, Reader, CallOwner {
     this.drainTimer.unref();
   }
 
-  /** Every call sent before the first GOAWAY has now arrived. The client must retry later streams elsewhere. */
+  /**
+   * Continues a graceful shutdown after the client has acknowledged the first GOAWAY. Every call that the client sent before it received
+   * that GOAWAY has now arrived. The client must retry any later calls on another connection.
+   */
   private onDrainAcknowledged(): void {
     if (this.drainState !== 'told' || this.isClosed) return;
     this.drainState = 'heard';
@@ -258,7 +270,8 @@ export class Connection implements FrameEvents, Reader, CallOwner {
   /** Validates a PRIORITY frame and otherwise ignores it (RFC 9113, section 5.3.2). */
   private onPriority(stream: number, payload: Buffer): void {
     if (stream === 0) throw new ProtocolError(errorCode.protocolError, 'PRIORITY frame on stream 0');
-    // The frame may refer to an idle stream, which cannot be reset.
+    // A PRIORITY frame of the wrong size is a stream error. Reset the stream only if it has been opened, because an idle stream cannot be
+    // reset.
     if (payload.length !== PRIORITY_BYTES && stream <= this.lastCall) this.resetStream(stream, errorCode.frameSizeError);
   }
 
@@ -392,7 +405,7 @@ export class Connection implements FrameEvents, Reader, CallOwner {
 
   private endIfDrained(): void {
     if (this.drainState !== 'heard' || this.calls.size > 0 || this.isClosed) return;
-    // Close the outbox first: a write after `end` would destroy the socket and lose its unsent data.
+    // Flush and close the outbox before ending the socket. A write after `socket.end()` would destroy the socket and lose its unsent data.
     this.outbox.flush();
     this.outbox.close();
     this.socket.end();
@@ -597,7 +610,7 @@ export class Connection implements FrameEvents, Reader, CallOwner {
     this.closed(reason);
   }
 
-  /** Sends GOAWAY. `last` is the highest stream ID that was or may still be processed. */
+  /** Sends GOAWAY. `last` is the highest stream ID that has been processed or may still be processed. */
   private sendGoaway(code: ErrorCode, last = this.role === 'server' ? this.lastCall : 0): void {
     const payload = Buffer.alloc(8);
     payload.writeUInt32BE(last, 0);

@@ -62,11 +62,11 @@ export function numberFrame(type: number, stream: number, value: number): Buffer
 }
 
 export interface FrameEvents {
-  /** A DATA frame begins. `bytes` is its length including padding, which is what flow control counts. */
+  /** Called at the start of a DATA frame. `bytes` is the length of the frame including padding, because flow control counts the padding. */
   onDataHead(stream: number, bytes: number): void;
-  /** Receives part of a DATA frame, possibly empty. `isEnd` marks the last part of the stream. */
+  /** Receives a piece of a DATA frame's payload, which may be empty. `isEnd` is true for the last piece of the stream. */
   onData(stream: number, part: Buffer, isEnd: boolean): void;
-  /** Receives a complete frame of any other type. */
+  /** Receives a complete frame of any type other than DATA. */
   onFrame(type: number, flags: number, stream: number, payload: Buffer): void;
 }
 
@@ -77,12 +77,15 @@ const noBytes = Buffer.alloc(0);
  * first.
  */
 export class FrameReader {
-  /** Buffer for a partial frame header or frame, or null. It is allocated at full size, because a frame may arrive in many small pieces. */
+  /**
+   * Buffer for a partially received frame header or frame, or null if there is none. The buffer is allocated at its full size up front,
+   * because a frame may arrive in many small pieces.
+   */
   private held: Buffer | null = null;
   private heldBytes = 0;
   /** True if `onDataHead` has already been called for the buffered frame. */
   private isHeadReported = false;
-  /** Bytes remaining in the current DATA frame, or -1 outside one. */
+  /** Number of bytes remaining in the current DATA frame, or -1 if no DATA frame is being read. */
   private dataLeft = -1;
   private dataStream = 0;
   private dataEnds = false;

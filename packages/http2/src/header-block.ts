@@ -2,11 +2,14 @@ import { errorCode, ProtocolError } from './protocol-error';
 import type { ReassemblyShare } from './reassembly-budget';
 
 /**
- * Size limit for an encoded header block, in bytes. It is far above the header size limit of a call, because a call with oversized headers
- * can be rejected without closing the connection only if its entire block is decoded, which keeps both HPACK tables in sync.
+ * Size limit for an encoded header block, in bytes. Exceeding this limit closes the connection, so it is set far above the header size
+ * limit of a call. That leaves room to reject only the call that has oversized headers: its entire block must still be decoded, to keep the
+ * HPACK tables of both sides in sync.
  */
 const BLOCK_BYTES_MAX = 1024 * 1024;
-/** `BLOCK_BYTES_MAX` divided by 16 KiB, the smallest frame size limit in HTTP/2. */
+/**
+ * Maximum number of CONTINUATION frames in one header block: `BLOCK_BYTES_MAX` divided by 16 KiB, the smallest frame size limit in HTTP/2.
+ */
 const CONTINUATIONS_MAX = 64;
 
 /** A header block that spans CONTINUATION frames (RFC 9113, section 6.10). */
@@ -24,15 +27,17 @@ export class HeaderBlock {
   }
 
   /**
-   * @throws ProtocolError if the block is too large. This is a connection error, because later blocks cannot be decoded without this one.
+   * Appends the payload of a CONTINUATION frame to the block.
+   * @throws ProtocolError if the block is too large. This is a connection error, because later header blocks cannot be decoded if this
+   * block is skipped.
    */
   add(payload: Buffer): void {
-    // Reject empty frames, which could otherwise extend the block forever.
+    // Empty CONTINUATION frames are also rejected, because they could extend the block forever without reaching the size limit.
     if (this.bytes + payload.length > BLOCK_BYTES_MAX || this.parts.length > CONTINUATIONS_MAX || payload.length === 0) throw tooMany();
     this.keep(payload);
   }
 
-  /** Returns the complete block and releases its share of the budget. */
+  /** Returns the complete header block, and releases the memory that the block reserved from the reassembly budget. */
   take(): Buffer {
     this.drop();
     return Buffer.concat(this.parts);
@@ -46,7 +51,7 @@ export class HeaderBlock {
   private keep(part: Buffer): void {
     if (!this.budget.take(part.length)) throw tooMany();
     this.bytes += part.length;
-    // Copy the part, because the source buffer may be reused before the rest arrives.
+    // Copy the fragment, because its source buffer may be reused before the remaining fragments of the header block arrive.
     this.parts.push(Buffer.from(part));
   }
 }

@@ -75,7 +75,7 @@ describe('HPACK', () => {
 
   test('drops fields above the decoded size limit, however small their encoding', () => {
     const decoder = new HeaderDecoder();
-    // Index a 3,000-character field once, then refer to it repeatedly with one byte.
+    // Add a 3,000-character field to the dynamic table once, then refer to the field repeatedly by its one-byte index.
     const value = 'x'.repeat(3_000);
     // Strip the leading table size update.
     const remembered = encodeHeaders([{ name: 'a', value }]).subarray(1);

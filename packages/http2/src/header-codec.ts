@@ -7,12 +7,15 @@ export const TABLE_BYTES_MAX = 4_096;
 const ENTRY_BYTES = 32;
 const COLON = 0x3a;
 const capitals = /[A-Z]/;
-/** Limit for all fields of one block, measured like table entries. Advertised as SETTINGS_MAX_HEADER_LIST_SIZE. */
+/**
+ * Limit on the total size of all fields in one header block. Each field counts as its name and value lengths plus 32 bytes. The limit is
+ * advertised as SETTINGS_MAX_HEADER_LIST_SIZE.
+ */
 export const LIST_BYTES_MAX = 65_536;
 
 /**
- * A dynamic table size update to 0, sent at the start of each block. A peer that has lowered the table size requires such an update (RFC
- * 7541, section 4.2).
+ * An HPACK instruction that sets the dynamic table size to 0. It is sent at the start of every header block, because a peer that has
+ * lowered the table size limit requires a size update (RFC 7541, section 4.2).
  */
 const NO_TABLE = Buffer.of(0x20);
 
@@ -41,7 +44,7 @@ function encodeString(text: string): Buffer {
   return Buffer.concat([encodeInteger(bytes.length, 7, 0), bytes]);
 }
 
-/** Encodes a prefixed integer (RFC 7541, section 5.1). `above` holds the bits above the prefix. */
+/** Encodes a prefixed integer (RFC 7541, section 5.1). `above` holds the high bits of the first byte, which are not part of the prefix. */
 function encodeInteger(value: number, prefixBits: number, above: number): Buffer {
   const most = (1 << prefixBits) - 1;
   if (value < most) return Buffer.of(above | value);
@@ -66,7 +69,8 @@ export class HeaderDecoder {
   pseudoFields = 0;
 
   /**
-   * Always decodes the entire block, because later blocks may refer to it.
+   * Decodes a header block. The entire block is always decoded, even if it is too large or malformed, because later blocks may refer to the
+   * table entries that it adds.
    * @throws ProtocolError
    */
   decode(block: Buffer): Headers {
@@ -152,7 +156,7 @@ const INTERNED_MAX = 1_000;
 const INTERNED_LENGTH_MAX = 256;
 
 function intern(name: string, value: string): HeaderField {
-  // The length prefix makes the key unambiguous for any name.
+  // The key starts with the length of the name, so that two different name and value pairs never produce the same key.
   const key = `${name.length} ${name}${value}`;
   const field = internedFields.get(key) ?? { name, value };
   if (key.length > INTERNED_LENGTH_MAX) return field;

@@ -80,12 +80,12 @@ staticTable.forEach(({ name, value }, i) => {
   if (value !== '') indexes.set(`${name} ${value}`, i + 1);
 });
 
-/** Returns the static table index of an exact name and value match, or 0. */
+/** Returns the index of the static table entry that has the same name and value, or 0 if there is none. */
 export function indexOfField({ name, value }: HeaderField): number {
   return value === '' ? 0 : (indexes.get(`${name} ${value}`) ?? 0);
 }
 
-/** Returns the first static table index with this name, or 0. */
+/** Returns the index of the first static table entry with this name, or 0 if there is none. */
 export function indexOfName(name: string): number {
   return indexes.get(name) ?? 0;
 }

@@ -14,10 +14,16 @@ const codeBits: readonly number[] = [
   24, 20, 21, 22, 21, 21, 23, 22, 22, 25, 25, 24, 24, 26, 23, 26, 27, 26, 26, 27, 27, 27, 27, 27, 28, 27, 27, 27, 27, 27, 26,
 ];
 const CODE_BITS_MAX = 30;
-/** The last byte is padded with a prefix of the EOS code (30 one bits), which must not appear anywhere else. */
+/**
+ * Maximum number of padding bits in a Huffman-coded string. The last byte is padded with the first bits of the EOS code (30 one bits). The
+ * complete EOS code must not appear in a string.
+ */
 const PADDING_BITS_MAX = 7;
 
-/** Indexed by code length: the first code, the number of codes, and their offset in `bytesByCode`. */
+/**
+ * These three arrays are indexed by code length. For each length, they hold the first code, the number of codes, and the offset of those
+ * codes in `bytesByCode`.
+ */
 const firstCode: number[] = [];
 const codeCount: number[] = [];
 const codeStart: number[] = [];

@@ -29,7 +29,7 @@ export class Keepalive {
     this.onPong();
   }
 
-  /** Any received data extends the timeout, because the ping's ACK may be queued behind a lot of data. */
+  /** Waits for the ACK of a ping. Any received data extends the timeout, because the ACK may be queued behind a large amount of data. */
   private waitForPong(): void {
     this.hasReceived = false;
     this.pongTimer = setTimeout(() => {

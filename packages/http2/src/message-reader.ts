@@ -6,7 +6,10 @@ export const MESSAGE_PREFIX_BYTES = 5;
 /** The buffer grows to this multiple of the bytes received so far. */
 const GROWTH_FACTOR = 4;
 
-/** Why a message was rejected: invalid gRPC framing, truncated, over the size limit, or no reassembly memory available. */
+/**
+ * The reason why a message was rejected. 'malformed': invalid gRPC framing. 'cut off': the message is truncated. 'too long': the message
+ * exceeds the size limit. 'no room': the memory budget for partial messages is exhausted.
+ */
 export type MessageFault = 'malformed' | 'cut off' | 'too long' | 'no room';
 
 export interface MessageEvents {
@@ -16,11 +19,12 @@ export interface MessageEvents {
 }
 
 /**
- * Reassembles the gRPC messages of a stream. A message that arrives in one piece is delivered without copying. Any other is copied into a
- * buffer of its exact length. Above `preallocatedBytesMax`, that buffer grows in proportion to the bytes received.
+ * Reassembles the gRPC messages of a stream. A message that arrives in one piece is delivered without copying. A message that arrives in
+ * several pieces is copied into a buffer of the message's exact length. If the message is longer than `preallocatedBytesMax`, the buffer
+ * starts smaller and grows in proportion to the bytes received.
  */
 export class MessageReader {
-  /** Buffer for a partially received prefix, or null. */
+  /** Buffer for a partially received length prefix, or null if there is none. */
   private prefix: Buffer | null = null;
   private prefixBytes = 0;
   /** Buffer for a partially received message, or null. */
@@ -50,7 +54,10 @@ export class MessageReader {
     this.isOver = true;
   }
 
-  /** @throws ProtocolError if the reassembly budget is exhausted and this connection holds a large share of it */
+  /**
+   * Parses received data and delivers each complete message.
+   * @throws ProtocolError if the memory budget for partial messages is exhausted and this connection uses a large share of that budget
+   */
   take(part: Buffer): void {
     let at = 0;
     while (at < part.length && !this.isOver) {

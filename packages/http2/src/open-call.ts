@@ -12,7 +12,7 @@ import type { ReassemblyShare } from './reassembly-budget';
 const noBytes = Buffer.alloc(0);
 const noTrailers: readonly HeaderField[] = [];
 
-/** The parts of a connection that its calls use. */
+/** The members of a connection that are available to the calls on that connection. */
 export interface CallOwner {
   readonly outbox: Outbox;
   readonly hasOneCall: boolean;
@@ -31,7 +31,7 @@ export class OpenCall implements ByteCall, MessageEvents {
   unreturnedBytes = 0;
   readonly hold: () => () => void;
   private messages: MessageReader | BodyReader;
-  /** Set if the stream carries a plain HTTP body instead of length-prefixed messages. */
+  /** The reader for a plain HTTP body, or null if the stream carries length-prefixed gRPC messages. */
   private body: BodyReader | null = null;
 
   constructor(
@@ -128,7 +128,10 @@ export class OpenCall implements ByteCall, MessageEvents {
     this.events.onLost();
   }
 
-  /** Splits large header blocks at 16 KiB, the frame size that every peer must accept. */
+  /**
+   * Encodes headers as a HEADERS frame. A header block larger than 16 KiB, the frame size that every peer must accept, is continued in
+   * CONTINUATION frames.
+   */
   private headersFrame(flags: number, fields: readonly HeaderField[]): Buffer {
     const block = encodeHeaders(fields);
     if (block.length <= INITIAL_FRAME_BYTES_MAX) return smallFrame(frameType.headers, flags | flag.endHeaders, this.stream, block);

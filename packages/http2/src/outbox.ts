@@ -1,18 +1,23 @@
 import { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 
-/** Buffers totaling up to this size are concatenated, because one write is faster than a vectored write. */
+/**
+ * Buffers totaling up to this size are concatenated before they are written, because writing one buffer is faster than a vectored write.
+ */
 const JOINED_BYTES_MAX = 16_384;
 /** Node.js allocates buffers up to this size from a pool. Larger ones need their own allocation. */
 const POOLED_BYTES_MAX = 4_096;
 
 /**
- * Scratch buffer shared by all connections. It can almost always be reused, because the kernel has copied its contents by the time `write`
- * returns.
+ * Scratch buffer for concatenating output, shared by all connections. The buffer can almost always be reused, because the kernel has
+ * usually copied its contents by the time `socket.write` returns.
  */
 let joined = Buffer.allocUnsafeSlow(JOINED_BYTES_MAX);
 
-/** Collects the output of the current callback and writes it to the socket in one write afterwards. */
+/**
+ * Collects the output that is produced during the current event loop callback, and writes it to the socket in a single write after the
+ * callback returns.
+ */
 export class Outbox {
   private pieces: Buffer[] = [];
   private bytes = 0;
@@ -37,12 +42,12 @@ export class Outbox {
     return this.bytes + this.socket.writableLength;
   }
 
-  /** Calls back once everything pushed so far has been handed to the kernel. */
+  /** Calls `written` once all data that has been pushed so far has been handed to the kernel. */
   whenWritten(written: () => void): void {
     this.written.push(written);
   }
 
-  /** Stops writing. Callbacks of unwritten data are not called. */
+  /** Stops writing to the socket. The `whenWritten` callbacks for data that has not been written are never called. */
   close(): void {
     this.isClosed = true;
   }

@@ -19,7 +19,7 @@ export class ReadScheduler {
   private isReading = false;
   private isScheduled = false;
 
-  /** True if the current time slice is used up. Valid both before and during `read`. */
+  /** True if the current time slice is used up. The value is accurate both before and during a call to `read`. */
   get isOver(): boolean {
     const usedMs = this.isReading ? this.usedMs + performance.now() - this.startMs : this.usedMs;
     return usedMs >= TIME_SLICE_MS;
@@ -30,7 +30,7 @@ export class ReadScheduler {
     return this.waiting.length === 0 && !this.isOver;
   }
 
-  /** Runs the reader now and charges its time to the slice. */
+  /** Runs the reader now, and counts its running time against the current time slice. */
   read(reader: Reader): void {
     this.isReading = true;
     this.startMs = performance.now();

@@ -6,19 +6,19 @@ export interface ReassemblyBudget {
   readonly bytesMax: number;
 }
 
-/** When the budget is exhausted, a connection that holds more than this fraction of it is closed. */
+/** When the reassembly budget is exhausted, a connection that uses more than this fraction of the budget is closed. */
 const SHARE = 1 / 64;
 
 /** One connection's share of the reassembly budget. */
 export class ReassemblyShare {
   private bytes = 0;
 
-  /** A null budget means no limit. */
+  /** If `budget` is null, reservations are unlimited. */
   constructor(private readonly budget: ReassemblyBudget | null) {}
 
   /**
-   * Reserves `bytes`. Returns false if the budget is exhausted.
-   * @throws ProtocolError if the budget is exhausted and this connection holds too large a share of it
+   * Reserves `bytes` from the budget. Returns false if the budget is exhausted.
+   * @throws ProtocolError if the budget is exhausted and this connection uses too large a share of the budget
    */
   take(bytes: number): boolean {
     const { budget: all } = this;

@@ -2,8 +2,8 @@
 const REMEMBERED_MAX = 1_000;
 
 /**
- * Streams that this side reset recently. The peer may keep sending on them until it receives the RST_STREAM, which is not an error (RFC
- * 9113, section 5.1).
+ * Streams that this side of the connection reset recently. Frames that arrive on these streams are not an error, because the peer may keep
+ * sending until it receives the RST_STREAM (RFC 9113, section 5.1).
  */
 export class ResetStreams {
   private readonly streams = new Set<number>();

@@ -15,33 +15,39 @@ export class SendLimits {
   frameBytesMax = INITIAL_FRAME_BYTES_MAX;
   /** Total bytes blocked by flow control, across all calls. */
   waitingBytes = 0;
-  /** Calls with blocked data, longest waiting first. */
+  /** Send queues of the calls whose data is blocked by flow control, starting with the call that has waited longest. */
   readonly waiting = new Set<SendQueue>();
 
-  /** Sends as much as the windows allow. */
+  /** Sends as much blocked data as the flow-control windows allow. */
   pump(): void {
     if (this.waiting.size === 0) return;
     for (const queue of [...this.waiting]) {
       if (this.windowBytes <= 0) return;
       queue.pump();
       if (!queue.isWaiting) continue;
-      // Round-robin, so that one call cannot monopolize the connection window.
+      // Serve the calls round-robin, so that one call cannot monopolize the connection's flow-control window.
       this.waiting.delete(queue);
       this.waiting.add(queue);
     }
   }
 }
 
-/** A queued item: a message, where `sent` counts the bytes already sent including the gRPC prefix, or a non-DATA frame. */
+/**
+ * An item in the send queue: either a message or a non-DATA frame. For a message, `sent` is the number of bytes already sent, including the
+ * gRPC length prefix.
+ */
 type QueuedItem =
   | { readonly bytes: Buffer; sent: number; readonly written: (() => void) | undefined }
   | { readonly frame: Buffer; readonly sent: (() => void) | undefined };
 
-/** Sends one call's messages as DATA frames, as the windows allow. */
+/** Sends the messages of one call as DATA frames, as fast as the flow-control windows allow. */
 export class SendQueue {
-  /** The stream's window relative to the initial window, so that a SETTINGS change applies to all streams at once. */
+  /**
+   * The stream's flow-control window, stored as an offset from the initial window size. This way, a SETTINGS frame that changes the initial
+   * size applies to all streams at once.
+   */
   private windowBytes = 0;
-  /** Queued items. Those before `head` have been sent. */
+  /** Queued items. The items before index `head` have already been sent. */
   private waiting: QueuedItem[] = [];
   private head = 0;
 
@@ -87,14 +93,14 @@ export class SendQueue {
 
   /** Sends bytes without a gRPC length prefix. */
   bytes(bytes: Buffer, written?: () => void): void {
-    // Queue the bytes as a message whose length prefix has already been sent.
+    // To omit the gRPC length prefix, queue the bytes as a message whose prefix has already been sent.
     this.waiting.push({ bytes, sent: MESSAGE_PREFIX_BYTES, written });
     this.limits.waitingBytes += bytes.length;
     this.limits.waiting.add(this);
     if (this.waiting.length === 1) this.pump();
   }
 
-  /** Sends a frame after all queued messages. `sent` runs once it is in the outbox. */
+  /** Sends a frame after all queued messages. The `sent` callback runs once the frame is in the connection's output buffer. */
   frame(frame: Buffer, sent?: () => void): void {
     if (this.waiting.length > 0) {
       this.waiting.push({ frame, sent });
@@ -119,7 +125,7 @@ export class SendQueue {
     this.limits.waiting.delete(this);
   }
 
-  /** Sends as much as the windows allow. */
+  /** Sends as much queued data as the flow-control windows allow. */
   pump(): void {
     let sent: (() => void)[] | null = null;
     for (let next = this.waiting[this.head]; next !== undefined; next = this.waiting[this.head]) {
@@ -135,7 +141,10 @@ export class SendQueue {
     if (sent !== null) for (const callback of sent) callback();
   }
 
-  /** Removes sent items only once they make up half of the array, because each removal copies the rest. */
+  /**
+   * Removes the items that have been sent from the queue. It does so only once they make up half of the array, because each removal copies
+   * the remaining items.
+   */
   private forgetSent(): void {
     if (this.head === this.waiting.length) {
       this.waiting = [];
@@ -147,7 +156,7 @@ export class SendQueue {
     }
   }
 
-  /** Returns false if part of the message is still blocked. */
+  /** Sends as much of a message as the flow-control windows allow. Returns false if part of the message is still blocked. */
   private sendSome(item: Exclude<QueuedItem, { frame: Buffer }>): boolean {
     const total = MESSAGE_PREFIX_BYTES + item.bytes.length;
     while (item.sent < total) {

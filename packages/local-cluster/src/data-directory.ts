@@ -25,12 +25,12 @@ function fieldsOf(text: string): Readonly<Record<string, unknown>> {
 /** Creates the data directory if needed and records the cluster's layout in it. */
 export function writeClusterLayout(dataDir: string, { replicas, basePort }: ClusterLayout): void {
   const isNew = mkdirSync(dataDir, { recursive: true }) !== undefined;
-  // The directory may be inside the user's Git repository.
+  // Add a .gitignore file, because the data directory may be inside the user's Git repository.
   if (isNew) writeFileSync(join(dataDir, '.gitignore'), '*\n');
   writeFileSync(join(dataDir, layoutFile), `${JSON.stringify({ replicas, basePort })}\n`);
 }
 
-/** Deletes only the files that Grove created, in case the wrong directory was given. */
+/** Deletes the cluster's data. Only the files that Grove created are deleted, in case the user specified the wrong directory. */
 export function deleteClusterData(dataDir: string): void {
   if (!existsSync(dataDir)) return;
   for (const name of readdirSync(dataDir)) {

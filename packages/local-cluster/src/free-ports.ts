@@ -28,12 +28,14 @@ export async function claimFreePorts(replicas: number): Promise<ClaimedPorts> {
   throw new StartError(`no free ports between ${basePortMin} and ${basePortMax} on ${host}; stop any clusters that are no longer needed`);
 }
 
-/** Reserves a range by listening on its base port, which no replica uses. Returns null if any of its ports is in use. */
+/**
+ * Reserves a port range by listening on its base port, which no replica uses. Returns null if any port that the cluster needs is in use.
+ */
 export async function claimPorts(shape: ClusterLayout, zooKeeper: boolean): Promise<ClaimedPorts | null> {
   const { basePort } = shape;
   const claim = await listen(basePort);
   if (claim === null) return null;
-  // The reservation must not keep the process alive.
+  // Unref the server that reserves the port range, so that it does not keep the process alive.
   claim.unref();
   if ((await firstPortInUse(shape, zooKeeper)) === null) return { basePort, release: () => claim.close() };
   claim.close();

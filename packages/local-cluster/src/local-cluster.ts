@@ -3,7 +3,8 @@ import type { ReplicaSettings } from './replica-process';
 /** Options for `startReplica`. */
 export interface ReplicaOptions {
   /**
-   * Data directory, which is kept and reused on the next start. Defaults to a temporary directory that is deleted when the cluster stops.
+   * Data directory. It is kept when the cluster stops, and reused on the next start. Defaults to a temporary directory that is deleted when
+   * the cluster stops.
    */
   readonly dataDir?: string;
   /** Also serve the ZooKeeper protocol, at the addresses in `LocalCluster.zooKeeper`. Defaults to false. */
@@ -35,13 +36,13 @@ export interface LocalReplica {
   /** Performs a graceful shutdown, as for an upgrade: a leader transfers leadership first. Resolves when the process has exited. */
   stop(): Promise<void>;
   /**
-   * Restarts the replica with its existing data. Resolves when it serves clients, or immediately if too few replicas are running to form a
-   * quorum.
+   * Restarts the replica with its existing data. Resolves when the replica is ready to serve clients, or immediately if too few replicas
+   * are running to form a quorum.
    */
   start(): Promise<void>;
 }
 
-/** A cluster on this machine. Its replicas exit when this process does, even if it is killed. */
+/** A cluster that runs on this machine. The replicas exit when the process that started them exits, even if that process is killed. */
 export interface LocalCluster {
   /** The client address (host:port) of every replica, to pass to `connect`. */
   readonly endpoints: readonly string[];

@@ -6,7 +6,10 @@ const omittedFields = new Set(['level', 'time', 'replica', 'message', 'error', '
 const colours: Readonly<Record<string, string>> = { debug: '\u001b[2m', warn: '\u001b[33m', error: '\u001b[31m' };
 const noTime = ' '.repeat(12);
 
-/** Formats a replica's JSON log line for the terminal: time, replica, message, fields. Other lines only get the replica prefix. */
+/**
+ * Formats a replica's JSON log line for the terminal as time, replica, message and fields. A line that is not JSON is only prefixed with
+ * the replica number.
+ */
 export function formatLogLine(replica: number, line: string, isColoured: boolean): string {
   const entry = parsed(line);
   if (entry === null) return `${noTime} ${replica}  ${line}`;

@@ -8,7 +8,7 @@ import { StartError } from './start-error';
 /** Number of recent log lines to include in a startup error. */
 const linesKept = 12;
 
-/** The parts of a cluster that its replica handles use. */
+/** The members of a cluster that are available to its `ReplicaHandle` objects. */
 export interface ClusterContext {
   readonly setup: ClusterSetup;
   readonly startTimeoutMs: number;
@@ -51,19 +51,19 @@ export class ReplicaHandle implements LocalReplica {
   launch(): void {
     if (this.process !== null) throw new StartError(`replica ${this.number} is already running`);
     const process = new ReplicaProcess(this.number, this.cluster.setup, (line) => this.onLine(line));
-    // A forgotten `stop` must not keep this process alive.
+    // Do not let the replica keep the parent process alive, in case the caller forgets to call `stop`.
     process.setKeepAlive(false);
     this.process = process;
     void process.ended.then(() => (this.process = null));
   }
 
-  /** Resolves when the replica serves clients. Rejects if it exits first or the start timeout expires. */
+  /** Resolves when the replica is ready to serve clients. Rejects if the replica exits first or the start timeout expires. */
   waitUntilReady(): Promise<void> {
     const { process } = this;
     const { startTimeoutMs } = this.cluster;
     return new Promise((resolve, reject) => {
       if (process === null) throw new StartError(`replica ${this.number} is not running`);
-      // The timer also keeps this process alive while it waits.
+      // Besides enforcing the start timeout, the timer keeps this process alive while it waits for the replica.
       const timer = setTimeout(
         () => reject(this.failure(`did not become ready within ${startTimeoutMs} ms (startTimeoutMs)`)),
         startTimeoutMs,

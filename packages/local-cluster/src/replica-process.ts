@@ -18,10 +18,13 @@ export interface ClusterSetup {
   readonly dataDir: string;
   /** Whether to serve the ZooKeeper protocol. */
   readonly zooKeeper: boolean;
-  /** All other replica settings. */
+  /** Additional replica settings, which are passed to every replica as flags. */
   readonly settings: ReplicaSettings;
   readonly environment: NodeJS.ProcessEnv;
-  /** Pipe that each replica holds open until it exits (see `TemporaryDirectory`). */
+  /**
+   * A pipe that each replica keeps open until it exits, which prevents the temporary data directory from being deleted (see
+   * `TemporaryDirectory`).
+   */
   readonly lifeline: Lifeline | null;
 }
 
@@ -32,7 +35,7 @@ export interface ProcessExit {
   readonly error: Error | null;
 }
 
-/** Exit code of a replica with an invalid configuration. Restarting it would not help. */
+/** Exit code of a replica whose configuration is invalid. Restarting such a replica would not help. */
 export const configErrorExitCode = 2;
 
 /** Limits the memory that glibc's allocator reserves for mostly idle threads. The Dockerfile sets the same value. */
@@ -41,13 +44,13 @@ const replicaEnvironment = { MALLOC_ARENA_MAX: '2' };
 /** One run of a replica process, from spawn to exit. */
 export class ReplicaProcess {
   readonly ended: Promise<ProcessExit>;
-  /** Resolves when the replica serves clients. Never settles if it exits first. */
+  /** Resolves when the replica is ready to serve clients. The promise never settles if the replica exits before it is ready. */
   readonly ready: Promise<void>;
   private readonly child: ChildProcess;
 
   constructor(replica: number, setup: ClusterSetup, onLine: (line: string) => void) {
-    // A separate process group keeps Ctrl-C from reaching the replica directly. The replica reports readiness on the IPC channel, and exits
-    // when the channel closes, so it never outlives this process.
+    // Start the replica in a separate process group, so that Ctrl-C does not reach it directly. The replica reports readiness on the IPC
+    // channel. It exits when that channel closes, so it never outlives this process.
     const child = spawn(process.execPath, [replicaProgram(), ...argumentsOf(replica, setup)], {
       stdio: ['ignore', 'pipe', 'pipe', 'ipc', ...(setup.lifeline === null ? [] : [setup.lifeline])],
       detached: true,
@@ -70,7 +73,7 @@ export class ReplicaProcess {
     return this.child.pid ?? null;
   }
 
-  /** Resolves when the process has exited. */
+  /** Sends `signal` to the replica process, and resolves when the process has exited. */
   stop(signal: NodeJS.Signals): Promise<ProcessExit> {
     this.setKeepAlive(true);
     this.child.kill(signal);

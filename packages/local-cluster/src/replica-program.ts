@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { StartError } from './start-error';
 
 /**
- * Candidate locations of the replica program, relative to this file. The first three apply to the installed package and the last to the
- * repository.
+ * Directories in which to look for the replica program, relative to this file. The first three paths apply to the installed package, and
+ * the last path applies to a checkout of the repository.
  */
 const candidates = ['replica', '../replica', '../../replica', '../../../services/replica'];
 

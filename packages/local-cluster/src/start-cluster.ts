@@ -12,7 +12,10 @@ import { TemporaryDirectory } from './temporary-directory';
 
 const replicasDefault = 3;
 const startTimeoutMsDefault = 30_000;
-/** Retries are needed because another program can take a port between the check and the replica's startup. */
+/**
+ * Maximum number of attempts to start a cluster. Retries are needed because another program can take a port after the port was found to be
+ * free but before the replica listens on it.
+ */
 const attemptsMax = 5;
 /** Interval for polling the replicas to find the leader. */
 const leaderPollMs = 10;
@@ -46,7 +49,7 @@ export async function startCluster(options: ClusterOptions = {}): Promise<LocalC
       await cluster.stop();
       const isPortTaken = error instanceof StartError && error.message.includes('EADDRINUSE');
       if (!isPortTaken || existing !== null || attempt === attemptsMax) throw error;
-      // The data contains the members' addresses, so it cannot be reused with other ports.
+      // Delete the data of the failed attempt. It contains the members' addresses, so it cannot be reused with different ports.
       if (dataDir !== null) deleteClusterData(dataDir);
     }
   }
@@ -80,7 +83,8 @@ class RunningCluster implements LocalCluster, ClusterContext {
       shape,
       dataDir: dataDir ?? this.tempDir?.path ?? '',
       zooKeeper: options.zooKeeper === true,
-      // Temporary data needs no disk reserve, and may be on a small disk.
+      // In a temporary directory, do not require a reserve of free disk space. The data is disposable, and the directory may be on a small
+      // disk.
       settings: { ...(this.tempDir !== null && { 'disk-reserve-bytes': 0 }), ...options.settings },
       environment: isolatedEnvironment(),
       lifeline: this.tempDir?.lifeline ?? null,
@@ -113,7 +117,8 @@ class RunningCluster implements LocalCluster, ClusterContext {
   }
 
   async stop(): Promise<void> {
-    // Temporary data is about to be deleted, so skip the graceful shutdown.
+    // If the data directory is temporary, kill the replicas instead of shutting them down gracefully, because their data is about to be
+    // deleted.
     await Promise.all(this.replicas.map((replica) => (this.tempDir === null ? replica.stop() : replica.kill())));
     await this.tempDir?.remove();
     this.ports.release();

@@ -6,7 +6,10 @@ import { replicaProgram } from './replica-program';
 import { StartError } from './start-error';
 import { readStartOptions, startUsage, UsageError, type StartOptions } from './start-options';
 
-/** One Ctrl-C can arrive twice, from the terminal and from npm. Signals within this interval count as one. */
+/**
+ * Signals that arrive within this interval count as one signal. A single Ctrl-C can be delivered twice: once by the terminal and once by
+ * npm.
+ */
 const secondSignalAfterMs = 700;
 const stopSignals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
@@ -62,7 +65,10 @@ async function checkPorts(options: StartOptions): Promise<void> {
   throw new StartError(`port ${taken.port} is in use: ${advice}`);
 }
 
-/** Refuses a data directory with a different cluster layout, because the members and their addresses are part of the data. */
+/**
+ * Prepares the data directory. Throws if it holds a cluster with a different number of replicas or base port, because the members and their
+ * addresses are stored in the data.
+ */
 function prepareDataDirectory(options: StartOptions): void {
   const { dataDir, replicas, basePort, fresh } = options;
   if (fresh) deleteClusterData(dataDir);
@@ -118,9 +124,9 @@ function supervise(options: StartOptions, terminal: StartTerminal): Promise<numb
   });
 }
 
-/** The web console. */
+/** The result of starting the web console. */
 interface ConsoleHandle {
-  /** The console's URL, or the reason why it could not start. The cluster runs either way. */
+  /** The console's URL, or an error message if the console could not start. The cluster runs even if the console could not start. */
   readonly address: string;
   close(): void;
 }

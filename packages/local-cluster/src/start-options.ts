@@ -19,7 +19,7 @@ export interface StartOptions {
   readonly help: boolean;
 }
 
-/** Offset of the console's default port from the base port, which gives 7480 by default. */
+/** Offset of the console's default port from the base port. With the default base port, the console listens on port 7480. */
 const consoleOffset = 80;
 
 const logLevels = ['debug', 'info', 'warn', 'error'];

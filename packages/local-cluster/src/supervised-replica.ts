@@ -1,7 +1,7 @@
 import { formatLogLine } from './log-lines';
 import { configErrorExitCode, ReplicaProcess, type ClusterSetup, type ProcessExit } from './replica-process';
 
-/** Delay before restarting a replica that exited. It doubles after each exit that comes soon after startup. */
+/** Initial delay before restarting a replica that exited. The delay doubles each time the replica exits soon after startup. */
 const restartDelayMsMin = 300;
 const restartDelayMsMax = 5_000;
 /** A replica that has run this long counts as stable, which resets the restart delay. */
@@ -36,7 +36,7 @@ export class SupervisedReplica {
     void process.ended.then((end) => this.onExit(end, performance.now() - startedAt));
   }
 
-  /** Resolves when the process has exited. */
+  /** Stops the replica with `signal`, without restarting it. Resolves when the process has exited. */
   async stop(signal: NodeJS.Signals): Promise<void> {
     this.isStopping = true;
     clearTimeout(this.restartTimer);

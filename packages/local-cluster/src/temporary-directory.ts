@@ -8,21 +8,27 @@ import type { Writable } from 'node:stream';
 /** A pipe that keeps the directory from being deleted while any process holds it open. */
 export type Lifeline = Writable & { unref(): void };
 
-/** Waits for EOF on stdin, then deletes the directory. A shell is used because it starts quickly and needs little memory. */
+/**
+ * Shell script that waits for EOF on stdin and then deletes the directory. A shell is used because it starts quickly and needs little
+ * memory.
+ */
 const script = 'read -r nothing; exec rm -rf -- "$0"';
 
 /**
- * A temporary directory that is deleted once this process and every holder of `lifeline` have exited. A killed process cannot clean up, so
- * a small helper process does it.
+ * A temporary directory that is deleted once this process, and every other process that has the `lifeline` pipe open, has exited. A small
+ * helper process deletes the directory, because a process that is killed cannot clean up after itself.
  */
 export class TemporaryDirectory {
   readonly path = mkdtempSync(join(tmpdir(), 'grove-'));
-  /** Null if no shell is available, in which case only `remove` deletes the directory. */
+  /**
+   * The pipe to the helper process that deletes the directory. Null if no shell is available to run the helper, in which case only `remove`
+   * deletes the directory.
+   */
   readonly lifeline: Lifeline | null;
   private readonly cleaner: ChildProcess;
 
   constructor() {
-    // A separate process group lets the helper survive Ctrl-C.
+    // Start the cleanup process in a separate process group, so that Ctrl-C does not kill it.
     this.cleaner = spawn('sh', ['-c', script, this.path], { stdio: ['pipe', 'ignore', 'ignore'], detached: true });
     this.cleaner.on('error', () => undefined);
     this.lifeline = this.cleaner.pid === undefined ? null : (this.cleaner.stdin as Lifeline);

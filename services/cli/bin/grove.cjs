@@ -3,7 +3,7 @@
 const { existsSync } = require('node:fs');
 const { join } = require('node:path');
 
-/** The compiled CLI in a checkout, or the bundle in the published package. */
+/** Possible locations of the CLI program: the compiled code in a checkout, or the bundle in the published package. */
 const programs = [join(__dirname, '..', 'dist', 'main.js'), join(__dirname, '..', '..', '..', 'dist', 'grove', 'cli', 'dist', 'main.js')];
 const program = programs.find((file) => existsSync(file));
 if (program !== undefined) {

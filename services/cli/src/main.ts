@@ -7,20 +7,20 @@ import { processTerminal } from './output/terminal';
 /** Entry point of the `grove` command. */
 export function main(): void {
   process.stdout.on('error', exitOnOutputError);
-  // A failed write to stderr must not kill `grove lock`, because its job would keep running without the lock.
+  // Ignore errors on stderr. Otherwise a failed write would kill `grove lock`, and its job would keep running without the lock.
   process.stderr.on('error', () => undefined);
   closeHungUpTerminalAtExit();
   void run(process.argv.slice(2), process.env, processTerminal()).then(async (code) => {
     process.exitCode = code;
-    // Other pending work, such as a stream being cancelled, is not awaited.
+    // Wait only for the output to be flushed before exiting. Other pending work, such as canceling a stream, is abandoned.
     await outputFlushed();
     process.exit(code);
   });
 }
 
 /**
- * Closes the descriptors of a disconnected terminal at exit. Node aborts if it cannot restore a terminal's settings, but it skips closed
- * descriptors.
+ * Closes the file descriptors of a disconnected terminal at exit. At exit, Node restores the terminal's settings and aborts if that fails,
+ * but it skips descriptors that are closed.
  */
 function closeHungUpTerminalAtExit(): void {
   const terminals = [0, 1, 2].filter((descriptor) => isatty(descriptor));

@@ -89,7 +89,7 @@ test('a dry run prints the outcome and the lag, and exits with 1 if the change w
     code: 1,
     err: 'the change would be rejected: NEWCONFIGNOQUORUM: only 1 is heard\nnothing was changed (--dry-run)\n',
   });
-  // A server that predates dry runs treats the request as an empty change.
+  // Simulate an old server that does not support dry runs and treats the request as an empty membership change.
   made.server.dryRun = null;
   expect((await grove('remove', '1', '--dry-run')).err).toContain('does not support dry runs; nothing was changed');
   expect(made.server.membership.version).toBe(7);

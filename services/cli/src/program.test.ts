@@ -38,7 +38,7 @@ describe('data from standard input', () => {
     expect(await grove(['get', '/a'])).toEqual(ok('given'));
     expect(await grove(['set', '/a', ''], { stdin: 'x' })).toEqual(ok(''));
     expect(await grove(['get', '/a'])).toEqual(ok(''));
-    // stdin is a terminal or /dev/null.
+    // This command runs without piped input, as if stdin were a terminal or /dev/null.
     await grove(['set', '/a', 'more']);
     expect(await grove(['set', '/a'])).toEqual(ok(''));
     expect(await grove(['get', '/a'])).toEqual(ok(''));

@@ -55,7 +55,8 @@ interface Invocation {
 
 /** Runs the command line and returns the exit code. */
 export async function run(args: readonly string[], environment: Environment, terminal: Terminal): Promise<number> {
-  // Not a global option, because several subcommands use `--version` for the version of a znode.
+  // Handle `grove --version` here instead of declaring it as a global option, because several subcommands use `--version` for the version
+  // of a znode.
   if (args.length === 1 && args[0] === '--version') {
     terminal.out(`${version()}\n`);
     return 0;
@@ -147,7 +148,7 @@ function addSubcommands(program: Command, invocation: Invocation): void {
   addDiagnosisCommands(program, toAction);
   addMemberCommands(program, toAction);
 
-  // Declared last, because subcommands created afterwards would inherit this help command and its heading.
+  // Declare the help command last, because any subcommand created after it would inherit this help command and its heading.
   program.commandsGroup('Help:').helpCommand(true);
 }
 
@@ -155,7 +156,7 @@ function addStartCommand(program: Command, { terminal, setExitCode }: Invocation
   const start = program
     .command('start')
     .description('run a local cluster for development and evaluation')
-    // The options are those of `npm start`, and `startAtTerminal` parses them.
+    // Accept any option here. This subcommand has the same options as `npm start`, and `startAtTerminal` parses them.
     .allowUnknownOption()
     .allowExcessArguments()
     .action(async () => setExitCode(await startAtTerminal(start.args, { command: 'grove start', directory: process.cwd() }, terminal)));
@@ -174,7 +175,7 @@ function descendantsOf(command: Command): Command[] {
   return command.commands.flatMap((each) => [each, ...descendantsOf(each)]);
 }
 
-/** Returns the name with its parent commands, such as `grove member add`. */
+/** Returns the name of a command, preceded by the names of its parent commands, such as `grove member add`. */
 function fullName(command: Command): string {
   return command.parent === null ? command.name() : `${fullName(command.parent)} ${command.name()}`;
 }

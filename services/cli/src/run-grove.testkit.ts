@@ -15,7 +15,7 @@ export interface RunResult {
 }
 
 export interface RunOptions {
-  /** If omitted, stdin behaves like a terminal or /dev/null. */
+  /** The input to pipe to the command. If omitted, stdin behaves like a terminal or /dev/null. */
   readonly stdin?: string | Uint8Array;
   readonly endpoints?: string;
   readonly environment?: Readonly<Record<string, string>>;

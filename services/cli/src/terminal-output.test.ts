@@ -47,7 +47,7 @@ describe('ls -l', () => {
       { name: 'a', stat: { numChildren: 2 } },
       { name: 'b' },
     ]);
-    // A terminal shows local time.
+    // At a terminal, timestamps are shown in local time.
     expect((await grove(['ls', '-l', '/'], { person: 'plain' })).out).toMatch(/persistent {2}\d{4}-\d\d-\d\d \d\d:\d\d:\d\d {2}a\n/);
     await client.close();
   });

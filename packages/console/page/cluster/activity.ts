@@ -1,6 +1,6 @@
 import type { Examination } from '@grove/wire';
 
-/** Cluster load between two polls. */
+/** The load on the cluster during the interval between two polls. */
 export interface Activity {
   readonly atMs: number;
   readonly readsPerSecond: number;
@@ -12,11 +12,11 @@ export interface Activity {
 }
 
 const RETENTION_MS = 5 * 60_000;
-/** Samples further apart than this are too coarse to plot. */
+/** Maximum time between the two polls that form a sample. A rate averaged over a longer interval is too coarse to plot. */
 const SAMPLE_GAP_MS_MAX = 10_000;
 const LATENCY_BUCKET_PATTERN = /^writes-within-(\d+)-us-count$/;
 
-/** Cumulative counters since the replica started. */
+/** A replica's counters, cumulative since the replica started. */
 interface Counts {
   readonly uptimeMs: number;
   readonly reads: number;
@@ -31,8 +31,8 @@ export class ActivityLog {
   private kept: readonly Activity[] = [];
 
   /**
-   * Records one poll and returns the retained samples. A sample is the difference between two polls, so none is added unless some replica
-   * was also polled recently.
+   * Records one poll of the replicas and returns the retained samples. A sample is the difference between two polls, so a sample is added
+   * only if at least one replica also responded to a recent earlier poll.
    */
   add(atMs: number, examinations: readonly Examination[]): readonly Activity[] {
     const since = examinations.flatMap((examination) => {
@@ -59,7 +59,7 @@ function countsOf({ figures }: Examination): Counts | null {
   return { uptimeMs, reads, writes, within: within.sort((one, other) => one.boundMs - other.boundMs) };
 }
 
-/** Returns null if the replica restarted or the previous poll is too old. */
+/** Returns the increase in a replica's counters between two polls, or null if the replica restarted or the earlier poll is too old. */
 function difference(before: Counts, now: Counts): Counts | null {
   const uptimeMs = now.uptimeMs - before.uptimeMs;
   if (uptimeMs <= 0 || uptimeMs > SAMPLE_GAP_MS_MAX) return null;

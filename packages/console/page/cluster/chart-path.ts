@@ -1,16 +1,19 @@
 /** Size of the SVG viewBox. The chart is stretched to the available width. */
 export const WIDTH = 300;
 export const HEIGHT = 60;
-/** Points further apart than this are not connected. */
+/** Two points that are further apart in time than this are not connected, which leaves a gap in the line. */
 const JOINED_MS = 10_000;
 
 export interface Point {
   readonly atMs: number;
-  /** Null if the sample has no value. */
+  /** The value to plot, or null if the sample has no value. */
   readonly value: number | null;
 }
 
-/** Rounds the largest value up to 1, 2, 5, 10, 20 and so on, which keeps the axis readable and stable between polls. */
+/**
+ * Returns the maximum of the y axis: the largest value, rounded up to 1, 2, 5, 10, 20 and so on. The rounding keeps the axis readable and
+ * stable between polls.
+ */
 export function scaleMax(values: readonly (number | null)[]): number {
   const most = Math.max(0, ...values.map((value) => value ?? 0));
   if (most === 0) return 1;

@@ -33,7 +33,7 @@ const hanging = new Set<number>();
 /** Sends a request to one specific replica, without failover. */
 export async function queryReplica<T>(replica: number, method: string, request: object, service: string): Promise<ReplicaResponse<T>> {
   let answer = await queryOnce<T>(replica, method, request, service);
-  // Retry once before reporting a replica as hung: its first request can be slow.
+  // Retry once before reporting a replica as hung, because the first request to a replica can be slow.
   if (answer.silence?.kind === 'hangs' && !hanging.has(replica)) answer = await queryOnce<T>(replica, method, request, service);
   if (answer.silence?.kind === 'hangs') hanging.add(replica);
   else hanging.delete(replica);

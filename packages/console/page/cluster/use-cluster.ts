@@ -7,7 +7,7 @@ import { examinationOf, statusOf, type ExaminationJson, type StatusJson } from '
 import { usePolling } from './use-polling';
 
 const POLL_INTERVAL_MS = 2_000;
-/** Poll interval while another view is open. */
+/** Poll interval while the user is looking at a view other than the Cluster view. */
 const BACKGROUND_POLL_INTERVAL_MS = 5_000;
 /** Wait this long for an election to finish before reporting that there is no leader. */
 const ELECTION_MS = 600;
@@ -16,7 +16,10 @@ export interface ClusterPoll {
   readonly atMs: number;
   readonly cluster: ClusterOverview;
   readonly findings: readonly ClusterFinding[];
-  /** True if the replicas denied diagnostics because the caller is not the superuser. Only their status is available. */
+  /**
+   * True if the replicas denied the diagnostics request because the caller is not the superuser. In that case only the basic status of each
+   * replica is available.
+   */
   readonly isRefused: boolean;
   /** Load samples of the last few minutes. */
   readonly activity: readonly Activity[];
@@ -24,7 +27,7 @@ export interface ClusterPoll {
   readonly missedSinceMs: ReadonlyMap<number, number | null>;
 }
 
-/** Shared by all views for the lifetime of the page. */
+/** The history of load samples. It is shared by all views for the lifetime of the page. */
 const log = new ActivityLog();
 
 /** Polls the cluster's health. `error` is set if the member list could not be loaded. */
@@ -59,7 +62,7 @@ export function useLoadCounts(isWanted: boolean): void {
         asked.flatMap(({ examination }) => examination ?? []),
       );
     } catch {
-      // The page header already reports connection failures.
+      // Ignore the error, because the page header already reports connection failures.
     }
   }, [isWanted]);
 }
@@ -68,7 +71,7 @@ async function pollCluster(before: ClusterPoll | null): Promise<ClusterPoll> {
   let asked = await examineAll();
   if (overviewOf(asked).leader === 0 && before?.cluster.leader !== 0 && asked.some(isResponding)) {
     await new Promise((resolve) => setTimeout(resolve, ELECTION_MS));
-    // Poll only the replicas that responded. The others are unlikely to have recovered yet.
+    // Poll again, but only the replicas that responded the first time. An unresponsive replica is unlikely to have recovered yet.
     asked = await Promise.all(asked.map(async (each) => (isResponding(each) ? examine(each.replica, each.endpoint) : each)));
   }
   const atMs = Date.now();

@@ -1,10 +1,10 @@
 import { useEffect } from 'preact/hooks';
 
-/** Minimum pause between two runs. */
+/** Minimum pause between the end of one poll and the start of the next. */
 const PAUSE_MS_MIN = 200;
 /**
- * A `restShare` value for polls whose cost grows with the cluster. Pausing for four times as long as each poll limits polling to 20% of the
- * time.
+ * The `restShare` argument of `usePolling` for polls whose cost grows with the cluster. Pausing for four times the duration of each poll
+ * limits polling to 20% of the time.
  */
 export const LOW_DUTY_CYCLE = 4;
 

@@ -5,7 +5,10 @@ import { trafficOf, type TrafficJson } from './examination-json';
 import { usePolling } from './use-polling';
 
 const POLL_INTERVAL_MS = 5_000;
-/** Request more rows than are shown: a path can rank low on each replica but high in total. */
+/**
+ * Number of entries requested from each replica. It is larger than the number shown, because a path can rank low on each replica but high
+ * in the cluster-wide total.
+ */
 const ROWS_PER_REPLICA = 100;
 
 /** Polls the request rates of the busiest clients and paths. Returns null until a replica has responded. */
@@ -19,7 +22,7 @@ export function useTraffic(): TrafficRates | null {
         const told = answers.flatMap(({ replica, answer }) => (answer === null ? [] : [{ replica, traffic: trafficOf(answer) }]));
         if (!signal.aborted && told.length > 0) setRates(trafficRates(told));
       } catch {
-        // The cluster health poll already reports unreachable replicas.
+        // Ignore the error, because the cluster health poll already reports unreachable replicas.
       }
     },
     [],

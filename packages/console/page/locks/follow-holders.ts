@@ -6,13 +6,15 @@ export interface Holder {
   readonly holds: boolean;
   /** The lock node's data as text. Empty if it has none. */
   readonly name: string;
-  /** Creation time in Unix milliseconds. This and `sessionId` are 0 if the caller may not read the znode. */
+  /**
+   * Creation time of the lock node, in Unix milliseconds. Both `sinceMs` and `sessionId` are 0 if the caller may not read the lock node.
+   */
   readonly sinceMs: number;
   readonly sessionId: number;
 }
 
 export interface Queue {
-  /** In queue order. */
+  /** The holders and waiters of the lock, in queue order. */
   readonly holders: readonly Holder[];
   /** Total number of holders and waiters, including those omitted from `holders` because of `HOLDERS_MAX`. */
   readonly count: number;
@@ -29,7 +31,7 @@ interface HoldersJson {
   readonly count?: number;
 }
 
-/** Entries beyond this limit are counted but not shown. */
+/** Maximum number of holders and waiters to show. Any further entries are only counted. */
 const HOLDERS_MAX = 500;
 /** Idle timeout of the stream. The server sends the list every few seconds even if nothing changed. */
 const IDLE_TIMEOUT_MS = 15_000;
@@ -38,9 +40,9 @@ const RETRY_DELAY_MS = 1_000;
 const PERMANENT_ERRORS = ['NOAUTH', 'AUTHFAILED', 'BADARGUMENTS', 'UNIMPLEMENTED'];
 
 /**
- * Streams the holders and waiters of a lock: the current queue first, then after every change. Reports errors to `fail` and retries unless
- * the error is permanent. Pauses while the tab is hidden, because browsers limit connections per server. Returns a function that cancels
- * the stream.
+ * Streams the holders and waiters of a lock. Calls `onQueue` with the current queue, and again after every change. Reports errors to `fail`
+ * and retries unless the error is permanent. The stream pauses while the tab is hidden, because browsers limit connections per server.
+ * Returns a function that cancels the stream.
  */
 export function followHolders(path: string, onQueue: (queue: Queue) => void, fail: (error: CallError) => void): () => void {
   let stop: (() => void) | null = null;
@@ -92,14 +94,14 @@ function queueOf({ holders = [], count = 0 }: HoldersJson): Queue {
   };
 }
 
-/** Decodes base64 data as a display name. Returns the size instead if the data is not text. */
+/** Decodes a lock node's base64 data into a display name. If the data is not text, returns the size of the data instead. */
 export function nameIn(data: string): string {
   const bytes = Uint8Array.from(atob(data), (character) => character.charCodeAt(0));
   try {
     const text = new TextDecoder('utf-8', { fatal: true }).decode(bytes);
     if (!/[\p{Cc}\p{Cf}]/u.test(text.trim())) return text.trim();
   } catch {
-    // Not valid UTF-8.
+    // The data is not valid UTF-8, so fall back to showing its size.
   }
   return `${bytes.length} bytes of data`;
 }

@@ -7,7 +7,10 @@ export interface BusyLock {
   readonly places: number;
 }
 
-/** Returns true if the name is that of a lock node. Service discovery instances are not lock nodes. */
+/**
+ * Returns true if a znode name has the form of a lock node's name. Znodes that register service discovery instances do not count as lock
+ * nodes.
+ */
 export function isLockNode(name: string): boolean {
   return (parseLockNode(name)?.kind ?? 'instance') !== 'instance';
 }

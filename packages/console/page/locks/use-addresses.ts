@@ -27,7 +27,7 @@ export function useAddresses(path: string, queue: Queue | null): ReadonlyMap<num
           if (isTold) setAddresses((before) => new Map([...(isWhole ? [] : before), ...found]));
         });
       } catch {
-        // Addresses are optional, so keep showing the holders without them.
+        // Ignore the error. The client addresses are optional, and the page still shows the lock holders without them.
       }
     },
     [path],

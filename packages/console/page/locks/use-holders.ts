@@ -2,7 +2,7 @@ import { useEffect, useState } from 'preact/hooks';
 import { followHolders, type Queue } from './follow-holders';
 
 export interface FollowedQueue {
-  /** Null until the first response. */
+  /** The holders and waiters of the lock, or null until the first response arrives. */
   readonly queue: Queue | null;
   /** The stream's error, or null while it is healthy. */
   readonly error: unknown;

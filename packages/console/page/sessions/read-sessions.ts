@@ -3,15 +3,17 @@ import type { ProbeFailure } from '@grove/diagnosis';
 import { queryReplica, clusterMembers } from '../cluster/query-replicas';
 import { sessionOf, type SessionJson } from '../cluster/examination-json';
 
-/** Number of ephemeral paths shown per row. The details panel loads more. */
+/** Number of ephemeral znode paths shown in each row of the session table. The details panel of a session loads more paths. */
 export const PATHS_SHOWN = 3;
 
 export interface SessionsRead {
   readonly sessions: ReadonlyMap<number, KnownSession>;
-  /** Replicas that did not respond. For clients connected to them, only the host is known. */
+  /**
+   * Replicas that did not respond. The details of a client that is connected to one of these replicas are unavailable, except for its host.
+   */
   readonly missing: readonly { readonly replica: number; readonly silence: ProbeFailure }[];
   readonly isComplete: boolean;
-  /** True if at least one replica returned its last page, so every session is listed. */
+  /** True if the list contains every session. This is the case once at least one replica has returned its last page of sessions. */
   readonly hasAll: boolean;
   /** True if at least one replica responded. */
   readonly hasResponse: boolean;

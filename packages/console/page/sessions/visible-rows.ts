@@ -1,7 +1,7 @@
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { RefObject } from 'preact';
 
-/** Extra rows rendered beyond each edge, so that keyboard navigation can reach the next row. */
+/** Number of extra rows rendered above and below the visible area, so that keyboard navigation can reach the next row. */
 const OVERSCAN_ROWS = 8;
 
 export interface VisibleRows {

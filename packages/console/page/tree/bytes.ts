@@ -46,7 +46,7 @@ export function isGzip(bytes: Uint8Array): boolean {
   return bytes[0] === 0x1f && bytes[1] === 0x8b && bytes[2] === 0x08;
 }
 
-/** Returns null if the data is corrupted or exceeds the size limit when decompressed. */
+/** Decompresses gzip data. Returns null if the data is corrupted or exceeds the size limit when decompressed. */
 export async function gunzip(bytes: Bytes): Promise<Bytes | null> {
   const reader = new Blob([bytes]).stream().pipeThrough(new DecompressionStream('gzip')).getReader();
   const pieces: Bytes[] = [];

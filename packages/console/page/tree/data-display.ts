@@ -5,7 +5,7 @@ import { formatJson } from './format-json';
 export interface DataDisplay {
   readonly kind: 'empty' | 'text' | 'JSON' | 'number' | 'binary';
   readonly text: string;
-  /** An alternative interpretation, such as a timestamp. May be empty. */
+  /** An alternative interpretation of the data, such as the date that a number represents. Empty if there is none. */
   readonly remark: string;
 }
 
@@ -28,7 +28,7 @@ export function displayOf(bytes: Uint8Array): DataDisplay {
   return json === null ? { kind: 'text', text, remark: '' } : { kind: 'JSON', text: json, remark: '' };
 }
 
-/** ZooKeeper recipes store counters as big-endian integers of 4 or 8 bytes. */
+/** Formats data of 4 or 8 bytes as a big-endian integer, which is how ZooKeeper recipes store counters. */
 function binaryNumberOf(bytes: Uint8Array): string {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   if (bytes.length === 4) return `as an integer: ${view.getInt32(0)}`;

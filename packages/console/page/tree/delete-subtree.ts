@@ -5,7 +5,7 @@ import type { ChildrenPage } from './znode';
 
 /** Maximum number of children deleted in one write. */
 const childrenAtOnce = 500;
-/** Bounds the retries, because other clients may keep creating znodes in the subtree. */
+/** Maximum number of attempts to delete a subtree. A limit is needed because other clients may keep creating znodes in the subtree. */
 const roundsMax = 5;
 
 interface Deleted {
@@ -20,7 +20,7 @@ interface MultiResponse {
 
 interface Deletion {
   readonly signal: AbortSignal;
-  /** Called after each write with the number of znodes it deleted. */
+  /** Called after each write with the number of znodes that the write deleted. */
   readonly onDeleted: (count: number) => void;
 }
 
@@ -41,7 +41,7 @@ export async function deleteSubtree(path: string, deletion: Deletion, version = 
   }
 }
 
-/** Returns true if the znode had children. */
+/** Deletes the children of a znode and their descendants. Returns true if the znode had any children. */
 async function deleteChildren(parent: string, deletion: Deletion): Promise<boolean> {
   for (let hadAny = false; ; hadAny = true) {
     const page = { path: parent, pageSize: childrenAtOnce };

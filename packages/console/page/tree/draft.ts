@@ -5,9 +5,9 @@ import { textOf } from './data-display';
 export interface Draft {
   readonly form: 'text' | 'hex';
   readonly text: string;
-  /** The original line ending. A textarea normalizes line endings to LF. */
+  /** The line ending of the original data. It is recorded because a textarea converts all line endings to LF. */
   readonly lineEnd: '\n' | '\r\n';
-  /** True if the data must be compressed again on save. */
+  /** True if the original data was gzip-compressed, so the edited data must be compressed when it is saved. */
   readonly isGzip: boolean;
 }
 

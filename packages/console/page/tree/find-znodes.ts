@@ -5,11 +5,11 @@ import type { ChildrenPage } from './znode';
 
 const pageSize = 2_000;
 const namesPageSize = 10_000;
-/** Number of parents read in parallel. */
+/** Number of parent znodes whose children are listed in parallel. */
 const parentsAtOnce = 4;
 /**
- * For a znode with at least this many children, first check whether they are all leaves. If so, they can be listed without their stats,
- * which is about ten times faster.
+ * If a znode has at least this many children, the search first checks whether all of the children are leaves. Leaves can be listed without
+ * their stats, which is about ten times faster.
  */
 const longList = 500;
 
@@ -20,7 +20,7 @@ export interface SearchStep {
   readonly scanned: number;
 }
 
-/** A znode whose children have not been scanned yet, with their count. */
+/** A znode whose children have not been scanned yet, and the number of those children. */
 interface Parent {
   readonly path: string;
   readonly children: number;

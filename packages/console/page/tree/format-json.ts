@@ -1,4 +1,4 @@
-/** Maximum indentation depth. Without it, the output for deeply nested JSON would be mostly spaces. */
+/** Maximum indentation depth. Without a limit, the output for deeply nested JSON would be mostly spaces. */
 const indentedMax = 30;
 
 /**

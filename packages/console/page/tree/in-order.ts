@@ -1,9 +1,12 @@
 import { call } from '../calls';
 
-/** The highest zxid seen. It is sent as `minZxid` so that reads never go back in time after a failover. */
+/**
+ * The highest zxid seen in any response. It is sent as `minZxid` so that a read after a failover never returns older data than an earlier
+ * read.
+ */
 let seenZxid = 0;
 
-/** Like `call`, but guarantees monotonic reads of the tree. */
+/** Calls an RPC like `call`, but guarantees monotonic reads: the response is never older than an earlier response. */
 export async function callInOrder<T extends { readonly zxid?: string }>(method: string, request: object, signal?: AbortSignal): Promise<T> {
   const options = seenZxid > 0 ? { call: { minZxid: String(seenZxid) } } : {};
   const answer = await call<T>(method, { ...options, ...request }, signal === undefined ? {} : { signal });
@@ -15,7 +18,7 @@ export function observeZxid(zxid: string | undefined): void {
   seenZxid = Math.max(seenZxid, Number(zxid ?? 0));
 }
 
-/** Resets the highest seen zxid. The console may now be connected to a different cluster with lower zxids. */
+/** Resets the highest zxid seen. Call this if the console may now be connected to a different cluster, whose zxids can be lower. */
 export function resetSeenZxid(): void {
   seenZxid = 0;
 }

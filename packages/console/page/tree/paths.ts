@@ -1,4 +1,4 @@
-/** Returns `/a` for `/a/b`, and `/` for `/a`. */
+/** Returns the parent path: `/a` for `/a/b`, and `/` for `/a`. */
 export function parentOf(path: string): string {
   return path.slice(0, Math.max(1, path.lastIndexOf('/')));
 }
@@ -12,7 +12,7 @@ export function childOf(parent: string, name: string): string {
   return parent === '/' ? `/${name}` : `${parent}/${name}`;
 }
 
-/** Returns `/`, `/a` and `/a/b` for `/a/b/c`. */
+/** Returns the ancestors of a path, root first: `/`, `/a` and `/a/b` for `/a/b/c`. */
 export function ancestorsOf(path: string): readonly string[] {
   if (path === '/') return [];
   const parts = path.split('/').slice(1, -1);

@@ -5,10 +5,10 @@ import { has, insert, merged, lowerBound, remove } from './sorted-names';
 export interface Row {
   readonly path: string;
   readonly name: string;
-  /** 1 for the root. */
+  /** Depth of the znode in the tree, starting at 1 for the root. */
   readonly level: number;
   readonly isOpen: boolean;
-  /** 1-based position among the siblings. */
+  /** 1-based position of the znode among its siblings. */
   readonly place: number;
   readonly siblings: number;
 }
@@ -17,7 +17,10 @@ export interface Row {
 class OpenNode {
   names: string[] = [];
   readonly opened = new Map<string, OpenNode>();
-  /** Names deleted while the children were loading, with the zxid of the deletion. An older page may still contain them. */
+  /**
+   * Names of the children that were deleted while the child list was loading, each with the zxid of its deletion. A page of children that
+   * was read before the deletion may still contain the name.
+   */
   readonly deleted = new Map<string, number>();
   isReading = true;
   isComplete = false;
@@ -83,7 +86,7 @@ export class TreeRows {
     else this.find(parentOf(path))?.opened.delete(nameOf(path));
   }
 
-  /** Prepares to reload a znode's children. Expanded children stay expanded if they still exist. */
+  /** Prepares to reload a znode's children. Expanded children stay expanded if they still exist after the reload. */
   clear(path: string): void {
     const node = this.find(path);
     if (node === null) return;
@@ -103,7 +106,7 @@ export class TreeRows {
     );
   }
 
-  /** Marks loading as finished. `isComplete` is false if pages were left unread. */
+  /** Records that loading a znode's children has finished. `isComplete` is false if some pages of children were not read. */
   finish(path: string, isComplete = true): void {
     const node = this.find(path);
     if (node === null) return;
@@ -154,7 +157,7 @@ export class TreeRows {
     return index;
   }
 
-  /** Appends the rows below `node`, skipping the first `skip`. Returns the number of rows still to skip. */
+  /** Appends the rows below `node` to `rows`, skipping the first `skip` rows. Returns the number of rows that remain to be skipped. */
   private collect(node: OpenNode, path: string, level: number, skip: number, count: number, rows: Row[]): number {
     let left = skip;
     let from = 0;

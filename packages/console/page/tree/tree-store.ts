@@ -7,12 +7,15 @@ import { TreeRows } from './tree-rows';
 import type { ChildrenPage, Stat } from './znode';
 
 const pageSize = 10_000;
-/** Maximum number of children to load. Browsers cannot render an element much taller than this many rows. */
+/** Maximum number of children to load for one znode. Browsers cannot render an element that is much taller than this many rows. */
 const childrenMax = 400_000;
-/** Size of the stat cache. Stats of visible rows are reloaded on demand. */
+/** Maximum number of znode stats to cache. If the stat of a visible row was evicted, it is reloaded on demand. */
 const cachedStatsMax = 5_000;
 const flashMs = 1_600;
-/** Poll interval for the stats of visible rows. Watching data changes in the whole tree would be too expensive. */
+/**
+ * Poll interval for the stats of the visible znodes. The stats are polled because watching data changes in the whole tree would be too
+ * expensive.
+ */
 const pollIntervalMs = 1_000;
 /** Minimum interval between two renders. */
 const renderIntervalMs = 80;
@@ -31,7 +34,7 @@ interface MultiReadResponse {
 /** Keeps the expanded part of the tree in sync with the cluster. */
 class TreeStore {
   readonly rows = new TreeRows();
-  /** Incremented on every visible change. */
+  /** A counter that is incremented on every visible change to the tree, so that components re-render. */
   readonly version = new Store(0);
   readonly failure = new Store<unknown>(null);
   private readonly stats = new Map<string, CachedStat>();
@@ -82,7 +85,7 @@ class TreeStore {
     this.draw();
   }
 
-  /** Returns null if the stat is not loaded. */
+  /** Returns the cached stat of a znode, or null if the stat has not been loaded. */
   statOf(path: string): Stat | null {
     return this.stats.get(path)?.stat ?? null;
   }
@@ -128,7 +131,7 @@ class TreeStore {
       }
       if (isNews) this.draw();
     } catch {
-      // The next poll retries. The page header reports connection failures.
+      // Ignore the error. The next poll retries the request, and the page header reports connection failures.
     } finally {
       this.isReadingStats = false;
     }
@@ -154,7 +157,7 @@ class TreeStore {
       this.rows.finish(path, pageToken === '');
     } catch (error) {
       if (reading.signal.aborted) return;
-      // NONODE is not an error here: the watch reports the deletion.
+      // Ignore NONODE: the znode was deleted, and the watch will report the deletion.
       if (!(error instanceof CallError && error.reason === 'NONODE')) this.failure.set(error);
       if (path !== '/') this.rows.close(path);
     } finally {
@@ -195,5 +198,5 @@ class TreeStore {
   }
 }
 
-/** A singleton, so that the tree keeps its state while other views are open. */
+/** The page's only TreeStore. It lives at module level so that the tree view keeps its state while other views are open. */
 export const tree = new TreeStore();

@@ -2,8 +2,8 @@ import type { Draft } from './draft';
 import type { Znode } from './znode';
 
 /**
- * Identifies the data that an edit is based on. The version alone is not enough, because it restarts at 0 if the znode is deleted and
- * recreated.
+ * Identifies the znode data that an edit is based on. The data version alone is not enough, because the version restarts at 0 if the znode
+ * is deleted and recreated.
  */
 export interface EditBase {
   readonly version: number;
@@ -17,7 +17,7 @@ export function editBaseOf({ stat = {} }: Znode): EditBase {
   return { version: stat.version ?? 0, mzxid: stat.mzxid ?? '0' };
 }
 
-/** Unsaved edits by path. They survive navigation to other znodes. */
+/** Unsaved edits by znode path. An edit is kept when the user navigates to another znode. */
 export const unsaved = new Map<string, Edited>();
 
 // Ask for confirmation before the page closes with unsaved edits.

@@ -89,7 +89,10 @@ export async function applyPolicy(context: Context, file: string): Promise<void>
     context.terminal.note(`"users" in the file is ignored; add these users with \`grove access user add\`: ${absent.join(', ')}`);
 }
 
-/** A policy file may list users, as `grove access show --json` does, but applying it never changes them. */
+/**
+ * Returns the names of the users that a policy file lists. The output of `grove access show --json` lists users, for example, but applying
+ * a policy file never changes any user.
+ */
 function userNamesIn(policy: unknown, file: string): string[] {
   const users = (policy as { readonly users?: unknown }).users ?? [];
   const names = Array.isArray(users) ? users.map((user: { readonly name?: unknown } | null) => user?.name) : [null];

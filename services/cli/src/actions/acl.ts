@@ -42,8 +42,8 @@ export async function setAcl(
 }
 
 /**
- * Sets the ACL of a whole subtree and returns the number of znodes. Children are updated before their parents, because the new ACL may lock
- * out the caller.
+ * Sets the ACL of a whole subtree and returns the number of znodes updated. Children are updated before their parents, because a parent's
+ * new ACL may deny the caller access to its children.
  */
 async function setAclRecursively(client: GroveClient, path: string, acl: ReturnType<typeof parseAcl>): Promise<number> {
   const paths: string[] = [];

@@ -21,7 +21,7 @@ export async function check(context: Context): Promise<number> {
   return isHealthy ? 0 : 1;
 }
 
-/** Throws if no replica returned diagnostics and at least one replica refused because the caller is not the superuser. */
+/** Throws if no replica returned diagnostics and at least one replica denied the request because the caller is not the superuser. */
 export function requireSuperuser(asked: readonly ProbedReplica[]): void {
   const refusals = asked.filter(({ silence }) => silence?.kind === 'refuses');
   if (refusals.length === 0 || asked.some(({ examination }) => examination !== null)) return;
@@ -40,7 +40,8 @@ async function pollCluster(context: Context): Promise<ClusterOverview> {
   const again = async (each: ProbedReplica): Promise<ProbedReplica> =>
     isResponding(each) ? probeReplica(context, each.endpoint, each.replica) : each;
   const untilMs = Date.now() + PROBE_TIMEOUT_MS;
-  // If a replica failed, always poll again: it may have been the leader, and the others may have elected a new one since.
+  // If any replica failed to respond, always poll again. That replica may have been the leader, and the remaining replicas may have elected
+  // a new leader since the first poll.
   let isNew = asked.every(({ silence }) => silence === null);
   while (!isNew || ((overviewOf(asked).leader === 0 || behind().length > 0) && Date.now() < untilMs)) {
     if (isNew) await sleep(POLL_INTERVAL_MS);

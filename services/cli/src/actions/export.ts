@@ -74,7 +74,8 @@ interface ExportedFile {
 }
 
 /**
- * Lists the directories and files to write for the subtree at `path`. Parent directories come first, and '' is the output directory itself.
+ * Lists the directories and files to write for the subtree at `path`. Parent directories come first, and the empty path stands for the
+ * output directory itself.
  */
 async function plan(client: GroveClient, path: string, layout: ExportLayout): Promise<{ folders: string[]; files: ExportedFile[] }> {
   const folders: string[] = [];
@@ -96,7 +97,7 @@ async function plan(client: GroveClient, path: string, layout: ExportLayout): Pr
   return { folders, files };
 }
 
-/** Returns null if the znode was deleted after the walk. */
+/** Returns the data of a znode, or null if the znode has been deleted since the subtree was listed. */
 async function dataOf(client: GroveClient, path: string): Promise<Uint8Array | null> {
   try {
     return (await client.getData(path)).data;

@@ -9,7 +9,10 @@ import type { QueueEntry } from '../locks/lock-queue';
 import { colored } from '../output/piece';
 import type { Table } from '../output/table';
 
-/** Poll even without watch events, because only a request detects an expired session. */
+/**
+ * Interval at which the lock is reread even if no watch event arrives. Polling is needed because the command notices an expired session
+ * only when a request fails.
+ */
 const POLL_INTERVAL_MS = 5_000;
 
 /** Prints a lock's holders and waiters. With `follow`, prints them again after every change until Ctrl-C. */
@@ -36,7 +39,7 @@ export async function holders(context: Context, path: string, options: { readonl
   }
 }
 
-/** A queue entry with its client's address, which is empty if unknown. */
+/** A holder or waiter of a lock, with the address of its client. The address is empty if it is unknown. */
 type Holder = QueueEntry & { readonly address: string };
 
 async function readHolders(client: GroveClient, path: string, addresses: HolderAddresses): Promise<readonly Holder[]> {

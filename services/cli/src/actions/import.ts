@@ -86,7 +86,10 @@ async function checkTarget(client: GroveClient, path: string, isForced: boolean)
   }
 }
 
-/** Runs before the first write. Rejects ephemeral targets, and warns about files whose target is a container or TTL znode. */
+/**
+ * Checks the kinds of the existing target znodes before the first write. Throws if a target is ephemeral, and warns if the target of a file
+ * is a container or TTL znode.
+ */
 async function checkKinds(
   client: GroveClient,
   path: string,
@@ -121,7 +124,8 @@ async function putFile(client: GroveClient, path: string, data: Uint8Array, isFo
       await client.create(path, data);
       return;
     }
-    // Set the data once, so that the znode has version 1 and is exported as an empty file rather than a directory. See file-kind.ts.
+    // For an empty file, create the znode and then set its data, so that the znode has version 1. The export command uses the version to
+    // tell an empty file from an empty directory (see file-kind.ts).
     await client.multi([
       { type: 'create', path, data, kind: 'persistent', sequential: false },
       { type: 'setData', path, data, version: null },
@@ -143,7 +147,7 @@ function isNodeExists(error: unknown): boolean {
   return error instanceof GroveError && error.code === ErrorCode.NODEEXISTS;
 }
 
-/** Adds the znode path to an error that lacks one, as errors from a multi do. */
+/** Adds the znode path to an error that has no path, such as an error from a multi request. */
 function withPath(error: unknown, path: string): unknown {
   return error instanceof GroveError && error.path === '' ? new GroveError(error.code, path) : error;
 }

@@ -13,10 +13,10 @@ export interface ListCommandOptions {
   readonly long?: boolean;
 }
 
-/** `name` is a child's name, or a full path in a recursive listing. */
+/** One entry of a listing. `name` is the name of a child, or a full path if the listing is recursive. */
 interface Listed {
   readonly name: string;
-  /** Null if the caller may not read the znode. */
+  /** The znode's stat, or null if the caller may not read the znode. */
   readonly stat: Stat | null;
 }
 
@@ -75,7 +75,10 @@ function byName(one: Listed, other: Listed): number {
 
 const HEAD = ['VERSION', 'BYTES', 'CHILDREN', 'KIND', 'CHANGED', 'NAME'];
 
-/** `widths` holds the column widths so far, and is empty before the first row is printed. */
+/**
+ * Prints rows in the long (-l) format. `widths` holds the column widths of the rows printed so far, and is empty before the first row is
+ * printed.
+ */
 function printLong(terminal: Context['terminal'], listed: readonly Listed[], widths: number[] = []): void {
   const row = ({ name, stat }: Listed): readonly Piece[] => {
     if (stat === null) return ['-', '-', '-', '-', '-', name];

@@ -12,7 +12,7 @@ import { runCommand } from '../locks/run-command';
 /** Implements `grove lock` and `grove elect`. */
 
 interface WaitingOptions {
-  /** Maximum wait in seconds. */
+  /** Maximum time to wait for the lock, in seconds. */
   readonly wait?: number;
   readonly name?: string;
 }
@@ -71,13 +71,13 @@ async function holdAndRun(
   try {
     for (;;) {
       const hold = await withProgress(context, grove, path, acquire(grove, waiting));
-      // Ctrl-C may have arrived just as the lock was acquired.
+      // Check for cancellation again, because Ctrl-C may have arrived just as the lock was acquired.
       stopping.signal.throwIfAborted();
       const code = await runCommand(command, {
         environment: { GROVE_LOCK_PATH: path, GROVE_LOCK_TOKEN: String(hold.token), GROVE_LOCK_ZNODE: hold.znode },
         signal: hold.signal,
-        // The abort signal fires when a third of the session timeout is left, so this grace period ends, and the command is killed, before
-        // another client can acquire the lock.
+        // If the lock is at risk, its abort signal fires when a third of the session timeout is left. The command then gets a quarter of
+        // the session timeout to exit, so it is killed before another client can acquire the lock.
         graceMs: grove.client.sessionTimeoutMs / 4,
         note: (line) => terminal.note(line),
       });
@@ -118,7 +118,10 @@ async function connected(context: Context, stopping: AbortSignal): Promise<Recip
   return Promise.race([connecting, interrupted]);
 }
 
-/** Reports the current holder while waiting: once as a permanent line for logs, then as a progress line. */
+/**
+ * Reports who holds the lock while this command waits for it. The first report is a normal line, so that it appears in logs; later reports
+ * update a progress line.
+ */
 async function withProgress(context: Context, grove: Recipes, path: string, acquired: Promise<Hold>): Promise<Hold> {
   const { terminal } = context;
   const done = new AbortController();
@@ -133,7 +136,7 @@ async function withProgress(context: Context, grove: Recipes, path: string, acqu
       await sleep(POLL_INTERVAL_MS, undefined, { signal: done.signal });
     }
   };
-  // Ignore errors here, because the acquire call reports them.
+  // Ignore errors from the progress report, because the pending call to acquire the lock reports the same errors.
   report().catch(() => undefined);
   const stopReporting = reportOutages(context, grove, path);
   try {
@@ -186,7 +189,7 @@ function ownName(): string {
   try {
     user = userInfo().username;
   } catch {
-    // In a container, the UID may have no user name.
+    // Fall back to the numeric UID, because in a container the UID may have no user name.
     user = String(process.getuid?.() ?? 'unknown');
   }
   return `${user}@${hostname()}:${process.pid}`;

@@ -14,8 +14,8 @@ const CAUGHT_UP_LAG_MAX = 1_000;
 type Member = Membership['members'][number] & DryRun['members'][number];
 
 /**
- * At a terminal, shows the progress of newly added replicas until they have caught up. Ctrl-C or an error stops only the display; the
- * replicas continue to join. Returns early if none of the remaining replicas is running.
+ * If the output is a terminal, shows the progress of newly added replicas until they have caught up. Ctrl-C or an error stops only the
+ * display; the replicas continue to join. Returns early if none of the replicas that still have to catch up is running.
  */
 export async function showJoining(context: Context, replicas: readonly number[], options: MembershipOptions): Promise<void> {
   const { terminal } = context;
@@ -33,7 +33,7 @@ export async function showJoining(context: Context, replicas: readonly number[],
 
 async function pollProgress({ terminal, endpoints }: Context, replicas: readonly number[], options: MembershipOptions): Promise<void> {
   const startMs = performance.now();
-  /** Progress of the replicas that are catching up. It is reset when that set changes. */
+  /** Progress of the replicas that are catching up. The progress is reset whenever the set of these replicas changes. */
   let copying = { names: '', from: 0, progress: new Progress(terminal, '') };
   for (;;) {
     const members = await statesOf(endpoints, replicas, options);
@@ -60,7 +60,10 @@ async function pollProgress({ terminal, endpoints }: Context, replicas: readonly
   }
 }
 
-/** Gets each member's reachability and lag from a dry run of an empty membership change. */
+/**
+ * Returns the reachability and lag of the given members. The cluster reports this information in a dry run, so the function requests a dry
+ * run of an empty membership change.
+ */
 async function statesOf(endpoints: readonly string[], replicas: readonly number[], options: MembershipOptions): Promise<readonly Member[]> {
   const nothing = { version: null, joining: [], leaving: [], members: null, dryRun: true };
   const { members, dryRun } = await changeMembers(endpoints, nothing, options);

@@ -11,7 +11,7 @@ import { memberRoleOf } from './member-role';
 
 export interface MemberOptions {
   readonly version?: number;
-  /** Print the outcome without changing anything. */
+  /** If true, print what the change would do without applying it. */
   readonly dryRun?: boolean;
 }
 
@@ -75,7 +75,9 @@ export function demoteMembers(context: Context, texts: readonly string[], option
   }));
 }
 
-/** Raises the feature level. The operation is irreversible and idempotent. */
+/**
+ * Raises the cluster's feature level, which enables the features of a newer Grove version. The operation is irreversible and idempotent.
+ */
 export async function raiseLevel(context: Context, level: string | undefined, { dryRun = false }: MemberOptions): Promise<number> {
   if (level !== undefined && !/^[1-9][0-9]{0,8}$/.test(level))
     throw usageError(`invalid feature level "${level}"; expected a positive integer`);

@@ -14,7 +14,7 @@ import { isReserved, parseZooKeeperAddress } from '../zookeeper/address';
 export interface MirrorCommandOptions {
   readonly once?: boolean;
   readonly delete?: boolean;
-  /** If set, replaces the ACL of every copied znode. */
+  /** If set, every copied znode gets this ACL instead of its original ACL. */
   readonly acl?: string;
 }
 
@@ -102,7 +102,7 @@ function notCopied({ occupied }: CopyState): string {
   );
 }
 
-/** Returns notes about znodes that were skipped or kept. */
+/** Returns notes for the user about znodes that were not copied, or that were kept in the destination. */
 function remarks(tally: CopyState): string[] {
   return [
     ...(tally.ephemerals > 0 ? [`skipped ${tally.ephemerals} ephemeral znodes; their clients recreate them after migrating`] : []),

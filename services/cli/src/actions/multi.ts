@@ -73,7 +73,7 @@ function createFields(part: Readonly<Record<string, unknown>>, number: number): 
   };
 }
 
-/** Converts a part's result for JSON output. */
+/** Converts the result of one operation of a multi request for JSON output. */
 function jsonResult({ code, result }: MultiPartResult): unknown {
   return { code, result: result?.type === 'getData' ? { ...result, ...jsonData(result.data) } : result };
 }

@@ -7,7 +7,7 @@ import { json, table } from '../output/format';
 import { knownSessions } from '../diagnostics/list-sessions';
 import { requireSuperuser } from './check';
 
-/** Number of paths shown per row. JSON output has up to 100. */
+/** Number of ephemeral znode paths shown for each session in table output. JSON output has up to 100 paths per session. */
 const PATHS_SHOWN = 3;
 
 /** Prints the sessions and their ephemeral znodes. With a path, prints only sessions that own an ephemeral znode at or below it. */

@@ -24,8 +24,8 @@ export interface SaveCommandOptions {
 const STATUS_MS_MAX = 3_000;
 
 /**
- * Errors that every replica would return, so there is no point in trying another. NOAUTH is not among them, because the superuser is
- * configured per replica.
+ * Errors that every replica would return, so there is no point in trying another replica. NOAUTH is not in this set, because each replica
+ * has its own superuser setting and another replica may accept the caller.
  */
 const PERMANENT_ERRORS: ReadonlySet<number> = new Set([ErrorCode.AUTHFAILED, ErrorCode.BADARGUMENTS]);
 
@@ -39,7 +39,7 @@ interface Saved {
 interface Destination {
   readonly fileOf: (header: SavedSnapshotHeader) => string;
   readonly replaces: boolean;
-  /** Null for a regular file. */
+  /** The output stream, or null if the destination is a regular file. */
   readonly stream: BackupStream | null;
 }
 
@@ -103,7 +103,7 @@ export async function saveBackup(context: Context, file: string | undefined, opt
   for (const name of retained.deleted) terminal.out(`deleted ${name}\n`);
 }
 
-/** Aborts the work through its signal on Ctrl-C, and rejects only after the work has cleaned up. */
+/** Runs `work` with a signal that is aborted on Ctrl-C. After Ctrl-C, rejects only once `work` has cleaned up. */
 async function interruptible<T>(terminal: Terminal, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
   const controller = new AbortController();
   void terminal.interrupted.then(() => controller.abort(new Interrupted()));
@@ -114,7 +114,7 @@ async function interruptible<T>(terminal: Terminal, work: (signal: AbortSignal) 
 async function saveFromOne(context: Context, { fileOf, replaces, stream }: Destination, signal: AbortSignal): Promise<Saved> {
   const { terminal, auth, connection } = context;
   const { BackupError, streamBackup, writeBackup } = await backupPackage();
-  /** Endpoints grouped by error message, which is usually the same for all. */
+  /** The endpoints that failed, grouped by error message, because all endpoints usually fail with the same message. */
   const failures = new Map<string, string[]>();
   for (const endpoint of await followersFirst(context)) {
     signal.throwIfAborted();
@@ -146,7 +146,10 @@ function describeFailures(failures: ReadonlyMap<string, readonly string[]>): str
   return Array.from(failures, ([message, endpoints]) => `${endpoints.join(', ')}: ${message}`).join('; ');
 }
 
-/** Orders the endpoints by preference: followers, the leader, replicas without a leader, and unreachable replicas. */
+/**
+ * Orders the endpoints by preference as a snapshot source: first followers, then the leader, then replicas without a leader, and finally
+ * unreachable replicas.
+ */
 async function followersFirst({ endpoints, timeoutMs, connection }: Context): Promise<readonly string[]> {
   const ranked = await Promise.all(
     endpoints.map(async (endpoint) => {

@@ -9,7 +9,7 @@ import { joinPath, walkTree } from '../client/walk-tree';
 
 /** Implements `grove deleteall`, `getAllChildrenNumber` and `getEphemerals`. */
 
-/** Maximum number of passes if other clients keep creating znodes in the subtree. */
+/** Maximum number of attempts to delete a subtree in which other clients keep creating znodes. */
 const DELETE_ROUNDS = 5;
 
 const RESERVED_PATHS: ReadonlySet<string> = new Set(['/zookeeper', '/zookeeper/quota', '/zookeeper/config']);
@@ -17,7 +17,8 @@ const RESERVED_PATHS: ReadonlySet<string> = new Set(['/zookeeper', '/zookeeper/q
 export async function deleteAll(context: Context, path: string): Promise<void> {
   checkPath(path);
   if (path === '/') throw new CliError('the root cannot be deleted; specify a subtree', 2);
-  // Reject this early: the child-by-child fallback would delete the quotas before failing.
+  // Reject a reserved path before deleting anything. Otherwise the fallback that deletes children one by one would delete the quotas under
+  // the path, and only then fail.
   if (RESERVED_PATHS.has(path)) throw new CliError(`${path} is reserved by Grove and cannot be deleted`, 2);
   const progress = new Progress(context.terminal, 'deleted');
   await withClient(context, (client) => deleteSubtree(client, path, progress));
@@ -29,7 +30,7 @@ function isError(error: unknown, code: number): boolean {
   return error instanceof GroveError && error.code === code;
 }
 
-/** Deletes a subtree in one write, or child by child if it exceeds the server's limit. */
+/** Deletes a subtree in one write. If the subtree exceeds the server's size limit, deletes its children one by one instead. */
 async function deleteSubtree(client: GroveClient, path: string, progress: Progress): Promise<void> {
   for (let round = 1; ; round++) {
     try {
@@ -61,7 +62,7 @@ async function deleteChild(client: GroveClient, parent: string, child: Child, pr
     if (child.stat?.numChildren === 0) progress.advance((await client.delete(path, { subtree: true })).deleted);
     else await deleteSubtree(client, path, progress);
   } catch (error) {
-    // Another client has already deleted it.
+    // Ignore NONODE, which means that another client has already deleted the znode.
     if (!isError(error, ErrorCode.NONODE)) throw error;
   }
 }
@@ -72,7 +73,10 @@ export async function getAllChildrenNumber(context: Context, path: string): Prom
   context.terminal.out(context.output === 'json' ? json({ path, count }) : `${count}\n`);
 }
 
-/** Lists the ephemeral znodes of all sessions, or of `options.session`. The command's own session has none. */
+/**
+ * Lists the ephemeral znodes of all sessions, or only those of `options.session`. Listing only the caller's own would be useless, because
+ * the command's session owns no ephemeral znodes.
+ */
 export async function getEphemerals(context: Context, path = '/', options: { readonly session?: number }): Promise<void> {
   checkPath(path);
   const found: { path: string; session: number }[] = [];

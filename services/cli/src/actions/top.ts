@@ -7,7 +7,10 @@ import { CliError } from '../errors/cli-error';
 import { json, table } from '../output/format';
 import { requireSuperuser } from './check';
 
-/** Request more rows than are shown: a path can rank low on each replica but high in total. */
+/**
+ * Number of entries requested from each replica. It is larger than the number shown, because a path can rank low on each replica but high
+ * in the cluster-wide total.
+ */
 const ROWS_PER_REPLICA = 100;
 
 /** Prints the busiest clients and paths. */

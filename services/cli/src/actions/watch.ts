@@ -42,7 +42,7 @@ export async function watch(context: Context, path: string, options: WatchComman
   stream.live().then(
     () => terminal.progress('watching; press Ctrl-C to stop'),
     () => {
-      // The loop below reports the error.
+      // Ignore the error here, because the loop below receives and reports the same error.
     },
   );
   let left = options.count ?? Infinity;

@@ -20,7 +20,7 @@ export function isStandardOutput(file: string): boolean {
   return STANDARD_OUTPUT_NAMES.includes(file);
 }
 
-/** Returns null if `file` is a regular file or does not exist. */
+/** Opens `file` as a stream that a backup can be written to. Returns null if `file` is a regular file or does not exist. */
 export async function openBackupStream(terminal: Terminal, file: string, signal: AbortSignal): Promise<BackupStream | null> {
   if (isStandardOutput(file)) {
     if (terminal.isInteractive)
@@ -44,7 +44,10 @@ export async function openBackupStream(terminal: Terminal, file: string, signal:
   throw usageError(`${file} is a terminal; specify a file, because a backup is binary and contains secrets`);
 }
 
-/** Uses non-blocking I/O: a thread that is blocked on a FIFO would keep the process from exiting at Ctrl-C. */
+/**
+ * Opens a FIFO for writing. It uses non-blocking I/O, because a thread that is blocked on a FIFO would keep the process from exiting on
+ * Ctrl-C.
+ */
 async function openFifo(terminal: Terminal, file: string, signal: AbortSignal): Promise<BackupStream> {
   for (;;) {
     signal.throwIfAborted();

@@ -5,7 +5,10 @@ import { megabytes } from '../output/format';
 import { Progress } from '../output/progress';
 import type { Terminal } from '../output/terminal';
 
-/** Loaded lazily, because it includes the state machine and would slow the startup of other subcommands. */
+/**
+ * Imports the backup package on demand. The package includes the state machine, so importing it at startup would slow down other
+ * subcommands.
+ */
 export const backupPackage = (): Promise<typeof Backup> => import('@grove/backup');
 
 export interface LoadedBackup {
@@ -13,7 +16,7 @@ export interface LoadedBackup {
   readonly state: Backup.SavedState;
 }
 
-/** Loads a backup and verifies all of its content. Ctrl-C aborts it. */
+/** Loads a backup and verifies all of its content. Ctrl-C aborts the loading. */
 export async function loadBackup(terminal: Pick<Terminal, 'progress' | 'interrupted'>, file: string): Promise<LoadedBackup> {
   if (file === '-') throw usageError('a backup cannot be read from standard input; save it to a file first');
   const { SavedState, openBackup } = await backupPackage();

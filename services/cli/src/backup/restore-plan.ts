@@ -9,17 +9,20 @@ import { walkTree } from '../client/walk-tree';
 import { isReserved } from '../zookeeper/address';
 import { counterOf } from './sequence-counter';
 
-/** `new`: the target must not exist. `missing`: existing znodes are kept. `force`: existing znodes that differ are overwritten. */
+/**
+ * How a restore treats znodes that already exist. `new`: the target path must not exist. `missing`: existing znodes are kept. `force`:
+ * existing znodes that differ from the backup are overwritten.
+ */
 export type RestoreMode = 'new' | 'missing' | 'force';
 
-/** An existing znode, and whether its data and ACL differ from the backup. */
+/** A znode that already exists in the cluster, and whether its data and ACL differ from the backup. */
 export interface Difference {
   readonly path: string;
   readonly data: boolean;
   readonly acl: boolean;
 }
 
-/** The changes that a restore will make. Paths refer to the backup. */
+/** The changes that a restore will make. Unless stated otherwise, paths are paths in the backup, not in the cluster. */
 export interface RestorePlan {
   /** Znodes to create, parents before children. */
   readonly missing: readonly string[];
@@ -29,11 +32,13 @@ export interface RestorePlan {
   /** Number of existing znodes that stay unchanged. */
   readonly kept: number;
   readonly ephemerals: number;
-  /** Cluster paths whose subtrees are skipped because an ephemeral znode exists there. */
+  /** Paths in the cluster at which an ephemeral znode exists. The restore skips the subtrees at these paths. */
   readonly occupied: readonly string[];
-  /** Parents whose sequence counter must be raised to its value in the backup. */
+  /**
+   * Parent znodes whose sequence counter (the next suffix for a sequential child) must be raised to the value that it has in the backup.
+   */
   readonly parents: readonly string[];
-  /** Number of parents whose sequence counter is not restored; see sequence-counter.ts. */
+  /** Number of parent znodes whose sequence counter is not restored, because raising it would take too long (see sequence-counter.ts). */
   readonly countersGivenUp: number;
 }
 
@@ -56,8 +61,8 @@ export function targetOf({ path, target }: Pick<RestoreRequest, 'path' | 'target
 }
 
 /**
- * Returns a check that rejects a target znode of a kind that the cluster deletes automatically, unless the znode at `path` in the backup
- * has the same kind.
+ * Returns a check for an existing znode that is about to be overwritten. The check rejects the znode if it is of a kind that the cluster
+ * deletes automatically, unless the znode at `path` in the backup has the same kind.
  */
 export function kindCheck({ state }: RestoreRequest, path: string): TargetCheck {
   return (target, { kind }) =>
@@ -91,7 +96,8 @@ export async function planRestore(client: GroveClient, restoration: RestoreReque
       ephemerals += 1;
       return;
     }
-    // An ephemeral znode cannot have children, so the whole saved subtree is skipped.
+    // If an ephemeral znode exists at the target path, skip the whole subtree from the backup, because an ephemeral znode cannot have
+    // children.
     const eachTarget = targetOf(restoration, each);
     const isOccupied = present.get(eachTarget) === 'ephemeral';
     if (skipped.has(each.slice(0, each.lastIndexOf('/')))) {
@@ -127,7 +133,10 @@ async function presentBelow(client: GroveClient, target: string): Promise<Readon
   return present;
 }
 
-/** Returns the missing ancestors of the target. They can be restored only if the subtree is restored to its original path. */
+/**
+ * Returns the ancestors of the target that do not exist in the cluster. These ancestors can be restored from the backup only if the subtree
+ * is restored to its original path.
+ */
 async function missingAbove(client: GroveClient, { state, path, target }: RestoreRequest): Promise<readonly SavedZnode[]> {
   const missing: SavedZnode[] = [];
   for (let end = target.indexOf('/', 1); end > 0; end = target.indexOf('/', end + 1)) {

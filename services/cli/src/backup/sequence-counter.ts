@@ -5,8 +5,9 @@ import { sequenceCounterOf } from '../mirror/side';
 const SEQUENTIAL_NAME = /\d{10}$/;
 
 /**
- * If a parent has no sequential children, its sequence counter is restored only if it needs to be raised by at most this much. Raising a
- * counter takes about a minute per million, and cluster recovery adds a million to the counter of every znode that ever had a child.
+ * If a parent has no sequential children, its sequence counter is restored only if the counter needs to be raised by at most this much. The
+ * limit exists because raising a counter by a million takes about a minute, and disaster recovery of a cluster adds a million to the
+ * counter of every znode that ever had a child.
  */
 const RAISE_WITHOUT_SEQUENTIAL_CHILD_MAX = 10_000;
 
@@ -14,11 +15,11 @@ const RAISE_WITHOUT_SEQUENTIAL_CHILD_MAX = 10_000;
 export interface SequenceCounter {
   /** Number of children ever created, which is the next sequence number. */
   readonly count: number;
-  /** Number of children that the restore creates. Each one advances the counter. */
+  /** Number of children that the restore creates. Creating each child advances the counter by one. */
   readonly restored: number;
   /** True if the backup has a child with a sequential name. */
   readonly hasSequentialChild: boolean;
-  /** True if the counter is too expensive to restore, so earlier sequence numbers may be reused. */
+  /** True if the counter is not restored because raising it would take too long. New children may then reuse earlier sequence numbers. */
   readonly isSkipped: boolean;
 }
 

@@ -12,10 +12,13 @@ import { kindCheck, targetOf } from './restore-plan';
 import type { Difference, RestoreRequest, RestorePlan } from './restore-plan';
 import { counterOf } from './sequence-counter';
 
-/** A replica applies a multi in one event loop iteration, so small batches keep latency low for other clients. */
+/**
+ * Maximum number of operations in one multi request. A replica applies a multi in a single event loop iteration, so small batches keep
+ * latency low for other clients.
+ */
 const PARTS_MAX = 500;
 const BYTES_MAX = 256 * 1024;
-/** Estimated size of a part's ACL and framing, in addition to its path and data. */
+/** Estimated size of the ACL and framing of one operation in a multi request, in addition to the operation's path and data. */
 const PART_BYTES = 100;
 const MULTIS_AT_A_TIME = 8;
 const OVERWRITTEN_AT_A_TIME = 64;
@@ -32,7 +35,7 @@ export interface RestoreOptions {
   readonly note: (line: string) => void;
 }
 
-/** Executes a restore plan. If it is interrupted, the znodes written so far remain, and another run can resume. */
+/** Executes a restore plan. If the restore is interrupted, the znodes written so far remain, and another run can resume the restore. */
 export async function writeRestored(
   client: GroveClient,
   restoration: RestoreRequest,
@@ -72,8 +75,8 @@ export async function writeRestored(
 }
 
 /**
- * Returns true if the error indicates a concurrent change: another client created one of the znodes or deleted a parent, or such a change
- * made the earlier batch that creates the parent fail.
+ * Returns true if a batch failed because of a concurrent change by another client. The other client either created one of the znodes or
+ * deleted a parent. A parent can also be missing because such a change caused the earlier batch that creates the parent to fail.
  */
 function isChangedMeanwhile(error: unknown): boolean {
   return error instanceof GroveError && (error.code === ErrorCode.NODEEXISTS || error.code === ErrorCode.NONODE);
@@ -119,11 +122,11 @@ function createPart(restoration: RestoreRequest, path: string): Extract<MultiPar
 }
 
 /**
- * Returns pairs of create and delete operations that raise a new parent's sequence counter. They run in the multi that creates the parent,
- * so that no client gets a reused sequence number.
- * Children that are restored later advance the counter themselves, so their number is subtracted from the increase. There are two
- * exceptions: ancestors of the restored subtree, and parents of sequential children (a new child must sort after all of those from the
- * start).
+ * Returns pairs of create and delete operations that raise the sequence counter of a newly restored parent. The operations run in the same
+ * multi that creates the parent, so that no client gets a reused sequence number.
+ * Each child that is restored later also advances the counter, so the number of these children is subtracted from the increase. Nothing is
+ * subtracted for an ancestor of the restored subtree, or for a parent of sequential children, where a child that a client creates during
+ * the restore must sort after all restored children.
  * Any increase that does not fit in one multi is applied at the end of the restore. A container's counter is raised only at the end,
  * because the cluster could delete the container while it has no children.
  */
@@ -140,7 +143,7 @@ function counterRaisingParts(restoration: RestoreRequest, path: string, serverPa
   ]);
 }
 
-/** Returns false if another client has created the znode. */
+/** Restores a single znode. Returns false if another client has already created the znode. */
 async function createOne(client: GroveClient, restoration: RestoreRequest, path: string, serverPartsMax: number): Promise<boolean> {
   try {
     await retryThrottled(
@@ -161,11 +164,11 @@ async function overwrite(client: GroveClient, restoration: RestoreRequest, { pat
   const { state } = restoration;
   const target = targetOf(restoration, path);
   if (data) await overwriteData(client, target, state.data(path), kindCheck(restoration, path));
-  // Set the ACL after the data, because the ACL may lock out the caller.
+  // Set the ACL after the data, because the restored ACL may deny the caller permission to write the data.
   if (acl) await retryThrottled(() => client.setAcl(target, state.acl(path)), client);
 }
 
-/** Raises the counters of parents that already existed or whose increase did not fit in one multi. */
+/** Raises the remaining sequence counters: those of parents that already existed, and those whose increase did not fit in one multi. */
 async function raiseCounters(
   client: GroveClient,
   restoration: RestoreRequest,

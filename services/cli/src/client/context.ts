@@ -18,14 +18,14 @@ export interface GlobalOptions {
   readonly json?: boolean;
   /** Seconds to wait for a usable replica before failing. */
   readonly timeout: number;
-  /** Each entry is `scheme:credential`. */
+  /** The credentials from --auth, each in the form `scheme:credential`. */
   readonly auth: readonly string[];
   /** File with one `scheme:credential` per line. */
   readonly authFile?: string;
   readonly tokenFile?: string;
   readonly readOnly?: boolean;
   readonly tls?: boolean;
-  /** Paths of PEM files. */
+  /** Path of the PEM file with the CA bundle. The TLS certificate and key options are also paths of PEM files. */
   readonly tlsCa?: string;
   readonly tlsCert?: string;
   readonly tlsKey?: string;
@@ -82,7 +82,10 @@ function pemOf(option: string, file: string): Uint8Array {
   return pemOfFile(bytesOfFile(option, file), `${option}: ${file}`);
 }
 
-/** The file is reread whenever a token is needed, so tokens can rotate. It is also read now, to report a bad path early. */
+/**
+ * Returns the credential for --token-file. The file is reread whenever a token is needed, so that tokens can be rotated. It is also read
+ * once now, to report a bad path early.
+ */
 function tokenOf({ tokenFile }: GlobalOptions): Context['auth'] {
   if (tokenFile === undefined) return [];
   const credential = (): string => textOfFile(bytesOfFile('--token-file', tokenFile), `--token-file: ${tokenFile}`).trim();
@@ -90,7 +93,7 @@ function tokenOf({ tokenFile }: GlobalOptions): Context['auth'] {
   return [{ scheme: 'bearer', credential }];
 }
 
-/** Reads one credential per line, ignoring blank lines and whitespace around a line. */
+/** Reads the credentials from --auth-file, one per line. Blank lines and whitespace around a line are ignored. */
 function authOfFile({ authFile }: GlobalOptions): AuthOptions[] {
   if (authFile === undefined) return [];
   const source = `--auth-file: ${authFile}`;
@@ -126,10 +129,12 @@ export function newContext(options: GlobalOptions, terminal: Terminal): Context 
   };
 }
 
-/** Delay before a progress message. Connecting to a healthy replica takes less time. */
+/**
+ * Time to wait for a connection before showing a progress message. Connecting to a healthy replica takes less time, so no message appears.
+ */
 const PROGRESS_DELAY_MS = 1_000;
 
-/** Checks the leading and trailing slash of a znode path. The server validates the rest. */
+/** Checks that a znode path starts with a slash and has no trailing slash. The server performs all other validation of the path. */
 export function checkPath(path: string): string {
   if (!path.startsWith('/')) throw usageError(`invalid path "${path}": a path must start with /`);
   if (path.length > 1 && path.endsWith('/')) throw usageError(`invalid path "${path}": a path must not end with /`);
@@ -137,8 +142,8 @@ export function checkPath(path: string): string {
 }
 
 /**
- * Runs `work` in a new session and then closes the session. Ctrl-C aborts the work, unless `onInterrupt` is 'work', which leaves the
- * handling of Ctrl-C to the callback.
+ * Runs `work` in a new session and then closes the session. By default, Ctrl-C aborts the work. If `onInterrupt` is 'work', the `work`
+ * callback must handle Ctrl-C itself.
  */
 export async function withClient<T>(
   context: Context,
@@ -186,7 +191,7 @@ function openSession(context: Context, onInterrupt: 'stop' | 'work'): Promise<Gr
     });
 }
 
-/** Rejects with Interrupted on Ctrl-C. `work` is not canceled; it stops when the process exits. */
+/** Waits for `work`, but rejects with Interrupted on Ctrl-C. In that case `work` is not canceled; it stops when the process exits. */
 export function unlessInterrupted<T>(terminal: Pick<Terminal, 'interrupted'>, work: Promise<T>): Promise<T> {
   const interrupted = terminal.interrupted.then(() => {
     throw new Interrupted();
@@ -195,7 +200,7 @@ export function unlessInterrupted<T>(terminal: Pick<Terminal, 'interrupted'>, wo
   return Promise.race([work, interrupted]);
 }
 
-/** Ctrl-C was pressed before the command finished. */
+/** Thrown if Ctrl-C is pressed before the command has finished. */
 export class Interrupted extends CliError {
   constructor() {
     super('interrupted');

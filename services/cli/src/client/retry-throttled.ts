@@ -3,7 +3,7 @@ import type { GroveClient } from '@grove/client';
 
 const THROTTLED_MS_MIN = 50;
 
-/** Retries `work` after THROTTLEDOP, for at most the client's `giveUpAfterMs` (`--timeout`). */
+/** Runs `work`, and retries it while it fails with THROTTLEDOP, for at most the client's `giveUpAfterMs` (set by `--timeout`). */
 export async function retryThrottled<T>(work: () => Promise<T>, client: Pick<GroveClient, 'giveUpAfterMs'>): Promise<T> {
   let deadlineMs: number | undefined;
   for (;;) {

@@ -18,8 +18,9 @@ export interface FoundZnode {
 const WALKERS = 128;
 
 /**
- * Visits a subtree, parents before children and otherwise in no particular order. Children are listed with their stats, so leaves need no
- * request of their own. Znodes deleted during the walk are skipped. Throws NONODE if the root does not exist.
+ * Visits every znode of a subtree, parents before children and otherwise in no particular order. Children are listed together with their
+ * stats, so a leaf needs no separate request. Znodes that are deleted during the walk are skipped. Throws NONODE if the root does not
+ * exist.
  */
 export async function walkTree(client: GroveClient, root: string, visit: (found: FoundZnode) => Promise<void> | void): Promise<void> {
   const waiting: string[] = [root];

@@ -4,7 +4,10 @@ import { defaultEndpoints } from '../client/context';
 import { parsePositiveNumber } from './declaration';
 import type { Environment } from './declaration';
 
-/** A repeatable option that defaults to the space-separated credentials in an environment variable. Help never shows their values. */
+/**
+ * Creates a repeatable option for credentials. It defaults to the space-separated credentials in an environment variable. The help text
+ * never shows the credentials.
+ */
 export function credentialsOption(flags: string, description: string, variable: string, environment: Environment): Option {
   return new Option(flags, `${description}; repeatable (env: ${variable}, space-separated)`)
     .argParser((text: string, before: readonly string[] | undefined) => [...(before ?? []), text])

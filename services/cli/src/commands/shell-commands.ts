@@ -38,7 +38,7 @@ Znode paths are completed from the cluster given by --endpoints on the command l
 export interface ShellCommandsOptions {
   readonly context: () => Context;
   readonly terminal: Terminal;
-  /** Runs one line with the global options that were given to `grove shell`. */
+  /** Runs one command line from the shell, with the global options that were given to `grove shell`. */
   readonly runLine: RunLine;
   readonly end: (exitCode: number) => void;
 }
@@ -60,11 +60,11 @@ export function addShellCommands(program: Command, { context, terminal, runLine,
     .addOption(new Option('--line <text>', 'the command line as typed, instead of separate words (for bash)'))
     .action(async (words: readonly string[], { line }: { readonly line?: string }) => {
       const before = (line === undefined ? words : readLine(line).words).slice(0, -1);
-      // Parse the global options in the line to find the cluster.
+      // Parse the global options in the command line being completed, to find out which cluster to query.
       try {
         program.parseOptions([...before]);
       } catch {
-        // An invalid option must not break completion.
+        // Ignore the error, because an invalid option must not break tab completion.
       }
       await using paths = new ZnodePaths(context);
       const sources = { paths: paths.of, files: localFiles };

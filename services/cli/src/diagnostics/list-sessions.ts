@@ -5,9 +5,9 @@ import type { Context } from '../client/context';
 import { probeOptions } from './probe-replicas';
 
 export interface KnownSessions {
-  /** Sorted by ID. */
+  /** The sessions, sorted by ID. */
   readonly sessions: readonly KnownSession[];
-  /** Replicas that did not respond. Their clients are listed without connection details. */
+  /** Replicas that did not respond. The sessions of clients connected to these replicas are listed without connection details. */
   readonly missing: readonly ProbedReplica[];
 }
 

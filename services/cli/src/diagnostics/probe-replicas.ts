@@ -8,8 +8,8 @@ import { formatError } from '../errors/cli-error';
 /** Response timeout per replica. */
 export const PROBE_TIMEOUT_MS = 2_000;
 /**
- * Healthy replicas respond within this time. After that, members that have not responded through any endpoint are probed at their own
- * addresses.
+ * Time within which a healthy replica responds. If a member has not responded through any configured endpoint by then, it is probed at the
+ * address in the member list.
  */
 const TYPICAL_RESPONSE_MS = 300;
 
@@ -73,7 +73,7 @@ export async function probeAllReplicas(context: Context): Promise<readonly Probe
   return deduplicate(answered.map((each) => (each.replica === null ? { ...each, replica: others.get(each.endpoint) ?? null } : each)));
 }
 
-/** Keeps only the most complete response of a replica that was reached at several addresses. */
+/** Removes duplicate responses. If a replica was reached at several addresses, only its most complete response is kept. */
 function deduplicate(asked: readonly ProbedReplica[]): ProbedReplica[] {
   const best = new Map<number | string, ProbedReplica>();
   const worth = ({ status, examination }: ProbedReplica): number => Number(status !== null) + Number(examination !== null);

@@ -15,7 +15,7 @@ export function usageError(message: string): CliError {
   return new CliError(message, 2);
 }
 
-/** Hints appended to server errors. */
+/** Hints on how to fix an error, by error code. A hint is appended to the server's error message. */
 const hints: ReadonlyMap<number, string> = new Map([
   [ErrorCode.NONODE, 'the znode or its parent does not exist; list znodes with `grove ls`'],
   [ErrorCode.NODEEXISTS, 'the znode already exists; use `grove set` to change its data'],

@@ -3,7 +3,8 @@ import { resolve } from 'node:path';
 
 /**
  * Supports exporting znodes whose name or path is too long for the file system. Such a znode is written as `📄long-HASH`, and the sibling
- * file `📄long-HASH.path` holds its path relative to that directory. These are not valid znode names; see `DATA_FILE`.
+ * file `📄long-HASH.path` holds the znode's path relative to that directory. These file names cannot collide with other znodes, because 📄
+ * is not allowed in a znode name.
  */
 
 const PREFIX = '\u{1F4C4}long-';
@@ -12,7 +13,9 @@ const ALIAS = new RegExp(`^${PREFIX}[0-9a-f]{32}$`, 'u');
 
 const NAME_BYTES_MAX = 255;
 const PATH_BYTES_MAX = process.platform === 'linux' ? 4095 : 1023;
-/** Path length reserved below every exported directory for the files that export adds. */
+/**
+ * Number of bytes of path length that are reserved below every exported directory, so that the extra files that the export adds always fit.
+ */
 const RESERVED_BYTES = Buffer.byteLength(`/${aliasOf('')}${PATH_FILE_SUFFIX}`);
 
 /**
@@ -29,7 +32,9 @@ export function isAlias(name: string): boolean {
 
 /** Chooses the location of each exported znode. All paths are relative: '' or '/a/b'. */
 export class ExportLayout {
-  /** The content of each path file, by its location. */
+  /**
+   * The content of each `.path` file (a file that records the real path of a znode exported under an alias), keyed by the file's location.
+   */
   readonly pathFiles = new Map<string, string>();
   private readonly locations = new Map([['', '']]);
   private readonly bytesMax: number;

@@ -7,7 +7,7 @@ import { textOfFile } from '../input/text-file';
 
 /** A file or directory to import as a znode. */
 export interface ScannedEntry {
-  /** Path on disk. */
+  /** Path of the file or directory on disk. */
   readonly source: string;
   /** Znode path relative to the scanned directory, such as `/a/b`. Empty for the directory itself. */
   readonly path: string;
@@ -19,7 +19,7 @@ export interface ScannedEntry {
 }
 
 export interface Scan {
-  /** Each directory precedes its contents. */
+  /** The files and directories to import. Each directory precedes its contents. */
   readonly entries: readonly ScannedEntry[];
   /** Skipped entries, each with the reason. */
   readonly skipped: readonly string[];
@@ -111,7 +111,7 @@ async function pathOfAlias(source: string, alias: string): Promise<string> {
   throw new CliError(`${file} is missing or was modified, so the znode's name is unknown. Nothing was imported; export the subtree again`);
 }
 
-/** Returns null unless the path is a regular file. */
+/** Returns the size of the regular file at `path`, or null if there is no regular file at that path. */
 async function fileAt(path: string): Promise<{ readonly size: number } | null> {
   const found = await stat(path).catch(() => null);
   return found?.isFile() === true ? found : null;

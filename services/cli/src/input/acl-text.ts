@@ -22,8 +22,8 @@ export function formatAcl(acl: Acl): string {
 }
 
 /**
- * An ID can contain commas (certificate subjects) and colons (IPv6 addresses), so an entry ends only at permission letters followed by a
- * comma.
+ * Parses a comma-separated list of ACL entries. An ID can contain commas (certificate subjects) and colons (IPv6 addresses), so a comma
+ * ends an entry only if it follows the permission letters.
  */
 export function parseAcl(text: string): Acl[] {
   const list: Acl[] = [];

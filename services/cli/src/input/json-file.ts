@@ -3,7 +3,7 @@ import type { ValueNode } from '@humanwhocodes/momoa';
 import { usageError } from '../errors/cli-error';
 import { textOfFile } from './text-file';
 
-/** Parses a JSON file. Errors name the file as `what` and give the position of the syntax error. */
+/** Parses a JSON file. Error messages use `what` to describe the file, and include the position of the syntax error. */
 export function parseJsonFile(bytes: Uint8Array, what: string): unknown {
   const text = textOfFile(bytes, what);
   if (text.trim() === '') throw usageError(`${what} is empty`);
@@ -17,7 +17,7 @@ export function parseJsonFile(bytes: Uint8Array, what: string): unknown {
   return value;
 }
 
-/** JSON.parse silently keeps the last of several values for a key. */
+/** Throws if a JSON object has a duplicate key. JSON.parse does not detect duplicates; it silently keeps the last value. */
 function refuseDuplicateKeys(node: ValueNode, text: string, what: string): void {
   if (node.type === 'Array') for (const { value } of node.elements) refuseDuplicateKeys(value, text, what);
   if (node.type !== 'Object') return;

@@ -21,8 +21,8 @@ const KNOWN_FIELDS = new Set([...FIELDS.values()].flat());
 const VERSION_MAX = 2 ** 31 - 1;
 
 /**
- * Throws a usage error if an operation has an invalid field. `number` is the operation's position, for error messages. The caller reports
- * an unknown "op".
+ * Throws a usage error if an operation has an invalid field. `number` is the operation's position, for error messages. An unknown "op"
+ * value is not reported here, but by the caller.
  */
 export function checkFields(part: Readonly<Record<string, unknown>>, number: number): void {
   const own = FIELDS.get(part['op']);
@@ -65,7 +65,7 @@ function dataProblem(data: string, encoding: unknown): string | null {
   return /\p{Surrogate}/u.test(data) ? '"data" has an unpaired surrogate, which UTF-8 cannot encode; use "encoding": "base64"' : null;
 }
 
-/** Returns whether a key is one of the usual ways to annotate JSON, which has no comments. */
+/** Returns true if a key is one of those that are conventionally used for comments in JSON, which has no comment syntax. */
 function isCommentKey(key: string): boolean {
   return /^(?:\/\/|#|x-|[_$]*(?:comment|note|description|doc|reason|why|label|title|name|id|tag|meta|metadata)s?\d*$|_+$)/i.test(key);
 }

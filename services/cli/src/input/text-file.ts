@@ -7,7 +7,7 @@ const marks = [
   { encoding: 'utf-16be', bytes: [0xfe, 0xff] },
 ] as const;
 
-/** Decodes a text file in UTF-8 or UTF-16, with or without a byte order mark. `what` names the file in errors. */
+/** Decodes a text file in UTF-8 or UTF-16, with or without a byte order mark. `what` describes the file in error messages. */
 export function textOfFile(bytes: Uint8Array, what: string): string {
   try {
     return new TextDecoder(encodingOf(bytes), { fatal: true }).decode(bytes);
@@ -33,7 +33,8 @@ export function pemOfFile(bytes: Uint8Array, what: string): Uint8Array {
 function encodingOf(bytes: Uint8Array): string {
   const marked = marks.find((mark) => mark.bytes.every((byte, at) => bytes[at] === byte));
   if (marked !== undefined) return marked.encoding;
-  // These files start with an ASCII character, so in UTF-16 one of the first two bytes is 0.
+  // Detect UTF-16 that has no byte order mark. The files that the CLI reads start with an ASCII character, so in UTF-16 one of the first
+  // two bytes is 0.
   const [first, second] = bytes;
   if (first === 0 && second !== undefined && second !== 0) return 'utf-16be';
   return second === 0 && first !== undefined && first !== 0 ? 'utf-16le' : 'utf-8';

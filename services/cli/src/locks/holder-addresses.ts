@@ -14,7 +14,7 @@ export class HolderAddresses {
     private readonly path: string,
   ) {}
 
-  /** Returns the addresses by session ID. Never rejects, because addresses are optional in the output. */
+  /** Returns the client addresses by session ID. Never rejects, because the output can be printed without addresses. */
   async of(queue: readonly QueueEntry[]): Promise<ReadonlyMap<number, string>> {
     const isNew = queue.some(({ sessionId }) => sessionId !== null && !this.known.has(sessionId));
     if (!isNew || this.isUnavailable) return this.known;

@@ -14,9 +14,9 @@ interface ProcessStatus {
   readonly parent: number;
   readonly group: number;
   readonly session: number;
-  /** The foreground process group of its controlling terminal. */
+  /** The foreground process group of the process's controlling terminal. */
   readonly foregroundGroup: number;
-  /** In clock ticks since boot. */
+  /** Start time of the process, in clock ticks since boot. */
   readonly startTime: number;
   /** Combines the PID with the start time to identify the process uniquely, because PIDs are reused. */
   readonly identity: string;
@@ -42,9 +42,12 @@ function groupExists(group: number): boolean {
 }
 
 /**
- * Tracks the processes of a command that shares the terminal's POSIX session with other programs. A process belongs to the command if it is
- * a descendant of the command, has inherited `environment`, or is a new orphan in this process group whose environment was cleared (by `env
- * -i` or by setting a process title). Without /proc, only the command itself is tracked.
+ * Tracks the processes of a command that shares the terminal's POSIX session with other programs. A process belongs to the command in any
+ * of these cases:
+ * - It is a descendant of the command.
+ * - It has inherited the variables in `environment`.
+ * - It is a new orphan in this process group, and its environment was cleared (by `env -i` or by setting a process title).
+ * Without /proc, only the command itself is tracked.
  */
 export function sharedSession(pid: number, isRunning: () => boolean, environment: Readonly<Record<string, string>>): JobProcesses {
   const session = currentSession();
@@ -69,7 +72,7 @@ export function sharedSession(pid: number, isRunning: () => boolean, environment
           .map((member) => member.pid),
       );
       if (isRunning()) found.add(pid);
-      // Iterating a Set also visits the entries that are added meanwhile.
+      // This loop finds all descendants, because iterating a Set also visits the entries that are added during the iteration.
       for (const parent of found) for (const member of members) if (member.parent === parent) found.add(member.pid);
       known = new Set(members.filter((member) => found.has(member.pid)).map(({ identity }) => identity));
       return [...found];
@@ -78,8 +81,8 @@ export function sharedSession(pid: number, isRunning: () => boolean, environment
 }
 
 /**
- * Returns true if a process appears to have cleared its environment. Unrelated processes in the same script or pipeline still share most of
- * this process's environment.
+ * Returns true if the process `pid` appears to have cleared its environment. An unrelated process in the same script or pipeline does not
+ * match, because it shares most of its environment with the current process.
  */
 function hasClearedEnvironment(pid: number): boolean {
   const entries = new Set(readProcessFile(pid, 'environ').split('\0'));
@@ -105,12 +108,16 @@ function membersOf(session: number): ProcessStatus[] {
   });
 }
 
-/** Returns null if the process has exited or the system has no /proc. See proc_pid_stat(5) for the fields. */
+/**
+ * Reads the status of a process from /proc. Returns null if the process has exited or the system has no /proc. See proc_pid_stat(5) for the
+ * fields.
+ */
 function statusOf(pid: number): ProcessStatus | null {
   const stat = readProcessFile(pid, 'stat');
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   const field = (number: number): number => Number(fields[number - 3]);
-  // A process whose main thread has exited is shown as a zombie while its other threads run.
+  // Treat a zombie as exited only if it has no other threads. A process whose main thread has exited is shown as a zombie while its other
+  // threads still run.
   if (stat === '' || (fields[0] === 'Z' && field(20) <= 1)) return null;
   return {
     pid,

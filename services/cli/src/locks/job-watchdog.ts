@@ -2,8 +2,8 @@ import { spawn } from 'node:child_process';
 import { currentSession } from './job-processes';
 
 /**
- * The watchdog script. It remembers the last line of its input. At EOF, it terminates the processes listed in that line and any processes
- * that the job has started since (see `ownSession` and `sharedSession`).
+ * The shell script that the watchdog process runs. The script remembers the last line of its input. At EOF, it terminates the processes
+ * listed in that line and any processes that the job has started since (see `ownSession` and `sharedSession`).
  */
 const SCRIPT = `
 grace=$1 session=$2 marks=$3 count=$4
@@ -24,9 +24,9 @@ kill -s TERM -- $(printf '%s\\n' $targets $(marked) | sort -u)
 sleep "$grace"
 kill -s KILL -- $targets $(marked)`;
 
-/** A separate process that terminates a job if this process dies without doing so, for example by SIGKILL. */
+/** A separate process that terminates the job if the CLI process dies before it can do so, for example because of SIGKILL. */
 export interface JobWatchdog {
-  /** Replaces the PIDs to terminate. A negative value is a process group. */
+  /** Replaces the list of PIDs that the watchdog will terminate. A negative value is a process group. */
   watch(targets: readonly number[]): void;
   dismiss(): void;
 }

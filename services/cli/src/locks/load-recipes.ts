@@ -1,4 +1,4 @@
 import type * as RecipesPackage from '@grove/recipes';
 
-/** Loaded lazily so that other subcommands start faster. */
+/** Imports the recipes package on demand, so that subcommands that do not need it start faster. */
 export const recipesPackage = (): Promise<typeof RecipesPackage> => import('@grove/recipes');

@@ -10,7 +10,7 @@ export interface QueueEntry {
   readonly znode: string;
   readonly holds: boolean;
   readonly kind: (typeof KIND_NAMES)[keyof typeof KIND_NAMES];
-  /** The lock node's data. Empty if it has none or the caller may not read it. */
+  /** The lock node's data, as text. Empty if the lock node has no data or the caller may not read it. */
   readonly name: string;
   /** The fencing token. This field and the next two are null if the caller may not read the znode. */
   readonly token: number | null;
@@ -47,7 +47,7 @@ export async function readQueue(client: GroveClient, path: string): Promise<read
   });
 }
 
-/** Returns the name for display. Other clients choose it, so control characters are replaced. */
+/** Returns the name of a lock holder or waiter for display. Control characters are replaced, because the name comes from another client. */
 export function shownName({ name }: QueueEntry): string {
   return name === '' ? '-' : name.replace(/\p{Cc}/gu, '?');
 }

@@ -23,15 +23,15 @@ const FORWARDED_SIGNALS = [
 ] as const;
 
 const EXIT_POLL_MS = 50;
-/** How often to refresh the watchdog's process list for a command that runs at a terminal. */
+/** How often to send the current list of the command's processes to the watchdog, if the command runs at a terminal. */
 const TRACK_EVERY_MS = 1_000;
-/** No message is printed about child processes that exit within this time after the command. */
+/** Time to wait for child processes after the command has exited, before printing a message that they are still running. */
 const QUIET_MS = 1_000;
 
 export interface CommandOptions {
-  /** Variables added to this process's environment. */
+  /** Environment variables for the command, in addition to those that it inherits from this process. */
   readonly environment: Readonly<Record<string, string>>;
-  /** Aborting terminates the command: SIGTERM, then SIGKILL after `graceMs`. */
+  /** Aborting this signal terminates the command: it is sent SIGTERM, and then SIGKILL after `graceMs`. */
   readonly signal: AbortSignal;
   readonly graceMs: number;
   readonly note: (line: string) => void;
@@ -45,16 +45,18 @@ export interface CommandOptions {
 export async function runCommand(command: readonly string[], options: CommandOptions): Promise<number> {
   const [file = '', ...args] = command;
   const { environment, signal, graceMs, note } = options;
-  // At a terminal, the command stays in the foreground process group so that it can read input and receive Ctrl-C. Otherwise it gets its
-  // own POSIX session, so that all processes started by a script can be terminated with it.
+  // At a terminal, the command stays in the foreground process group so that it can read input and receive Ctrl-C. Without a terminal, the
+  // command gets its own POSIX session, so that all processes that it starts can be terminated together.
   const isAtTerminal = [process.stdin, process.stdout, process.stderr].some(({ isTTY }) => isTTY);
   let job: JobProcesses = { targets: () => [] };
   const kill = (name: NodeJS.Signals): void => job.targets().forEach((target) => sendSignal(target, name));
-  // Ctrl-C reaches the command directly, and many programs treat a second SIGINT as a request to skip their cleanup.
+  // Forward signals to the command, except for SIGINT in the foreground of a terminal. There, Ctrl-C already reaches the command directly,
+  // and many programs treat a second SIGINT as a request to skip their cleanup.
   const forwardSignal = (name: NodeJS.Signals): void => {
     if (name !== 'SIGINT' || !isAtTerminal || isInBackground()) kill(name);
   };
-  // If this process were suspended, the lock would expire and the command could run concurrently with the next holder.
+  // Refuse to be suspended (Ctrl-Z). If this process were suspended, the lock would expire, and the command could run concurrently with the
+  // next lock holder.
   const refuseToSuspend = (): void => {
     // Ctrl-Z has already suspended the other processes in the foreground process group, so resume them.
     if (isAtTerminal) sendSignal(0, 'SIGCONT');
@@ -122,6 +124,6 @@ function sendSignal(target: number, name: NodeJS.Signals): void {
   try {
     process.kill(target, name);
   } catch {
-    // The process has already exited.
+    // Ignore the error, which means that the process has already exited.
   }
 }

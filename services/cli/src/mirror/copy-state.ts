@@ -1,6 +1,9 @@
-/** The state and statistics of a copy, kept across sessions. */
+/** The state and statistics of a copy between ZooKeeper and Grove. They are kept when a session is lost and the copy reconnects. */
 export class CopyState {
-  /** Znodes that were copied and were still in the source at the last read. `round` is the last round that saw the znode. */
+  /**
+   * Znodes that were copied and still existed in the source when it was last read. `round` is the number of the last pass over the source
+   * that found the znode.
+   */
   private readonly known = new Map<string, { readonly bytes: number; readonly mark: string; round: number }>();
   private readonly skippedEphemerals = new Set<string>();
   private readonly left = new Set<string>();
@@ -47,7 +50,7 @@ export class CopyState {
     this.occupiedPaths.clear();
   }
 
-  /** Ends the pass. Returns the paths that earlier passes found and this one did not. */
+  /** Ends a pass over the source. Returns the paths that earlier passes found but this pass did not. */
   endRound(): Set<string> {
     this.hasCompletedRound = true;
     return new Set([...this.known].filter(([, { round }]) => round !== this.round).map(([path]) => path));
@@ -62,8 +65,8 @@ export class CopyState {
   }
 
   /**
-   * Returns true if the source znode is unchanged since it was copied. The target is then not read, which preserves writes by clients that
-   * have already migrated.
+   * Returns true if the source znode is unchanged since it was copied. The caller then leaves the target znode alone, which preserves
+   * writes by clients that have already migrated to the target.
    */
   isCopied(path: string, mark: string): boolean {
     const known = this.known.get(path);
@@ -82,8 +85,8 @@ export class CopyState {
   }
 
   /**
-   * Returns true if a znode that exists only in the target may be deleted: this run saw it in the source, or `deletes` is set. Other znodes
-   * may belong to clients that have already migrated.
+   * Returns true if a znode that exists only in the target may be deleted. That is the case if this run saw the znode in the source
+   * earlier, or if `deletes` is set. Other znodes are kept, because they may belong to clients that have already migrated to the target.
    */
   mayDelete(path: string): boolean {
     if (this.deletes || this.known.has(path)) return true;

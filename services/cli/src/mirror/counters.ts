@@ -4,7 +4,7 @@ import type { MirrorSide } from './side';
 
 /** Number of parents compared in parallel. */
 const PARENTS_AT_A_TIME = 256;
-/** Number of counters raised in parallel. It is low because each write is large. */
+/** Number of sequence counters raised in parallel. The number is low because raising a counter takes a large write. */
 const WRITES_AT_A_TIME = 2;
 const PROGRESS_INTERVAL_MS = 5_000;
 
@@ -40,8 +40,8 @@ export class SequenceCounters {
   }
 
   /**
-   * Raises the counters of all marked parents. `pending` returns the parents with changes that have not been copied yet. Copying those
-   * changes advances their counters, so they are deferred to the next call.
+   * Raises the sequence counters of all parents that were marked with `add`. `pending` returns the parents with changes that have not been
+   * copied yet. These parents are deferred to the next call, because copying their changes will advance their counters.
    */
   async raise(pending: () => ReadonlySet<string> = () => new Set()): Promise<void> {
     const parents = [...this.parents];
@@ -54,7 +54,8 @@ export class SequenceCounters {
       if (from === null || to === null) return;
       if (lagOf(from, to) > 0) found.push({ path, lag: lagOf(from, to) });
     });
-    // Responses and watch events are ordered, so the watch has already delivered every change that the counters just read include.
+    // Find the parents with changes that have not been copied yet. Responses and watch events arrive in order, so the watch has already
+    // delivered every change that is reflected in the counters read above.
     const waiting = pending();
     const behind = found.filter(({ path }) => !waiting.has(path));
     for (const { path } of found) if (waiting.has(path)) this.parents.add(path);

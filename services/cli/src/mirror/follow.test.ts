@@ -32,7 +32,7 @@ function options(more: Partial<FollowOptions> = {}): FollowOptions {
   };
 }
 
-/** Starts a copy that follows changes. `inStep` waits for the next time that it catches up. */
+/** Starts a copy that follows changes. The returned `inStep` function waits until the target next catches up with the source. */
 function following(more: Partial<FollowOptions> = {}): {
   readonly ended: ReturnType<typeof follow>;
   readonly inStep: () => Promise<void>;
@@ -56,7 +56,7 @@ function following(more: Partial<FollowOptions> = {}): {
 }
 
 describe('sequence counters', () => {
-  /** A queue whose items have mostly been consumed. */
+  /** Set up a queue in which most items have already been consumed. */
   beforeEach(() => {
     for (let n = 0; n < 30; n++) source.create(`/c/job-${n}`);
     for (let n = 0; n < 27; n++) source.delete(`/c/job-${n}`);
@@ -161,7 +161,7 @@ describe('mirroring', () => {
     target.create('/a/b/theirs');
     const { tally } = await follow(options());
     expect(target.writes.sort()).toEqual(['create /d', 'setAcl /c']);
-    // This run never saw the znode in the source, so it is kept.
+    // The znode is kept in the target, because this run never saw it in the source.
     expect(tally.leftAlone).toBe(1);
     expect(target.contents['/a/b']).toBe('2');
     expect((await follow(options({ deletes: true }))).tally).toMatchObject({ written: 0, deleted: 2, leftAlone: 0 });

@@ -7,7 +7,7 @@ import { SessionLostError, parentOf } from './side';
 import type { OpenSide, MirrorSide } from './side';
 import { CopyState } from './copy-state';
 
-/** Give up after this many consecutive session losses without catching up. */
+/** The copy fails if its session is lost this many times in a row without the target catching up in between. */
 const LOSSES_MAX = 10;
 /** Maximum number of extra comparison rounds if the source does not support recursive watches. */
 const ROUNDS_WITHOUT_WATCH = 5;
@@ -17,10 +17,10 @@ const FINAL_CATCH_UP_MS = 10_000;
 export interface FollowOptions {
   readonly openSource: OpenSide;
   readonly openTarget: OpenSide;
-  /** If set, replaces the ACL of every copied znode. */
+  /** If set, every copied znode gets this ACL instead of its original ACL. */
   readonly acl: readonly Acl[] | null;
   readonly deletes: boolean;
-  /** Stop as soon as the target has caught up. */
+  /** If true, stop as soon as the target has caught up with the source. */
   readonly once: boolean;
   readonly interrupted: Promise<void>;
   readonly note: (line: string) => void;
@@ -31,7 +31,8 @@ export interface FollowOptions {
 
 /**
  * Copies the source and follows its changes until interrupted or, with `once`, until the target has caught up. Returns the source zxid that
- * the target reached. If a session on either side is lost, events may have been missed, so it reconnects and compares everything again.
+ * the target reached. If the session with either side is lost, events may have been missed, so the function reconnects and compares the
+ * whole subtree again.
  */
 export async function follow(options: FollowOptions): Promise<{ readonly zxid: string; readonly tally: CopyState }> {
   const tally = new CopyState(options.deletes);
@@ -63,7 +64,7 @@ export async function follow(options: FollowOptions): Promise<{ readonly zxid: s
   }
 }
 
-/** A stop request from Ctrl-C. */
+/** Tracks whether the user has pressed Ctrl-C to stop the copy. */
 class StopRequest {
   isRequested = false;
   private readonly interrupted: Promise<never>;
@@ -84,7 +85,7 @@ class StopRequest {
   }
 }
 
-/** One mirroring attempt, with one session on each side. */
+/** One attempt to mirror the subtree, using one session with the source and one with the target. */
 class FollowSession {
   private source: MirrorSide | null = null;
   private target: MirrorSide | null = null;
@@ -168,7 +169,7 @@ class FollowSession {
 
   private async open(openSide: OpenSide): Promise<MirrorSide> {
     const side = await openSide();
-    // The command was stopped while the session was opening.
+    // If the command was stopped while the session was being opened, close the new session.
     if (this.isClosed) {
       await side.close();
       throw new SessionLostError('closed');

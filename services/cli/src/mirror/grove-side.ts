@@ -9,7 +9,7 @@ import type { OpenSide, WriteOutcome, MirrorSide, Znode } from './side';
 
 const NO_DATA = new Uint8Array(0);
 
-/** Returns a function that opens a Grove session as one side of a mirror. */
+/** Returns a function that opens a Grove session for use as the source or target of a copy. */
 export function groveSides(context: Context, root: string): OpenSide {
   return async () => {
     const client = await connect({
@@ -25,7 +25,7 @@ export function groveSides(context: Context, root: string): OpenSide {
   };
 }
 
-/** A mirror side backed by a Grove client, which it owns and closes. */
+/** The source or target of a copy, backed by a Grove client. This object owns the client and closes it. */
 export class GroveSide implements MirrorSide {
   readonly name = 'Grove';
   readonly authOption = '--auth';
@@ -51,7 +51,7 @@ export class GroveSide implements MirrorSide {
       const children = stat.numChildren === 0 ? [] : await retryThrottled(() => this.childrenOf(path), this.client);
       if (stat.kind === 'unknown') throw new CliError(`${absolute} has a znode kind that this version does not support`);
       const mark = `${stat.czxid} ${stat.mzxid} ${aclStat.aversion}`;
-      // Copy the data: the client returns a slice of a frame, which would otherwise stay in memory.
+      // Copy the data, because the client returns a slice of a network frame, and keeping that slice would keep the whole frame in memory.
       return {
         kind: stat.kind,
         ttlMs: stat.ttlMs,

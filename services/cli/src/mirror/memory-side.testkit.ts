@@ -12,13 +12,16 @@ interface Stored {
   zxid: number;
 }
 
-/** An in-memory tree that fakes ZooKeeper or Grove. Responses arrive in the next event loop iteration. The root is ''. */
+/**
+ * An in-memory tree that stands in for ZooKeeper or Grove. Responses arrive in the next event loop iteration. The root's path is the empty
+ * string.
+ */
 export class MemoryTree {
   readonly znodes = new Map<string, Stored>();
   readonly writes: string[] = [];
   /** Sequence counters: the number of children ever created, by parent. */
   readonly counts = new Map<string, number>();
-  /** Log of counter raises. */
+  /** A log with one entry for each time that a sequence counter was raised. */
   readonly raised: string[] = [];
   hasWatches = true;
   opened = 0;
@@ -67,7 +70,7 @@ export class MemoryTree {
     return [...this.znodes.keys()].filter((each) => each !== '' && parentOf(each) === path).map((each) => each.slice(path.length + 1));
   }
 
-  /** The data by path, annotated with the kind and ACL if they are not the defaults. */
+  /** The data of each znode by path, annotated with the znode's kind and ACL if they are not the defaults. */
   get contents(): Record<string, string> {
     return Object.fromEntries(
       [...this.znodes]

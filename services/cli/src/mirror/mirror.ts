@@ -5,9 +5,9 @@ import { isHidden, isSameAcl, isSameData, parentOf } from './side';
 import type { WriteOutcome, MirrorSide, Znode } from './side';
 import type { CopyState } from './copy-state';
 
-/** Number of znodes in flight, enough to saturate the connection. */
+/** Maximum number of znodes that are copied concurrently. It is high enough to saturate the connection. */
 const ZNODES_IN_FLIGHT_MAX = 512;
-/** Approximate limit on data in flight. It lowers the concurrency for large znodes. */
+/** Approximate limit on the data in flight, in bytes. If znodes are large, this limit reduces the number that are copied concurrently. */
 const BYTES_IN_FLIGHT_MAX = 64 * 1024 * 1024;
 /** Maximum retries for a znode that another client keeps modifying in the target. */
 const TRIES = 20;
@@ -15,10 +15,10 @@ const TRIES = 20;
 export interface MirrorOptions {
   readonly source: MirrorSide;
   readonly target: MirrorSide;
-  /** If set, replaces the ACL of every copied znode. */
+  /** If set, every copied znode gets this ACL instead of its original ACL. */
   readonly acl: readonly Acl[] | null;
   readonly tally: CopyState;
-  /** Receives every source znode that has ever had children. */
+  /** Restores sequence counters in the target. Every source znode that has ever had children is added to it. */
   readonly counters: SequenceCounters;
   /** Progress callback, called once per znode. */
   readonly advance: () => void;
@@ -28,19 +28,19 @@ interface Task {
   readonly path: string;
   /** True if the parent was just created, so the znode is assumed not to exist in the target. */
   readonly isNew: boolean;
-  /** True to include all descendants. */
+  /** True if all descendants of the znode must be compared too. */
   readonly isDeep: boolean;
-  /** Number of retries of this znode or an ancestor. */
+  /** Number of times that copying this znode, or one of its ancestors, has been retried. */
   readonly tries: number;
 }
 
 /**
  * Makes the target match the source, writing only the differences. Each znode is read from the source, read from the target, and then
- * written. A concurrent change in the source triggers the watch and another comparison, so the last read of a znode always follows its last
- * change.
+ * written. If a znode changes in the source in the meantime, the watch triggers another comparison, so the znode's final state is always
+ * copied.
  */
 export class Mirror {
-  /** Decaying maximum of recent data sizes, used to limit concurrency. */
+  /** The largest recent data size, which decays over time. It is used to limit the number of znodes that are copied concurrently. */
   private recentBytes = 0;
   private readonly waiting: Task[] = [];
 
@@ -53,7 +53,7 @@ export class Mirror {
     await this.compare(this.options.tally.endRound());
   }
 
-  /** Compares only the given znodes, shallowest first, because a child needs its parent. */
+  /** Compares only the given znodes. The shallowest are compared first, because a parent must exist before its child can be created. */
   async compare(paths: ReadonlySet<string>): Promise<void> {
     const byDepth = new Map<number, Task[]>();
     for (const path of paths) {
@@ -84,7 +84,8 @@ export class Mirror {
             }, reject);
         }
         if (active > 0) return;
-        // Reject only after all writes in flight have finished, so that none can overwrite a write of a later session.
+        // Reject only after all writes in flight have finished. Otherwise one of these writes could overwrite a newer write from the next
+        // session.
         const failed = failure;
         if (failed === null) resolve();
         else reject(failed.error instanceof Error ? failed.error : new Error(String(failed.error)));
@@ -116,7 +117,7 @@ export class Mirror {
       tally.recordAbsent(path, from !== null);
       return;
     }
-    // The znode belongs to a client that already uses the target.
+    // Never overwrite an ephemeral znode in the target, because it belongs to a client that has already migrated.
     if (to?.kind === 'ephemeral') {
       tally.occupy(path);
       return;
@@ -134,7 +135,10 @@ export class Mirror {
     for (const name of inCopyAlone) this.waiting.push({ path: `${path}/${name}`, isNew: false, isDeep, tries });
   }
 
-  /** Retries after a concurrent write to the target. If the parent is missing, starts from the parent. */
+  /**
+   * Retries copying a znode after another client wrote to it in the target. If the znode's parent is missing, the retry starts from the
+   * parent.
+   */
   private retry({ path, isDeep, tries }: Task, outcome: WriteOutcome): void {
     if (tries >= TRIES)
       throw new CliError(`cannot write ${path || 'the root'} in the target because it keeps being modified by another client`);
@@ -146,7 +150,8 @@ export class Mirror {
     const { source, target, tally } = this.options;
     const acl = this.options.acl ?? from.acl;
     if (acl.some(isHidden)) {
-      // An ACL with a masked hash would match no client.
+      // The source server has masked the password hash in this ACL. Fail instead of copying the ACL, because no client could match a masked
+      // hash.
       throw new CliError(
         `${source.name} masks part of the ACL of ${path || 'the root'}; copying it requires the admin permission (${source.authOption} digest:USER:PASSWORD), ` +
           'or --acl to replace all ACLs',
@@ -160,7 +165,7 @@ export class Mirror {
     }
     const writes: Promise<WriteOutcome>[] = [];
     if (!isSameData(from.data, to.data)) writes.push(target.setData(path, from.data));
-    // Set the ACL after the data, because the new ACL may lock out the caller.
+    // Set the ACL after the data, because the new ACL may deny the caller permission to write the data.
     if (!isSameAcl(acl, to.acl)) writes.push(target.setAcl(path, acl));
     if (writes.length === 0) return 'done';
     const outcomes = await Promise.all(writes);
@@ -171,7 +176,7 @@ export class Mirror {
   /** Deletes a target subtree that does not exist in the source. Returns false if the znode is kept. */
   private async remove(path: string, to: Znode): Promise<boolean> {
     const { target, tally } = this.options;
-    // An ephemeral znode belongs to a client that already uses the target.
+    // Never delete an ephemeral znode from the target, because it belongs to a client that has already migrated.
     if (to.kind === 'ephemeral' || !tally.mayDelete(path)) return false;
     for (let tries = 0; tries < TRIES; tries++) {
       const outcome = await target.delete(path);

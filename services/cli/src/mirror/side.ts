@@ -1,17 +1,17 @@
 import { randomBytes } from 'node:crypto';
 import type { Acl, NodeKind } from '@grove/client';
 
-/** The parts of a znode that are copied. */
+/** The properties of a znode that are copied. */
 export interface Znode {
   readonly kind: NodeKind;
-  /** Used only if `kind` is `ttl`. */
+  /** The znode's time to live, in milliseconds. Used only if `kind` is `ttl`. */
   readonly ttlMs: number;
-  /** Null data is distinct from empty data. */
+  /** The znode's data. Null is distinct from empty data. */
   readonly data: Uint8Array | null;
   readonly acl: readonly Acl[];
   /** An opaque value that changes whenever the data or the ACL changes. */
   readonly fingerprint: string;
-  /** The sequence counter; see `MirrorSide.count`. */
+  /** The znode's sequence counter: the number of children ever created (see `MirrorSide.count`). */
   readonly count: number;
   /** Child names. */
   readonly children: readonly string[];
@@ -26,20 +26,22 @@ export interface Znode {
 export type WriteOutcome = 'done' | 'missing' | 'exists' | 'hasChildren';
 
 /**
- * The session was lost. Writes in flight may have been applied and events may have been missed, so a new session must compare everything.
+ * Thrown if the session with the source or target is lost. Writes in flight may have been applied and events may have been missed, so a new
+ * session must compare the whole subtree again.
  */
 export class SessionLostError extends Error {}
 
 /**
- * The source or target of a copy: a subtree in ZooKeeper or Grove. Paths are relative to the subtree's root, which is ''. Operations may
- * run concurrently. They reject with SessionLostError or with an error for the user.
+ * The source or target of a copy: a subtree in ZooKeeper or Grove. Paths are relative to the subtree's root, whose path is the empty
+ * string. Operations may run concurrently. An operation rejects either with SessionLostError or with an error that is meant to be shown to
+ * the user.
  */
 export interface MirrorSide {
-  /** The system's name, for messages. */
+  /** The name of the system (ZooKeeper or Grove), for use in messages. */
   readonly name: string;
-  /** The option that supplies credentials for this side, for messages. */
+  /** The command-line option that supplies credentials for this system, for use in error messages. */
   readonly authOption: string;
-  /** Returns null if the znode does not exist. */
+  /** Reads a znode. Returns null if the znode does not exist. */
   read(path: string): Promise<Znode | null>;
   create(path: string, znode: Znode): Promise<WriteOutcome>;
   setData(path: string, data: Uint8Array | null): Promise<WriteOutcome>;
@@ -58,9 +60,12 @@ export interface MirrorSide {
   raise(path: string, by: number): Promise<number | 'missing' | 'refused'>;
   /** Creates the missing ancestors of the root. */
   makeParents(): Promise<void>;
-  /** Calls `onChange` whenever a znode is created, deleted or has its data set. Returns false if the server has no recursive watches. */
+  /**
+   * Calls `onChange` whenever a znode is created, is deleted or has its data set. Returns false if the server does not support recursive
+   * watches.
+   */
   watch(onChange: (path: string) => void, onLost: (lost: SessionLostError) => void): Promise<boolean>;
-  /** Returns a zxid. All changes up to it have been delivered to the watch and are visible to reads. */
+  /** Syncs with the server and returns a zxid. All changes up to that zxid have been delivered to the watch and are visible to reads. */
   sync(): Promise<string>;
   /** Returns true for a path that the server reserves for itself. */
   isReserved(path: string): boolean;
@@ -83,17 +88,17 @@ export function sequenceCounterOf(stat: { readonly cversion: number; readonly nu
  */
 const CHILDREN_MAX = 4_000;
 const MESSAGE_BYTES_MAX = 500_000;
-/** Size of one create and delete pair, excluding the two paths. */
+/** Encoded size of one create operation plus one delete operation, in bytes, excluding their paths. */
 const PAIR_BYTES = 80;
 
-/** Returns unique paths of temporary children for `raise`. */
+/** Returns unique paths for the temporary children that `raise` creates and deletes to advance a sequence counter. */
 export function temporaryChildren(parent: string, by: number): string[] {
   const prefix = `${parent === '/' ? '' : parent}/passing-${randomBytes(6).toString('hex')}-`;
   const most = Math.floor(MESSAGE_BYTES_MAX / (PAIR_BYTES + 2 * (Buffer.byteLength(prefix) + 4)));
   return Array.from({ length: Math.max(1, Math.min(by, CHILDREN_MAX, most)) }, (_, number) => `${prefix}${number}`);
 }
 
-/** Opens a new session on one side. */
+/** Opens a new session with the source or target of a copy. */
 export type OpenSide = () => Promise<MirrorSide>;
 
 export function absolutePath(root: string, path: string): string {
@@ -101,7 +106,7 @@ export function absolutePath(root: string, path: string): string {
   return path === '' ? '/' : path;
 }
 
-/** Returns null if the path is outside the root. */
+/** Converts an absolute path to a path relative to `root`. Returns null if the path is outside the root. */
 export function relativePath(root: string, absolute: string): string | null {
   if (absolute === root) return '';
   if (root === '/') return absolute;
@@ -116,7 +121,7 @@ export function parentOf(path: string): string {
   return path.slice(0, Math.max(0, path.lastIndexOf('/')));
 }
 
-/** Servers mask a digest hash as `x` for callers without the admin permission. */
+/** Matches a digest identity whose password hash is masked. Servers replace the hash with `x` for callers without the admin permission. */
 const HIDDEN = /:x$/;
 
 export function isHidden({ identity }: Acl): boolean {

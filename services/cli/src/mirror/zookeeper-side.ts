@@ -18,9 +18,9 @@ const OPEN_ACL: readonly ZooKeeperAcl[] = [{ rights: 31, scheme: 'world', id: 'a
 export interface ZooKeeperOptions {
   readonly address: ZooKeeperAddress;
   readonly auth: readonly AuthOptions[];
-  /** The option that supplies credentials, such as `--from-auth`, for messages. */
+  /** The command-line option that supplies credentials, such as `--from-auth`, for use in error messages. */
   readonly authOption: string;
-  /** Fail if no server is usable for this long. */
+  /** Time after which the command fails if no ZooKeeper server is usable. */
   readonly giveUpAfterMs: number;
   readonly note: (line: string) => void;
 }
@@ -123,7 +123,7 @@ class ZooKeeperSide implements MirrorSide {
     return {
       ...kindOf(data.result.stat),
       data: data.result.data,
-      // ZooKeeper stores undefined permission bits, so mask them.
+      // Mask the permissions, because ZooKeeper also stores bits that do not correspond to any permission.
       acl: acl.result.acl.map(({ rights, scheme, id }) => ({ rights: rights & Right.all, identity: { scheme, id } })),
       count: sequenceCounterOf(data.result.stat),
       fingerprint: `${data.result.stat.czxid} ${data.result.stat.mzxid} ${acl.result.stat.aversion}`,
@@ -203,7 +203,8 @@ class ZooKeeperSide implements MirrorSide {
     };
     const { error } = await this.send({ type: 'addWatch', path: this.root, mode: AddWatchMode.persistentRecursive });
     if (error === ErrorCode.UNIMPLEMENTED) {
-      // A server that does not support addWatch also closes the session.
+      // The server does not support addWatch, and closes the session when it receives that request. Record this so that the next session
+      // does not set a watch.
       this.servers.noWatches();
       throw new SessionLostError(`${this.connection.server} is older than ZooKeeper 3.6 and does not support recursive watches`);
     }
@@ -270,7 +271,7 @@ function aclOf(list: readonly Acl[]): ZooKeeperAcl[] {
  */
 const CONTAINER = 1n << 63n;
 const EXTENDED_MASK = 0xffn << 56n;
-/** TTL is extended feature 0, stored in the two bytes after the mask. */
+/** Marks a TTL znode. The two bytes that follow `EXTENDED_MASK` in `ephemeralOwner` identify an extended feature, and TTL is feature 0. */
 const TTL = EXTENDED_MASK;
 const FEATURE_MASK = 0xffffffn << 40n;
 const TTL_MASK = (1n << 40n) - 1n;

@@ -1,11 +1,11 @@
 import type { Terminal } from './terminal';
 
 const EVERY_MS = 200;
-/** The rate is not meaningful before this much time has passed. */
+/** The progress line shows a rate only after this much time has passed, because an earlier estimate would not be meaningful. */
 const RATE_AFTER_MS = 1_000;
 
 export interface ProgressOptions {
-  /** Omit if the total is not known. */
+  /** The total amount of work. Omit it if the total is not known. */
   readonly total?: number;
   /** Formats an amount. Defaults to an integer with thousands separators. */
   readonly amount?: (value: number) => string;
@@ -16,13 +16,13 @@ type Amounts = Pick<Progress, 'done' | 'total' | 'amount'>;
 /** A progress line that updates in place at a terminal. It shows the amount done, the rate and, if the total is known, the time left. */
 export class Progress {
   done = 0;
-  /** Undefined if not known. */
+  /** The total amount of work, or undefined if the total is not known. */
   total: number | undefined;
   readonly amount: (value: number) => string;
   private readonly startMs = performance.now();
   private reportedAtMs = this.startMs;
 
-  /** `what` is the label before the amounts, such as `imported`. */
+  /** `what` is the label that precedes the amounts in the progress line, such as `imported`. */
   constructor(
     private readonly terminal: Pick<Terminal, 'progress'>,
     private readonly what: string,

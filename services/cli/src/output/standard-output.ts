@@ -3,8 +3,8 @@ import { fstatSync, writeFileSync } from 'node:fs';
 /** Writes to this process's standard output. An output error ends the process with exit code 1. */
 
 /**
- * Describes the consequence if the reader closes the pipe, for the error message. Null if a closed pipe is harmless, as in `grove ls -R / |
- * head`.
+ * Text for the error message that describes what is lost if the reader closes the stdout pipe. Null if a closed pipe is harmless, as when a
+ * listing is piped to `head`.
  */
 let closedPipeLoss: string | null = null;
 let lastWrite: Promise<void> = Promise.resolve();
@@ -29,7 +29,8 @@ export function writeOutput(data: string | Uint8Array): void {
     return;
   }
   try {
-    // process.stdout ignores a short write to a file, which is the first sign of a full disk.
+    // Write to the file descriptor directly, because process.stdout ignores a partial write to a file and would hide the first sign of a
+    // full disk.
     writeFileSync(1, data);
   } catch (error) {
     exitOnOutputError(error as NodeJS.ErrnoException);

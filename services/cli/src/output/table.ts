@@ -3,7 +3,10 @@ import type { Piece } from './piece';
 /** A table whose columns are as wide as their widest cell. */
 export interface Table {
   readonly rows: readonly (readonly Piece[])[];
-  /** Column widths so far. Pass the same array to the next table to keep the columns aligned. */
+  /**
+   * The widths of the columns, which grow as rows are rendered. Pass the same array to the next table to keep the columns of both tables
+   * aligned.
+   */
   readonly widths: number[];
 }
 

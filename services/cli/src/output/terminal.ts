@@ -5,7 +5,10 @@ import { failOnClosedPipe, outputFlushed, writeOutput } from './standard-output'
 /** The I/O of a command: the process's standard streams, or fakes in tests. */
 export interface Terminal {
   out(text: string | Uint8Array): void;
-  /** Like `out`, for output that is useless if truncated: applies backpressure, and a closed pipe is a failure. */
+  /**
+   * Writes to stdout like `out`, but is meant for output that is useless if truncated. It applies backpressure, and treats a closed pipe as
+   * a failure.
+   */
   readonly outRequired?: (bytes: Uint8Array) => Promise<void>;
   /** Writes one line to stderr. */
   note(line: string): void;
@@ -47,7 +50,7 @@ export function processTerminal(): Terminal {
     progress: (line) => {
       if (!process.stderr.isTTY) return;
       clear();
-      // Truncate the line, because a wrapped line cannot be erased.
+      // Truncate the progress line to the terminal's width, because a line that wraps cannot be erased by the next update.
       process.stderr.write(truncateToWidth(line, (process.stderr.columns || 80) - 1));
       hasProgress = line !== '';
     },

@@ -5,13 +5,13 @@ import { quoted, readLine } from './words';
 export type Completer = (prefix: string) => Promise<readonly string[]>;
 
 export interface CompletionSources {
-  /** Znode paths. */
+  /** Completes znode paths. */
   readonly paths: Completer;
-  /** Local files and directories. Directories end with /. */
+  /** Completes the names of local files and directories. Directory names end with a slash. */
   readonly files: Completer;
 }
 
-/** The argument names, as shown in the help, that take a znode path or a local file. */
+/** Names of the command arguments, as shown in the help, that are completed as a znode path or as a local file. */
 const PATHS: ReadonlySet<string> = new Set(['path', 'target']);
 const FILES: ReadonlySet<string> = new Set(['file', 'dir', 'folder']);
 
@@ -65,7 +65,9 @@ function positionAfter(program: Command, words: readonly string[]): WordPosition
   return { command, option, position };
 }
 
-/** The subcommand's options come first, so that they take precedence over global options. */
+/**
+ * Returns the options that a subcommand accepts. The subcommand's own options come first, so that they take precedence over global options.
+ */
 function optionsOf(program: Command, command: Command): readonly Option[] {
   return command === program ? program.options : [...command.options, ...program.options];
 }
@@ -77,12 +79,12 @@ export interface Completion {
   readonly isQuoted: boolean;
 }
 
-/** `line` is the text before the cursor, without the program name. */
+/** Returns the completions for the word at the cursor. `line` is the text before the cursor, without the program name. */
 export async function completionOf(program: Command, line: string, sources: CompletionSources): Promise<Completion> {
   const { words, quote, isInWord } = readLine(line);
   const all = isInWord ? words : [...words, ''];
   const found = await candidatesOf(program, all, sources);
-  // Add no trailing space after a znode path or a directory, because it can be continued.
+  // Do not append a space to a completed znode path or directory, because the user may want to continue the path.
   const end = (word: string): string => (/^\/|\/$/.test(word) ? '' : `${quote ?? ''} `);
   return {
     typed: quoted(all[all.length - 1] ?? '', quote),
@@ -91,7 +93,7 @@ export async function completionOf(program: Command, line: string, sources: Comp
   };
 }
 
-/** Strips the part up to the last : or =, which bash treats as word breaks outside quotes. */
+/** Strips the text up to the last `:` or `=` from each completion, because outside quotes bash treats these characters as word breaks. */
 export function afterWordBreak({ typed, found, isQuoted }: Completion): readonly string[] {
   const start = isQuoted ? 0 : Math.max(typed.lastIndexOf(':'), typed.lastIndexOf('=')) + 1;
   return found.map((each) => each.slice(start));

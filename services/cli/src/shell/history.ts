@@ -27,7 +27,7 @@ export class History {
     try {
       appendFileSync(this.file, `${line}\n`, { mode: 0o600 });
     } catch {
-      // History is best effort.
+      // Ignore I/O errors, because the shell also works without saved history.
     }
   }
 }

@@ -48,7 +48,7 @@ export async function shell(terminal: Terminal, context: () => Context, program:
   let isOpen = true;
   lines.once('close', () => (isOpen = false));
   let interrupt = (): void => undefined;
-  /** The beginning of a command whose last line ended with a backslash. */
+  /** The text entered so far for a multi-line command whose last line ended with a backslash. Null if no command is being continued. */
   let continued = null as string | null;
   const continueWith = (beginning: string | null): void => {
     continued = beginning;
@@ -71,7 +71,7 @@ export async function shell(terminal: Terminal, context: () => Context, program:
   let isLeft = false;
   lines.prompt();
   for await (const typed of lines) {
-    // A script can start with a byte-order mark.
+    // Strip the byte order mark that a script may start with.
     const line = continued === null ? typed.replace(/^\ufeff/, '') : continued + typed;
     continueWith(readLine(line).isContinued ? line.slice(0, -1) : null);
     if (continued !== null) {
@@ -100,7 +100,7 @@ export async function shell(terminal: Terminal, context: () => Context, program:
     if (isOpen) lines.prompt();
   }
   lines.close();
-  // After Ctrl-D, the cursor is still on the prompt line.
+  // After Ctrl-D, the cursor is still on the prompt line, so print a newline before exiting.
   if (isTyped && !isLeft) stdout.write('\n');
   if (continued === null) return exitCode;
   note('grove: the input ends after a backslash, so the last command was not run; write \\\\ for a literal backslash');

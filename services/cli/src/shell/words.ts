@@ -3,11 +3,11 @@ export type Quote = '"' | "'";
 /** A parsed, possibly incomplete, command line. */
 export interface TypedLine {
   readonly words: readonly string[];
-  /** The unterminated quote of the last word, if any. */
+  /** The quote character that the last word opens but does not close, or null if there is none. */
   readonly quote: Quote | null;
   /** True if no space follows the last word. */
   readonly isInWord: boolean;
-  /** The line ends with a backslash that joins it to the next one. */
+  /** True if the line ends with a backslash that joins it to the next line. */
   readonly isContinued: boolean;
 }
 

@@ -3,7 +3,7 @@ import type { GroveClient } from '@grove/client';
 import type { Context } from '../client/context';
 import type { Completer } from './completion';
 
-/** Maximum number of candidates. */
+/** Maximum number of completions to offer. */
 const SHOWN_MAX = 100;
 /** Time limit for one completion. */
 const COMPLETION_TIMEOUT_MS = 1_500;
@@ -21,7 +21,10 @@ export class ZnodePaths implements AsyncDisposable {
     try {
       const client = await (this.client ??= this.connect());
       const shown: string[] = [];
-      /** Common prefix of all matches, including those over the limit. The shell must not complete beyond it. */
+      /**
+       * Common prefix of all matching paths, including those that are not offered because of `SHOWN_MAX`. The shell must not complete
+       * beyond this prefix.
+       */
       let common: string | null = null;
       let isCut = false;
       for await (const child of client.children(parent)) {
@@ -35,7 +38,8 @@ export class ZnodePaths implements AsyncDisposable {
       if (isCut && common !== null) shown.push(common);
       return shown.map((each) => `${parent === '/' ? '' : parent}/${each}`);
     } catch {
-      // Offer nothing if the cluster is unreachable or the znode is missing or unreadable. The next request reconnects.
+      // Offer no completions if the cluster is unreachable or the znode is missing or unreadable. Close the session, so that the next
+      // completion reconnects.
       await this[Symbol.asyncDispose]();
       return [];
     }

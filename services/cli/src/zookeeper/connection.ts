@@ -17,7 +17,9 @@ import {
 import type { ZooKeeperEvent, ZooKeeperRequest, ZooKeeperResult } from '@grove/zookeeper-wire';
 
 const SESSION_TIMEOUT_MS = 30_000;
-/** Maximum response size. It is large because only the server's memory limits the size of a list of children. */
+/**
+ * Maximum size of a response from ZooKeeper. The limit is large because a list of children can be as large as the server's memory allows.
+ */
 const PACKET_BYTES_MAX = 256 * 1024 * 1024;
 const CLOSE_MS = 1_000;
 
@@ -26,18 +28,21 @@ export interface ConnectionOptions {
   readonly port: number;
   /** Timeout for connecting and creating the session. */
   readonly openTimeoutMs: number;
-  /** A server that has not reached this zxid rejects the connection, because it would serve stale data. */
+  /**
+   * The highest zxid that the client has seen. A server that has not reached this zxid rejects the connection, because it would serve stale
+   * data.
+   */
   readonly lastZxidSeen: number;
 }
 
 export interface ZooKeeperReply {
   readonly zxid: number;
   readonly error: number;
-  /** Null if the request failed. */
+  /** The result of the request, or null if the request failed. */
   readonly result: ZooKeeperResult | null;
 }
 
-/** The connection was lost. Pending requests may or may not have been applied. */
+/** Thrown if the connection to ZooKeeper is lost. Pending requests may or may not have been applied. */
 export class ConnectionLost extends Error {}
 
 interface PendingRequest {
@@ -48,8 +53,8 @@ interface PendingRequest {
 }
 
 /**
- * A minimal ZooKeeper client with one session on one connection. It never resumes the session: a persistent watch does not report changes
- * made while disconnected, so a resumed session is no better than a new one.
+ * A minimal ZooKeeper client with one session on one connection. It never resumes the session after a disconnect. A persistent watch does
+ * not report changes made while the client was disconnected, so the caller would have to reread everything anyway.
  */
 export class ZooKeeperConnection {
   readonly server: string;
@@ -110,7 +115,7 @@ export class ZooKeeperConnection {
     });
   }
 
-  /** Requests are applied and answered in call order. Rejects only with ConnectionLost. */
+  /** Sends a request. The server applies requests and responds to them in the order of the calls. Rejects only with ConnectionLost. */
   request(request: ZooKeeperRequest): Promise<ZooKeeperReply> {
     if (this.lost !== null) return Promise.reject(this.lost);
     return new Promise((resolve, reject) => {
