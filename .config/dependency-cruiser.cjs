@@ -1,6 +1,6 @@
 /**
- * Import rules. Services import packages, and packages import lower-level packages. Pure code, which the simulator runs, imports no Node
- * module.
+ * Import rules. Services import packages, and packages import lower-level packages. Pure code (deterministic code without I/O, which the
+ * simulator runs) imports no Node module.
  */
 const { join } = require('node:path');
 const { purePackages, allowedImports, pureLibraries } = require('./pure-code.cjs');

@@ -1,4 +1,7 @@
-/** Lint rules: strict types, no unhandled promises, and no I/O, clock or randomness in pure packages. Prettier handles formatting. */
+/**
+ * Lint rules: strict types, no unhandled promises, and no I/O, clock or randomness in the packages that the simulator runs ("pure"
+ * packages). Prettier handles formatting.
+ */
 import { createRequire } from 'node:module';
 import js from '@eslint/js';
 import tseslint from 'typescript-eslint';
@@ -32,11 +35,11 @@ export default tseslint.config(
       '@typescript-eslint/no-unnecessary-condition': 'off',
       // Empty functions are used as no-op implementations of interfaces.
       '@typescript-eslint/no-empty-function': 'off',
-      // Methods of ports are closures and do not use `this`.
+      // The methods of injected interfaces are closures that do not use `this`, so they can safely be passed around unbound.
       '@typescript-eslint/unbound-method': 'off',
       // `TimerHandle | null` documents intent, although TimerHandle is `unknown`.
       '@typescript-eslint/no-redundant-type-constituents': 'off',
-      // Paths are checked for control characters.
+      // Path validation uses regular expressions that match control characters.
       'no-control-regex': 'off',
       // Loops over bytes and typed arrays need their index.
       '@typescript-eslint/prefer-for-of': 'off',

@@ -1,8 +1,11 @@
-/** Tests that are skipped by design and not for lack of a tool, as patterns for `FILE: NAME`. With `--no-skips`, any other skipped test fails. */
+/**
+ * Patterns that match the `FILE: NAME` of each test that is skipped by design, rather than because a tool is missing. With `--no-skips`,
+ * any other skipped test counts as a failure.
+ */
 const expectedSkips = [
-  // Runs in `npm run test:long` instead.
+  // Long tests are skipped here and run by `npm run test:long` instead.
   /\(npm run test:long\)$/,
-  // Applies to one major version of Node.js.
+  // This test runs only on Node.js 20.
   /v8-settings\.test\.ts: Node 20: /,
 ];
 

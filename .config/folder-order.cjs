@@ -30,7 +30,7 @@ exports.layouts = [
       'zookeeper',
       'kubernetes',
     ],
-    // These modules locate files relative to their own path, so they must be at the same depth as the bundle.
+    // These modules locate files relative to their own path, so they must be at the same directory depth as the bundle that contains them.
     shared: ['version', 'native-binding', 'reflection-thread', 'json-thread'],
   },
 ];

@@ -42,7 +42,10 @@ const underLoad = ['integration/replication/leader-failure', 'integration/sessio
   (file) => `<rootDir>/test/${file}.test.ts`,
 );
 
-/** Tests that build other programs, repeat an event for statistics, or extend a shorter test. See docs/contributing.md. */
+/**
+ * Long-running tests, which build other programs, repeat a scenario to collect statistics, or extend a shorter test. See
+ * docs/contributing.md.
+ */
 const long = [
   'clients/grpc/grpc',
   'clients/python',
@@ -61,7 +64,7 @@ const long = [
   'integration/zookeeper/zookeeper-counters',
 ].map((file) => `<rootDir>/test/${file}.test.ts`);
 
-/** These files also run in `cluster`, where their `longTest` cases are skipped. */
+/** Files that contain both long and ordinary tests. They also run in the `cluster` project, where their `longTest` cases are skipped. */
 const partlyLong = ['<rootDir>/test/browser/tree.test.ts'];
 
 module.exports = {
@@ -82,7 +85,8 @@ module.exports = {
     {
       ...shared,
       displayName: 'cluster',
-      // These replicas run for seconds, too briefly for V8's optimizing compiler to pay off. `load`, `long` and chaos runs keep it.
+      // Disable V8's optimizing compiler: the replicas in these tests run for only seconds, too briefly for it to pay off. The `load` and
+      // `long` projects and chaos runs leave it enabled.
       globals: { replicaNodeArgs: ['--no-opt'] },
       testMatch: ['<rootDir>/test/**/*.test.ts'],
       testPathIgnorePatterns: ['/node_modules/', ...withoutCluster, ...underLoad, ...long],

@@ -1,4 +1,4 @@
-/** The pure packages, which the simulator runs. ESLint and dependency-cruiser both read this list. */
+/** The pure packages: deterministic code without I/O, which the simulator runs. ESLint and dependency-cruiser both read this list. */
 exports.purePackages = ['raft', 'tree', 'engine', 'lock-rules', 'recipe-service', 'storage', 'wire', 'zookeeper-wire'];
 
 /** The packages that each pure package may import. */
@@ -16,7 +16,7 @@ exports.allowedImports = {
 /** Libraries without I/O that pure packages may use. */
 exports.pureLibraries = ['protobufjs', 'long', '@noble/hashes', 'crc-32'];
 
-/** The client's pure core. The rest of the package implements its ports. */
+/** The part of the client that does no I/O. The rest of the client package implements the interfaces that this part depends on. */
 exports.pureClientFiles = 'packages/client/src/session/**/*.ts';
 
 /** Globals that pure code must not use, with the lint message for each. */

@@ -1,7 +1,8 @@
 /**
- * Bundles the replica and its dependencies into `services/replica/dist/replica.js`, the file that runs. See services/replica/DESIGN.md.
+ * Bundles the replica and its dependencies into `services/replica/dist/replica.js`, which is the file that a replica process executes. See
+ * services/replica/DESIGN.md.
  *
- * Run `node .config/scripts/bundle.mjs` after compiling. It also builds the console's page (page.mjs).
+ * Run `node .config/scripts/bundle.mjs` after compiling. It also builds the web console's page (page.mjs).
  */
 import { existsSync, readFileSync, readdirSync, realpathSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,7 +13,7 @@ import { repositoryRoot } from './setup.mjs';
 const replica = join(repositoryRoot, 'services', 'replica');
 const bundle = join(replica, 'dist', 'replica.js');
 
-/** Rebuilds the bundle if an input is newer. */
+/** Rebuilds the bundle if any input file is newer than the bundle. */
 export async function ensureBundled() {
   if (existsSync(bundle) && statSync(bundle).mtimeMs > newestInput()) return;
   const { build } = await import('esbuild');
@@ -30,7 +31,7 @@ export async function restoreConstants(file) {
       const source = /^\/\/ (\S+\.\w+)$/.exec(line)?.[1];
       if (source !== undefined) variables = /^(packages|services)\/.*\.ts$/.test(source) ? variablesOf(source) : null;
       const name = /^var (\w+|\{.*?\}) = /.exec(line)?.[1];
-      // esbuild appends a number to a name that two modules use.
+      // Match by prefix, because esbuild appends a number to a name that two modules both use.
       const isConstant = name !== undefined && variables?.every((variable) => !name.startsWith(variable));
       return isConstant ? line.replace('var', 'const') : line;
     });
@@ -57,7 +58,10 @@ export function bundleOptions() {
   };
 }
 
-/** Returns the newest modification time of the inputs. Compiler output represents the sources, because they are compiled first. */
+/**
+ * Returns the newest modification time of the bundle's inputs. It checks the compiler output instead of the sources, because the sources
+ * are always compiled before bundling.
+ */
 function newestInput() {
   const folders = [...packages().map((name) => join(repositoryRoot, 'packages', name)), replica].map((folder) => join(folder, 'dist'));
   const files = [join(repositoryRoot, 'package-lock.json'), fileURLToPath(import.meta.url)];

@@ -1,7 +1,7 @@
 /**
- * Edits package-lock.json so that npm runs no install script of a dependency. None is needed, and that of `rocksdb` compiles for minutes on
- * Node 22 and newer. It removes `hasInstallScript`, and sets `gypfile: false` for packages with a binding.gyp. `ignore-scripts` in .npmrc
- * is no alternative, because it also stops `npm pack` from building the package.
+ * Edits package-lock.json so that npm does not run the install scripts of dependencies. No install script is needed, and the one in
+ * `rocksdb` compiles for minutes on Node 22 and newer. The edit removes `hasInstallScript`, and sets `gypfile: false` for packages with a
+ * binding.gyp. Setting `ignore-scripts` in .npmrc would not work, because it also stops `npm pack` from building the package.
  *
  * npm restores these fields when a dependency changes. `npm run fix` corrects them, and `npm run verify` checks them.
  */

@@ -5,7 +5,7 @@ import { repositoryRoot } from './setup.mjs';
 
 const ofPackage = /^(.*node_modules\/(?:@[^/]+\/)?[^/]+)\//;
 
-/** `inputs`: the files that esbuild read, relative to the repository. */
+/** Writes the licence notices to `file`. `inputs` lists the files that esbuild read, relative to the repository root. */
 export function writeNotices(file, inputs) {
   const folders = new Set([...inputs].map((path) => ofPackage.exec(path)?.[1]).filter((folder) => folder !== undefined));
   const texts = [...folders].sort().map((folder) => {

@@ -13,7 +13,7 @@ import { ensureInstalled, oldestNode, repositoryRoot } from './setup.mjs';
 
 const newestNode = '26.10.0';
 
-/** Returns the path of that Node version, or null if npm has no binary for this platform. */
+/** Returns the path of the Node binary for `version`, or null if npm has no binary for this platform. */
 function fetchNode(version) {
   const platform = `${process.platform === 'win32' ? 'win' : process.platform}-${process.arch}`;
   const folder = join(repositoryRoot, 'node_modules', '.cache', 'grove', `node-${version}`);

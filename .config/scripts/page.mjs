@@ -9,7 +9,7 @@ const sources = join(repositoryRoot, 'packages', 'console', 'page');
 const diagnosis = join(repositoryRoot, 'packages', 'diagnosis', 'src');
 const built = join(repositoryRoot, 'packages', 'console', 'dist', 'page');
 
-/** Rebuilds the page if an input is newer. */
+/** Rebuilds the page if any source file is newer than the built page. */
 export async function ensurePageBuilt() {
   const main = join(built, 'main.js');
   const inputs = [sources, diagnosis].flatMap((folder) => readdirSync(folder, { recursive: true }).map((name) => join(folder, name)));

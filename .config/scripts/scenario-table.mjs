@@ -23,7 +23,7 @@ function filesByScenario() {
     try {
       text = readFileSync(join(repositoryRoot, file), 'utf8');
     } catch {
-      continue; // Deleted, but still in git's index.
+      continue; // Skip a file that has been deleted but is still in git's index.
     }
     // Match only string literals: a number in a comment is not a test name.
     for (const [, quoted] of text.matchAll(/['"`]((?:[^'"`\n]*[ (])?S\d{1,2}\b[^'"`\n]*)/g)) {

@@ -32,7 +32,8 @@ export async function ensureInstalled() {
   const reason = whyInstallIsNeeded();
   if (reason === null) return;
   report(`installing packages (${reason})`);
-  // No package needs an install script; `ensureNative` checks the binding. Development packages are required even with NODE_ENV=production.
+  // Skip install scripts, because no package needs one; `ensureNative` checks the native binding separately. Development packages are
+  // required even with NODE_ENV=production.
   await run('npm', ['ci', '--ignore-scripts', '--include=dev', '--no-audit', '--no-fund', '--loglevel=error']);
 }
 
@@ -62,8 +63,8 @@ export async function ensureAll() {
 }
 
 /**
- * Returns why an install is needed, or null. Compares versions with npm's record of the installed packages, because a checkout changes
- * modification times.
+ * Returns the reason why packages must be installed, or null if they are up to date. It compares versions against npm's record of the
+ * installed packages, because file modification times are unreliable after a git checkout.
  */
 function whyInstallIsNeeded() {
   const wanted = readJson('package-lock.json').packages;

@@ -35,13 +35,13 @@ const sample = [
   },
 ];
 
-/** Runs jest. Resolves with its results (null if it wrote none) and whether it hung and was killed. */
+/** Runs jest. Resolves with jest's results (null if it wrote no result file) and a flag that is true if jest hung and was killed. */
 function runJest(args, resultFile) {
   return new Promise((resolve) => {
     const child = spawn(
       process.execPath,
       [
-        // Tests allocate many short-lived objects. Jest's workers inherit this option.
+        // Enlarge V8's young generation, because tests allocate many short-lived objects. Jest's workers inherit this option.
         '--max-semi-space-size=64',
         tool('jest', 'bin/jest.js'),
         '--config',

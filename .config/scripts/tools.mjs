@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { repositoryRoot } from './setup.mjs';
 
-/** The released protocol, which clients and stored logs rely on. Only `npm run fix -- --accept-proto` changes it. */
+/** Snapshot of the released protocol, which clients and stored logs rely on. Only `npm run fix -- --accept-proto` changes this file. */
 export const protoBaseline = '.config/proto-baseline.binpb';
 
 /** Returns the command line that runs a script with the current Node binary. */

@@ -29,7 +29,7 @@ const checks = [
   { name: 'type check of the console page (tsc)', command: node(tool('typescript', 'bin/tsc'), '-p', 'packages/console/page') },
   {
     name: 'lint (eslint)',
-    // Runs in parallel, because it takes longer than all other checks together.
+    // This check runs in parallel with the other checks, because it takes longer than all of them together.
     inParallel: true,
     command: node(tool('eslint', 'bin/eslint.js'), '--config', '.config/eslint.config.mjs', '--max-warnings', '0', '.'),
   },

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { repositoryRoot } from '../setup.mjs';
 import { code, codeBlock, page, prose } from './markdown.mjs';
 
-/** The packages that make up `grovekeeper`, and which of their exports it has (default: all). */
+/** The workspace packages that make up `grovekeeper`, and the exports that it re-exports from each package (default: all). */
 const PACKAGES = [
   { title: 'Client', name: 'client' },
   { title: 'Recipes', name: 'recipes' },

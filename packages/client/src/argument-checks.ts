@@ -1,7 +1,7 @@
 /** Run-time checks of arguments, for callers without type checking. Every failure is a TypeError. */
 
 export interface OptionType {
-  /** Describes the valid values. It completes the error message "NAME must be ...". */
+  /** Describes the valid values. This text completes the error message "NAME must be ...". */
   readonly expected: string;
   accepts(value: unknown): boolean;
 }
@@ -61,7 +61,7 @@ export function checkOptions(options: unknown, types: OptionTypes): void {
   }
 }
 
-/** Minimum length for edit-distance matching. Shorter names are often one edit away from an unrelated word. */
+/** Minimum length of an option name for typo detection by edit distance. Shorter names are often one edit away from an unrelated word. */
 const EDITED_NAME_LENGTH_MIN = 5;
 
 /**

@@ -75,7 +75,7 @@ describe('zxid order under await', () => {
     await withFrames(async (client, transport, core) => {
       const seen: number[] = [];
       await watching(client, transport, (zxid) => {
-        // Continuations of an event also run before the next event.
+        // Promise continuations started by one event must also run before the next event is delivered.
         void wrapped(Promise.resolve(zxid), levels).then((each) => seen.push(each));
       });
       const done = [

@@ -19,21 +19,24 @@ export interface ConnectOptions extends Partial<Omit<SessionOptions, 'endpoints'
   readonly tls?: TlsOptions;
   /** grpc-js channel credentials, as an alternative to `tls`. */
   readonly credentials?: ChannelCredentials;
-  /** Credentials to authenticate with before `connect` resolves. If one is rejected, `connect` fails with AUTHFAILED. Default: none. */
+  /**
+   * Credentials to authenticate with before `connect` resolves. If any credential is rejected, `connect` fails with AUTHFAILED. Default:
+   * none.
+   */
   readonly auth?: readonly Auth[];
 }
 
 /** A fixed credential. */
 export interface AuthOptions {
-  /** `password`, `bearer` or `digest`. */
+  /** The authentication scheme: `password`, `bearer` or `digest`. */
   readonly scheme: string;
-  /** `user:password`, or the bearer token. */
+  /** The credential: `user:password` for the `password` and `digest` schemes, or the token for the `bearer` scheme. */
   readonly credential: string | Uint8Array;
 }
 
 /** A source of bearer tokens that the client renews automatically. */
 export interface TokenSource {
-  /** Only bearer tokens can be renewed. */
+  /** The authentication scheme. It is always `bearer`, because only bearer tokens can be renewed. */
   readonly scheme: 'bearer';
   /** Returns the current token. Called once initially, and again before each token expires. */
   readonly credential: () => string | Promise<string>;
@@ -78,9 +81,9 @@ export interface ReadOptions extends FreshnessOptions {
 export interface ChildrenOptions extends ReadOptions {
   /** The maximum number of children per page. A page may contain fewer. Default: 1,000. */
   readonly pageSize?: number;
-  /** Include each child's data and Stat. A child without READ permission has a null Stat. Default: false. */
+  /** Include each child's data and Stat. The Stat is null if the caller lacks READ permission on the child. Default: false. */
   readonly withData?: boolean;
-  /** Include each child's Stat, which is null without READ permission on the child. Default: false. */
+  /** Include each child's Stat. The Stat is null if the caller lacks READ permission on the child. Default: false. */
   readonly withStat?: boolean;
 }
 
@@ -112,7 +115,7 @@ export interface CreateOptions {
 
 /** Makes a write conditional on the znode's version. */
 export interface VersionOption {
-  /** The expected version. The operation fails with BADVERSION if it differs. Default: −1 (any version). */
+  /** The expected version. The operation fails with BADVERSION if the znode has a different version. Default: −1 (any version). */
   readonly version?: number;
 }
 
@@ -125,12 +128,12 @@ export interface DeleteOptions extends VersionOption {
   readonly subtree?: boolean;
 }
 
-/** The limits of a quota. An omitted limit is unlimited. */
+/** The limits of a quota. If a limit is omitted, that resource is unlimited. */
 export type QuotaLimits = Partial<Quota>;
 
 /** A handle to a persistent watch. */
 export interface WatchHandle {
-  /** Removes this listener, and the server's watch if no other listener uses it. */
+  /** Removes this listener. Also removes the watch on the server if no other listener uses that watch. */
   remove(): Promise<void>;
 }
 
@@ -141,12 +144,15 @@ export interface AddWatchOptions {
   /** The event types to report. Default: all types that the watch supports. */
   readonly types?: readonly WatchEventType[];
   /**
-   * Include the new data and Stat in events. A replayed event has `dataAbsent` set if the server no longer retains them. Default: false.
+   * Include the new data and Stat in events. An event that is replayed after a reconnect has `dataAbsent` set if the server no longer
+   * retains its data. Default: false.
    */
   readonly withData?: boolean;
   /** Include the previous data in events. Default: false. */
   readonly withPreviousData?: boolean;
-  /** Called with COMPACTED if the watch missed events and was removed. Read the current state and add the watch again. */
+  /**
+   * Called with a COMPACTED error if the watch missed events and was removed. To recover, read the current state and add the watch again.
+   */
   readonly onLost?: (error: GroveError) => void;
 }
 

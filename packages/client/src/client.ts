@@ -106,8 +106,8 @@ const done: ResultMapper<OperationType, { readonly zxid: number }> = { of: (_res
 type OperationOf<Type extends OperationType> = Extract<Operation, { readonly type: Type }>;
 
 /**
- * Holds `resolve` and `reject` of the most recently created promise. Allocating an executor closure per promise would cost as much as the
- * rest of the request.
+ * Holds `resolve` and `reject` of the most recently created promise, so that all promises can share one executor function. Allocating an
+ * executor closure per promise would cost as much as all the other work for a request.
  */
 const settlers = { resolve: (_value: unknown): void => undefined, reject: (_error: Error): void => undefined };
 const captureSettlers = (resolve: (value: never) => void, reject: (error: Error) => void): void => {
@@ -126,14 +126,16 @@ export class GroveClient {
   private readonly closeRequest = new AbortController();
   /** Aborted as soon as `close` is called, before the cluster deletes the session's ephemeral znodes. */
   readonly closing: AbortSignal = this.closeRequest.signal;
-  /** Accepted credentials. Watch streams have no session and must authenticate with them again. */
+  /**
+   * The credentials that the server has accepted. They are kept for watch streams, which have no session and must authenticate separately.
+   */
   private readonly acceptedAuth: Auth[] = [];
   private stopRenewal: (() => void) | null = null;
   /** The number of addWatch requests in flight, by mode and path. */
   private readonly pendingAddWatches = new Map<string, number>();
 
   /**
-   * Use {@link connect} instead.
+   * Applications do not call this constructor; they use {@link connect}.
    * @internal
    */
   constructor(
@@ -147,7 +149,7 @@ export class GroveClient {
     return this.core.state;
   }
 
-  /** The session ID; 0 for a session opened in read-only mode, until a leader is available. */
+  /** The session ID. For a session that was opened in read-only mode, it is 0 until the cluster has a leader. */
   get sessionId(): number {
     return this.core.id;
   }
@@ -184,8 +186,9 @@ export class GroveClient {
   }
 
   /**
-   * Calls `listener` if the session's permissions may have changed: after `addAuth`, and, while the session has a watch, after a change of
-   * the access policy or of a watched znode's ACL. Watches do not report unreadable znodes, so cached data must be read again.
+   * Calls `listener` whenever the session's permissions may have changed. That happens after `addAuth` and, if the session has a watch,
+   * after a change to the access policy or to a watched znode's ACL. Watches do not report changes to unreadable znodes, so the listener
+   * should read any cached data again.
    * Returns a function that removes the listener.
    */
   onAccessChange(listener: () => void): () => void {
@@ -278,7 +281,8 @@ export class GroveClient {
           watch: isFirst && typeof watch === 'function',
           pageSize: options.pageSize ?? PAGE_SIZE,
           ...(pageToken !== undefined && { pageToken }),
-          // Requesting data also requests the Stat. Without it, an unreadable child would look like a child with empty data.
+          // When data is requested, also request the Stat. Only its null Stat distinguishes an unreadable child from a child with empty
+          // data.
           ...(withData && { withData }),
           ...((withData || options.withStat === true) && { withStat: true }),
         }),
@@ -368,7 +372,7 @@ export class GroveClient {
     });
   }
 
-  /** Rejects if the session ends before `work` settles. */
+  /** Returns the result of `work`, or rejects if the session ends before `work` settles. */
   private whileOpen<T>(work: T | Promise<T>): Promise<T> {
     let stop = (): void => undefined;
     return new Promise<T>((resolve, reject) => {
@@ -382,7 +386,10 @@ export class GroveClient {
     }).finally(stop);
   }
 
-  /** Reports an access change if the renewed token carries different identities, such as other groups. */
+  /**
+   * Replaces the session's bearer token. Notifies the access-change listeners if the new token carries different identities, such as other
+   * groups.
+   */
   private async replaceToken(credential: string): Promise<void> {
     const renewal = { scheme: 'bearer', credential };
     if (this.core.accessListeners.size === 0) return this.sendAuth(renewal);
@@ -428,8 +435,8 @@ export class GroveClient {
   }
 
   /**
-   * Executes several operations atomically and returns one result per part.
-   * @throws {@link MultiError} if a part fails. Nothing is applied in that case.
+   * Executes several operations atomically and returns one result per operation.
+   * @throws {@link MultiError} if any of the operations fails. Nothing is applied in that case.
    */
   multi(parts: readonly MultiPartInput[]): Promise<{ readonly results: readonly MultiPartResult[]; readonly zxid: number }> {
     return this.call(() => multiOperation(parts), '', noOptions, { of: ({ results }, zxid) => ({ results, zxid }) });
@@ -549,8 +556,9 @@ export class GroveClient {
   }
 
   /**
-   * Sends an operation. If `operation` is a function that throws, the promise rejects. Public methods should return this promise directly:
-   * chaining another would reorder continuations (see `delivery-order.ts`) and cost as much as decoding the response.
+   * Sends an operation. If `operation` is a function that throws, the promise rejects. Public methods should return this promise directly.
+   * Chaining a second promise onto it would change the order in which callers resume (see `delivery-order.ts`), and would cost as much as
+   * decoding the response.
    */
   private call<Type extends OperationType, Value>(
     operation: OperationOf<Type> | (() => OperationOf<Type>),
@@ -578,7 +586,10 @@ export class GroveClient {
     return promise;
   }
 
-  /** Registers a one-shot listener. This must be synchronous, because the next item in the frame may be the watch's event. */
+  /**
+   * Registers the listener of a one-shot watch. This must happen synchronously while the response is handled, because the next item in the
+   * same frame may be the watch's event.
+   */
   private setOneShot(type: OperationType, path: string, code: number, listener: WatchListener): void {
     if (type === 'exists' && code === ErrorCode.NONODE) this.core.watches.addOneShot('exists', path, listener);
     else if (code !== 0) return;
@@ -589,7 +600,8 @@ export class GroveClient {
 
 /**
  * Connects to one of the replicas, opens a session and authenticates it.
- * @throws {@link GroveError} CONNECTIONLOSS if that does not complete within `connectTimeoutMs`, or AUTHFAILED if a credential is rejected.
+ * @throws {@link GroveError} CONNECTIONLOSS if the session is not ready within `connectTimeoutMs`, or AUTHFAILED if a credential is
+ * rejected.
  * @throws TypeError if an option or endpoint is malformed.
  */
 export async function connect(options: ConnectOptions): Promise<GroveClient> {

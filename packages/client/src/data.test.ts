@@ -99,7 +99,7 @@ describe('memory retained from a large message', () => {
     expect(heldBytes(small ?? five)).toBeLessThanOrEqual(poolBytesMax);
     const reads = await Promise.all(['/large', '/large/small'].map((path) => client.getData(path)));
     expect(heldBytes(reads[1]?.data ?? five)).toBeLessThanOrEqual(poolBytesMax);
-    // Data that makes up most of its message is not copied.
+    // If the data makes up most of the response message, the client returns a view of the message instead of a copy.
     expect(heldBytes(reads[0]?.data ?? five)).toBeGreaterThan(500_000);
     await client.create('/large/other', Buffer.alloc(400_000, 2));
     for await (const page of client.getChildrenPages('/large', { withData: true })) {

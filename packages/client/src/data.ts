@@ -8,13 +8,13 @@ export type WithDataInput<Part> = Part extends { readonly data: Uint8Array }
   ? Omit<Part, 'data'> & { readonly data: DataInput | null }
   : Part;
 
-/** A part of a {@link GroveClient.multi}. Its `data` may be any {@link DataInput} or null. */
+/** One operation in a {@link GroveClient.multi} call. Its `data` may be any {@link DataInput} or null. */
 export type MultiPartInput = WithDataInput<MultiPart>;
 
 const NO_DATA = Buffer.alloc(0);
 
 function isBuffer(value: unknown): value is ArrayBufferLike {
-  // `instanceof` would fail for a buffer from another realm.
+  // Check the type tag, because `instanceof` would fail for a buffer from another JavaScript realm (such as a `vm` context).
   const tag = Object.prototype.toString.call(value);
   return tag === '[object ArrayBuffer]' || tag === '[object SharedArrayBuffer]';
 }
@@ -57,7 +57,7 @@ function detach(holder: { data: Uint8Array }): void {
   if (isSmallView(data)) holder.data = data.length === 0 ? NO_DATA : Buffer.from(data);
 }
 
-/** Applies `detach` to every data field of a result. Modifies the result in place, so it must not be shared. */
+/** Applies `detach` to every data field of a result. The result is modified in place, so it must not be shared with other code. */
 export function detachResult(result: OperationResult): void {
   if (result.type === 'getData') detach(result);
   else if (result.type === 'getChildren') result.entries?.forEach(detach);

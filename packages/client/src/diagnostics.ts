@@ -24,15 +24,15 @@ export interface SessionsFilter {
 
 /**
  * Runs the health checks of the replica at `endpoint` (`host:port`). Default timeout: 5,000 ms.
- * @throws {@link GroveError} NOAUTH if a superuser is configured and the caller is not one, CONNECTIONLOSS or OPERATIONTIMEOUT.
+ * @throws {@link GroveError} CONNECTIONLOSS, OPERATIONTIMEOUT, or NOAUTH if the cluster has a superuser and the caller is not a superuser.
  */
 export function examine(endpoint: string, options: MembershipOptions = {}): Promise<Examination> {
   return authenticatedCall(endpoint, methods.examine, encodeExamineRequest, decodeExamination, options);
 }
 
 /**
- * Lists the cluster's sessions, with connection details for those connected to `endpoint`. `timeoutMs` (default: 5,000) applies to each
- * page. Fails like {@link examine}.
+ * Lists the cluster's sessions, with connection details for the sessions that are connected to `endpoint`. `timeoutMs` (default: 5,000)
+ * applies to each page of results. Throws the same errors as {@link examine}.
  */
 export async function listSessions(
   endpoint: string,
@@ -56,8 +56,8 @@ export async function listSessions(
 }
 
 /**
- * Lists the busiest clients and paths on a replica over the last 30 to 60 seconds, up to `limit` (default: 20) of each. Fails like {@link
- * examine}.
+ * Lists the busiest clients and paths on a replica over the last 30 to 60 seconds, up to `limit` (default: 20) of each.
+ * Throws the same errors as {@link examine}.
  */
 export function listTraffic(endpoint: string, limit = 20, options: MembershipOptions = {}): Promise<Traffic> {
   return authenticatedCall(endpoint, methods.listTraffic, (call) => encodeNumberedRequest(limit, call), decodeTraffic, options);

@@ -1,12 +1,12 @@
 /** Replica addresses as `host:port`, in an array or a comma-separated string. */
 export type Endpoints = string | readonly string[];
 
-/** gRPC's own target syntax, which may contain commas. */
+/** Matches a target in gRPC's own syntax, such as `dns:` or `unix:`. Such a target may contain commas, so it must not be split. */
 const GRPC_TARGET = /^(?:dns|unix|unix-abstract|ipv4|ipv6):(?!\d+\s*(?:,|$))\S/;
 /** Matches `host` or `host:port`. The port defaults to 443. A bare number is not accepted as a host. */
 const ADDRESS = /^(?!\d+$)(?:\[[0-9a-fA-F:.]+(?:%[\w.-]+)?\]|[\p{L}\p{N}_.-]+)(?::(\d{1,5}))?$/u;
 
-/** Splits, trims and validates addresses. Throws a TypeError for a malformed one. */
+/** Splits, trims and validates addresses. Throws a TypeError if an address is malformed. */
 export function parseEndpoints(endpoints: Endpoints): string[] {
   const given: unknown = typeof endpoints === 'string' ? [endpoints] : endpoints;
   if (typeof given !== 'object' || given === null || !(Symbol.iterator in given)) {

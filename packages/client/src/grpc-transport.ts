@@ -12,8 +12,8 @@ import { tlsSettingsOf } from './tls';
  */
 export class GrpcTransport implements ClientTransport {
   /**
-   * A renewed token that the server has not acknowledged yet. New streams send it, because the old token may have expired while
-   * disconnected.
+   * A renewed bearer token that the server has not acknowledged yet, or null. New streams send this token, because the old token may have
+   * expired while the client was disconnected.
    */
   token: string | null = null;
 
@@ -29,8 +29,8 @@ export class GrpcTransport implements ClientTransport {
   }
 
   /**
-   * Opens the stream with grpc-js, for credentials and endpoints that only it supports. Each attempt uses a new channel, so grpc-js backoff
-   * never delays it.
+   * Opens the stream with grpc-js. This is used for the credentials and endpoints that only grpc-js supports. Each attempt uses a new
+   * channel, so that grpc-js's reconnect backoff never delays an attempt.
    */
   private openWithGrpcJs(endpoint: string, events: ConnectionEvents, fields: readonly HeaderField[]): ClientConnection {
     const metadata = new Metadata();
@@ -56,7 +56,8 @@ export class GrpcTransport implements ClientTransport {
       close: () => {
         if (isClosed) return;
         isClosed = true;
-        // Earlier writes are sent first. Closing the channel also terminates a stream that does not end by itself.
+        // Cancel the call; messages that were written earlier are still sent first. Closing the channel also terminates a stream that does
+        // not end by itself.
         call.cancel();
         channel.close();
       },

@@ -16,11 +16,11 @@ export function digestIdentity(user: string, password: string): Identity {
   return { scheme: 'digest', id: `${user}:${hash}` };
 }
 
-/** Grants all permissions to everyone. This is the default ACL. */
+/** An ACL that grants all permissions to everyone. This is the default ACL. */
 export const openAcl: readonly Acl[] = [{ rights: Right.all, identity: anyone }];
 
-/** Grants only READ, to everyone. */
+/** An ACL that grants everyone READ permission and nothing else. */
 export const readOnlyAcl: readonly Acl[] = [{ rights: Right.read, identity: anyone }];
 
-/** Grants all permissions to the caller and none to others. */
+/** An ACL that grants all permissions to the caller and none to anyone else. */
 export const ownAcl: readonly Acl[] = [{ rights: Right.all, identity: caller }];

@@ -29,11 +29,14 @@ const TIMEOUT_MS = 20_000;
 const CONNECT_TIMEOUT_MS = 3_000;
 /** Time limit for reading the membership from one replica. A replica without a leader returns an error before this elapses. */
 const RESPONSE_TIMEOUT_MS = 3_000;
-/** Errors after which nothing has changed, so the call can be retried on another replica. */
+/** Error codes which mean that the call changed nothing, so it can be retried on another replica. */
 const RETRYABLE_CODES: ReadonlySet<number> = new Set([ErrorCode.CONNECTIONLOSS, ErrorCode.OPERATIONTIMEOUT]);
-/** Retry delay while another change or a learner promotion is being committed. */
+/** How long to wait before retrying when another membership change or a learner promotion is still being committed. */
 const RETRY_DELAY_MS = 100;
-/** The feature level that introduced observers. Below it, a replica may run a version that silently ignores the newer request fields. */
+/**
+ * The feature level that introduced observers. If the cluster is at a lower level, a replica may be running an older version that silently
+ * ignores the newer request fields.
+ */
 const LEVEL_OF_OBSERVERS = 2;
 
 /**
@@ -47,10 +50,11 @@ export async function listMembers(endpoints: Endpoints, options: MembershipOptio
 }
 
 /**
- * Changes the cluster's membership and returns the result, waiting for any change in progress. A change with `version` is applied at most
- * once. With `dryRun`, the change is only evaluated. Requires a superuser. Default timeout: 20,000 ms.
+ * Changes the cluster's membership and returns the result. If another change is in progress, this call waits for it first. A change with
+ * `version` is applied at most once. With `dryRun`, the change is evaluated but not applied. Requires a superuser. Default timeout: 20,000
+ * ms.
  * @throws {@link GroveError} NOAUTH, BADARGUMENTS, BADVERSION, NEWCONFIGNOQUORUM, RECONFIGINPROGRESS, or OUTCOMEUNKNOWN if the response was
- * lost; call {@link listMembers} to find out whether the change was applied.
+ * lost. After OUTCOMEUNKNOWN, call {@link listMembers} to find out whether the change was applied.
  */
 export async function changeMembers(endpoints: Endpoints, change: MembershipChange, options: MembershipOptions = {}): Promise<Membership> {
   const deadlineMs = Date.now() + (options.timeoutMs ?? TIMEOUT_MS);
@@ -94,8 +98,8 @@ export async function buildCallOptions(options: MembershipOptions, defaultTimeou
 }
 
 /**
- * Runs `work` against each endpoint in order until one succeeds or fails with a non-retryable error. `readDeadlineMs` leaves time for the
- * remaining endpoints.
+ * Runs `work` against each endpoint in order until an attempt succeeds or fails with a non-retryable error. `work` receives
+ * `readDeadlineMs`, a deadline for reads that is early enough to leave time for the remaining endpoints.
  */
 async function withFailover<T>(
   endpoints: Endpoints,
@@ -166,7 +170,10 @@ function send(channel: Client, method: string, request: Buffer, deadlineMs: numb
   });
 }
 
-/** Maps a lost connection or timeout to OUTCOMEUNKNOWN, unless the replica itself returned that error. */
+/**
+ * Converts a gRPC error to a GroveError. A lost connection or a timeout becomes OUTCOMEUNKNOWN, unless the replica itself returned that
+ * error.
+ */
 function failureOf(error: ServiceError): GroveError {
   const failure = toGroveError(error, '');
   const isFromServer = error.metadata.get('grpc-status-details-bin').length > 0;

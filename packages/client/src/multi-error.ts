@@ -2,15 +2,17 @@ import { ErrorCode } from '@grove/wire';
 import type { MultiPartResult } from '@grove/wire';
 import { GroveError } from './session';
 
-/** The error of a failed {@link GroveClient.multi}. Its `code` is that of the failing part. No part was applied. */
+/**
+ * The error of a failed {@link GroveClient.multi}. Its `code` is the code of the operation that failed. None of the operations was applied.
+ */
 export class MultiError extends GroveError {
   /**
-   * Created by the client.
+   * Only the client constructs this error.
    * @internal
    */
   constructor(
     error: GroveError,
-    /** One result per part. Parts before the failing one have code 0, and parts after it have RUNTIMEINCONSISTENCY. */
+    /** One result per operation. Operations before the one that failed have code 0, and operations after it have RUNTIMEINCONSISTENCY. */
     readonly results: readonly MultiPartResult[],
   ) {
     super(

@@ -13,7 +13,8 @@ export const nodeClock: ClientClock = {
   defer: (fire) => {
     setImmediate(fire);
   },
-  // A nextTick callback queued from a microtask runs only after the microtask queue has drained.
+  // Queue a nextTick callback from a microtask. Such a callback runs only after the microtask queue has drained, that is, after all pending
+  // promise continuations.
   afterContinuations: (fire) => {
     void settled.then(() => process.nextTick(fire));
   },

@@ -4,7 +4,7 @@ import type { OptionType } from './argument-checks';
 import type { AddWatchOptions, ChildrenOptions, ConnectOptions, CreateOptions, DeleteOptions } from './client-options';
 import type { QuotaLimits, RemoveWatchesOptions } from './client-options';
 
-/** The run-time types of the client's options. */
+/** Maps each option in `Options` to the validator that checks its type at run time. */
 
 type TypesOf<Options> = Record<keyof Options, OptionType>;
 
@@ -75,16 +75,16 @@ const partTypes = {
 };
 
 /**
- * Validates options that carry a version. As in ZooKeeper, -1 may be passed instead to mean any version. Other numbers are rejected,
- * because they would silently skip the version check.
+ * Validates options that carry a version. As in ZooKeeper, the caller may pass -1 in place of the options object to mean any version. Any
+ * other number is rejected, because accepting it would silently skip the version check.
  */
 export function checkVersionedOptions(options: unknown): void {
   if (options !== -1) checkOptions(options, versionedTypes);
 }
 
 /**
- * Validates read options. Also accepts `false` (no watch, as in ZooKeeper) and a number (the index that `Array.map` passes to its
- * callback).
+ * Validates read options. In place of the options object, it also accepts `false` (no watch, as in ZooKeeper) and a number (the index that
+ * `Array.map` passes to its callback).
  */
 export function checkReadOptions(options: unknown): void {
   if (options !== false && typeof options !== 'number') checkOptions(options, readTypes);

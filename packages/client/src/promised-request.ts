@@ -8,9 +8,14 @@ import type { Answer, AnswerTaker } from './session';
 
 /** Maps a response to the value returned to the caller. */
 export interface ResultMapper<Type extends OperationType, Value> {
-  /** Called synchronously, before the next item in the frame is processed, because that item may be a related watch event. */
+  /**
+   * Converts the result. It is called synchronously, before the next item in the frame is processed, because that item may be a related
+   * watch event.
+   */
   of(result: ResultOf<Type>, zxid: number): Value;
-  /** An error code that resolves to a value instead of rejecting, such as NONODE for `exists`. */
+  /**
+   * If the response has this error code, the promise resolves with `value` instead of rejecting. For example, `exists` maps NONODE to null.
+   */
   readonly unless?: { readonly code: number; readonly value: Value };
 }
 

@@ -14,8 +14,8 @@ export interface SaveSnapshotOptions extends Omit<UnaryOptions, 'timeoutMs'> {
   /** Credentials for the call. Saving a snapshot requires a superuser. */
   readonly auth?: readonly Auth[];
   /**
-   * Fail if the replica sends nothing for this many milliseconds. The first message may take four times as long, because the snapshot is
-   * built first. Default: 30,000.
+   * Fail if the replica sends nothing for this many milliseconds. The first message may take four times as long, because the replica must
+   * build the snapshot before sending it. Default: 30,000.
    */
   readonly silenceMsMax?: number;
   /** Aborts the download. */
@@ -34,7 +34,8 @@ const SILENCE_MS_MAX = 30_000;
 const FIRST_MESSAGE_TIMEOUT_FACTOR = 4;
 
 /**
- * Downloads a consistent snapshot of the cluster's state from the replica at `endpoint`. After a failure, start again on any replica.
+ * Downloads a consistent snapshot of the cluster's state from the replica at `endpoint`. If the download fails, restart it from the
+ * beginning, on any replica.
  * @throws {@link GroveError} NOAUTH, CONNECTIONLOSS or MARSHALLINGERROR. Iterating over `chunks` can also throw.
  */
 export async function saveSnapshot(endpoint: string, options: SaveSnapshotOptions = {}): Promise<SavedSnapshot> {

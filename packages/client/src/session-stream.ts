@@ -62,7 +62,7 @@ export class SessionStream implements ClientConnection {
         },
         onFault: (fault, bytes) => this.handleClose(`rejected a message of ${bytes} bytes: ${fault}`),
         onEnd: () => this.handleClose('the stream ended'),
-        // Defer the report: if the whole connection was lost, `onClosed` runs first and reports the actual cause.
+        // Report the reset in a microtask. If the whole connection was lost, `onClosed` then runs first and reports the actual cause.
         onLost: () => queueMicrotask(() => this.handleClose('the stream was reset')),
       },
       metadata,

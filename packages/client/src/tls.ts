@@ -43,10 +43,16 @@ export function tlsCredentials(options: TlsOptions): ChannelCredentials {
   return made;
 }
 
-/** Credentials created by `tlsCredentials`. Only these can decode the name from `sniNameFor`. */
+/**
+ * Maps the credentials that `tlsCredentials` created to their TLS settings. Only these credentials can decode the placeholder SNI name that
+ * `sniNameFor` produces.
+ */
 const settingsByCredentials = new WeakMap<ChannelCredentials, TlsSettings>();
 
-/** Returns the settings behind the credentials, or null if they were created elsewhere or grpc-js's TLS environment variables are set. */
+/**
+ * Returns the TLS settings from which the credentials were built. Returns null if `tlsCredentials` did not create them, or if grpc-js's TLS
+ * environment variables are set.
+ */
 export function tlsSettingsOf(credentials: ChannelCredentials): TlsSettings | null {
   const { GRPC_DEFAULT_SSL_ROOTS_FILE_PATH: roots, GRPC_SSL_CIPHER_SUITES: ciphers } = process.env;
   return roots === undefined && ciphers === undefined ? (settingsByCredentials.get(credentials) ?? null) : null;
@@ -70,7 +76,7 @@ export function decodeSniName(host: string): string {
   return address === undefined ? host : address.replace(/x/g, ':').replace(/-/g, '.');
 }
 
-/** Returns the channel credentials for the options; undefined for plaintext. */
+/** Returns the channel credentials for the options, or undefined if the connection is plaintext. */
 export function channelCredentials(options: {
   readonly tls?: TlsOptions;
   readonly credentials?: ChannelCredentials;

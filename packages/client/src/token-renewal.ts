@@ -5,9 +5,9 @@ const SOURCE_TIMEOUT_MS = 5_000;
 const POLL_MS_MAX = 10 * 60_000;
 
 /**
- * Polls the source each time half of the token's remaining lifetime has passed, and sends each new token. A failing source is therefore
- * retried at shrinking intervals; if the token expires, the replica closes the stream with AUTHFAILED. Returns a function that stops the
- * renewal.
+ * Polls the token source each time half of the current token's remaining lifetime has passed, and sends each new token to the replica. A
+ * failing source is therefore retried at shrinking intervals. If the token expires, the replica closes the stream with AUTHFAILED. Returns
+ * a function that stops the renewal.
  */
 export function renewToken(source: TokenSource, first: string, send: (token: string) => Promise<unknown>): () => void {
   let current = first;
@@ -15,8 +15,8 @@ export function renewToken(source: TokenSource, first: string, send: (token: str
   let isStopped = false;
   const renew = async (): Promise<void> => {
     const token = await source.credential();
-    // Skip a token that expires earlier than the current one or cannot be parsed (for example, from a half-written file). Sending it would
-    // close the client.
+    // Skip a token that expires earlier than the current token or cannot be parsed (for example, because it was read from a half-written
+    // file). If the replica rejected such a token, the client would be closed.
     if (isStopped || token === current || expiryOf(token) < expiryOf(current)) return;
     await send(token);
     current = token;

@@ -12,7 +12,10 @@ afterEach(() => {
   for (const server of servers.splice(0)) server.forceShutdown();
 });
 
-/** Starts a server that passes each Delete to the next handler, repeating the last one. */
+/**
+ * Starts a server that passes each Delete call to the next handler in the list. Once the list is exhausted, it keeps using the last
+ * handler.
+ */
 async function serve(handlers: Handler[], requestIds: string[]): Promise<string> {
   const server = new Server();
   servers.push(server);
@@ -75,7 +78,7 @@ test('S45 reports OUTCOMEUNKNOWN on timeout, unless every attempt was rejected',
   await expect(writeOnce([unknown], removal, options)).rejects.toMatchObject({ code: ErrorCode.OUTCOMEUNKNOWN });
   const lost = await serve([failing(status.UNAVAILABLE, 'CONNECTIONLOSS', 10_000)], []);
   await expect(writeOnce([lost], removal, options)).rejects.toMatchObject({ code: ErrorCode.OUTCOMEUNKNOWN });
-  // The first attempt may have been applied, regardless of the second response.
+  // The outcome stays unknown even though the second attempt is rejected, because the first attempt may have been applied.
   const refused = await serve([failing(status.UNKNOWN, 'OUTCOMEUNKNOWN'), failing(status.RESOURCE_EXHAUSTED, 'THROTTLEDOP', 10_000)], []);
   await expect(writeOnce([refused], removal, options)).rejects.toMatchObject({ code: ErrorCode.OUTCOMEUNKNOWN });
   const throttled = await serve([failing(status.RESOURCE_EXHAUSTED, 'THROTTLEDOP', 10_000)], []);

@@ -25,7 +25,7 @@ export interface WatchStreamOptions {
   readonly endpoints: Endpoints;
   /** Also watch all descendants. Default: false. */
   readonly recursive?: boolean;
-  /** Resume after this cursor from an earlier event or stream. Default: start now. */
+  /** Resume after this cursor, which comes from an earlier event or stream. Default: report changes from now on. */
   readonly startCursor?: Uint8Array;
   /** The event types to report. Default: all types that the watch supports. */
   readonly types?: readonly WatchEventType[];
@@ -35,7 +35,7 @@ export interface WatchStreamOptions {
   readonly withData?: boolean;
   /** Include the previous data in events. Default: false. */
   readonly withPreviousData?: boolean;
-  /** Credentials for the stream. Only changes to znodes that they can read are reported. Default: none. */
+  /** Credentials for the stream. The stream reports only changes to znodes that these credentials are allowed to read. Default: none. */
   readonly auth?: readonly Auth[];
   /** TLS settings. Default: plaintext. */
   readonly tls?: TlsOptions;
@@ -63,9 +63,9 @@ function isTransient(error: GroveError): boolean {
 }
 
 /**
- * An async iterator over the changes to a znode or subtree, in zxid order and exactly once. If the replica fails, the stream resumes from
- * its cursor on another one (P7). If it cannot resume, iteration throws a {@link GroveError}, such as COMPACTED when the history is no
- * longer available.
+ * An async iterator that yields each change to a znode or subtree exactly once, in zxid order. If the replica fails, the stream resumes
+ * from its cursor on another replica (P7). If the stream cannot resume, iteration throws a {@link GroveError}, such as COMPACTED when the
+ * event history is no longer available.
  *
  * A slow consumer applies backpressure through HTTP/2 flow control, so events do not accumulate in the client.
  */
@@ -118,7 +118,8 @@ export class WatchStream implements AsyncIterableIterator<WatchEvent> {
     if (this.failure !== null) return Promise.reject(this.failure);
     if (this.isDone) return Promise.reject(this.closedError());
     const live = new Promise<void>((resolve, reject) => this.liveWaiters.push({ resolve, reject }));
-    // A caller that has stopped waiting and then closes the stream must not get an unhandled rejection.
+    // Mark the promise as handled, so that a caller that stops waiting for it and then closes the stream does not get an unhandled
+    // rejection.
     live.catch(() => undefined);
     return live;
   }
@@ -216,7 +217,8 @@ export class WatchStream implements AsyncIterableIterator<WatchEvent> {
   private resetIdleTimer(endpoint: string): void {
     if (this.timer !== null) clearTimeout(this.timer);
     this.timer = setTimeout(() => {
-      // The stream is paused by the consumer, so the replica is not at fault.
+      // If events are still unconsumed, the call is paused because the consumer is slow, not because the replica is silent. Restart the
+      // timer instead of failing over.
       if (this.nextEvent < this.events.length) this.resetIdleTimer(endpoint);
       else this.onLost(new GroveError(ErrorCode.CONNECTIONLOSS, this.path, `${endpoint} stopped responding`));
     }, this.silenceMsMax);
@@ -233,10 +235,10 @@ export class WatchStream implements AsyncIterableIterator<WatchEvent> {
     this.resetIdleTimer(endpoint);
     if (response.zxid > this.currentZxid) this.currentZxid = response.zxid;
     if (response.events.length === 0) {
-      // A bookmark advances the cursor only if all earlier events have been consumed.
+      // A response without events only reports progress. Adopt its cursor only if all earlier events have been consumed.
       if (this.nextEvent === this.events.length) this.currentCursor = detachView(response.cursor);
     } else {
-      // Append to the unconsumed events, and pause the call until all are consumed.
+      // Append the new events to the unconsumed events, and pause the gRPC call until the application has consumed them all.
       this.events = [...this.events.slice(this.nextEvent), ...response.events];
       this.nextEvent = 0;
       this.call?.pause();
@@ -264,7 +266,7 @@ export class WatchStream implements AsyncIterableIterator<WatchEvent> {
       this.fail(error);
       return;
     }
-    // Drop unconsumed events. The server resends them from the cursor.
+    // Drop the unconsumed events. After reconnecting, the server sends them again, starting from the cursor.
     this.events = [];
     this.nextEvent = 0;
     if (!this.isLive && this.currentCursor.length === 0) {

@@ -9,13 +9,19 @@ export interface LockNode {
   readonly kind: LockKind;
   /** The number of permits of a semaphore; 1 for other kinds. */
   readonly permits: number;
-  /** The sequence number that the parent assigned: an int32 that wraps. */
+  /** The sequence number that the parent znode assigned to this node. It is an int32 and can wrap around. */
   readonly sequence: number;
-  /** True if the node has a kazoo name. kazoo uses the same name for a mutex and for the writer of a read-write lock. */
+  /**
+   * True if the node's name follows the convention of kazoo, the Python ZooKeeper client. kazoo uses the same name for a mutex and for the
+   * writer of a read-write lock.
+   */
   readonly isKazoo: boolean;
 }
 
-/** The lock tags are those of Curator's InterProcessMutex and InterProcessReadWriteLock. */
+/**
+ * The part of a node's name that identifies its kind. The tags for locks match those of Curator's InterProcessMutex and
+ * InterProcessReadWriteLock.
+ */
 const TAGS = { exclusive: 'lock-', read: '__READ__', write: '__WRIT__', instance: 'instance-' } as const;
 
 const KINDS: Readonly<Record<string, LockKind>> = {
@@ -38,7 +44,7 @@ export function nameTag(kind: LockKind, permits: number): string {
   return kind === 'semaphore' ? `permits-${permits}-` : TAGS[kind];
 }
 
-/** Returns null if the name is not that of a lock node. */
+/** Parses the name of a lock node. Returns null if the name is not a valid lock node name. */
 export function parseLockNode(name: string): LockNode | null {
   const match = NAME.exec(name);
   if (match === null) return null;
@@ -52,7 +58,10 @@ export function parseLockNode(name: string): LockNode | null {
   };
 }
 
-/** Whether `kind` and an existing lock node belong to the same recipe. Mixing recipes on one path is safe, but usually a mistake. */
+/**
+ * Returns true if a new node of `kind` and the existing node `other` belong to the same recipe. Mixing recipes on one path is safe, but
+ * usually a mistake.
+ */
 export function canSharePath(kind: LockKind, other: LockNode): boolean {
   if (other.isKazoo) return kind === 'exclusive' || kind === 'read' || kind === 'write';
   return recipeOf(kind) === recipeOf(other.kind);

@@ -1,16 +1,16 @@
 import { parseLockNode, type LockKind, type LockNode } from './lock-node';
 
 /**
- * The lock nodes under one path, in arrival order, and which of them hold the lock.
+ * The lock nodes under one path, in arrival order. Determines which nodes hold the lock.
  *
- * Whether a node holds the lock depends only on earlier nodes. Those can be deleted but never added, so a holder keeps the lock until its
- * own node is deleted.
+ * Whether a node holds the lock depends only on the nodes before it. Earlier nodes can be deleted but never added, so a holder keeps the
+ * lock until its own node is deleted.
  */
 export class LockQueue {
   readonly nodes: readonly LockNode[];
   private readonly aheadCounts: readonly number[];
 
-  /** Children that are not lock nodes are ignored. */
+  /** Builds the queue from the names of the lock path's children. Children that are not lock nodes are ignored. */
   constructor(names: readonly string[]) {
     // Comparing the int32 difference keeps the order correct when sequence numbers wrap.
     this.nodes = names.flatMap((name) => parseLockNode(name) ?? []).sort((a, b) => (a.sequence - b.sequence) | 0);
@@ -23,7 +23,7 @@ export class LockQueue {
     });
   }
 
-  /** Returns -1 if there is no such lock node. */
+  /** Returns the position of the named lock node in the queue, or -1 if there is no such node. */
   indexOf(name: string): number {
     return this.nodes.findIndex((node) => node.name === name);
   }
@@ -52,7 +52,10 @@ export class LockQueue {
   }
 }
 
-/** The kinds that conflict with each kind. Semaphore nodes also limit each other, through their permits. */
+/**
+ * For each kind of lock node, the kinds that it conflicts with. In addition, semaphore nodes limit each other through the number of
+ * permits.
+ */
 const CONFLICTS: Readonly<Record<LockKind, readonly LockKind[]>> = {
   exclusive: ['exclusive', 'read', 'write', 'semaphore'],
   write: ['exclusive', 'read', 'write', 'semaphore'],

@@ -14,7 +14,7 @@ function endOf(block: Block): LogPosition {
   return { index: block.lastIndex, term: block.term, chain: block.chain };
 }
 
-/** Builds one block for each [term, entry count] pair. */
+/** Builds one log block (a batch of entries) for each [term, entry count] pair. */
 function chainOf(shape: readonly (readonly [number, number])[], text = ''): Block[] {
   const blocks: Block[] = [];
   let prev = start;
@@ -30,7 +30,7 @@ function append(term: number, prev: LogPosition, blocks: readonly Block[], commi
   return { type: 'append', term, prev, commitIndex, blocks };
 }
 
-/** Returns a manually driven cluster in which replica 1 has this log. */
+/** Returns a manually driven cluster in which the log of replica 1 consists of `blocks`. */
 function clusterWithLog(blocks: readonly Block[], instantDisk = true): TestCluster {
   const cluster = new TestCluster({ instantDisk });
   const disk = emptyDisk(configOfIds([1, 2, 3]), 'volume-1');
@@ -89,10 +89,10 @@ describe('append on the follower', () => {
         [1, 1],
       ]),
     );
-    // A heartbeat reports index 2 as committed, but the follower cannot know whether its entry 2 matches.
+    // A heartbeat reports index 2 as committed, but the follower cannot know whether its entry 2 matches the leader's entry 2.
     const effects = cluster.receive(1, 2, { type: 'heartbeat', term: 3, commitIndex: 2, round: 1 });
     expect(effectsOf(effects, 'commit')).toEqual([]);
-    // The follower requests an append to find out.
+    // The follower sends a rejection, which makes the leader send an append that shows whether the two logs match.
     expect(sentOf(effects, 'appendReply')).toMatchObject([{ accepted: false, refusedIndex: 2, index: 2 }]);
   });
 
@@ -176,7 +176,7 @@ describe('append on the follower', () => {
     cluster.propose('kept');
     cluster.settle();
     cluster.instantDisk = false;
-    // Replica 2 receives a newer term and its blocks, but only the term becomes durable.
+    // Replica 2 receives a newer term and log blocks from that term, but only the term is written to disk.
     cluster.receive(2, 3, { type: 'vote', term: 8, preVote: false, lastIndex: 9, lastTerm: 7, transfer: true });
     cluster.sync(2, 1);
     const prev = cluster.at(2).raft.lastPosition;
@@ -254,7 +254,7 @@ describe('append on the follower', () => {
     cluster.crash(3);
     for (let count = 0; count < 5; count++) cluster.propose(`number ${count}`);
     cluster.settle();
-    // Remove a block from the middle of the leader's disk, from which the log is then reloaded.
+    // Remove a block from the middle of the log on the leader's disk. The leader later reloads its log from that disk.
     cluster.at(1).disk.blocks.splice(2, 1);
     cluster.start(3);
     expect(() => cluster.advance(1000)).toThrow(/append to replica 3: block 4..4 does not follow index 2/);
@@ -410,8 +410,8 @@ describe('append on the leader', () => {
     const effects = cluster.receive(1, 2, append(2, endOf(noop), [fresh]));
     expect(effectsOf(effects, 'truncated')).toEqual([{ type: 'truncated', fromIndex: 2 }]);
     expect(cluster.propose('of no leader', 1)).toEqual([]);
-    // The old leader's writes complete first, at indexes beyond the end of the new log. They must not trigger an acknowledgement or advance
-    // the durable index.
+    // The writes that this replica issued while it was the leader complete first, at indexes beyond the end of its new log. These writes
+    // must not trigger an acknowledgement or advance the durable index.
     for (let count = 0; count < 3; count++) {
       cluster.sync(1, 1);
       expect([old.disk.blocks.length, old.raft.durableIndex, cluster.queue.length]).toEqual([2 + count, 1, 0]);

@@ -40,8 +40,8 @@ export function onAppend(core: Core, from: ReplicaId, append: Append): void {
 }
 
 /**
- * Returns an error message if the blocks of an append are not contiguous and well formed, otherwise null. Both the sender and the receiver
- * check this, so a gap is never stored.
+ * Returns an error message if the blocks of an append are not contiguous and well formed, and null if they are valid. Both the sender and
+ * the receiver run this check, so a log with a gap is never stored.
  */
 export function validateAppend(append: Append): string | null {
   let { index, term } = append.prev;
@@ -59,7 +59,7 @@ export function validateAppend(append: Append): string | null {
   return null;
 }
 
-/** Returns the blocks after the compacted prefix of the log, or null if there are none. */
+/** Returns the blocks of the append that come after the compacted prefix of the log, or null if there are no such blocks. */
 function skipCompacted(core: Core, append: Append): readonly Block[] | null {
   const start = core.log.start.index;
   if (append.prev.index >= start) return append.blocks;
@@ -84,8 +84,8 @@ function mismatchAt(core: Core, from: ReplicaId, prev: LogPosition): LogPosition
 }
 
 /**
- * Computes a conflict hint that skips an entire conflicting term at once. Committed entries match on every leader, so the hint need not go
- * below the commit index.
+ * Computes a conflict hint (the position from which the leader should retry) that skips an entire conflicting term at once. Committed
+ * entries are the same on every leader, so the hint never needs to be lower than the commit index.
  */
 function hintBefore(core: Core, index: number, term: number): LogPosition {
   const hint = core.log.endAtOrBefore(index, term);
@@ -156,7 +156,10 @@ function acknowledge(core: Core, to: ReplicaId, index: number): void {
   );
 }
 
-/** Sends a rejection, ordered after all earlier acknowledgements, because the leader trusts the most recent reply. */
+/**
+ * Rejects an append. The rejection is sent only after all earlier acknowledgements have been sent, because the leader acts on the most
+ * recent reply that it receives.
+ */
 export function rejectAppend(core: Core, to: ReplicaId, refusedIndex: number, hint: LogPosition): void {
   core.send(
     to,

@@ -8,18 +8,19 @@ interface IndexedBlock {
   readonly lastIndex: number;
   readonly chain: number;
   readonly byteLength: number;
-  /** Null if the block was evicted from memory. It can be reloaded from disk. */
+  /** The cached block, or null if it was evicted from memory. An evicted block can be reloaded from disk. */
   block: Block | null;
 }
 
 /**
- * In-memory index of the log: the range, term and chain checksum of every block, plus a bounded cache of the newest blocks' bytes. Every
- * position refers to the end of a block or to the start of the log.
+ * In-memory index of the log. For every block (a batch of entries), it stores the index range, the term and the cumulative checksum
+ * (`chain`). It also keeps a bounded cache of the newest blocks' bytes. Every position refers to the end of a block or to the start of the
+ * log.
  */
 export class BlockLog {
   private origin: LogPosition;
   private held: IndexedBlock[] = [];
-  /** Index into `held` of the oldest block whose bytes are cached. */
+  /** The position in the `held` array of the oldest block whose bytes are cached. */
   private cachedFrom = 0;
   private cachedBytes = 0;
 
@@ -30,7 +31,7 @@ export class BlockLog {
     this.origin = position(start);
   }
 
-  /** The position just before the first retained block. */
+  /** The position just before the first block that is still in the log (that is, not yet compacted). */
   get start(): LogPosition {
     return this.origin;
   }
@@ -158,8 +159,8 @@ export class BlockLog {
   }
 
   /**
-   * Returns as many blocks from `firstIndex` as fit in `maxBytes`, but at least one. Returns an empty array at the end of the log, and null
-   * if the first block is not cached.
+   * Returns as many blocks starting at `firstIndex` as fit in `maxBytes`, but at least one block. Returns an empty array if `firstIndex` is
+   * past the end of the log, and null if the first block is not cached.
    */
   read(firstIndex: number, maxBytes: number): Block[] | null {
     const blocks: Block[] = [];
@@ -178,7 +179,7 @@ export class BlockLog {
     return blocks;
   }
 
-  /** Returns the index into `held` of the block that contains `index`, or `held.length` if there is none. */
+  /** Returns the position in the `held` array of the block that contains log index `index`, or `held.length` if no block contains it. */
   private slotOf(index: number): number {
     let low = 0;
     let high = this.held.length;

@@ -7,7 +7,7 @@ function settings(seed: number): ChaosSettings {
   return { seed, voters: seed % 3 === 0 ? 5 : 3, durationMs: 2500 };
 }
 
-/** Returns the first violation caused by an injected bug, or null. */
+/** Runs the chaos simulation with an injected bug. Returns the first violation that is detected, or null if there is none. */
 function findViolation(injected: Partial<ChaosSettings>): string | null {
   for (let seed = 1; seed <= 300; seed++) {
     try {
@@ -26,7 +26,7 @@ describe('a cluster under seeded random faults', () => {
       const result: ChaosResult = new Chaos(settings(seed)).run();
       for (const [name, count] of Object.entries<number>({ ...result })) total[name] = (total[name] ?? 0) + count;
     }
-    // Every kind of event must have occurred at least once. Otherwise the run did not cover it.
+    // Check that every kind of event occurred at least once. A count of zero would mean that the runs did not test that kind of event.
     expect(Object.entries(total).filter(([, count]) => count === 0)).toEqual([]);
   });
 

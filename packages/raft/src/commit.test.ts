@@ -70,9 +70,9 @@ describe('commit', () => {
       cluster.settle();
       cluster.sync(1);
       cluster.settle();
-      // Both followers have the entry only in memory, so it must not be acknowledged.
+      // Both followers have the entry only in memory, so the leader must not commit it yet.
       expect(cluster.at(1).appliedBodies).toEqual([]);
-      // Once one follower has synced, it forms a majority with the leader.
+      // Once one follower has synced the entry to disk, that follower and the leader form a majority.
       cluster.sync(2);
       cluster.settle();
       expect(cluster.at(1).appliedBodies).toEqual(['acknowledged']);
@@ -99,7 +99,7 @@ describe('commit', () => {
       disk.hardState = { term: 3, votedFor: null };
       cluster.start(id, disk);
     }
-    // Replica 1 leads term 4 and replicates the block from term 2, but not its own no-op.
+    // Replica 1 is the leader of term 4. It replicates the block from term 2, but not the no-op entry of its own term.
     cluster.lose = (message) =>
       message.to === 5 ||
       message.from === 5 ||
@@ -172,7 +172,7 @@ describe('a replica with a damaged log', () => {
 
   it('S23 does not vote or campaign until it has everything that a leader committed in its own term (CORDS)', () => {
     const { cluster, disk } = damaged();
-    // The leader fails too. The damaged replica's vote could elect a replica that lacks an acknowledged write.
+    // Now the leader crashes too. If the replica with the damaged log voted, it could elect a leader that lacks an acknowledged write.
     cluster.crash(1, false);
     cluster.start(3, disk, true);
     cluster.advance(5000);
@@ -195,7 +195,7 @@ describe('a replica with a damaged log', () => {
     const noop = testSealer.seal(position, 7, 'noop', 1, new Uint8Array(0));
     cluster.hungDisks.add(3);
     cluster.receive(3, 2, { type: 'append', term: 7, prev: position, commitIndex: noop.lastIndex, blocks: [noop] });
-    // Blocks that are not durable yet do not count either.
+    // The log still counts as damaged, because the committed block is not durable yet.
     expect(cluster.at(3).raft.damaged).toBe(true);
     cluster.sync(3);
     expect(cluster.at(3).raft.damaged).toBe(false);
@@ -205,8 +205,8 @@ describe('a replica with a damaged log', () => {
     const cluster = new TestCluster();
     cluster.start(3, undefined, true);
     cluster.elect(1);
-    // The no-op arrived before it was committed. Its commit was reported only by heartbeats, which are not enough to mark the log as
-    // repaired.
+    // Replica 3 received the no-op before it was committed, and learned of the commit only through heartbeats. A heartbeat is not enough to
+    // mark a damaged log as repaired.
     expect(cluster.at(3).raft).toMatchObject({ commitIndex: 1, damaged: true });
     cluster.advance(200);
     expect(cluster.at(3).raft.damaged).toBe(false);

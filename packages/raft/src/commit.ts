@@ -3,8 +3,8 @@ import { fail } from './invariant';
 
 /**
  * Advances the leader's commit index to the highest index that is durable on a quorum (Raft §3.5, §3.6.2). The leader counts itself only up
- * to its own durable index. Only a block of the current term is committed this way, because a later leader may still replace an older block
- * that is on a majority (figure 3.7).
+ * to its own durable index. Only entries of the current term are committed this way, because a later leader may still replace an entry of
+ * an older term even if it is stored on a majority (figure 3.7).
  */
 export function advanceCommit(core: Core): void {
   const { leading } = core;
@@ -23,7 +23,8 @@ export function followCommit(core: Core): void {
   const { following } = core;
   const index = Math.min(following.leaderCommit, following.matched);
   if (index <= core.commitIndex) return;
-  // Both indexes are block boundaries in the leader's log, and the two logs are identical up to `matched`.
+  // A block must end at `index`: both the leader's commit index and `matched` are block boundaries in the leader's log, and the two logs
+  // are identical up to `matched`.
   if (core.log.positionAt(index) === null) fail(`the leader committed index ${index}, but no block ends there in the local log`);
   core.commitIndex = index;
 }

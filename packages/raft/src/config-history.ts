@@ -17,12 +17,15 @@ export class ConfigHistory {
     return this.steps[this.steps.length - 1]?.config ?? { members: [] };
   }
 
-  /** Index of the entry that introduced the current configuration. If that entry precedes the log, this is the snapshot index or 0. */
+  /**
+   * Index of the entry that introduced the current configuration. If that entry is no longer in the log, this is the snapshot index, or 0
+   * if there is no snapshot.
+   */
   get currentIndex(): number {
     return this.steps[this.steps.length - 1]?.index ?? 0;
   }
 
-  /** Returns true if an earlier configuration, which a truncation could restore, satisfies the predicate. */
+  /** Returns true if the predicate holds for any earlier configuration that could take effect again if the log were truncated. */
   mayReturnTo(predicate: (config: ClusterConfig) => boolean): boolean {
     return this.steps.some(({ config }, at) => at < this.steps.length - 1 && predicate(config));
   }
@@ -31,7 +34,9 @@ export class ConfigHistory {
     this.steps.push({ index, config });
   }
 
-  /** Reverts the configurations in a truncated tail. Returns true if the current configuration changed. */
+  /**
+   * Discards the configurations that were in the truncated part of the log. Returns true if the current configuration changed as a result.
+   */
   truncateFrom(index: number): boolean {
     const before = this.steps.length;
     while (this.steps.length > 1 && this.currentIndex >= index) this.steps.pop();

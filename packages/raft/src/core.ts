@@ -29,20 +29,26 @@ export interface Candidacy {
   readonly term: number;
   readonly granted: Set<ReplicaId>;
   readonly refused: Set<ReplicaId>;
-  /** Token of the disk write that stores the candidate's own vote. The vote counts only after that write is durable. */
+  /** The token that identifies the disk write of the candidate's own vote. The vote counts only after that write is durable. */
   readonly ownVoteToken: number;
 }
 
 /** State that exists only on the leader. */
 export interface LeaderState {
-  /** Index of this term's no-op (Raft §6.4). Reads and configuration changes wait until it is committed. */
+  /**
+   * Index of the no-op entry that the leader appended at the start of its term (Raft §6.4). Reads and configuration changes wait until this
+   * entry is committed.
+   */
   readonly noopIndex: number;
   readonly peers: Map<ReplicaId, Progress>;
   readonly reads: LeaderReads;
   /** Number of the latest heartbeat round. */
   round: number;
   heartbeatDueMs: number;
-  /** Check-quorum is suspended until this time, so that a new heartbeat round can complete after a local pause. */
+  /**
+   * The leader does not check for a quorum before this time. After this process has been paused, the delay gives a new heartbeat round time
+   * to complete.
+   */
   quorumCheckFromMs: number;
   transfer: { readonly to: ReplicaId; readonly deadlineMs: number; sent: boolean } | null;
 }
@@ -53,7 +59,10 @@ export interface FollowerState {
   matched: number;
   /** Highest commit index received from this leader. */
   leaderCommit: number;
-  /** The leader's uncapped commit index, taken from its latest append, or 0 before the first append. */
+  /**
+   * The leader's actual commit index, taken from its latest append, or 0 before the first append. Heartbeats cannot supply this value,
+   * because they cap the commit index at what this follower has acknowledged.
+   */
   learntCommit: number;
   /** True if an append has arrived since the last heartbeat. */
   appendReceived: boolean;
@@ -67,7 +76,7 @@ export interface IncomingSnapshot {
   /** Number of chunks passed to the caller (`received`) and confirmed as written to disk (`stored`). */
   received: number;
   stored: number;
-  /** Chunks whose write was confirmed out of order. */
+  /** The numbers of the chunks whose disk write was confirmed before the write of an earlier chunk. */
   readonly storedAhead: Set<number>;
   installing: boolean;
 }
@@ -102,24 +111,27 @@ export class Core {
   reportedCommit: number;
   private configReportedCommit: number;
 
-  /** Time of the last message from the current leader, or -Infinity if its lease was dropped. */
+  /** Time of the last message from the current leader, or -Infinity if this replica no longer presumes that the leader is alive. */
   leaderContactMs = -Infinity;
   electionDeadlineMs: number;
   private electionTimeoutMs: number;
   /**
-   * If true, elections start after a short delay until a leader makes contact. Set in a new cluster, and after the connection to the leader
-   * is reset.
+   * If true, this replica starts an election after a short delay instead of a full election timeout, until it receives a message from a
+   * leader. It is set in a new cluster, and after the connection to the leader is reset.
    */
   fastElection = false;
   redialled = false;
   /**
-   * True if this replica has already yielded to another candidate in this term. It yields at most once, so a candidate that cannot win does
-   * not block the election.
+   * True if this replica has already postponed its own campaign in favor of another candidate in this term. It does so at most once per
+   * term, so that a candidate that cannot win does not block the election.
    */
   hasYielded = false;
   /** Peers that have sent nothing since their connection was reset. */
   readonly unreachable = new Set<ReplicaId>();
-  /** Timeouts are not evaluated before this time. After a late tick, this lets the replica process queued messages first. */
+  /**
+   * Timeouts are not evaluated before this time. If a tick arrives late because the process was paused, this delay lets the replica process
+   * its queued messages first.
+   */
   timeoutsSuspendedUntilMs = -Infinity;
   damaged: boolean;
   snapshot: { readonly meta: SnapshotMeta; readonly chunks: number } | null;
@@ -174,7 +186,7 @@ export class Core {
     }
   }
 
-  // --- configuration ---
+  // --- Cluster configuration and quorums ---
 
   get config(): ClusterConfig {
     return this.configs.current;
@@ -185,7 +197,10 @@ export class Core {
     return this.voterIds;
   }
 
-  /** True if this replica, identified by ID and incarnation, is a voter. */
+  /**
+   * True if the current configuration lists this replica as a voter. Both the ID and the incarnation (the ID of the data directory) must
+   * match.
+   */
   get isVoter(): boolean {
     return this.selfVotes;
   }
@@ -194,7 +209,10 @@ export class Core {
     return this.selfVotes && this.voterIds.length === 1;
   }
 
-  /** A replica with a damaged log must not vote. It may have lost acknowledged entries and could elect a leader that lacks them. */
+  /**
+   * True if this replica may vote. A replica with a damaged log must not vote, because it may have lost entries that it acknowledged and
+   * could help to elect a leader that lacks them.
+   */
   get canVote(): boolean {
     return this.selfVotes && !this.damaged;
   }
@@ -252,7 +270,7 @@ export class Core {
     return own?.incarnation === incarnation && (own.voter || joint?.votersBefore.includes(id) === true);
   }
 
-  // --- time ---
+  // --- Election timers and disk stall detection ---
 
   drawElectionTimeout(): number {
     const { electionTimeoutMsMin: min, electionTimeoutMsMax: max } = this.options;
@@ -279,7 +297,10 @@ export class Core {
     this.electionDeadlineMs = Math.max(this.electionDeadlineMs, this.nowMs + waitMs);
   }
 
-  /** Renews the leader's lease and resets the election timer. */
+  /**
+   * Records a message from the leader. This renews the leader's lease (the period in which this replica rejects vote requests) and resets
+   * the election timer.
+   */
   recordLeaderContact(): void {
     this.leaderContactMs = this.nowMs;
     this.electionDeadlineMs = this.nowMs + this.electionTimeoutMs;
@@ -288,7 +309,7 @@ export class Core {
     this.hasYielded = false;
   }
 
-  /** Time for which pending writes have made no progress, or 0 if no write is pending. */
+  /** How long the pending disk writes have made no progress, in milliseconds, or 0 if no write is pending. */
   get diskWaitingMs(): number {
     return this.persists.count > 0 ? this.nowMs - this.persists.progressMs : 0;
   }
@@ -298,7 +319,7 @@ export class Core {
     return this.persists.count > 0 && this.nowMs - this.persists.progressMs >= this.options.persistStallMs;
   }
 
-  // --- effects ---
+  // --- Effects (messages, disk writes and log lines) that the caller executes ---
 
   note(text: string): void {
     this.effects.push({ type: 'note', text });
@@ -319,7 +340,7 @@ export class Core {
     this.effects.push({ type: 'send', to, message, after: token });
   }
 
-  /** Persists blocks and any changed hard state as one batch. Returns the persist token. */
+  /** Requests a disk write of the blocks and any changed hard state, as one batch. Returns the token that identifies the write. */
   persist(blocks: readonly Block[], truncateFrom: number | null): number {
     const hardState: HardState | null = this.hardStateDirty ? { term: this.term, votedFor: this.votedFor } : null;
     this.hardStateDirty = false;
@@ -339,7 +360,7 @@ export class Core {
     this.hardStateDirty = true;
   }
 
-  /** Seals `body` as the next block, appends it to the log and persists it. Leader only. */
+  /** Wraps `body` in a new checksummed log block, appends the block to the log and persists it. Only the leader may call this. */
   appendAsLeader(type: BlockType, count: number, body: Uint8Array, config?: ClusterConfig): Block {
     const prev = this.log.last;
     const sealed = this.sealer.seal(prev, this.term, type, count, body);
@@ -370,14 +391,14 @@ export class Core {
   }
 
   /**
-   * True if this replica is the leader and its term's no-op is committed. Its commit index then covers every write that any leader
-   * acknowledged (Raft §6.4).
+   * True if this replica is the leader and the no-op entry of its term is committed. Its commit index then covers every write that any
+   * leader has acknowledged (Raft §6.4).
    */
   get ready(): boolean {
     return this.leading !== null && this.commitIndex >= this.leading.noopIndex;
   }
 
-  // --- role changes ---
+  // --- Role changes ---
 
   /** Becomes a follower in `term`, which must not be lower than the current term. `leader` is null if unknown. */
   becomeFollower(term: number, leader: ReplicaId | null): void {
@@ -433,7 +454,7 @@ export class Core {
     else this.send(origin, { type: 'readIndexReply', term: this.term, token, index: index ?? 0 });
   }
 
-  // --- commit ---
+  // --- Commit index ---
 
   /** Reports to the caller the highest index that is both committed and locally durable. */
   reportCommit(): void {

@@ -13,7 +13,7 @@ function advanceSlowly(cluster: TestCluster, ms: number, delayMs: number): void 
   }
 }
 
-/** Returns a cluster whose leader, replica 1, has crashed. The others have noticed but have not campaigned yet. */
+/** Returns a cluster whose leader, replica 1, has crashed. The followers have noticed the crash but have not started an election yet. */
 function withoutLeader(): TestCluster {
   const cluster = new TestCluster();
   cluster.elect(1);
@@ -36,7 +36,7 @@ describe('a connection reset from the leader', () => {
       cluster.advance(500);
       cluster.crash(1);
       cluster.instantDisk = false;
-      // Allow for the pre-vote delay, at most one retry, and seven sequential messages and writes.
+      // Allow enough time for the pre-vote delay, at most one retry, and a sequence of seven messages and disk writes.
       advanceSlowly(cluster, 40 + 9 * delayMs, delayMs);
       expect([seed, ...cluster.leaders.map((leader) => leader.raft.ready)]).toEqual([seed, true]);
     }
@@ -183,7 +183,7 @@ describe('a connection reset from the leader', () => {
     cluster.crash(1);
     cluster.advance(80);
     expect(cluster.leaders.map((leader) => leader.raft.ready)).toEqual([true]);
-    // The new leader's heartbeats and blocks are not delayed either, so it stays the leader.
+    // The unresponsive peer does not delay the new leader's heartbeats and appends, so the new leader keeps its leadership.
     const { id, raft } = cluster.leader;
     const { term } = raft;
     cluster.propose('x', id);

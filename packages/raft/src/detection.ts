@@ -3,9 +3,9 @@ import { onFollowerReset } from './replication';
 import type { ReplicaId } from './types';
 
 /**
- * Handles a connection reset. If the peer is the leader, it has probably crashed, so this replica drops the lease, redials once and starts
- * a pre-vote within milliseconds. This is harmless if the leader is alive: replicas that still hear from it reject the pre-vote, and its
- * next message restores the lease.
+ * Handles a connection reset. If the peer is the leader, it has probably crashed, so this replica drops the leader's lease, tries once to
+ * reconnect, and starts a pre-vote within milliseconds. This is harmless if the leader is still alive: replicas that still receive its
+ * messages reject the pre-vote, and the leader's next message restores the lease.
  */
 export function onPeerReset(core: Core, peer: ReplicaId): void {
   core.unreachable.add(peer);
@@ -26,17 +26,18 @@ export function onPeerReset(core: Core, peer: ReplicaId): void {
 }
 
 /**
- * Prevents a local pause from being mistaken for a peer failure, since the peers' messages may still be queued. After a late tick, timeouts
- * are suspended for one heartbeat interval. A leader that was paused for longer than an election timeout may have been replaced, so it
- * starts a heartbeat round immediately and checks its quorum after that round.
+ * Prevents a pause of this process from being mistaken for a peer failure, since the peers' messages may still be queued. After a late
+ * tick, timeouts are suspended for one heartbeat interval. A leader that was paused for longer than an election timeout may have been
+ * replaced, so it starts a heartbeat round immediately and checks its quorum after that round.
  */
 export function detectLocalPause(core: Core, dueMs: number, lastStepMs: number): void {
   const { heartbeatIntervalMs, electionTimeoutMsMin, electionTimeoutMsMax } = core.options;
   const late = core.nowMs - dueMs > heartbeatIntervalMs;
-  // Allow at most one grace period per election timeout, so that a replica that is always late still detects failures.
+  // Suspend timeouts at most once per election timeout, so that a replica whose ticks are always late still detects failures.
   if (late && core.nowMs - core.timeoutsSuspendedUntilMs > electionTimeoutMsMax) {
     core.timeoutsSuspendedUntilMs = core.nowMs + heartbeatIntervalMs;
-    // A connection reset is direct evidence of failure, so a fast election is not delayed.
+    // Postpone the election as well, unless it is a fast election. A fast election follows a connection reset, which is direct evidence
+    // that the leader has failed.
     if (!core.fastElection) core.electionDeadlineMs = Math.max(core.electionDeadlineMs, core.timeoutsSuspendedUntilMs);
   }
   if (core.leading !== null && core.nowMs - lastStepMs > electionTimeoutMsMax) {

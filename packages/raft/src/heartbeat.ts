@@ -6,8 +6,8 @@ type Heartbeat = Extract<Message, { type: 'heartbeat' }>;
 type HeartbeatReply = Extract<Message, { type: 'heartbeatReply' }>;
 
 /**
- * Sends a round of heartbeats to all members (Raft §3.4). Replies echo the round number, and a quorum of them confirms that this replica
- * was still the leader when the round began (§6.4). Waiting reads are attached to the round.
+ * Sends a round of heartbeats to all members (Raft §3.4). Replies echo the round number, and replies from a quorum confirm that this
+ * replica was still the leader when the round began (§6.4). Reads that are waiting for this confirmation are attached to the round.
  */
 export function beginRound(core: Core, leading: LeaderState): void {
   leading.round += 1;
@@ -21,8 +21,8 @@ export function beginRound(core: Core, leading: LeaderState): void {
 }
 
 /**
- * Sends the new commit index to followers immediately instead of with the next block, because their clients are waiting for it. Round 0
- * requests no reply.
+ * Sends the new commit index to the followers immediately instead of with the next append, because the followers' clients are waiting for
+ * the commit. The heartbeat has round number 0, which means that no reply is needed.
  */
 export function broadcastCommit(core: Core, leading: LeaderState): void {
   for (const [id, progress] of leading.peers) {
@@ -37,14 +37,15 @@ export function onHeartbeat(core: Core, from: ReplicaId, heartbeat: Heartbeat): 
   const { following } = core;
   following.leaderCommit = Math.max(following.leaderCommit, heartbeat.commitIndex);
   if (heartbeat.round === 0) return;
-  // Only a voter's reply may confirm reads, so a non-voter replies with round 0. Otherwise the leader could count the reply for an earlier
-  // incarnation with the same ID, whose term and vote were lost.
+  // Only a voter's reply may confirm reads, so a non-voter replies with round 0. Otherwise, a replica whose data directory was wiped could
+  // be counted as the voter that previously had its ID, although it has lost that voter's term and vote.
   core.send(from, { type: 'heartbeatReply', term: core.term, round: core.isVoter ? heartbeat.round : 0 });
   if (core.incoming !== null) return;
-  // After a follower restarts, the leader assumes that their logs match, but the follower has not verified this. Request an append to do
-  // so.
+  // After a follower restarts, the leader assumes that their logs still match, but the follower has not verified this. In that case the
+  // follower requests an append, which lets it compare the logs.
   const matchUnverified = heartbeat.commitIndex > following.matched;
-  // A replica with a damaged log needs the leader's uncapped commit index, which is sent only in appends.
+  // To know when its damaged log is complete again, a replica needs the leader's actual commit index. Only appends carry that index;
+  // heartbeats cap it at what the follower has acknowledged.
   const needsCommitIndex = core.damaged && !following.appendReceived;
   following.appendReceived = false;
   if (matchUnverified) requestAppend(core, from, heartbeat.commitIndex);

@@ -30,7 +30,8 @@ describe('joint consensus (§4.3)', () => {
     expect(completed(stepTowards(BEFORE, WANTED))).toEqual(WANTED);
     const single = configOfIds([1, 2, 3, 4], [5]);
     expect(stepTowards(BEFORE, single)).toBe(single);
-    // Replacing a voter's incarnation takes two changes and cannot be done in one step.
+    // Replacing a voter with a new incarnation (the same ID, but a new data directory) takes two configuration changes and cannot be done
+    // in one step.
     const replaced = { members: [member(1), member(2, true, 'another'), member(4)] };
     expect(stepTowards(BEFORE, replaced)).toBe(replaced);
     expect(notes(change(start(), replaced))).toContain('change one voter at a time');
@@ -211,7 +212,8 @@ describe('a replica whose removal is known only to itself and the failed leader 
 
 describe('S21 the single-server membership change bug (Ongaro, raft-dev, July 2015)', () => {
   /**
-   * Two leaders each change one voter of the same configuration. With `isEarly`, the second does so before committing an entry in its term.
+   * Two successive leaders each change one voter, starting from the same configuration. If `isEarly` is true, the second leader makes its
+   * change before it has committed an entry in its term.
    */
   function twoChanges(isEarly: boolean): TestCluster {
     const cluster = new TestCluster({ voters: [1, 2, 3, 4], learners: [5] });

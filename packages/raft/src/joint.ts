@@ -1,9 +1,12 @@
 import type { ClusterConfig, Member } from './types';
 
 /**
- * Returns the next configuration to propose in order to reach `wanted`. If at most one voter changes, that is `wanted` itself, because any
- * two majorities overlap (§4.1). Otherwise it is a joint configuration (§4.3), which the leader completes automatically. Replacing a voter
- * with a new incarnation under the same ID takes two changes, so in that case `wanted` is returned and its proposal is rejected.
+ * Returns the next configuration to propose in order to reach `wanted`. If at most one voter changes, the result is `wanted` itself,
+ * because any old majority overlaps any new majority (§4.1). Otherwise the result is a joint configuration (§4.3), which the leader
+ * completes automatically.
+ *
+ * Replacing a voter with a new incarnation (the same ID, but a new data directory) takes two separate changes. In that case this function
+ * returns `wanted`, and the leader rejects the proposal.
  */
 export function stepTowards(before: ClusterConfig, wanted: ClusterConfig): ClusterConfig {
   const { added, removed } = votesChanged(before, wanted);
@@ -23,7 +26,10 @@ export function completed(config: ClusterConfig): ClusterConfig {
   return joint === undefined ? config : { members: members.filter(({ id }) => !joint.leaving.includes(id)) };
 }
 
-/** Returns true if the old voters of a joint configuration are exactly the voters of `before`, with the same incarnations. */
+/**
+ * Returns true if the old voters of a joint configuration are exactly the voters of `before`, with the same IDs and incarnations (data
+ * directory IDs).
+ */
 export function isJointWith(before: ClusterConfig, { joint, members }: ClusterConfig): boolean {
   const voters = before.members.filter(({ voter }) => voter);
   return (
@@ -42,7 +48,10 @@ export function votesChanged(before: ClusterConfig, after: ClusterConfig): { rea
   };
 }
 
-/** A member is identified by its ID and incarnation. A replica whose data directory was wiped is a different member. */
+/**
+ * Returns the key that identifies a member: its ID and its incarnation (the ID of its data directory). A replica whose data directory was
+ * wiped is therefore a different member.
+ */
 function keyOf(member: Member): string {
   return `${member.id} ${member.incarnation}`;
 }

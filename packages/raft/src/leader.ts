@@ -32,7 +32,10 @@ export function becomeLeader(core: Core): void {
   beginRound(core, core.leading);
 }
 
-/** Updates the per-follower progress to match the current configuration. A member with a new incarnation starts with fresh progress. */
+/**
+ * Updates the per-follower replication progress to match the current configuration. A member whose incarnation (data directory ID) has
+ * changed starts with fresh progress.
+ */
 export function syncPeers(core: Core, leading: LeaderState): void {
   const { peers } = leading;
   const members = new Map(core.config.members.filter((member) => member.id !== core.options.id).map((member) => [member.id, member]));

@@ -37,7 +37,7 @@ describe('check-quorum', () => {
     cluster.propose('x', 1);
     cluster.settle();
     expect(cluster.at(2).appliedBodies).toEqual(['x']);
-    // Healing the partition does not depose the leader either.
+    // The leader also keeps its leadership after the partition heals.
     cluster.lose = () => false;
     cluster.advance(2000);
     expect(cluster.leaders.map((leader) => [leader.id, leader.raft.term])).toEqual([[1, 1]]);
@@ -66,7 +66,7 @@ describe('check-quorum', () => {
       cluster.lose = () => false;
       cluster.advance(200);
       cluster.replicas.set(paused, replica);
-      // On waking, the timer fires before the queued messages are processed.
+      // When the paused replica resumes, its timer fires before it processes the queued messages.
       cluster.input(paused, { type: 'tick' });
       cluster.advance(1000);
       expect(cluster.leaders.map((leader) => [leader.id, leader.raft.term])).toEqual([[1, 1]]);

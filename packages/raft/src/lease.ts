@@ -2,9 +2,10 @@ import type { Core } from './core';
 import type { ReplicaId } from './types';
 
 /**
- * Returns true if the current leader is presumed alive: within the minimum election timeout, a follower has heard from the leader, or the
- * leader has heard from a quorum. A replica that holds the lease rejects vote requests (Raft §4.2.3), so a disconnected replica cannot
- * depose a healthy leader.
+ * Returns true if the current leader is presumed to be alive, which is called holding the lease. A follower holds the lease if it has
+ * received a message from the leader within the minimum election timeout. The leader holds it if it has received messages from a quorum
+ * within that time. A replica that holds the lease rejects vote requests (Raft §4.2.3), so a disconnected replica cannot depose a healthy
+ * leader.
  *
  * The lease only prevents needless elections. Safety never depends on it: reads are confirmed by a heartbeat round, not by a clock.
  */

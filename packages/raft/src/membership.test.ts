@@ -137,7 +137,7 @@ describe('membership', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     cluster.advance(100);
-    // The same applies to the leader, because peers briefly keep using its old address.
+    // Change the leader's own address. Its new address also needs time to be confirmed, because peers briefly keep using the old address.
     expect(notes(cluster.input(1, { type: 'proposeConfig', config: moved(cluster, [1]) }))).toBe('');
     cluster.advance(100);
     const without = (id: number): ClusterConfig => change(cluster.at(1).raft.config, (members) => members.filter((one) => one.id !== id));
@@ -181,7 +181,7 @@ describe('membership', () => {
     cluster.lose = (message) => message.to === 3;
     cluster.input(1, { type: 'proposeConfig', config: configOfIds([2, 3]) });
     cluster.settle();
-    // Only one of the two voters has the entry, and the leader's copy does not count.
+    // The entry is not committed: only one of the two remaining voters has it, and the removed leader's copy does not count.
     expect(cluster.at(1).raft.commitIndex).toBe(1);
   });
 
@@ -211,7 +211,7 @@ describe('membership', () => {
     cluster.propose('x', 1);
     cluster.advance(200);
     expect(cluster.at(4).appliedBodies).toEqual(['x']);
-    // The failed voter can then be removed.
+    // Once the learner has been promoted, the failed voter can be removed.
     expect(notes(cluster.input(1, { type: 'proposeConfig', config: configOfIds([1, 2, 4]) }))).toBe('');
     cluster.advance(200);
     expect(voterIds(cluster, 4)).toEqual([1, 2, 4]);
@@ -224,7 +224,7 @@ describe('membership', () => {
     cluster.crash(3);
     cluster.advance(2000);
     expect(notes(cluster.input(1, { type: 'proposeConfig', config: configOfIds([1, 3]) }))).toContain('only 1 are known to be reachable');
-    // A leader may remove itself, unless only one of the two remaining voters is up.
+    // A leader is normally allowed to remove itself, but this proposal is rejected because only one of the two remaining voters is up.
     expect(notes(cluster.input(1, { type: 'proposeConfig', config: configOfIds([2, 3]) }))).toContain('only 1 are known to be reachable');
     expect(notes(cluster.input(1, { type: 'proposeConfig', config: configOfIds([1, 2]) }))).toBe('');
     cluster.propose('x', 1);
@@ -283,7 +283,8 @@ describe('membership', () => {
     cluster.propose('x', 1);
     cluster.settle();
     cluster.crash(3);
-    // Its configuration lists its ID as a voter, but with the old incarnation.
+    // Restart replica 3 with an empty disk. Its configuration still lists ID 3 as a voter, but with the incarnation (data directory ID) of
+    // the old disk.
     cluster.start(3, emptyDisk(configOfIds([1, 2, 3]), 'second-volume'));
     expect(cluster.at(3).raft).toMatchObject({ role: 'learner', canVote: false });
     const asked = { type: 'vote', term: 2, preVote: true, lastIndex: 9, lastTerm: 1, transfer: false } as const;

@@ -8,11 +8,13 @@ import type { ClusterConfig, ReplicaId } from './types';
 /** The reason why a configuration change is rejected. */
 export interface ConfigRejection {
   /**
+   * The category of the rejection:
+   *
    * - `notLeading`: this replica is not the leader, or has not yet committed an entry in its term.
    * - `inProgress`: the previous change is uncommitted or incomplete.
    * - `handingOver`: a leadership transfer is in progress.
    * - `noQuorum`: no quorum of the new configuration is reachable.
-   * - `settling`: reachability is briefly unknown after an address change.
+   * - `settling`: a member's address changed so recently that it is not yet known whether the member is reachable.
    * - `notAllowed`: the change violates a membership rule.
    */
   readonly kind: 'notLeading' | 'inProgress' | 'handingOver' | 'noQuorum' | 'settling' | 'notAllowed';
@@ -33,8 +35,8 @@ export function proposeConfig(core: Core, config: ClusterConfig): void {
 }
 
 /**
- * Second phase of a joint change (§4.3): once the joint configuration is committed, the leader appends the final one. A later leader does
- * the same after the first commit of its own term.
+ * Performs the second phase of a joint consensus change (§4.3): once the joint configuration is committed, the leader appends the final
+ * configuration. If leadership changes in between, the new leader does this after it has committed an entry in its own term.
  */
 export function completeJoint(core: Core, leading: LeaderState): void {
   if (core.config.joint === undefined || !core.ready || leading.transfer !== null) return;
@@ -52,8 +54,9 @@ function appendConfig(core: Core, leading: LeaderState, config: ClusterConfig): 
 export function checkConfigChange(core: Core, config: ClusterConfig): ConfigRejection | null {
   const { leading } = core;
   if (leading === null) return { kind: 'notLeading', text: 'this replica is not the leader' };
-  // An earlier leader may have committed a configuration change that this replica does not know about. Two different changes to the same
-  // configuration could have quorums that do not overlap.
+  // Reject changes until this leader has committed an entry in its term. Until then, an earlier leader may have committed a configuration
+  // change that this replica does not know about, and two different changes to the same configuration could have quorums that do not
+  // overlap.
   if (!core.ready) return { kind: 'notLeading', text: 'the leader has not yet committed an entry in its term' };
   if (core.configs.currentIndex > core.commitIndex) {
     return { kind: 'inProgress', text: `the configuration change at index ${core.configs.currentIndex} is not committed yet` };
@@ -79,7 +82,7 @@ function findRuleViolation(core: Core, leading: LeaderState, config: ClusterConf
   for (const member of added) {
     const progress = leading.peers.get(member.id);
     const caughtUp = progress?.incarnation === member.incarnation && progress.state === 'replicate' && progress.next > core.commitIndex;
-    // An empty incarnation means that no replica has joined under this ID yet.
+    // An empty incarnation (data directory ID) means that no replica has joined under this member ID yet.
     if (!caughtUp || member.incarnation === '') return `replica ${member.id} is not a caught-up learner`;
   }
   return null;

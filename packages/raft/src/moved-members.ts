@@ -28,7 +28,7 @@ export class MovedMembers {
    */
   isSettled(id: ReplicaId, contactWindowMs: number, nowMs: number): boolean {
     const movedMs = this.movedMs.get(id);
-    // Allow for other replicas learning of the commit slightly later.
+    // The margin beyond the grace period allows for other replicas that learn of the commit slightly later than this replica.
     return movedMs === undefined || nowMs - movedMs >= MOVED_GRACE_MS + 2 * contactWindowMs;
   }
 }

@@ -8,8 +8,9 @@ interface PendingPersist {
 }
 
 /**
- * Tracks pending disk writes and the durable index. Tokens increase by one and are confirmed in order. `durableIndex` refers to the current
- * in-memory log: an index replaced by a later, unconfirmed truncation no longer counts as durable.
+ * Tracks pending disk writes and the durable index. Each write is identified by a token; tokens are consecutive integers and are confirmed
+ * in order. `durableIndex` refers to the current in-memory log: once an entry has been truncated in memory, its index no longer counts as
+ * durable, even if the truncation has not reached the disk yet.
  */
 export class PersistQueue {
   durableIndex: number;
@@ -41,7 +42,7 @@ export class PersistQueue {
     return 0;
   }
 
-  /** Returns the token of the write that makes the log durable up to `index`, or 0 if it already is. */
+  /** Returns the token of the write that makes the log durable up to `index`, or 0 if the log is already durable up to that index. */
   tokenFor(index: number): number {
     if (index <= this.durableIndex) return 0;
     for (const persist of this.pending) if (persist.endIndex >= index) return persist.token;

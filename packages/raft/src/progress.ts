@@ -4,7 +4,7 @@ import type { SnapshotMeta } from './types';
 export interface SnapshotSend {
   readonly meta: SnapshotMeta;
   readonly chunks: number;
-  /** The next chunk that the follower expects. */
+  /** The number of the next chunk that the follower expects. */
   wanted: number;
   /** The next chunk to load from disk. At most two chunks are in flight. */
   nextLoad: number;
@@ -36,11 +36,11 @@ export class Progress {
   next: number;
   /** Time at which the outstanding probe was sent, or -Infinity if a probe may be sent now. */
   probeSentMs = -Infinity;
-  /** True if the next probe carries no blocks because they were already sent. */
+  /** True if the next probe is sent without log blocks, because an earlier probe already carried those blocks. */
   emptyProbe = false;
   /**
-   * Time of the follower's last message in this term, for check-quorum. Starts at the creation time so that the follower has a chance to
-   * respond.
+   * Time of the follower's last message in this term, which the leader uses to check that it still has a quorum. It is initialized to the
+   * time at which this object was created, so that the follower has time to respond.
    */
   lastContactMs: number;
   /** True once the follower has responded in this term. */
@@ -52,14 +52,20 @@ export class Progress {
   /** True while a `loadBlocks` request for this follower is pending. */
   loading = false;
   snapshot: SnapshotSend | null = null;
-  /** Time of the last progress. In-flight data is considered lost after `retransmitTimeoutMs` without progress. */
+  /**
+   * Time at which replication to this follower last made progress. In-flight data is considered lost after `retransmitTimeoutMs` without
+   * progress.
+   */
   progressMs: number;
   retransmitTimeoutMs: number;
   private readonly inFlight: { lastIndex: number; bytes: number }[] = [];
   private bytesInFlight = 0;
 
   constructor(
-    /** The member's incarnation. A different incarnation with the same ID is a different follower. */
+    /**
+     * The member's incarnation (the ID of its data directory). A member with the same replica ID but another incarnation is a different
+     * follower.
+     */
     readonly incarnation: string,
     next: number,
     nowMs: number,

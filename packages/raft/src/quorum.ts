@@ -1,6 +1,9 @@
 import type { ClusterConfig, ReplicaId } from './types';
 
-/** The voter sets that each need a majority: normally one, or the old and the new set in a joint configuration (§4.3). */
+/**
+ * The sets of voters in each of which a quorum needs a majority. There is normally one set; a joint configuration (§4.3) has two, the old
+ * and the new voters.
+ */
 export type Electorate = readonly (readonly ReplicaId[])[];
 
 export function electorateOf(config: ClusterConfig): Electorate {
@@ -21,7 +24,7 @@ export function reachedByQuorum(electorate: Electorate, valueOf: (voter: Replica
   let reached = Infinity;
   for (const voters of electorate) {
     const values: number[] = [];
-    // Insertion sort, descending. For at most nine values it is faster than `Array.prototype.sort`.
+    // Sort the values in descending order with an insertion sort. For at most nine values, this is faster than `Array.prototype.sort`.
     for (const voter of voters) {
       const value = valueOf(voter);
       let at = values.length;

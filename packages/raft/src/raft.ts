@@ -97,8 +97,8 @@ export class Raft {
   }
 
   /**
-   * The leader's commit index as last received in this term, or 0 if unknown. Heartbeats cap it at the index that this replica has
-   * acknowledged.
+   * The leader's commit index as last received in this term, or 0 if unknown. If the value came from a heartbeat, it is capped at the index
+   * that this replica has acknowledged.
    */
   get leaderCommit(): number {
     const { core } = this;
@@ -106,7 +106,7 @@ export class Raft {
     return core.following.leaderCommit;
   }
 
-  /** Time for which pending writes have made no progress, or 0 if no write is pending. */
+  /** How long the pending disk writes have made no progress, in milliseconds, or 0 if no write is pending. */
   get diskWaitingMs(): number {
     return this.core.diskWaitingMs;
   }
@@ -120,7 +120,7 @@ export class Raft {
     return this.core.persists.durableIndex;
   }
 
-  /** True if this replica is the leader and its term's no-op is committed. */
+  /** True if this replica is the leader and the no-op entry that it appended at the start of its term is committed. */
   get ready(): boolean {
     return this.core.ready;
   }
@@ -135,7 +135,10 @@ export class Raft {
     return this.core.config;
   }
 
-  /** Log index of the current configuration. If it precedes the log, this is the snapshot index or 0. */
+  /**
+   * Index of the entry that introduced the current configuration. If that entry is no longer in the log, this is the snapshot index, or 0
+   * if there is no snapshot.
+   */
   get configIndex(): number {
     return this.core.configs.currentIndex;
   }
@@ -145,7 +148,7 @@ export class Raft {
     return checkConfigChange(this.core, config);
   }
 
-  /** Number of writes issued but not yet confirmed. */
+  /** Number of disk writes that have been issued but are not yet confirmed as durable. */
   get undurableBlocks(): number {
     return this.core.persists.count;
   }
@@ -165,7 +168,7 @@ export class Raft {
     return this.core.damaged;
   }
 
-  /** The position just before the first retained block. */
+  /** The position just before the first block that is still in the log (that is, not yet compacted). */
   get logStart(): LogPosition {
     return this.core.log.start;
   }
@@ -258,7 +261,8 @@ export class Raft {
         if (this.acceptLeader(from, message)) onSnapshotChunk(core, from, message);
         return;
       case 'timeoutNow':
-        // Leadership transfer (§3.10): campaign immediately. The leader has waived its lease.
+        // Leadership transfer (§3.10): start an election immediately. The leader requested this election, so its lease does not prevent the
+        // other voters from voting.
         if (this.acceptLeader(from, message)) campaign(core, true);
         return;
       case 'appendReply':
@@ -282,7 +286,10 @@ export class Raft {
     }
   }
 
-  /** Returns true if the sender is the leader of the current term, and follows it. A deposed leader is sent the newer term (§3.3). */
+  /**
+   * Returns true if the sender is the leader of the current term, in which case this replica becomes its follower. If the sender is a
+   * deposed leader, this method replies with the newer term (§3.3).
+   */
   private acceptLeader(
     from: ReplicaId,
     message: Extract<Message, { type: 'append' | 'heartbeat' | 'snapshotChunk' | 'timeoutNow' }>,
@@ -295,7 +302,8 @@ export class Raft {
     if (message.term === core.term) {
       const other = core.leading !== null ? core.options.id : core.leader;
       if (other !== null && other !== from) {
-        // Two members leading the same term violates the protocol. A sender outside the configuration is only ignored.
+        // It is a fatal protocol violation if two members claim to lead the same term. If the sender is not a member of the configuration,
+        // its message is logged and ignored instead.
         if (core.config.members.some(({ id }) => id === from)) fail(`replicas ${from} and ${other} are both leaders of term ${core.term}`);
         core.note(
           `ignoring replica ${from}, which is not a member but claims to be the leader of term ${core.term}; the leader is replica ${other}`,
@@ -331,12 +339,12 @@ export class Raft {
     const { core } = this;
     if (meta.index > core.reportedCommit) fail(`the snapshot at ${meta.index} is beyond the reported commit index ${core.reportedCommit}`);
     if (compactTo.index > meta.index) fail(`cannot compact to ${compactTo.index}, which is beyond the snapshot at ${meta.index}`);
-    // A newer snapshot may have been installed in the meantime.
+    // Record this snapshot only if no newer snapshot was installed while it was being written.
     if (core.snapshot === null || meta.index >= core.snapshot.meta.index) core.snapshot = { meta, chunks };
     core.log.compactTo(compactTo);
   }
 
-  /** Does the work that any input may trigger: commits, reads and replication. */
+  /** Does the work that any input may trigger: advancing the commit index, serving reads and replicating the log. */
   private advance(): void {
     const { core } = this;
     if (core.leading === null) {

@@ -138,7 +138,7 @@ describe('read index', () => {
     const cluster = new TestCluster();
     const old = cluster.elect(1);
     cluster.advance(200);
-    // Pause the leader. It receives nothing while its clock keeps running.
+    // Simulate a pause of the leader: drop all of its messages while its clock keeps running.
     cluster.lose = (message) => message.to === 1 || message.from === 1;
     const stopped = cluster.replicas.get(1);
     cluster.replicas.delete(1);
@@ -168,7 +168,7 @@ describe('read index', () => {
     const old = cluster.elect(1);
     cluster.advance(200);
     cluster.input(1, { type: 'readIndex', token: 1 });
-    // The followers reply to that round, but the leader pauses before processing the replies.
+    // The followers reply to the heartbeat round for the first read, but the leader pauses before processing the replies.
     for (let count = cluster.queue.length; count > 0; count--) cluster.deliverOne();
     const late = cluster.queue.splice(0);
     expect(late).toHaveLength(2);
@@ -179,7 +179,7 @@ describe('read index', () => {
     cluster.replicas.set(1, old);
     cluster.input(1, { type: 'readIndex', token: 2 });
     for (const { from, message } of late) cluster.receive(1, from, message);
-    // The late replies confirm the read from before the pause, but not the new one.
+    // The late replies confirm the read that was requested before the pause, but not the read that was requested after it.
     expect([...old.reads]).toEqual([[1, 1]]);
     cluster.settle();
     expect(old.reads.get(2)).toBeNull();

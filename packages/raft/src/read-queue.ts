@@ -8,7 +8,7 @@ export interface PendingRead {
 
 interface ReadBatch {
   readonly round: number;
-  /** The commit index when the round began. */
+  /** The leader's commit index at the time the heartbeat round began. */
   readonly index: number;
   readonly reads: readonly PendingRead[];
 }
@@ -39,7 +39,7 @@ export class LeaderReads {
     this.waiting.push({ origin, token });
   }
 
-  /** Attaches the waiting reads to a round that starts now. */
+  /** Attaches the waiting reads to a heartbeat round that starts now. */
   join(round: number, commitIndex: number): void {
     if (this.waiting.length === 0) return;
     this.batches.push({ round, index: commitIndex, reads: this.waiting });
@@ -66,8 +66,9 @@ export class LeaderReads {
 }
 
 /**
- * A follower's read index requests. One request to the leader is outstanding at a time, and it covers all reads queued since the previous
- * one. Request IDs start at a random value so that a reply sent before a restart does not match.
+ * A follower's read index requests. Only one request to the leader is outstanding at a time, and it covers all reads that were queued since
+ * the previous request. Request IDs start at a random value, so that a reply to a request from before a restart does not match a new
+ * request.
  */
 export class FollowerReads {
   private waiting: number[] = [];

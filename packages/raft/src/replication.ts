@@ -9,7 +9,8 @@ type AppendReply = Extract<Message, { type: 'appendReply' }>;
 type Append = Extract<Message, { type: 'append' }>;
 
 /**
- * Sends each follower its missing blocks, up to its flow control window. This runs in parallel with the leader's own fsync (Raft §10.2.1).
+ * Sends each follower the log blocks that it lacks, up to the limit of its flow control window. Sending runs in parallel with the leader's
+ * own fsync (Raft §10.2.1).
  */
 export function replicate(core: Core, leading: LeaderState): void {
   for (const [id, progress] of leading.peers) replicateTo(core, id, progress);
@@ -21,7 +22,7 @@ function replicateTo(core: Core, id: ReplicaId, progress: Progress): void {
     return;
   }
   if (progress.state === 'probe') {
-    // Only one probe is outstanding at a time. A repeated probe carries no blocks.
+    // Send a probe only if no other probe is outstanding. A repeated probe carries no log blocks.
     if (progress.probeSentMs === -Infinity && !progress.loading) sendAppend(core, id, progress);
     return;
   }
@@ -106,14 +107,16 @@ export function onAppendReply(core: Core, from: ReplicaId, reply: AppendReply): 
   }
   const at = core.log.positionAt(reply.index);
   const equal = at !== null && at.term === reply.hintTerm && at.chain === reply.hintChain;
-  // Entries before the retained log are committed and therefore match.
+  // Ignore an acknowledgement that does not match the leader's log. An index in the compacted part of the log needs no check, because those
+  // entries are committed and therefore match.
   if (!equal && reply.index >= core.log.start.index) {
     core.note(
       `replica ${from} acknowledged index ${reply.index}, term ${reply.hintTerm}, chain checksum ${reply.hintChain}, which does not match the leader's log`,
     );
     return;
   }
-  // During a snapshot transfer, an acknowledgement counts only if it makes the snapshot unnecessary.
+  // During a snapshot transfer, ignore an acknowledgement unless it shows that the follower can catch up from the log and no longer needs
+  // the snapshot.
   if (progress.state === 'snapshot') {
     if (reply.index < core.log.start.index) return;
     progress.probeFrom(reply.index + 1);
@@ -122,12 +125,13 @@ export function onAppendReply(core: Core, from: ReplicaId, reply: AppendReply): 
 }
 
 /**
- * Handles a rejected append. The follower's hint is a block boundary in its own log. The leader resumes at its last block boundary whose
- * index and term do not exceed those of the hint (Raft §3.5).
+ * Handles a rejected append. The follower's conflict hint is a block boundary in the follower's log. The leader resumes at the last block
+ * boundary in its own log whose index and term do not exceed those of the hint (Raft §3.5).
  */
 function backtrack(core: Core, from: ReplicaId, progress: Progress, reply: AppendReply): void {
   if (progress.state === 'snapshot') return;
-  // Ignore stale rejections. Only an outstanding append or a previously acknowledged index can be rejected.
+  // Ignore a stale rejection. A rejection is current only if it refers to an outstanding append or to an index that the follower previously
+  // acknowledged.
   const open = progress.state === 'probe' ? reply.refusedIndex === progress.next - 1 : reply.refusedIndex < progress.next;
   if (!open && reply.refusedIndex > progress.match) return;
   const limit = Math.min(reply.index, reply.refusedIndex);
@@ -141,7 +145,7 @@ function backtrack(core: Core, from: ReplicaId, progress: Progress, reply: Appen
   const next = at === null ? Math.min(limit + 1, core.log.start.index) : at.index + 1;
   if (next <= progress.match) {
     core.note(`replica ${from} lost acknowledged blocks: its log reached index ${progress.match} and now reaches at most ${next - 1}`);
-    // The earlier acknowledgement must no longer count towards a quorum.
+    // Lower the match index, so that the entries that the follower has lost no longer count towards a quorum.
     progress.match = next - 1;
   }
   const stuck = progress.state === 'probe' && next >= progress.next;
@@ -183,7 +187,10 @@ export function retransmitIfDue(core: Core, id: ReplicaId): void {
   }
 }
 
-/** Bytes of fully replicated blocks kept in the cache. Enough for a reconnecting follower or a new leader under light load. */
+/**
+ * How many bytes of fully replicated blocks stay in the cache. Under light load, this is enough to serve a reconnecting follower, or the
+ * followers of a new leader, without reading from disk.
+ */
 const UNNEEDED_BYTES_KEPT = 256 * 1024;
 
 /** Evicts blocks that no follower needs. Releasing buffers early avoids major garbage collections. */

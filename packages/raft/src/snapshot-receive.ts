@@ -4,12 +4,13 @@ import type { Message, ReplicaId, SnapshotMeta } from './types';
 type Chunk = Extract<Message, { type: 'snapshotChunk' }>;
 
 /**
- * Handles a snapshot chunk (Raft §5). Chunks are stored in order, and the reply names the next chunk expected so that an interrupted
- * transfer can resume. The replica's state does not change until all chunks are stored and verified.
+ * Handles a snapshot chunk (Raft §5). Chunks are stored in order, and the reply contains the number of the next expected chunk, so that an
+ * interrupted transfer can resume. The replica's state does not change until all chunks are stored and verified.
  */
 export function onSnapshotChunk(core: Core, from: ReplicaId, message: Chunk): void {
   const { meta, chunk, chunks } = message;
-  // The snapshot being installed replaces the log, so nothing in the current log may be acknowledged.
+  // Ignore chunks while a snapshot is being installed. That snapshot will replace the log, so this replica must not acknowledge anything in
+  // its current log.
   if (core.incoming?.installing === true) return;
   if (isCovered(core, meta)) {
     reply(core, from, meta.index, chunks, false, core.persists.tokenFor(meta.index));
@@ -40,8 +41,9 @@ export function onSnapshotChunk(core: Core, from: ReplicaId, message: Chunk): vo
 }
 
 /**
- * Returns true if the snapshot is unnecessary because its last block is already committed or in the log. Installing it would discard later
- * blocks that may have been acknowledged. The reply claims durability, so the caller must delay it until that block is on disk.
+ * Returns true if the snapshot is unnecessary because its last block is already committed or in the log. Installing such a snapshot would
+ * discard later blocks that this replica may have acknowledged. The reply tells the leader that the snapshot's last block is durable, so
+ * the caller must delay the reply until that block is on disk.
  */
 function isCovered(core: Core, meta: SnapshotMeta): boolean {
   if (meta.index <= core.commitIndex) return true;
@@ -68,7 +70,7 @@ export function onChunkStored(core: Core, from: ReplicaId, lastIndex: number, ch
     replyToLeader(core, from, lastIndex, incoming.stored, false);
     return;
   }
-  // The log may have caught up through appends in the meantime.
+  // Skip the installation if the log caught up through appends while the chunks were being stored.
   if (isCovered(core, incoming.meta)) {
     core.incoming = null;
     if (core.leader === from) reply(core, from, lastIndex, incoming.chunks, false, core.persists.tokenFor(lastIndex));

@@ -5,12 +5,12 @@ import type { Message, ReplicaId } from './types';
 
 type ChunkReply = Extract<Message, { type: 'snapshotChunkReply' }>;
 
-/** Two chunks are in flight, so that one is read and sent while the other is stored. */
+/** Allow two chunks in flight, so that the leader can read and send one chunk while the follower stores the previous chunk. */
 const maxChunksInFlight = 2;
 
 /**
- * Starts a snapshot transfer to a follower that needs compacted blocks (Raft §5). The follower's first reply determines the chunk at which
- * to continue.
+ * Starts a snapshot transfer to a follower that needs log entries that have been compacted (Raft §5). The follower's first reply determines
+ * the chunk at which the transfer continues.
  */
 export function beginSnapshot(core: Core, id: ReplicaId, progress: Progress): void {
   const snapshot =
@@ -31,7 +31,7 @@ export function beginSnapshot(core: Core, id: ReplicaId, progress: Progress): vo
 export function driveSnapshot(core: Core, id: ReplicaId, progress: Progress): void {
   const { snapshot } = progress;
   if (snapshot === null) return;
-  // Send only one chunk until the follower replies, since it may already have most chunks from an earlier transfer.
+  // Send only one chunk until the follower replies, since the follower may already have most of the chunks from an earlier transfer.
   const ahead = snapshot.wanted === 0 ? 1 : maxChunksInFlight;
   while (snapshot.nextLoad < Math.min(snapshot.chunks, snapshot.wanted + ahead)) {
     core.effects.push({ type: 'loadChunk', peer: id, lastIndex: snapshot.meta.index, chunk: snapshot.nextLoad });
@@ -70,7 +70,7 @@ function startOver(core: Core, id: ReplicaId, progress: Progress, gone: Snapshot
   core.note(`the snapshot at ${gone.meta.index} being sent to replica ${id} no longer exists`);
   progress.probeFrom(progress.next);
   if (core.snapshot !== null && core.snapshot.meta.index > gone.meta.index) beginSnapshot(core, id, progress);
-  // Otherwise retry after the next heartbeat reply.
+  // There is no newer snapshot yet, so retry after the next heartbeat reply.
   else progress.probeSentMs = core.nowMs;
 }
 
@@ -89,7 +89,8 @@ export function onSnapshotChunkReply(core: Core, from: ReplicaId, reply: ChunkRe
     progress.probeFrom(snapshot.meta.index + 1);
     progress.acknowledged(snapshot.meta.index, core.nowMs);
   } else if (reply.nextChunk > snapshot.nextSend || reply.nextChunk < snapshot.wanted) {
-    // The follower either kept chunks from an earlier transfer, or restarted and lost the chunks it had stored.
+    // The follower expects a chunk outside the range in flight, so resume at that chunk. The follower either kept chunks from an earlier
+    // transfer, or restarted and lost the chunks that it had stored.
     resumeAt(snapshot, reply.nextChunk);
   } else {
     snapshot.wanted = reply.nextChunk;

@@ -36,7 +36,7 @@ function receiver(): {
   const { raft } = new TestCluster().at(3);
   let nowMs = 1000;
   const step = (input: Input): readonly Effect[] => raft.step((nowMs += 1), input);
-  // Deliver and persist the newer term first.
+  // Before the test starts, deliver the leader's newer term to the replica and persist it.
   const { token } = effectsOf(
     step({ type: 'message', from: 1, message: { type: 'heartbeat', term: 2, commitIndex: 0, round: 0 } }),
     'persist',
@@ -97,7 +97,7 @@ describe('snapshots', () => {
     cluster.crash(3);
     cluster.lose = () => false;
     cluster.start(3);
-    // The follower's reply restarts the transfer, before the leader's retransmission timeout.
+    // The transfer restarts because of the follower's reply, before the leader's retransmission timeout expires.
     cluster.advance(300);
     expect(cluster.at(3).appliedIndex).toBe(21);
   });
@@ -187,7 +187,8 @@ describe('snapshots', () => {
     const meta = { ...cluster.at(1).raft.lastPosition, config };
     expect(meta.index).toBe(lastPosition.index + 1);
     const effects = cluster.receive(3, 1, { type: 'snapshotChunk', term, meta, chunk: 0, chunks: 1, data: new Uint8Array(1) });
-    // This reply also claims durability, so it must wait for the disk.
+    // The reply tells the leader that the snapshot's last entry is durable on the follower, so it must be sent only after the disk write
+    // completes.
     expect(sentOf(effects, 'snapshotChunkReply')).toMatchObject([{ nextChunk: 1, refused: false }]);
     expect(sends(effects)[0]?.after).toBeGreaterThan(0);
   });

@@ -2,8 +2,8 @@ import type { Core, LeaderState } from './core';
 import type { ReplicaId } from './types';
 
 /**
- * Starts a leadership transfer (Raft §3.10): stop accepting proposals, wait until the target has caught up, then make it campaign
- * immediately.
+ * Starts a leadership transfer (Raft §3.10): the leader stops accepting proposals, waits until the target has caught up, and then asks the
+ * target to start an election immediately.
  */
 export function transferLeadership(core: Core, to: ReplicaId | null): void {
   const { leading } = core;

@@ -19,16 +19,19 @@ export interface Member {
   readonly voter: boolean;
   /** An observer replicates the log and serves clients. Unlike a learner, it is never promoted automatically. */
   readonly observer?: boolean;
-  /** Marks a member that the caller removes once the current learners have become voters. */
+  /** True if this member is being replaced. The caller removes the member once the current learners have become voters. */
   readonly replaced?: boolean;
   readonly peerAddress: string;
   readonly clientAddress: string;
 }
 
 export interface ClusterConfig {
-  /** In a joint configuration, `voter` marks the members that vote after the change. */
+  /** All members of the cluster. In a joint configuration, `voter` marks the members that vote after the change. */
   readonly members: readonly Member[];
-  /** Set while several voters are being changed (§4.3). A quorum then needs a majority of both the old and the new voters. */
+  /**
+   * The joint consensus state (§4.3), which is present only while several voters are being changed. A quorum then needs a majority of both
+   * the old and the new voters.
+   */
   readonly joint?: JointPart;
 }
 
@@ -40,8 +43,8 @@ export interface JointPart {
 }
 
 /**
- * A `level` block raises the feature level. An older Grove version that does not support that level cannot read the block, so it stops
- * there.
+ * The type of a log block. A `level` block raises the cluster's feature level. An older Grove version that does not support the new feature
+ * level cannot read the block, and stops when it reaches that block.
  */
 export type BlockType = 'entries' | 'noop' | 'config' | 'level';
 
@@ -53,14 +56,16 @@ export interface Block {
   readonly type: BlockType;
   readonly term: number;
   readonly firstIndex: number;
-  /** firstIndex + count − 1. */
+  /** Index of the last entry in the block, equal to firstIndex + count − 1. */
   readonly lastIndex: number;
-  /** Chain checksum: an unsigned CRC32C over the previous block's chain checksum, the header and the body. */
+  /**
+   * The cumulative (chain) checksum: an unsigned CRC32C over the previous block's cumulative checksum, this block's header and its body.
+   */
   readonly chain: number;
   readonly bytes: Uint8Array;
-  /** Set if `type` is 'config'. */
+  /** The cluster configuration that the block contains. Present only if `type` is 'config'. */
   readonly config?: ClusterConfig;
-  /** Set if `type` is 'level': the feature level in effect from this index on. */
+  /** The feature level that is in effect from this index on. Present only if `type` is 'level'. */
   readonly level?: number;
 }
 
@@ -71,7 +76,10 @@ export interface LogPosition {
   readonly chain: number;
 }
 
-/** Turns a body into a block that follows `prev`. Supplied by the caller; packages/storage defines the format. */
+/**
+ * Encodes a body as a checksummed log block that follows the position `prev`. The caller supplies the implementation; packages/storage
+ * defines the format.
+ */
 export interface BlockSealer {
   seal(prev: LogPosition, term: number, type: BlockType, count: number, body: Uint8Array): Block;
   encodeConfig(config: ClusterConfig): Uint8Array;
@@ -98,15 +106,15 @@ export type Message =
       readonly lastTerm: number;
       readonly transfer: boolean;
       /**
-       * The recipient's incarnation according to the candidate's configuration. If it matches, the recipient votes even if its own log does
-       * not list it as a voter yet.
+       * The recipient's incarnation (data directory ID) according to the candidate's configuration. If it matches the recipient's actual
+       * incarnation, the recipient may vote even if its own log does not list it as a voter yet.
        */
       readonly voterIncarnation?: string;
     }
   | { readonly type: 'voteReply'; readonly term: number; readonly preVote: boolean; readonly granted: boolean }
   /**
-   * `commitIndex` is the lower of the leader's commit index and the follower's acknowledged index. Round 0 only announces a commit and
-   * needs no reply.
+   * A heartbeat from the leader. `commitIndex` is the lower of the leader's commit index and the follower's acknowledged index. A heartbeat
+   * with round 0 only announces a commit and needs no reply.
    */
   | { readonly type: 'heartbeat'; readonly term: number; readonly commitIndex: number; readonly round: number }
   /**
@@ -119,7 +127,7 @@ export type Message =
       readonly term: number;
       readonly prev: LogPosition;
       readonly commitIndex: number;
-      /** The caller has verified the block headers and the checksum chain starting at `prev`. */
+      /** The log blocks to append after `prev`. The caller has already verified their headers and cumulative checksums. */
       readonly blocks: readonly Block[];
     }
   | {
@@ -127,8 +135,8 @@ export type Message =
       readonly term: number;
       readonly accepted: boolean;
       /**
-       * If accepted, the follower's durable index. If rejected, a conflict hint: a block boundary at or before which the leader should
-       * retry.
+       * If the append was accepted, this is the follower's durable index. If it was rejected, this is a conflict hint: a block boundary at
+       * or before which the leader should retry.
        */
       readonly index: number;
       readonly hintTerm: number;
@@ -159,18 +167,24 @@ export type Input =
   /** Timer input. The caller sends it at or after `nextDeadlineMs`. */
   | { readonly type: 'tick' }
   | { readonly type: 'message'; readonly from: ReplicaId; readonly message: Message }
-  /** The connection to or from a peer was reset, so the peer has probably crashed. If it is the leader, its lease is dropped. */
+  /**
+   * The connection to or from a peer was reset, so the peer has probably crashed. If the peer is the leader, this replica stops honoring
+   * the leader's lease.
+   */
   | { readonly type: 'peerReset'; readonly peer: ReplicaId }
   /** Proposes a body of `count` entries. Ignored if this replica is not the leader. */
   | { readonly type: 'propose'; readonly count: number; readonly body: Uint8Array; readonly blockType?: 'entries' | 'level' }
-  /** Confirms that the `persist` effect with this token, and all earlier ones, are durable. */
+  /** Confirms that the write of the `persist` effect with this token is durable, along with all earlier writes. */
   | { readonly type: 'persisted'; readonly token: number }
   /** Requests an index that covers all acknowledged writes. The result is a `readReady` effect with the same token. */
   | { readonly type: 'readIndex'; readonly token: number }
   | { readonly type: 'transferLeadership'; readonly to: ReplicaId | null }
   /** Proposes a new configuration. Leader only, one change at a time. Use `stepTowards` if more than one voter changes. */
   | { readonly type: 'proposeConfig'; readonly config: ClusterConfig }
-  /** A snapshot at `meta` is complete on disk, in `chunks` chunks. The caller has discarded or will discard the log up to `compactTo`. */
+  /**
+   * Reports that the snapshot described by `meta` is complete on disk and consists of `chunks` chunks. The caller has discarded or will
+   * discard the log up to `compactTo`.
+   */
   | { readonly type: 'snapshotTaken'; readonly meta: SnapshotMeta; readonly chunks: number; readonly compactTo: LogPosition }
   /**
    * Result of `loadBlocks`: consecutive blocks starting at the requested index. May contain fewer blocks than requested, or none if they
@@ -188,19 +202,20 @@ export type Input =
   /** Result of `storeChunk`. If `ok` is false, the chunk failed verification and the transfer restarts. */
   | { readonly type: 'chunkStored'; readonly from: ReplicaId; readonly lastIndex: number; readonly chunk: number; readonly ok: boolean }
   /**
-   * Result of `installSnapshot`. If `ok` is true, the snapshot has durably replaced the state and the log. If false, the snapshot's digest
-   * did not match.
+   * Result of `installSnapshot`. If `ok` is true, the snapshot has durably replaced the state and the log. If it is false, the snapshot
+   * failed checksum verification.
    */
   | { readonly type: 'snapshotInstalled'; readonly meta: SnapshotMeta; readonly ok: boolean };
 
 /**
- * An action for the caller. Effects must be executed in order and immediately, except that a `send` with `after` > 0 waits until the
- * persist with that token is durable.
+ * An action for the caller to perform. Effects must be executed immediately and in order. The only exception is a `send` with `after` > 0,
+ * which must wait until the `persist` write with that token is durable.
  */
 export type Effect =
   /**
-   * Write ONE atomic, synced batch: remove all blocks with firstIndex ≥ `truncateFrom` (if set), then write the new blocks and the hard
-   * state (if set). Tokens increase by one. Confirm with a `persisted` input.
+   * Asks the caller to write and sync a single atomic batch: remove all blocks with firstIndex ≥ `truncateFrom` (if set), then write the
+   * new blocks and the hard state (if set). Each `persist` has a token one higher than the previous token. The caller confirms the write
+   * with a `persisted` input.
    */
   | {
       readonly type: 'persist';
@@ -215,11 +230,11 @@ export type Effect =
   /** An uncommitted tail of the log was replaced. The core asserts that no applied entry is affected. */
   | { readonly type: 'truncated'; readonly fromIndex: number }
   /**
-   * The role, the term or the known leader changed. `ready` means that this replica is the leader and its term's no-op is committed, so it
-   * may serve requests.
+   * The role, the term or the known leader changed. `ready` means that this replica is the leader and the no-op entry of its term is
+   * committed, so it may serve requests.
    */
   | { readonly type: 'roleChanged'; readonly role: Role; readonly term: number; readonly leader: ReplicaId | null; readonly ready: boolean }
-  /** A null `index` means that the request failed. Retry once a leader is known. */
+  /** The result of a `readIndex` input. If `index` is null, the request failed, and the caller should retry it once a leader is known. */
   | { readonly type: 'readReady'; readonly token: number; readonly index: number | null }
   /** The current configuration changed. A configuration takes effect as soon as it is in the log (Raft §4.1). */
   | { readonly type: 'configChanged'; readonly config: ClusterConfig; readonly index: number; readonly committed: boolean }
@@ -250,13 +265,13 @@ export interface RaftOptions {
    */
   readonly electionTimeoutMsMin: number;
   readonly electionTimeoutMsMax: number;
-  /** After a connection reset, each pre-vote starts after a random delay below this limit. */
+  /** Upper bound of the random delay before each pre-vote after the connection to the leader has been reset. */
   readonly quickElectionDelayMsMax: number;
   /** A leader whose disk makes no progress for this long gives up leadership. */
   readonly persistStallMs: number;
   /** Maximum unacknowledged bytes per follower. */
   readonly appendWindowBytes: number;
-  /** Maximum bytes of blocks in one append message. */
+  /** Maximum total size of the log blocks in one append message, in bytes. */
   readonly appendMessageBytesMax: number;
   /** Size of the in-memory cache of recent blocks. Older blocks are loaded from disk. */
   readonly logCacheBytes: number;
@@ -267,9 +282,9 @@ export interface RaftStart {
   readonly hardState: HardState;
   /** The latest snapshot, or null. */
   readonly snapshot: { readonly meta: SnapshotMeta; readonly chunks: number } | null;
-  /** All retained blocks, in order. The core may evict `bytes` beyond its cache size. */
+  /** All blocks that are still in the log, in order. The core may drop their `bytes` from memory if they exceed its cache size. */
   readonly blocks: readonly Block[];
-  /** The position just before the first retained block. */
+  /** The position just before the first block that is still in the log (that is, not yet compacted). */
   readonly logStart: LogPosition;
   /** The initial configuration, used if there is no snapshot. Configuration blocks in the log override it. */
   readonly config: ClusterConfig;
@@ -278,7 +293,7 @@ export interface RaftStart {
    * commit index received from a leader after this start.
    */
   readonly damaged: boolean;
-  /** Index up to which the log is known to be committed. The core emits a `commit` effect for it again after startup. */
+  /** Index up to which the log is known to be committed. After startup, the core emits a `commit` effect for this index again. */
   readonly committed?: number;
   /** True if the cluster has just been bootstrapped, so there is no earlier leader to wait for. */
   readonly isNewCluster?: boolean;

@@ -65,7 +65,7 @@ describe('elections', () => {
   });
 
   it.each([
-    // voter's log terms, candidate's last index, candidate's last term, granted
+    // Columns: the terms in the voter's log, the candidate's last index, the candidate's last term, and whether the vote is granted.
     [[1, 1, 2], 3, 2, true],
     [[1, 1, 2], 4, 2, true],
     [[1, 1, 2], 2, 2, false],
@@ -147,13 +147,13 @@ describe('elections', () => {
     expect(sentOf(cluster.receive(2, 3, vote(term + 1, 99, term)), 'voteReply')).toMatchObject([{ granted: false, term }]);
     expect(sentOf(cluster.receive(1, 3, vote(term + 1, 99, term)), 'voteReply')).toMatchObject([{ granted: false, term }]);
     expect(cluster.at(2).raft.term).toBe(term);
-    // A leadership transfer overrides the lease (§3.10).
+    // A vote request for a leadership transfer is granted even though the current leader's lease is still valid (§3.10).
     expect(sentOf(cluster.receive(2, 3, vote(term + 1, 99, term, { transfer: true })), 'voteReply')).toMatchObject([{ granted: true }]);
   });
 
   it('end with one leader after a split vote', () => {
     const cluster = new TestCluster({ voters: [1, 2, 3, 4] });
-    // Both campaign in the same term, and each gets one other vote.
+    // Replicas 1 and 2 campaign in the same term, and each receives the vote of one other replica.
     for (const id of [1, 2]) cluster.receive(id, id + 2, { type: 'timeoutNow', term: 0 });
     cluster.settle();
     cluster.advance(3000);
@@ -195,7 +195,8 @@ describe('elections', () => {
     const replacement = cluster.start(3, emptyDisk(configOfIds([1, 2, 3]), 'another-volume'));
     expect(replacement.raft).toMatchObject({ role: 'learner', canVote: false });
     expect(sentOf(cluster.receive(3, 1, vote(5, 0, 0)), 'voteReply')).toMatchObject([{ granted: false }]);
-    // Its heartbeat reply confirms no round either, because the old incarnation may have voted in a newer term.
+    // The replacement replica answers heartbeats with round 0, which confirms no reads, because the replica that previously had its ID may
+    // have voted in a newer term.
     expect(sentOf(cluster.receive(3, 1, { type: 'heartbeat', term: 5, commitIndex: 0, round: 7 }), 'heartbeatReply')).toMatchObject([
       { round: 0 },
     ]);
@@ -223,11 +224,11 @@ describe('elections', () => {
     [3, 2, 1],
   ])('S15 converge after restarts in any order, with equal data from different terms (ZK-1818): %i, %i, %i', (...order) => {
     const logs: Record<number, number[]> = { 1: [1, 1], 2: [1, 1, 2], 3: [1, 1, 3] };
-    // The replicas start either one at a time, or together and then campaign one at a time.
+    // Test two startup orders: the replicas start one at a time, or they start together and then campaign one at a time.
     for (const pauseMs of [300, 0]) {
       const cluster = new TestCluster({ seed: order[0] });
       for (const id of [1, 2, 3]) cluster.crash(id);
-      // Equal length is not enough: no replica votes for a log with a lower last term than its own.
+      // Check that no replica votes for a candidate whose last log term is lower than its own, even if the two logs have the same length.
       cluster.watch = ({ id, raft }, effect) => {
         if (effect.type !== 'send' || effect.message.type !== 'voteReply' || !effect.message.granted) return;
         expect(logs[effect.to]?.at(-1) ?? raft.lastPosition.term).toBeGreaterThanOrEqual(logs[id]?.at(-1) ?? 0);
@@ -291,7 +292,7 @@ describe('elections', () => {
     cluster.propose('kept', 2);
     cluster.settle();
     cluster.lose = () => false;
-    // Restart again, to check that the tail is gone from the disks too.
+    // The second round restarts all replicas, to check that the discarded log entries are gone from the disks too.
     for (let round = 0; round < 2; round++) {
       for (const id of [1, 2, 3]) if (round > 0 || id === 1) cluster.crash(id, false);
       for (const id of [1, 2, 3]) if (round > 0 || id === 1) cluster.start(id);

@@ -23,8 +23,8 @@ export function campaign(core: Core, transfer: boolean): void {
 
 /**
  * Starts a pre-vote, which tests whether an election could be won without incrementing the term (Raft §9.6). This keeps a partitioned
- * replica from returning with a term that deposes a healthy leader. Grants from earlier rounds for the same term still count, so fast
- * retries also work over slow networks.
+ * replica from returning with a term that deposes a healthy leader. Pre-votes granted in earlier attempts for the same term still count, so
+ * a pre-vote can succeed even if the network is slower than the retry interval.
  */
 function startPreVote(core: Core): void {
   const term = core.term + 1;
@@ -67,8 +67,9 @@ function startElection(core: Core, transfer: boolean): void {
 }
 
 /**
- * Sends a vote request that names the recipient's incarnation, since replica IDs can be reused. The candidate's configuration decides who
- * may vote (§4.2.1), because the election may need the vote of a new voter that has not yet learned of its promotion.
+ * Sends a vote request. The request includes the recipient's incarnation (data directory ID), because replica IDs can be reused. The
+ * candidate's configuration decides who may vote (§4.2.1), because the election may need the vote of a new voter that has not yet learned
+ * of its promotion.
  */
 function requestVote(core: Core, voter: ReplicaId, vote: Vote, after = 0): void {
   const voterIncarnation = core.config.members.find(({ id }) => id === voter)?.incarnation ?? '';
@@ -76,9 +77,9 @@ function requestVote(core: Core, voter: ReplicaId, vote: Vote, after = 0): void 
 }
 
 /**
- * Returns true if this replica is eligible to vote on the request. If the request names an incarnation, it must match this replica's.
- * Otherwise (before feature level 2), this replica must be a voter in its own configuration. A replica with a damaged log never votes,
- * because it may have lost acknowledged entries.
+ * Returns true if this replica is eligible to vote on the request. If the request includes an incarnation (data directory ID), it must
+ * match this replica's incarnation. Before feature level 2, requests do not include it, and this replica must instead be a voter in its own
+ * configuration. A replica with a damaged log never votes, because it may have lost acknowledged entries.
  */
 function mayVote(core: Core, { voterIncarnation }: Vote): boolean {
   return voterIncarnation === undefined ? core.canVote : !core.damaged && voterIncarnation === core.options.incarnation;
@@ -101,7 +102,7 @@ export function onVote(core: Core, from: ReplicaId, vote: Vote): void {
     breakPreVoteTie(core, from, vote, granted);
     return;
   }
-  // The lease blocks every election except a leadership transfer (§3.10, §4.2.3).
+  // While the current leader's lease is valid, reject every vote request unless it is part of a leadership transfer (§3.10, §4.2.3).
   const barred = vote.term > core.term && !vote.transfer && holdsLease(core);
   if (vote.term < core.term || barred) {
     core.send(from, { type: 'voteReply', term: core.term, preVote: false, granted: false });
@@ -111,7 +112,7 @@ export function onVote(core: Core, from: ReplicaId, vote: Vote): void {
   const free = core.votedFor === from || (core.votedFor === null && core.leader === null);
   const granted = free && mayVote(core, vote) && isUpToDate(core, vote);
   if (granted && core.votedFor !== from) core.vote(from);
-  // After granting a vote, give the candidate time to win before campaigning.
+  // After granting a vote, postpone this replica's own campaign to give the candidate time to win.
   if (granted) {
     if (core.candidacy !== null) core.becomeFollower(core.term, null);
     core.restartElectionTimer();
@@ -120,9 +121,9 @@ export function onVote(core: Core, from: ReplicaId, vote: Vote): void {
 }
 
 /**
- * Avoids a split vote between two simultaneous pre-votes, which could otherwise both succeed. The candidate with the more up-to-date log
- * proceeds, and the higher ID breaks ties. That candidate also counts its rival's request as a granted pre-vote, because the rival is a
- * voter that holds no lease and would therefore grant one.
+ * Breaks the tie between two simultaneous pre-votes, which could otherwise both succeed and lead to a split vote. The candidate with the
+ * more up-to-date log proceeds or, if the logs are equal, the candidate with the higher ID. The winning candidate also counts its rival's
+ * request as a granted pre-vote, because the rival is a voter that has no live leader and would therefore grant the pre-vote.
  */
 function breakPreVoteTie(core: Core, from: ReplicaId, vote: Vote, granted: boolean): void {
   const { candidacy } = core;
@@ -147,7 +148,7 @@ function hasPriority(core: Core, other: ReplicaId, vote: Vote): boolean {
 export function onVoteReply(core: Core, from: ReplicaId, reply: VoteReply): void {
   if (reply.term > core.term && !(reply.preVote && reply.granted)) {
     core.becomeFollower(reply.term, null);
-    // Another replica may be campaigning in the newer term.
+    // Postpone this replica's next campaign, because another replica may be campaigning in the newer term.
     core.yieldToCandidate();
     return;
   }
@@ -176,7 +177,10 @@ function countVotes(core: Core, candidacy: Candidacy): void {
   }
 }
 
-/** Returns true if a quorum is no longer possible. Once any voter has rejected the request, unreachable voters count as rejections too. */
+/**
+ * Returns true if the candidate can no longer reach a quorum. Once any voter has rejected the request, unreachable voters count as
+ * rejections too.
+ */
 function isLost(core: Core, candidacy: Candidacy): boolean {
   if (candidacy.refused.size === 0) return false;
   return !core.isQuorum((voter) => candidacy.granted.has(voter) || !(candidacy.refused.has(voter) || core.unreachable.has(voter)));

@@ -13,19 +13,28 @@ export interface Confirmation {
   readonly timeoutMs: number;
 }
 
-/** Polling interval while waiting for a confirmation. Replicas report active sessions to the leader every 100 ms. */
+/**
+ * Polling interval while waiting for the leader to confirm that a session is alive. Replicas report active sessions to the leader every 100
+ * ms.
+ */
 const POLL_INTERVAL_MS = 40;
-/** A confirmation younger than this fraction of the timeout is accepted without waiting for a new one. */
+/**
+ * If the leader last confirmed the session less than this fraction of the session timeout ago, that confirmation is used without waiting
+ * for a new one.
+ */
 const RECENT_FRACTION = 0.1;
-/** The engine reports ages rounded up to whole milliseconds. */
+/** Allowance for rounding: the engine rounds the age of a session confirmation up to whole milliseconds. */
 const ROUNDING_MS = 1;
 /**
- * How long to wait for a confirmation. After that, the call fails on the assumption that the replica has no leader, so that the caller
- * still has time to try another replica.
+ * How long to wait for the leader to confirm a session. After this time, the call assumes that the replica has no leader and fails, so that
+ * the caller still has time to try another replica.
  */
 export const CONFIRMATION_TIMEOUT_MS = 1_500;
 
-/** Renews a session and calls `done` once there is a recent confirmation from the leader. Stops early if `isWanted` returns false. */
+/**
+ * Renews a session and calls `done` once the leader has recently confirmed that the session is alive. Stops early if `isWanted` returns
+ * false.
+ */
 export function confirmSession(
   { engine, clock }: RecipeServicePorts,
   session: SessionKey,

@@ -5,7 +5,10 @@ import { childOf, type DetailedList, type PathQueue, type QueueListener } from '
 import { QueueSnapshot } from './queue-snapshot';
 import type { Failure, Result, CallerAuth } from './ports';
 
-/** The minimum interval between two responses. It grows with the number of holders: a list of 10,000 is sent at most every two seconds. */
+/**
+ * The minimum interval between two responses. The actual interval grows with the number of lock holders: a list of 10,000 holders is sent
+ * at most every two seconds.
+ */
 const SEND_INTERVAL_MS_MIN = 100;
 const HOLDERS_PER_MS = 5;
 /** The maximum interval between two responses. Resending the list serves as a heartbeat and delivers changes to lock node data. */
@@ -14,8 +17,8 @@ const BACKLOG_POLL_MS = 500;
 const NO_BYTES = new Uint8Array(0);
 
 /**
- * One FollowHolders stream. A list is sent only after the client has consumed the previous one, so a slow client does not accumulate
- * memory.
+ * Serves one FollowHolders stream. A list of holders is sent only after the client has consumed the previous list, so a slow client does
+ * not cause responses to accumulate in memory.
  */
 export class FollowCall implements QueueListener {
   private queue: PathQueue | null = null;

@@ -14,7 +14,7 @@ import { asAuthenticated, type Failure, type Result, type CallerAuth } from './p
 type CallOutcome = Pick<UnaryAnswer<'exists'>, 'code' | 'message' | 'retryAfterMs'>;
 
 const ID_LENGTH = { least: 16, most: 128 };
-/** The default for `wait_ms`. Shorter than typical call deadlines. */
+/** The default for `wait_ms`. It is shorter than typical call deadlines, so that the response arrives before the caller times out. */
 const DEFAULT_WAIT_MS = 1_000;
 const RELEASED = 'released';
 const NODE_GONE = 'the lock node is gone: either its session expired or the node was deleted';
@@ -22,11 +22,13 @@ const ID_ALREADY_USED = 'this ID has already been used, and its lock node no lon
 const NO_BYTES = new Uint8Array(0);
 
 /**
- * One Hold call. Its steps run strictly in order: find or create the lock node, verify it and the caller's permission, store changed data,
- * renew the session, and wait for the lock. A call that fails before the renewal therefore renews nothing.
+ * Serves one call of the Hold RPC, which acquires or renews a lock. The steps run strictly in order: find or create the lock node, verify
+ * the node and the caller's permission, store changed data, renew the session, and wait for the lock. A call that fails before the renewal
+ * step therefore does not renew the session.
  *
- * `validMs` runs from the call's arrival until two thirds of the timeout after the leader's confirmation. The caller counts from the
- * earlier moment at which it sent the request, so network delay can only shorten its validity.
+ * `validMs` in the response covers the period from the call's arrival until two thirds of the session timeout after the leader confirmed
+ * the session. The caller counts `validMs` from the earlier moment at which it sent the request, so network delay can only make the caller
+ * consider the lock expired sooner.
  */
 export class HoldCall implements QueueListener {
   private readonly keys: LockNodeKeys;
@@ -119,7 +121,7 @@ export class HoldCall implements QueueListener {
     this.waitForLock(place);
   }
 
-  /** Looks for the lock node of an ID that has already been used, possibly through another replica. */
+  /** Looks for the existing lock node of a caller whose ID has already been used, possibly in a call to another replica. */
   private findExistingNode({ takenZxid }: IdAlreadyUsed, reason: string): void {
     this.readQueue(takenZxid, ({ order }) => {
       const name = order.find(this.keys.prefix);
@@ -161,7 +163,8 @@ export class HoldCall implements QueueListener {
       });
       return;
     }
-    // Authenticate first: password verification can be slow and must not count against the confirmation timeout.
+    // Authenticate before renewing the session, because password verification can be slow and must not count against the time limit for the
+    // leader's confirmation.
     const { caller, credentials } = this.who;
     parts.ports.engine.authenticate(
       caller,
@@ -184,7 +187,8 @@ export class HoldCall implements QueueListener {
       this.clearTimer();
       calls.do({ type: 'getData', path: place.znode, watch: false }, who, (answer) => {
         if (!this.succeeded(answer) || answer.result === null) return;
-        // A znode that was deleted and recreated under the same name does not belong to this caller.
+        // Compare the creation zxid with the caller's fencing token, because a znode that was deleted and recreated under the same name
+        // does not belong to this caller.
         if (answer.result.stat.czxid === place.token) this.storeData(place, answer.result.data);
         else this.lose(NODE_GONE);
       });
@@ -211,7 +215,10 @@ export class HoldCall implements QueueListener {
     if (!this.isDone) this.waitForLock(place);
   }
 
-  /** Returns false if the call is over, and ends it if the operation failed. */
+  /**
+   * Returns true if the operation succeeded and the call is still active. If the operation failed, this method ends the call with that
+   * error.
+   */
   private succeeded({ code, message, retryAfterMs }: CallOutcome): boolean {
     if (code === ErrorCode.NONODE) this.lose(NODE_GONE);
     else if (code !== ErrorCode.OK) this.fail({ ok: false, code, message, retryAfterMs });
@@ -253,7 +260,7 @@ export class HoldCall implements QueueListener {
 
   onOrder(order: QueueSnapshot): void {
     const { place } = this;
-    // Ignore a list that was read before the lock node was created.
+    // Ignore a snapshot of the lock queue that was read before this caller's lock node was created.
     if (this.isDone || place === null || order.zxid < place.token) return;
     const ahead = order.aheadOf(this.keys.prefix);
     if (ahead === null) {
@@ -280,7 +287,8 @@ export class HoldCall implements QueueListener {
     if (this.holds) {
       const known = this.deps.nodeCache.get(this.keys.prefix);
       if (known !== undefined) known.holds = true;
-      // If the confirmation is old, get a new one, so that the lock stays valid long enough for the caller to renew it.
+      // If the leader's last confirmation of the session is old, request a new confirmation, so that the lock stays valid long enough for
+      // the caller to renew it.
       if (nowMs - atMs > timeoutMs / 3) this.confirm();
       else {
         const validMs = Math.floor((timeoutMs * 2) / 3 + atMs - this.arrivedMs);

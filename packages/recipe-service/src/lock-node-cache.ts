@@ -7,7 +7,10 @@ export interface LockNodeRef {
 
 interface CachedLockNode {
   readonly place: LockNodeRef;
-  /** True once the lock is granted. It stays granted until the node is deleted, because no node can be inserted ahead of it. */
+  /**
+   * True once the lock has been granted to this node. It stays granted until the node is deleted, because no other node can be inserted
+   * ahead of it in the queue.
+   */
   holds: boolean;
 }
 
@@ -15,7 +18,7 @@ const CACHE_ENTRIES_MAX = 20_000;
 /** Paths longer than this are not cached, which bounds the cache's memory use. */
 const ZNODE_LENGTH_MAX = 512;
 
-/** An LRU cache of lock nodes by name prefix, which lets a renewal skip listing the path. */
+/** An LRU cache of lock nodes, keyed by name prefix. It lets a lock renewal skip listing the children of the lock path. */
 export class LockNodeCache {
   /** Ordered from least to most recently used. */
   private readonly entries = new Map<string, CachedLockNode>();

@@ -8,7 +8,10 @@ import { createLockPath } from './lock-path';
 import type { RecipeServicePorts, Result, CallerAuth } from './ports';
 import type { TreeCalls } from './tree-calls';
 
-/** Reports that the ID has already been used. If its lock node still exists, it is visible from `takenZxid` on. */
+/**
+ * Reports that the caller's ID has already been used to create a lock node. If that node still exists, it is visible in any state at or
+ * after `takenZxid`.
+ */
 export interface IdAlreadyUsed {
   readonly takenZxid: number;
 }
@@ -29,19 +32,24 @@ export interface LockNodeRequest {
   readonly done: (result: Result<CreatedLockNode | IdAlreadyUsed>) => void;
 }
 
-/** Errors after which the outcome is unknown. Nothing is cleaned up: the session expires unless a retry adopts it. */
+/**
+ * Errors after which it is unknown whether the lock node was created. The session is then left open, and it expires unless a retry of the
+ * call continues to use it.
+ */
 const UNKNOWN_OUTCOME_CODES: readonly number[] = [ErrorCode.OUTCOMEUNKNOWN, ErrorCode.CONNECTIONLOSS, ErrorCode.OPERATIONTIMEOUT];
-/** Create errors after which the caller's ID cannot be used again, although a retry with a new ID may succeed. */
+/** If creating the lock node fails with one of these errors, the caller's ID cannot be used again. A retry with a new ID may succeed. */
 const ID_CONSUMING_CODES: readonly number[] = [ErrorCode.SESSIONEXPIRED, ErrorCode.NONODE];
 const NO_BYTES = new Uint8Array(0);
 
 /**
- * Creates lock nodes, each with its own session. If several replicas serve the same caller concurrently, the create's request ID decides
- * the race: the tree creates one znode and rejects the ID in any other session. The losing replica closes its session and uses the winner's
- * znode.
+ * Creates lock nodes, each with its own session. If several replicas serve the same caller concurrently, they all send a create with the
+ * same request ID. The first create succeeds, and the state machine rejects that request ID from any other session. A replica that loses
+ * this race closes its session and uses the znode that the winner created.
  */
 export class LockNodeCreator {
-  /** Creations in progress, by name prefix. A retry that arrives during a creation waits for the same result. */
+  /**
+   * The lock nodes that are being created, by name prefix. A retry that arrives while its node is being created waits for the same result.
+   */
   private readonly inProgress = new Map<string, LockNodeRequest[]>();
 
   constructor(
@@ -72,8 +80,8 @@ export class LockNodeCreator {
   }
 
   /**
-   * Marks the caller's ID as used, so that a delayed first call cannot create a lock node. The result is null if the ID had not been used
-   * before.
+   * Marks the caller's ID as used, so that the caller's first call, if it is still delayed in the network, can no longer create a lock
+   * node. The result is null if the ID had not been used before.
    */
   consumeId(
     { path }: HoldRequest,
@@ -82,7 +90,7 @@ export class LockNodeCreator {
     done: (result: Result<IdAlreadyUsed | null>) => void,
   ): void {
     this.calls.do(
-      // The result of the check is irrelevant. The write only records the request ID.
+      // The result of this `check` operation is irrelevant. The write is sent only so that the cluster records its request ID as used.
       { type: 'multi', parts: [{ type: 'check', path, version: null }] },
       who,
       ({ code, message, retryAfterMs, zxid }) => {
@@ -96,7 +104,8 @@ export class LockNodeCreator {
   private open(creation: LockNodeRequest, creations: readonly LockNodeRequest[], done: LockNodeRequest['done']): void {
     const { engine, clock } = this.ports;
     const { request, keys, who } = creation;
-    // A safe lower bound for the confirmation time, because the session is created after this point.
+    // Use the current time as the time at which the leader confirmed the session. This is a safe lower bound, because the session is
+    // created after this point.
     const atMs = clock.nowMs();
     const opened = (result: Parameters<Parameters<typeof engine.openSession>[1]>[0]): void => {
       if (!result.ok) {
@@ -132,7 +141,8 @@ export class LockNodeCreator {
         }
         // Keep the session if the znode may have been created: the caller may already hold the lock through another replica.
         if (!UNKNOWN_OUTCOME_CODES.includes(code)) this.close(session);
-        // A failed create also uses up the ID, for example if the empty lock path was deleted automatically after it was read.
+        // A failed create also uses up the caller's ID. A create can fail, for example, if the empty lock path was deleted automatically
+        // after it was read.
         if (ID_CONSUMING_CODES.includes(code) || message === REQUEST_ID_REUSED) done({ ok: true, value: { takenZxid: zxid } });
         else done({ ok: false, code, message, retryAfterMs });
       },
@@ -140,7 +150,7 @@ export class LockNodeCreator {
     );
   }
 
-  /** Closes the session. Errors are ignored, because the session then expires. */
+  /** Closes the session. Errors are ignored, because a session that is not closed eventually expires. */
   private close(session: SessionKey): void {
     this.ports.engine.closeSession(session, () => undefined);
   }

@@ -2,8 +2,8 @@ import { sha256 } from '@noble/hashes/sha2';
 import { encodeUtf8 } from '@grove/wire';
 
 /**
- * Keys derived deterministically from the path and the caller's ID, so that any replica can continue an attempt. The ID itself is never
- * stored, so reading a lock node's name does not allow renewing or releasing it.
+ * Keys derived deterministically from the lock path and the caller's ID, so that any replica can continue the caller's attempt to acquire
+ * the lock. The ID itself is never stored, so someone who reads a lock node's name cannot renew or release the lock.
  */
 export interface LockNodeKeys {
   /** The lock node's name prefix: `_c_`, a UUID and a hyphen, as in Curator's protected znodes. */

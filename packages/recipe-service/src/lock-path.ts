@@ -12,7 +12,8 @@ const TOO_DEEP: Failure = {
 };
 
 /**
- * Creates a lock path and its missing parents as containers. Writes at most two log entries for each, and stops if the caller disconnects.
+ * Creates a lock path and its missing parents as container znodes. Writes at most two log entries per znode, and stops if the caller
+ * disconnects.
  */
 export function createLockPath(
   calls: TreeCalls,
@@ -42,7 +43,8 @@ export function createLockPath(
     );
   };
   const start = (): void => create(path, CREATED_PARENTS_MAX, done);
-  // This ancestor must already exist. Checking it first rejects a path that is too deep without writing to the log.
+  // At most CREATED_PARENTS_MAX parents are created, so the ancestor above them must already exist. Checking that ancestor first rejects a
+  // path that is too deep without writing to the log.
   const anchor = path
     .split('/')
     .slice(0, -CREATED_PARENTS_MAX - 1)

@@ -7,24 +7,27 @@ import type { TreeCalls } from './tree-calls';
 /** A subscriber to changes in the lock queue of a path. */
 export interface QueueListener {
   onOrder(order: QueueSnapshot): void;
-  /** Ends the subscription, for example because the replica has lost its leader or is shutting down. */
+  /** Called when the subscription ends with an error, for example because the replica has lost its leader or is shutting down. */
   onFailure(failure: Failure): void;
 }
 
-/** All children with their data. */
+/** All children of a lock path, with their data. */
 export interface DetailedList {
   readonly children: readonly Child[];
   readonly zxid: number;
-  /** Encoded responses by `limit`, shared by all FollowHolders streams. */
+  /** Cache of the encoded responses for this list, keyed by the request's `limit`. All FollowHolders streams share it. */
   readonly messages: Map<number, Uint8Array>;
 }
 
 type ReadCallback = (result: Result<QueueSnapshot>) => void;
 
-/** Limits the CPU time spent on listing children: after each listing, pause for 1 ms per this many children. */
+/**
+ * Limits the CPU time spent on listing children. After each listing, the queue pauses for 1 ms for every CHILDREN_PER_PAUSE_MS children
+ * that it listed.
+ */
 const CHILDREN_PER_PAUSE_MS = 200;
 const PAGE_CHILDREN = 10_000;
-/** How long the watch is kept after the last waiter unsubscribes. Waiters usually call again immediately. */
+/** How long the watch is kept after the last waiter unsubscribes. The watch is kept because waiters usually call again immediately. */
 const WATCH_KEPT_MS = 2_000;
 const RELIST_INTERVAL_MS = 5_000;
 const DETAILS_KEPT_MS = 1_000;
@@ -32,8 +35,8 @@ const WATCHED_EVENT_TYPES = [WatchEventTypeNumber.created, WatchEventTypeNumber.
 const NO_BYTES = new Uint8Array(0);
 
 /**
- * The lock queue of one path, shared by all callers on this replica. It uses one watch and one listing per change, regardless of the number
- * of waiters. An uncontended lock needs no watch.
+ * The lock queue of one path, shared by all callers on this replica. Regardless of the number of waiters, it uses a single watch and lists
+ * the children once per change. An uncontended lock needs no watch.
  */
 export class PathQueue {
   private order: QueueSnapshot | null = null;
@@ -63,7 +66,7 @@ export class PathQueue {
     private readonly idle: () => void,
   ) {}
 
-  /** Returns the current queue, at least as new as `zxid`, which this replica must already have applied. */
+  /** Passes the current lock queue to `done`. The result is at least as new as `zxid`, which this replica must already have applied. */
   read(zxid: number, done: ReadCallback): void {
     if (this.isValid && this.isWatching && this.order !== null && this.order.zxid >= zxid) {
       done({ ok: true, value: this.order });
@@ -136,8 +139,9 @@ export class PathQueue {
     let hasEnded = false;
     const watch = this.ports.engine.openWatch(call, {
       send: (response) => {
-        // The first response has no events and marks the start of the watch. Later empty responses occasionally trigger a listing, which
-        // detects a lost READ permission: in that case no events would arrive.
+        // The first response has no events and marks the start of the watch. If a later response has no events, list the children only
+        // occasionally. That listing detects a revoked READ permission, which would otherwise go unnoticed because the watch would just
+        // stop reporting events.
         const hasEvents = decodeWatchResponse(response)?.events.length !== 0;
         const isOld = this.ports.clock.nowMs() - this.listedMs >= RELIST_INTERVAL_MS;
         if (hasEnded || (this.isWatching && !hasEvents && !isOld)) return;
@@ -176,7 +180,10 @@ export class PathQueue {
     this.releaseIfIdle();
   }
 
-  /** Schedules one listing for all pending readers, at the end of this event loop iteration or after the listing in progress. */
+  /**
+   * Schedules a single listing of the children for all pending readers. It runs at the end of this event loop iteration, or after the
+   * listing that is in progress.
+   */
   private list(leastPauseMs = 0): void {
     if (this.isListing) return;
     this.isListing = true;
@@ -217,12 +224,13 @@ export class PathQueue {
   private onListFailed(failure: Failure, pendingReads: readonly ReadCallback[]): void {
     this.isCurrent = false;
     for (const done of pendingReads) done(failure);
-    // Do not fail waiters on throttling: they would all retry at once.
+    // If the listing was only throttled, do not fail the waiters, because they would all retry at once.
     if (failure.code !== ErrorCode.THROTTLEDOP && this.listeners.size > 0) this.fail(failure);
   }
 
   /**
-   * Lists all children, newest first. A single page is a consistent snapshot; across pages, every child that exists throughout is included.
+   * Lists all children, newest first. A list that fits in one page is a consistent snapshot. A list of several pages includes every child
+   * that existed throughout the listing.
    */
   private listAllPages<T>(
     withDetails: boolean,

@@ -21,8 +21,9 @@ interface Reader {
 const ANONYMOUS: Reader = { key: '', who: { credentials: [] } };
 
 /**
- * The path queues in use, shared as widely as permissions allow. A world-readable path has one queue. Otherwise callers with the same
- * credentials share a queue, and a per-address queue is used only if access depends on the IP address.
+ * The lock queues that are in use, shared between callers as widely as permissions allow. A world-readable path has a single queue. For
+ * other paths, callers with the same credentials share a queue, and a separate queue per IP address is used only if access depends on the
+ * address.
  */
 export class PathQueues {
   private readonly queues = new Map<string, PathQueue>();
@@ -38,7 +39,8 @@ export class PathQueues {
   }
 
   read(path: string, zxid: number, who: CallerAuth, done: (result: Result<QueueView>) => void): void {
-    // An access policy can deny one caller a path that all others may read, so anonymous sharing is unsafe.
+    // Do not use the queue that is shared by anonymous readers if an access policy may apply, because a policy can deny one caller access
+    // to a path that everyone else may read.
     if (this.ports.engine.policyZxid !== 0 || who.caller?.authorization !== undefined) {
       // The queue outlives this call and the password may change, so store the verified identities instead of the credentials.
       this.ports.engine.authenticate(who.caller, who.credentials, (result) => {
@@ -48,7 +50,8 @@ export class PathQueues {
       return;
     }
     this.readAs(ANONYMOUS, path, zxid, (result) => {
-      // Compute credential digests only after an anonymous read is denied, which is rare.
+      // Try the caller's own identities only after an anonymous read is denied, which is rare. This avoids hashing the credentials on every
+      // call.
       if (isDenied(result)) this.readAsAny(readersOf(who), path, zxid, result, done);
       else done(result);
     });
@@ -116,7 +119,7 @@ function secretsOf(credentials: CallerAuth['credentials']): string[] {
   return credentials.map(({ scheme, credential }) => `${scheme}:${sha256(credential).join()}`);
 }
 
-/** Hashes the key so that passwords are not retained. */
+/** Returns the map key for a set of identities and secrets. The key is a hash, so that passwords are not kept in memory. */
 function keyOf(identities: readonly string[], secrets: readonly string[]): string {
   return sha256(encodeUtf8([...identities, '', ...secrets].join('\0'))).join();
 }

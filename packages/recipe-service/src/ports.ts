@@ -15,7 +15,7 @@ export interface CallerAuth {
 
 export interface Failure {
   readonly ok: false;
-  /** An ErrorCode. */
+  /** The ErrorCode of the failure. */
   readonly code: number;
   readonly message: string;
   readonly retryAfterMs?: number;

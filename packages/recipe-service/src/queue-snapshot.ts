@@ -1,14 +1,14 @@
 import { LockQueue } from '@grove/lock-rules';
 import { PREFIX_LENGTH } from './lock-node-keys';
 
-/** The lock queue of a path at one zxid, indexed by the name prefixes that Hold derives from callers' ids. */
+/** The lock queue of a path at one zxid. Lock nodes are indexed by their name prefix, which the Hold RPC derives from the caller's ID. */
 export class QueueSnapshot extends LockQueue {
   private readonly byPrefix = new Map(this.nodes.map(({ name }, at) => [name.slice(0, PREFIX_LENGTH), at]));
 
   constructor(
     names: readonly string[],
     readonly zxid: number,
-    /** Whether the path exists. */
+    /** True if the lock path exists. */
     readonly exists: boolean,
   ) {
     super(names);

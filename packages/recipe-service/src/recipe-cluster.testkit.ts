@@ -10,7 +10,7 @@ const NO_BYTES = new Uint8Array(0);
 /** A three-replica test cluster with a RecipeService on each replica. */
 export class RecipeTestCluster {
   readonly cluster: TestCluster;
-  /** The number of child listings on all replicas. */
+  /** The total number of getChildren calls that all replicas have made. */
   lists = 0;
   private readonly holdings = new Map<number, RecipeService>();
 
@@ -112,7 +112,7 @@ export class RecipeTestCluster {
       clock: ports,
       engine: {
         call: (call, done) => {
-          // The two-byte tag of field 34, getChildren.
+          // Recognize a getChildren operation by its two-byte protobuf tag (field 34).
           if (call.operation[0] === 0x92 && call.operation[1] === 0x02) this.lists += 1;
           engine.call(call, done);
         },

@@ -35,15 +35,15 @@ describe('a lock', () => {
   test("is valid for at most two thirds of the timeout after the leader's confirmation, and expires without renewal", () => {
     const world = new RecipeTestCluster();
     const first = world.held(1, { timeoutMs: 3_000 });
-    // The session was requested just after the call arrived.
+    // The session was opened just after the call arrived, so the lock is valid for about two thirds of the 3,000 ms timeout.
     expect(first.state === 'held' && Math.round(first.validMs / 10)).toBe(200);
     const sentMs = world.cluster.clock.nowMs;
     const again = world.held(2, { token: tokenOf(first) });
     if (again.state !== 'held') throw new Error(again.state);
-    // A confirmation after the call's arrival extends the validity.
+    // If the leader confirms the session after the call has arrived, `validMs` is counted from the arrival and so includes that wait.
     expect(sentMs + again.validMs).toBeLessThanOrEqual(world.cluster.clock.nowMs + 2_000);
     expect(again.validMs).toBeGreaterThanOrEqual(1_999);
-    // The age of an earlier confirmation is subtracted.
+    // If the leader confirmed the session before the call arrived, the age of that confirmation (200 ms) is subtracted from `validMs`.
     world.cluster.clock.run(200);
     expect(world.held(2, { token: tokenOf(first) })).toMatchObject({ validMs: expect.closeTo(1_800, -2) as number });
     const waits = world.hold(3, { id: idOf('b'), waitMs: 60_000, timeoutMs: 20_000 });
@@ -51,7 +51,8 @@ describe('a lock', () => {
     expect(waits.answer).toBeNull();
     expect(world.answerOf(waits)).toMatchObject({ value: { state: 'held' } });
     expect(world.held(1, { token: tokenOf(first) })).toMatchObject({ state: 'lost', reason: expect.stringContaining('expired') as string });
-    // Without the token this looks like a first call, but the ID has already been used.
+    // Without the fencing token, this request looks like the caller's first call. The lock is still reported as lost, because the caller's
+    // ID has already been used.
     expect(world.held(2, {})).toMatchObject({ state: 'lost' });
   });
 
@@ -273,7 +274,7 @@ describe('rejected calls', () => {
       message: expect.stringContaining('another kind') as string,
     });
     expect(world.refused({ token: 2 ** 40 })).toMatchObject({ code: ErrorCode.BADARGUMENTS });
-    // Other callers are unaffected.
+    // The rejected requests do not affect the current lock holder.
     expect(world.held(1, {})).toMatchObject({ state: 'held' });
   });
 

@@ -10,8 +10,8 @@ import type { RecipeServicePorts, Result, CallerAuth } from './ports';
 import { TreeCalls } from './tree-calls';
 
 /**
- * Implements RecipeService (locks, leader election and service discovery) on one replica. It holds no state that another replica would
- * need: a caller's state is its lock node and session, and both can be derived from the caller's ID.
+ * Implements RecipeService (locks, leader election and service discovery) on one replica. It keeps no state that another replica would
+ * need: a caller's only state is its lock node and its session, and any replica can find both from the caller's ID.
  */
 export class RecipeService {
   private readonly deps: RecipeServiceDeps;
@@ -22,12 +22,12 @@ export class RecipeService {
     this.deps = { ports, calls, queues, nodeCreator: new LockNodeCreator(ports, calls), nodeCache: new LockNodeCache() };
   }
 
-  /** The number of path queues currently in memory. */
+  /** The number of lock queues that are currently in memory. */
   get pathsInUse(): number {
     return this.deps.queues.size;
   }
 
-  /** Calls `reply` once, unless the call is cancelled first. */
+  /** Handles a Hold RPC, which acquires or renews a lock. Calls `reply` once, unless the call is cancelled first. */
   hold(request: HoldRequest, who: CallerAuth, reply: (result: Result<HoldResponse>) => void): { cancel(): void } {
     const call = new HoldCall(this.deps, request, who, reply);
     call.start();

@@ -33,7 +33,8 @@ export class TreeCalls {
     const isDeferred = isWrite(operation.type);
     engine.call(call, (bytes) => {
       const answer = decodeUnaryAnswer(operation.type, bytes) ?? unreadable;
-      // A write completes while its block is still being applied. Defer the callback so that it cannot read a partly applied block.
+      // A write completes while the rest of its batch of log entries is still being applied. Defer the callback, so that it cannot observe
+      // a partly applied batch.
       if (isDeferred) clock.defer(() => done(answer));
       else done(answer);
     });

@@ -3,14 +3,15 @@ import type { GroveClient } from '@grove/client';
 import { hasCode } from './errors';
 
 /**
- * Polling interval for an unreadable path. Polling is needed because only sessions with a watch are notified of access changes, and the
- * last watch may have fired while its event was hidden.
+ * Polling interval for a path that the session is not allowed to read. Polling is needed because the server reports permission changes only
+ * to sessions that have a watch. The session may have no watch left, because a one-shot watch is used up even if its event is withheld for
+ * lack of permission.
  */
 const DENIED_POLL_MS = 1_000;
 
 /**
- * Re-reads `path` after each access change, which may have hidden watch events. Calls `onReadable` as soon as the read is permitted, and
- * `onDenied` each time it is denied. Returns a function that stops the checks.
+ * Reads `path` again after each change to the session's permissions, because such a change may have caused watch events to be withheld.
+ * Calls `onReadable` as soon as the read is permitted, and `onDenied` each time it is denied. Returns a function that stops the checks.
  */
 export function afterAccessChange(client: GroveClient, path: string, onReadable: () => void, onDenied?: () => void): () => void {
   let timer: NodeJS.Timeout | undefined;

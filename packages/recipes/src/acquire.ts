@@ -18,9 +18,9 @@ export interface HoldOptions extends WaitOptions {
 }
 
 /**
- * Joins the queue under `path` and waits until the lock is granted. Locks, semaphores and elections all use this: an ephemeral sequential
- * lock node and a watch on its predecessor, so that a release wakes only one waiter. If the session ends, the caller rejoins at the end of
- * the queue.
+ * Joins the queue under `path` and waits until the lock is granted. Locks, semaphores and elections all use this function. It creates an
+ * ephemeral sequential lock node and watches the preceding node, so that a release wakes only one waiter. If the session ends, the caller
+ * rejoins at the end of the queue.
  */
 export async function acquire(sessions: Sessions, path: string, rule: LockType, options: HoldOptions = {}): Promise<Hold> {
   checkedPath(path);
@@ -55,10 +55,11 @@ class AcquireAttempt {
     private readonly deadline: Deadline,
   ) {}
 
-  /** Returns null if the lock node was deleted, in which case the caller tries again. */
+  /** Creates the lock node and waits for the lock. Returns null if the lock node was deleted, in which case the caller tries again. */
   async run(data: DataInput | null): Promise<Hold | null> {
     const { sessions, client, path, rule } = this;
-    // The client already creates the node exactly once. The UUID in the name is only for Curator compatibility.
+    // The UUID in the name is only for compatibility with Curator. It is not needed to detect a duplicate create, because the client
+    // applies each write exactly once.
     const created = createWithParents(sessions, client, `${path}/_c_${randomUUID()}-${rule.tag}`, data, {
       ephemeral: true,
       sequential: true,
@@ -74,7 +75,8 @@ class AcquireAttempt {
         } else if (client.state === 'CONNECTED' || client.state === 'CONNECTING') {
           return new Hold(sessions, client, path, znode, stat.czxid);
         } else {
-          // The list of children may predate a long process pause, so wait for the session to be confirmed.
+          // The list of children may have been read before a long process pause, so wait until the leader confirms that the session is
+          // still alive.
           await this.guarded(untilConfirmed(client));
         }
       }
@@ -85,7 +87,7 @@ class AcquireAttempt {
     }
   }
 
-  /** Returns null if the znode was deleted. */
+  /** Returns the position of `znode` in the lock queue, or null if the znode was deleted. */
   private async positionOf(znode: string): Promise<QueuePosition | null> {
     const queue = new LockQueue(await this.guarded(listChildNames(this.client, this.path)));
     const index = queue.indexOf(nameOf(znode));
@@ -98,7 +100,8 @@ class AcquireAttempt {
       await this.guarded(nextChange(this.client, `${this.path}/${nearest.name}`, this.deadline.signal));
       return;
     }
-    // Semaphore: any predecessor can free a permit. Count their deletions, and re-read the list only once a permit is free.
+    // For a semaphore, the deletion of any earlier node can free a permit. Count the deletions of earlier nodes, and list the children
+    // again only once a permit is free.
     const counted = new Set<string>();
     let ahead = Infinity;
     let wake = (): void => undefined;

@@ -53,7 +53,7 @@ export class Barrier {
       for (;;) {
         const client = await abortable(deadline.signal, this.sessions.client());
         try {
-          // Linearizable, because the barrier may just have been created through another replica.
+          // Use a linearizable read, because the barrier may just have been created through another replica.
           const stat = await whileAlive(client, deadline.signal, client.exists(this.path, { consistency: 'linearizable' }));
           if (stat === null) return;
           if (deadline.isImmediate) throw deadline.timeoutError();

@@ -14,8 +14,8 @@ import { checkedPath } from './znodes';
 const CONCURRENT_LISTINGS_MAX = 100;
 
 /**
- * An in-memory copy of a subtree, kept current by one recursive watch. It reloads only after a new session, a compacted history or an
- * access change, and serves its previous contents while reloading.
+ * An in-memory copy of a subtree, kept current by one recursive watch. The cache reloads only if the session is replaced, the server no
+ * longer has the events that the cache missed, or the session's permissions change. It serves its previous contents while reloading.
  *
  * The cache uses the session's ordered stream, so a write made through the same session is visible as soon as the write resolves.
  */
@@ -44,7 +44,7 @@ export class Cache implements AsyncDisposable {
     this.setupLoop = new SetupLoop(sessions, path, (client) => this.load(client));
   }
 
-  /** Resolves after the initial load. {@link Recipes.cache} already waits for it. */
+  /** Resolves after the initial load. {@link Recipes.cache} already waits for the initial load before it returns the cache. */
   async ready(): Promise<this> {
     try {
       await this.setupLoop.ready;
@@ -91,14 +91,14 @@ export class Cache implements AsyncDisposable {
   }
 
   /**
-   * Resolves as soon as `check` returns true. It is evaluated immediately and after each change.
+   * Resolves as soon as `check` returns true. `check` is called immediately and after each change.
    * @throws {@link WaitTimeoutError} after `timeoutMs`.
    */
   async until(check: (cache: this) => boolean, options: WaitOptions = {}): Promise<void> {
     if (check(this)) return;
     const deadline = new Deadline(this.path, options);
     let stop = (): void => undefined;
-    // Settles the inner waits after a timeout, so that they remove their abort listeners.
+    // Calling `end` settles the inner promises after a timeout, so that they remove their abort listeners.
     let end = (): void => undefined;
     const ended = new Promise<void>((resolve) => (end = resolve));
     try {
@@ -161,7 +161,7 @@ export class Cache implements AsyncDisposable {
       removeWatch(watch);
       throw error;
     }
-    // Remove the previous watch only now, because it kept the old contents up to date during the reload.
+    // Remove the previous watch only after the reload has finished, because that watch keeps the old contents up to date in the meantime.
     removeWatch(this.watch);
     this.watch = watch;
     const changes = this.znodes.changesTo(next);
@@ -177,18 +177,19 @@ export class Cache implements AsyncDisposable {
     else void this.fetch(client, znodes, path);
   }
 
-  /** Reads a znode whose event arrived without data, because the server no longer retained it. */
+  /** Reads a znode whose watch event arrived without data, because the server no longer retained that data. */
   private async fetch(client: GroveClient, znodes: CachedZnodes, path: string): Promise<void> {
     try {
       const { data, stat } = await client.getData(path);
       this.changed(znodes, znodes.put(path, data, stat));
     } catch {
-      // Safe to ignore: a deletion produces its own event, unreadable znodes are not cached, and a new session reloads the cache.
+      // A failed read is safe to ignore: a deletion produces its own event, unreadable znodes are not cached, and a new session reloads the
+      // cache.
     }
   }
 
   private changed(znodes: CachedZnodes, change: CacheChange | null): void {
-    // Do not report changes to a copy that is still loading.
+    // Notify listeners only of changes to the current copy of the subtree, not of changes to a new copy that is still loading.
     if (change !== null && znodes === this.znodes) this.notify(change);
   }
 
@@ -209,7 +210,7 @@ async function readSubtree(client: GroveClient, path: string, znodes: CachedZnod
     znodes.put(path, data, stat);
     if (stat.numChildren > 0) parents = [path];
   } catch (error) {
-    // The watch will report the znode's creation.
+    // The root does not exist yet, so the cache starts empty. The watch will report when the root is created.
     if (hasCode(error, ErrorCode.NONODE)) return;
     throw error;
   }

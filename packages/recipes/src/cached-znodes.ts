@@ -4,7 +4,7 @@ import { nameOf, parentOf } from './znodes';
 /** An immutable copy of a znode in a {@link Cache}. */
 export class CachedZnode {
   /**
-   * Created by the cache.
+   * Only the cache constructs instances of this class.
    * @internal
    */
   constructor(
@@ -39,9 +39,9 @@ export function textOf(data: Uint8Array): string {
 export interface CacheChange {
   /** The path of the znode that changed. */
   readonly path: string;
-  /** The new state; null if the znode was deleted. */
+  /** The znode after the change; null if the znode was deleted. */
   readonly znode: CachedZnode | null;
-  /** The previous state; null if the znode was created. */
+  /** The znode before the change; null if the znode was created. */
   readonly previous: CachedZnode | null;
 }
 

@@ -30,8 +30,8 @@ export class Counter {
   }
 
   /**
-   * Atomically adds `difference` (default: 1; may be negative) and returns the new value. A call is never applied twice, but one that times
-   * out or is aborted may still be applied.
+   * Atomically adds `difference` (default: 1; may be negative) and returns the new value. An addition is never applied twice, but it may
+   * still be applied after the call has timed out or been aborted.
    * @throws {@link GroveError} OUTCOMEUNKNOWN if the session ends before the response arrives.
    * @throws RangeError if the result is not a safe integer.
    */
@@ -52,7 +52,8 @@ export class Counter {
         else await retryThrottled(this.sessions, () => client.setData(this.path, String(next), { version }));
         return next;
       } catch (error) {
-        // Lost a race with another writer. The next read in this session reflects that write, so retry.
+        // These errors mean that another writer changed the counter first. Retry, since the next read in this session reflects that
+        // writer's change.
         if (!hasCode(error, ErrorCode.BADVERSION, ErrorCode.NODEEXISTS, ErrorCode.NONODE)) throw error;
       }
     }

@@ -16,7 +16,7 @@ export class Discovery implements AsyncDisposable {
     this.cache = new Cache(sessions, path);
   }
 
-  /** Resolves after the initial load. {@link Recipes.discover} already waits for it. */
+  /** Resolves after the initial load. {@link Recipes.discover} already waits for the initial load before it returns. */
   async ready(): Promise<this> {
     await this.cache.ready();
     return this;

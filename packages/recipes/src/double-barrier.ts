@@ -13,8 +13,9 @@ import { checkedPath, createWithParents, nameOf, remove } from './znodes';
  * Starts `work` once `members` participants have arrived, and resolves once all of them have finished. A participant that crashes counts as
  * finished.
  *
- * Each participant has an ephemeral znode. A single multi writes the group's member list into all of those znodes, and fails if one is gone
- * or already in a group. A group therefore starts complete or not at all, and the next group can form while this one works.
+ * Each participant has an ephemeral znode. A single multi writes the group's member list into all of those znodes, and fails if any of them
+ * has been deleted or already belongs to a group. A group therefore starts either with all its members or not at all, and the next group
+ * can form while the current group is working.
  */
 export async function doubleBarrier<T>(
   sessions: Sessions,
@@ -111,7 +112,8 @@ async function formGroup(client: GroveClient, path: string, names: readonly stri
   try {
     await client.multi(names.map((name) => ({ type: 'setData', path: `${path}/${name}`, data, version: 0 })));
   } catch (error) {
-    // A participant left, or another one formed the group first. The caller re-reads the state.
+    // These errors mean that a participant left, or that another participant formed the group first. They are ignored, because the caller
+    // reads the state again.
     if (!hasCode(error, ErrorCode.NONODE, ErrorCode.BADVERSION)) throw error;
   }
 }

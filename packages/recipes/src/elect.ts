@@ -33,7 +33,8 @@ export async function elect<T>(
       const result = await lead(leadership);
       if (leadership.isHeld) return result;
     } catch (error) {
-      // An error thrown after leadership was lost is attributed to the loss, so campaign again.
+      // Rethrow the error only if this process is still the leader. An error thrown after leadership was lost is assumed to be caused by
+      // that loss, so the loop campaigns again.
       if (leadership.isHeld) throw error;
     } finally {
       options.signal?.removeEventListener('abort', recall);

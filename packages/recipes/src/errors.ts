@@ -1,13 +1,13 @@
 import { ErrorCode, GroveError } from '@grove/client';
 
 /**
- * The reason that a hold ended.
+ * The reason why a lock, permit, leadership or queue item is no longer held.
  *
  * - `in doubt`: the session was not confirmed for two thirds of its timeout.
  * - `session over`: the session expired or was closed.
  * - `deleted`: another client deleted the lock node.
  * - `access revoked`: the session can no longer read the lock node.
- * - `released`: the holder released it.
+ * - `released`: the holder released the lock.
  */
 export type LossReason = 'in doubt' | 'session over' | 'deleted' | 'access revoked' | 'released';
 
@@ -21,18 +21,18 @@ const explanations: Readonly<Record<LossReason, string>> = {
 };
 
 /**
- * Reports that a lock, permit, leadership or queue item is no longer held. It is the `reason` of {@link Hold.signal}, and a recipe rejects
- * with it if the hold was lost before the work finished.
+ * Reports that a lock, permit, leadership or queue item is no longer held. This error is the `reason` of {@link Hold.signal}. A recipe also
+ * rejects with it if the lock or item was lost before the work finished.
  */
 export class HoldLostError extends Error {
-  /** Always `HoldLostError`. */
+  /** The name of the error, which is always `HoldLostError`. */
   override readonly name = 'HoldLostError';
 
   /** Builds the error for a path and a reason. */
   constructor(
     /** The path of the lock or queue item. */
     readonly path: string,
-    /** The reason that the hold ended. */
+    /** The reason why the lock or queue item is no longer held. */
     readonly lost: LossReason,
   ) {
     super(`${path} is no longer held: ${explanations[lost]}`);
@@ -41,7 +41,7 @@ export class HoldLostError extends Error {
 
 /** Reports that a recipe's `timeoutMs` elapsed. */
 export class WaitTimeoutError extends Error {
-  /** Always `WaitTimeoutError`. */
+  /** The name of the error, which is always `WaitTimeoutError`. */
   override readonly name = 'WaitTimeoutError';
 
   /** Builds the error for a path and a timeout. */
@@ -60,8 +60,8 @@ export function hasCode(error: unknown, ...codes: readonly number[]): boolean {
 }
 
 /**
- * Returns true if the error means that the session has ended, so the operation can be retried in a new one. Ephemeral znodes end with the
- * session, even those whose create had an unknown outcome.
+ * Returns true if the error means that the session has ended, so the operation can be retried in a new session. A retry cannot duplicate an
+ * ephemeral znode, even if the outcome of its create was unknown, because ephemeral znodes are deleted with their session.
  */
 export function endsSession(error: unknown): boolean {
   return hasCode(error, ErrorCode.SESSIONEXPIRED, ErrorCode.SESSIONMOVED, ErrorCode.OUTCOMEUNKNOWN, ErrorCode.CONNECTIONLOSS);

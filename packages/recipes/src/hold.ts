@@ -8,13 +8,13 @@ import { readAndWatch } from './waiting';
 import { remove } from './znodes';
 
 /**
- * A held lock, semaphore permit or leadership. It ends when `release` is called, when its `await using` block exits, or when it is lost. If
- * the session fails, `signal` is aborted before another client can acquire the lock.
+ * A lock, semaphore permit or leadership that this process holds. It is held until `release` is called, its `await using` block exits, or
+ * it is lost. If the session fails, `signal` is aborted before another client can acquire the lock.
  */
 export class Hold implements AsyncDisposable {
   /**
-   * Aborted with a {@link HoldLostError} when the hold is lost or released. `aborted` checks the clock on every read, so it is accurate
-   * even right after a process pause, before timers have run.
+   * A signal that is aborted with a {@link HoldLostError} when the lock is lost or released. Its `aborted` property checks the clock on
+   * every read, so it is accurate even right after a process pause, before timers have run.
    */
   readonly signal: AbortSignal;
   private readonly controller = new AbortController();
@@ -23,7 +23,7 @@ export class Hold implements AsyncDisposable {
   private isLost = false;
 
   /**
-   * Created by the recipes.
+   * Only the recipes construct instances of this class.
    * @internal
    */
   constructor(
@@ -40,7 +40,7 @@ export class Hold implements AsyncDisposable {
     readonly token: number,
   ) {
     this.signal = this.withLiveAbortCheck(this.controller.signal);
-    // The signal may be passed to any number of concurrent operations.
+    // Remove the listener limit, because the signal may be passed to any number of concurrent operations.
     setMaxListeners(0, this.signal, client.closing);
     const check = (): void => this.checkSession();
     const removeStateListener = client.onState(check);
@@ -53,14 +53,14 @@ export class Hold implements AsyncDisposable {
     void this.watchDeletion();
   }
 
-  /** False once the hold is lost or released. It never becomes true again. */
+  /** True while the lock is held. Once the lock is lost or released, this never becomes true again. */
   get isHeld(): boolean {
     return !this.signal.aborted;
   }
 
   /**
-   * Releases the hold. Resolves once the lock node is deleted, or the session is SUSPENDED or has ended.
-   * @throws {@link GroveError} NOAUTH if the deletion is denied; it is then retried in the background.
+   * Releases the lock. Resolves once the lock node is deleted, or the session is SUSPENDED or has ended.
+   * @throws {@link GroveError} NOAUTH if the deletion is denied. The deletion is then retried in the background.
    */
   release(): Promise<void> {
     this.lose('released');
@@ -96,7 +96,8 @@ export class Hold implements AsyncDisposable {
   private checkSession(): void {
     if (this.isLost) return;
     const { state } = this.client;
-    // Treat a pending close as a loss: the cluster grants the lock to the next waiter before it responds to the close.
+    // Treat the lock as lost as soon as the client starts closing, because the cluster grants the lock to the next waiter before it
+    // responds to the close request.
     if (isSessionEnded(state) || this.client.closing.aborted) this.lose('session over');
     else if (state !== 'CONNECTED' && state !== 'CONNECTING') this.lose('in doubt');
   }
@@ -116,12 +117,13 @@ export class Hold implements AsyncDisposable {
         if ((await changed) === 'deleted') this.lose('deleted');
       }
     } catch {
-      // The lock node is unreadable or the session has ended. Loss of the session is still detected through its state.
+      // Stop watching, because the lock node is unreadable or the session has ended. The session state listener still detects the loss of
+      // the session.
     }
   }
 }
 
-/** Runs `work` under the acquired hold and then releases it. Rejects if the hold was lost before the work finished. */
+/** Waits for the lock, runs `work` and then releases the lock. Rejects if the lock was lost before the work finished. */
 export async function withHold<T>(acquired: Promise<Hold>, work: (hold: Hold) => Promise<T> | T): Promise<T> {
   const hold = await acquired;
   try {

@@ -1,6 +1,9 @@
 import { nameTag } from '@grove/lock-rules';
 
-/** The kind of lock to acquire. It is encoded in the lock node's name, from which `@grove/lock-rules` determines the holders. */
+/**
+ * The kind of lock to acquire. The kind is encoded in the lock node's name, and `@grove/lock-rules` uses the names to determine which nodes
+ * hold the lock.
+ */
 export interface LockType {
   /** The part of the lock node's name that precedes its sequence number. */
   readonly tag: string;

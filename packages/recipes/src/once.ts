@@ -20,7 +20,7 @@ const DONE = 'done';
 export async function once<T>(sessions: Sessions, path: string, work: (hold: Hold) => Promise<T> | T, options: HoldOptions): Promise<T> {
   checkFunction(work, 'the work argument');
   checkedPath(path);
-  // One deadline covers the first read and the wait for the lock.
+  // A single deadline covers both the first read of the result and the wait for the lock.
   const deadline = new Deadline(path, options);
   let acquired: Hold;
   try {
@@ -44,7 +44,7 @@ export async function once<T>(sessions: Sessions, path: string, work: (hold: Hol
       { type: 'create', path: `${path}/${DONE}`, data, kind: 'persistent', sequential: false, ...acl },
     ]);
     await abortable(hold.signal, recording);
-    // Round-trip through JSON so that this caller gets the same value as all others.
+    // Return the result after a round trip through JSON, so that this caller gets the same value as callers that read the recorded result.
     return (JSON.parse(data) as { readonly value?: unknown }).value as T;
   });
 }

@@ -7,7 +7,7 @@ import type { WaitOptions } from './waiting';
 
 /** Cancels the waits of one queue call when the caller's signal is aborted, the timeout elapses or `close()` is called. */
 export class QueueCall {
-  /** Aborted with the error that the call rejects with. */
+  /** A signal that is aborted when the call is cancelled. Its reason is the error with which the call rejects. */
   readonly signal: AbortSignal;
   readonly deadline: Deadline;
   private readonly controller = new AbortController();
@@ -38,7 +38,7 @@ export class QueueCall {
 
   /**
    * Waits for the writes that record the outcome of the item at `path`. The wait continues after an abort or timeout, as long as the
-   * session is confirmed, so that a graceful shutdown does not cause a finished item to be processed again.
+   * session is known to be alive, so that a graceful shutdown does not cause a finished item to be processed again.
    */
   async waitAfterWork(client: GroveClient, path: string, writes: Promise<void>): Promise<void> {
     const lost = new AbortController();

@@ -25,10 +25,10 @@ export async function readRecords(client: GroveClient, queuePath: string): Promi
 export interface ClaimRequest {
   readonly queuePath: string;
   readonly name: string;
-  /** The entry's record as last read. The claim fails if it has changed. */
+  /** The entry's attempt record as it was last read, if any. The claim fails if the record has changed since then. */
   readonly previous: AttemptRecord | undefined;
   readonly yieldTo: string | null;
-  /** Whether the attempt is recorded. False if the worker has no permission for `attempts/`. */
+  /** True if the attempt should be recorded in `attempts/`. It is false if the worker has no permission to access that znode. */
   readonly isRecorded: boolean;
 }
 
@@ -44,7 +44,7 @@ export class Claim {
     private readonly record: { readonly path: string; readonly version: number } | null,
   ) {}
 
-  /** Returns null if another worker has claimed or completed the entry since it was listed. */
+  /** Claims a queue entry. Returns null if another worker has claimed or completed the entry since it was listed. */
   static async create(sessions: Sessions, client: GroveClient, request: ClaimRequest): Promise<Claim | null> {
     const { queuePath, name, previous, yieldTo, isRecorded } = request;
     const [entry, znode, path] = [`${queuePath}/entries/${name}`, `${queuePath}/taken/${name}`, `${queuePath}/attempts/${name}`];
@@ -101,8 +101,8 @@ export class Claim {
   }
 
   async release(): Promise<void> {
-    // Completion has already deleted the claim's znode. Do not delete it again: if the directory was replaced, another claim may have the
-    // same name.
+    // If the item was completed, its claim znode has already been deleted. Do not delete that path again: if the `entries/` znode has been
+    // recreated since, another claim may have the same name.
     if (this.isCompleted) this.hold.recall();
     else await this.hold.release();
   }

@@ -4,16 +4,19 @@ import { endsSession, hasCode } from './errors';
 import type { Sessions } from './sessions';
 import { createWithParents, retryThrottled } from './znodes';
 
-/** The maximum number of cached directory checks per session. */
+/** The maximum number of queues per session for which the result of `ensureDirectories` is cached. */
 const CACHED_QUEUES_MAX = 1_000;
 
-/** Directory checks, by session and queue path. Concurrent calls share one check, which keeps their `put` operations in order. */
+/**
+ * The results of `ensureDirectories`, by session and queue path. Concurrent calls share one promise, which keeps their `put` operations in
+ * order.
+ */
 const checks = new WeakMap<GroveClient, Map<string, Promise<void>>>();
 
 /**
- * Makes a queue's `entries/` and `taken/` persistent znodes, because kazoo creates them once and assumes that they always exist. This also
- * keeps their ancestors from being deleted as empty containers. A directory that is a non-empty container cannot be converted yet, so the
- * next call checks it again.
+ * Ensures that a queue's `entries/` and `taken/` znodes are persistent, because kazoo creates them once and assumes that they always exist.
+ * This also keeps their ancestors from being deleted as empty containers. If one of the two is a container znode that still has children,
+ * it cannot be converted yet, so the next call checks it again.
  */
 export function ensureDirectories(sessions: Sessions, client: GroveClient, queuePath: string): Promise<void> {
   const cache = checks.get(client) ?? new Map<string, Promise<void>>();
@@ -26,7 +29,8 @@ export function ensureDirectories(sessions: Sessions, client: GroveClient, queue
     },
     (error: unknown) => {
       cache.delete(queuePath);
-      // Only kazoo needs persistent directories, so a rejected request does not fail the call.
+      // Ignore a request that the server rejected. Only kazoo workers need these znodes to be persistent, so the queue operation can still
+      // proceed.
       if (!(error instanceof GroveError) || endsSession(error)) throw error;
     },
   );
@@ -46,7 +50,7 @@ async function makePersistent(sessions: Sessions, client: GroveClient, path: str
   } catch (error) {
     if (hasCode(error, ErrorCode.NOAUTH)) return 'done';
     if (hasCode(error, ErrorCode.NODEEXISTS, ErrorCode.NOTEMPTY, ErrorCode.BADVERSION)) return 'check again';
-    // The container was deleted automatically after it was read.
+    // If the container znode was deleted automatically after it was read, start again.
     if (hasCode(error, ErrorCode.NONODE)) return makePersistent(sessions, client, path);
     throw error;
   }
@@ -60,7 +64,8 @@ async function replaceContainer(sessions: Sessions, client: GroveClient, path: s
   if (isMasked || stat.kind !== 'container') return;
   await retryThrottled(sessions, () =>
     client.multi([
-      // Trigger a child event first: a waiting kazoo worker renews its watch after a child event, but not after the directory is deleted.
+      // Create a temporary child first, to trigger a child event. A waiting kazoo worker sets its watch again after a child event, but not
+      // after the parent znode is deleted.
       { type: 'create', path: `${path}/replacing`, data: null, kind: 'persistent', sequential: false },
       { type: 'delete', path: `${path}/replacing`, version: null },
       { type: 'delete', path, version: stat.version },

@@ -1,4 +1,4 @@
-/** The name of an item's znode, parsed. */
+/** The parsed name of a queue item's znode. */
 export interface Entry {
   readonly name: string;
   readonly priority: number;
@@ -17,7 +17,7 @@ export function entryOf(name: string): Entry | null {
   return found === undefined ? null : { name, priority: Number(priority), delayMs: Number(delayMs), sequence: Number(sequence) };
 }
 
-/** Returns the names that are entries, ordered by priority and then by age. */
+/** Returns the names that are valid queue entry names, ordered by priority and then by age. */
 export function inOrder(names: readonly string[]): readonly string[] {
   const entries = names.map(entryOf).filter((entry) => entry !== null);
   return entries.sort((one, other) => one.priority - other.priority || (one.sequence - other.sequence) | 0).map(({ name }) => name);

@@ -6,7 +6,7 @@ import type { WaitOptions } from './waiting';
 export interface PutOptions extends WaitOptions {
   /** An integer from 0 to 999. Lower values are taken first. Default: 100. */
   readonly priority?: number;
-  /** The delay before the item becomes available, in milliseconds by the leader's clock. Default: 0. */
+  /** The delay before the item becomes available, in milliseconds, as measured by the leader's clock. Default: 0. */
   readonly delayMs?: number;
 }
 

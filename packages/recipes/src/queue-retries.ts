@@ -2,13 +2,19 @@ import type { Stat } from '@grove/client';
 import { textOf } from './cached-znodes';
 import type { TakeOptions } from './queue-options';
 
-/** The JSON in `attempts/NAME`. It is written when a worker claims the entry NAME, and again if the work fails. */
+/**
+ * The attempt record of the queue entry NAME, stored as JSON in `attempts/NAME`. It is written when a worker claims the entry, and again if
+ * the work fails.
+ */
 export interface Attempts {
   /** Number of attempts that have started. */
   readonly count: number;
   /** The backoff in milliseconds, counted from the record's modification time. */
   readonly delayMs: number;
-  /** The first entry that had never been attempted when this entry was last claimed. That entry is taken before this one is retried. */
+  /**
+   * The name of the entry that must be taken before this entry is retried, or null. It is the first entry in the queue that had never been
+   * attempted at the time this entry was last claimed.
+   */
   readonly yieldTo: string | null;
 }
 
@@ -28,7 +34,7 @@ export function decodeAttempts(data: Uint8Array): Attempts {
   try {
     fields = { ...(JSON.parse(textOf(data)) as object) };
   } catch {
-    // Invalid JSON: use the defaults.
+    // The record is not valid JSON, so use the default values.
   }
   const natural = (value: unknown): number => (typeof value === 'number' && Number.isSafeInteger(value) && value > 0 ? value : 0);
   const { count, delayMs, yieldTo } = fields;
@@ -46,9 +52,9 @@ export function remainingBackoffMs({ delayMs, stat }: AttemptRecord, leaderMs: n
 }
 
 /**
- * Returns the order in which to claim the `available` entries, which are given in queue order. Backoff alone does not prevent starvation if
- * a failing attempt takes longer than its backoff. Retries are therefore ordered least recently attempted first, and each one yields to one
- * entry that has never been attempted.
+ * Returns the order in which to claim the `available` entries, which are given in queue order. If a failing attempt takes longer than its
+ * backoff, the backoff alone does not keep that entry from starving the other entries. Retries are therefore ordered with the least
+ * recently attempted entry first, and each retry lets one entry that has never been attempted go ahead of it.
  */
 export function claimOrder(available: readonly string[], records: ReadonlyMap<string, AttemptRecord>): readonly string[] {
   const lastAttempt = (name: string): number => records.get(name)?.stat.mzxid ?? 0;

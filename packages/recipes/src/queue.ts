@@ -26,7 +26,7 @@ export type { PutOptions, TakeOptions };
 /** A queue item that this worker has claimed. Other workers cannot take it while the claim is held. */
 export class TakenItem {
   /**
-   * Created by the queue.
+   * Only the queue constructs instances of this class.
    * @internal
    */
   constructor(
@@ -42,7 +42,7 @@ export class TakenItem {
     return textOf(this.data);
   }
 
-  /** Aborted when the claim is lost and another worker may take the item. See {@link Hold.signal}. */
+  /** A signal that is aborted when the claim is lost and another worker may take the item. See {@link Hold.signal}. */
   get signal(): AbortSignal {
     return this.hold.signal;
   }
@@ -137,7 +137,7 @@ export class Queue {
       }
       const completed = claim.complete().finally(() => claim.release());
       await call.waitAfterWork(client, hold.path, completed);
-      // If a queue directory is still a container, it may be empty now and can be made persistent.
+      // If `entries/` or `taken/` is still a container znode, it may be empty now, so try again to make it persistent.
       await call.wait(ensureDirectories(this.sessions, client, this.path)).catch(() => undefined);
       return result;
     });
@@ -181,7 +181,7 @@ export class Queue {
         const delayedMs = await whileAlive(client, signal, this.moveDue(client));
         const claiming = this.claimNext(client, signal);
         const found = await whileAlive(client, signal, claiming).catch((error: unknown) => {
-          // The claim may still succeed after the caller has given up.
+          // If the claim succeeds after the caller has given up, release it.
           claiming.then((late) => ('claim' in late ? late.claim.release() : undefined)).catch(() => undefined);
           throw error;
         });
@@ -191,7 +191,7 @@ export class Queue {
           const options = { recursive: true, types: ['created', 'deleted'] as const, onLost: () => wake() };
           watch = client.addWatch(this.path, ({ path }) => path.startsWith(`${this.path}/line/`) || wake(), options);
           await whileAlive(client, signal, watch);
-          // Search again for items added between the previous search and the watch.
+          // Search again, to find items that were added after the previous search but before the watch was set.
           continue;
         }
         const dueMs = Math.min(delayedMs, found.retryInMs);
@@ -253,7 +253,8 @@ export class Queue {
       await claim.release();
       throw error;
     }
-    // The record belongs to an earlier entry with the same name. Names are reused after `entries/` is recreated.
+    // Discard the attempt record, because it belongs to an earlier entry with the same name. Entry names are reused after `entries/` is
+    // recreated.
     await claim.discard();
     return this.claim(client, { ...request, previous: undefined });
   }
@@ -293,7 +294,7 @@ export class Queue {
         { type: 'create', path, data, kind: 'persistent', sequential: true, parents: true, ...acl },
       ]);
     } catch (error) {
-      // Another worker has already moved the item.
+      // NONODE means that another worker has already moved the item, so it is ignored.
       if (!hasCode(error, ErrorCode.NONODE)) throw error;
     }
   }

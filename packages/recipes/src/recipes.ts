@@ -45,7 +45,7 @@ export class Recipes implements AsyncDisposable {
     return this.sessions.onEvent(listener);
   }
 
-  /** Closes the session, which releases all holds and registrations. */
+  /** Closes the session, which releases all locks, permits and leaderships and removes all service registrations. */
   close(): Promise<void> {
     return this.sessions.close();
   }
@@ -62,7 +62,7 @@ export class Recipes implements AsyncDisposable {
    * @throws {@link WaitTimeoutError} if the lock is not acquired within `timeoutMs`.
    */
   lock<T>(path: string, work: Work<T>, options?: HoldOptions): Promise<T>;
-  /** Acquires an exclusive lock and returns the hold, which the caller must release. */
+  /** Acquires an exclusive lock and returns a {@link Hold}, which the caller must release. */
   lock(path: string, options?: HoldOptions): Promise<Hold>;
   lock<T>(path: string, work?: Work<T> | HoldOptions, options?: HoldOptions): Promise<T | Hold> {
     return this.hold(path, exclusiveLock, work, options);
@@ -70,7 +70,7 @@ export class Recipes implements AsyncDisposable {
 
   /** Like {@link Recipes.lock}, but shared with other readers. Waits for writers that are ahead in the queue. */
   readLock<T>(path: string, work: Work<T>, options?: HoldOptions): Promise<T>;
-  /** Acquires a read lock and returns the hold, which the caller must release. */
+  /** Acquires a read lock and returns a {@link Hold}, which the caller must release. */
   readLock(path: string, options?: HoldOptions): Promise<Hold>;
   readLock<T>(path: string, work?: Work<T> | HoldOptions, options?: HoldOptions): Promise<T | Hold> {
     return this.hold(path, readLockType, work, options);
@@ -78,7 +78,7 @@ export class Recipes implements AsyncDisposable {
 
   /** Like {@link Recipes.lock}, for the write side of a read-write lock. Waits for earlier readers and writers, and blocks later ones. */
   writeLock<T>(path: string, work: Work<T>, options?: HoldOptions): Promise<T>;
-  /** Acquires a write lock and returns the hold, which the caller must release. */
+  /** Acquires a write lock and returns a {@link Hold}, which the caller must release. */
   writeLock(path: string, options?: HoldOptions): Promise<Hold>;
   writeLock<T>(path: string, work?: Work<T> | HoldOptions, options?: HoldOptions): Promise<T | Hold> {
     return this.hold(path, writeLockType, work, options);
@@ -89,7 +89,7 @@ export class Recipes implements AsyncDisposable {
    * @throws RangeError if `permits` is not a positive 32-bit integer.
    */
   semaphore<T>(path: string, permits: number, work: Work<T>, options?: HoldOptions): Promise<T>;
-  /** Acquires one of `permits` permits and returns the hold, which the caller must release. */
+  /** Acquires one permit of a semaphore that has `permits` permits. Returns a {@link Hold}, which the caller must release. */
   semaphore(path: string, permits: number, options?: HoldOptions): Promise<Hold>;
   semaphore<T>(path: string, permits: number, work?: Work<T> | HoldOptions, options?: HoldOptions): Promise<T | Hold> {
     if (!Number.isInteger(permits) || permits < 1 || permits > 2 ** 31 - 1)
@@ -98,8 +98,8 @@ export class Recipes implements AsyncDisposable {
   }
 
   /**
-   * Waits to become the leader, runs `lead` and returns its result. If leadership is lost first, the hold's signal is aborted; after `lead`
-   * returns, the call campaigns again and reruns it. Aborting `options.signal` gives up leadership.
+   * Waits to become the leader, runs `lead` and returns its result. If leadership is lost before `lead` finishes, `hold.signal` is aborted.
+   * Once `lead` has returned, the call then campaigns again and reruns `lead`. Aborting `options.signal` gives up leadership.
    * @throws {@link WaitTimeoutError} if a campaign takes longer than `timeoutMs`.
    */
   elect<T>(path: string, lead: Work<T>, options?: HoldOptions): Promise<T> {
@@ -117,9 +117,9 @@ export class Recipes implements AsyncDisposable {
   }
 
   /**
-   * Starts `work` once `members` participants have arrived, and resolves once all of them have finished or crashed. `timeoutMs` applies to
-   * each wait separately.
-   * @throws {@link HoldLostError} if the membership is lost before `work` finishes.
+   * Starts `work` once `members` participants have arrived, and resolves once all of them have finished or crashed. `timeoutMs` applies
+   * separately to the wait before `work` and the wait after it.
+   * @throws {@link HoldLostError} if this participant loses its membership before `work` finishes.
    * @throws RangeError if `members` is not a positive integer.
    */
   doubleBarrier<T>(path: string, members: number, work: Work<T>, options?: WaitOptions): Promise<T> {

@@ -27,13 +27,13 @@ export class Registration implements AsyncDisposable {
     this.setupLoop = new SetupLoop(sessions, path, (client) => this.create(client));
   }
 
-  /** Resolves after the initial registration. {@link Recipes.register} already waits for it. */
+  /** Resolves after the initial registration. {@link Recipes.register} already waits for the initial registration before it returns. */
   async ready(): Promise<this> {
     await this.setupLoop.ready;
     return this;
   }
 
-  /** The path of the instance's znode; null while it is being registered again. */
+  /** The path of the instance's znode; null while the instance is being registered again. */
   get znode(): string | null {
     return this.at?.znode ?? null;
   }
@@ -48,7 +48,7 @@ export class Registration implements AsyncDisposable {
     try {
       await retryThrottled(this.sessions, () => at.client.setData(at.znode, data));
     } catch (error) {
-      // The instance is about to be registered again with the new data.
+      // Ignore a missing znode or an ended session, because the instance is then about to be registered again with the new data.
       if (!hasCode(error, ErrorCode.NONODE) && !endsSession(error)) throw error;
     }
   }
@@ -84,7 +84,8 @@ export class Registration implements AsyncDisposable {
       while ((await (await readAndWatch(client, znode)).changed) !== 'deleted');
       if (!this.isRemoved) this.setupLoop.rerun();
     } catch {
-      // Without READ permission, a deletion cannot be detected. The setup loop handles the end of the session.
+      // Stop watching the znode. Either the session lacks READ permission, so a deletion cannot be detected, or the session has ended, in
+      // which case `SetupLoop` registers the instance again.
     }
   }
 }

@@ -5,7 +5,7 @@ import { endsSession } from './errors';
 import { abortable } from './abortable';
 
 /**
- * The I/O dependencies of {@link Sessions}. The simulator provides its own.
+ * The I/O dependencies of {@link Sessions}. The simulator provides its own implementation.
  * @internal
  */
 export interface SessionsPorts {
@@ -20,9 +20,9 @@ export interface SessionsPorts {
  * (`failed`).
  */
 export type RecipeEvent =
-  /** The session ended and was replaced. All holds are lost; registrations and caches are being restored. */
+  /** The session ended and was replaced. All locks, permits and leaderships are lost; registrations and caches are being restored. */
   | { readonly type: 'renewed'; readonly sessionId: number; readonly previousSessionId: number }
-  /** A registration or cache could not be restored. It is retried every second. */
+  /** A registration or cache could not be restored. The recipe tries again every second. */
   | { readonly type: 'failed'; readonly path: string; readonly error: unknown };
 
 const RETRY_MS_MIN = 50;
@@ -40,7 +40,7 @@ export class Sessions {
   private opening: Promise<GroveClient> | null = null;
   isClosed = false;
   private readonly closing = new AbortController();
-  /** Aborted by `close`. */
+  /** A signal that is aborted when `close` is called. */
   readonly closed: AbortSignal = this.closing.signal;
   private readonly listeners = new Set<(event: RecipeEvent) => void>();
 
@@ -111,7 +111,8 @@ async function waitForZxid(client: GroveClient, zxid: number): Promise<void> {
   try {
     await client.exists('/', { minZxid: zxid });
   } catch (error) {
-    // NOAUTH is acceptable: the replica waits for the zxid before it checks permissions.
+    // Ignore NOAUTH: the replica waits for the zxid before it checks permissions, so even a denied read shows that the zxid has been
+    // applied.
     if (!(error instanceof GroveError && error.code === ErrorCode.NOAUTH)) throw error;
   }
 }

@@ -7,7 +7,7 @@ const RETRY_MS = 1_000;
 
 /** Runs a setup function, and reruns it after each session loss or `rerun` call, until stopped. */
 export class SetupLoop {
-  /** Resolves after the first successful setup. If the first setup fails, it rejects and the loop stops. */
+  /** Resolves after the first successful setup. If the first setup fails, this promise rejects and the loop stops. */
   readonly ready: Promise<void>;
   private isStopped = false;
   private wake = (): void => undefined;

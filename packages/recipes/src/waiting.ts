@@ -22,13 +22,13 @@ export interface WaitOptions {
   readonly timeoutMs?: number;
 }
 
-/** The range of `timeoutMs` is checked separately. */
+/** Validators for WaitOptions. `timeoutMs` has no validator here, because its range is checked separately. */
 const waitTypes = { timeoutMs: optionTypes.unchecked, signal: optionTypes.signal };
 
 /** Combines the caller's timeout and abort signal into one signal. */
 export class Deadline {
   readonly signal: AbortSignal;
-  /** True for `timeoutMs: 0`: the call must not wait for other clients. */
+  /** True if `timeoutMs` is 0, which means that the call must not wait for other clients. */
   readonly isImmediate: boolean;
   private readonly controller = new AbortController();
   private readonly timer: NodeJS.Timeout | undefined;
@@ -42,7 +42,7 @@ export class Deadline {
     const { signal, timeoutMs } = options;
     if (timeoutMs !== undefined && !(timeoutMs >= 0)) throw new RangeError(`timeoutMs must be a non-negative number, not ${timeoutMs}`);
     this.signal = this.controller.signal;
-    // One signal may be shared by any number of waiters.
+    // Remove the listener limit, because one signal may be shared by any number of waiters.
     setMaxListeners(0, this.signal, ...(signal === undefined ? [] : [signal]));
     this.isImmediate = timeoutMs === 0;
     if (timeoutMs !== undefined && (this.isImmediate || timeoutMs > 0) && timeoutMs < 2 ** 31) {
@@ -76,7 +76,7 @@ export function whileAlive<T>(client: GroveClient, signal: AbortSignal, promise:
   return abortable(signal, Promise.race([promise, end])).finally(stop);
 }
 
-/** Resolves when the session is confirmed or has ended. */
+/** Resolves once the leader has confirmed that the session is alive, or once the session has ended. */
 export function untilConfirmed(client: GroveClient): Promise<void> {
   return new Promise((resolve) => {
     const stop = client.onState((state) => {
@@ -92,18 +92,18 @@ export function untilConfirmed(client: GroveClient): Promise<void> {
 }
 
 export interface WatchedRead {
-  /** Null if the znode does not exist, in which case no watch is set. */
+  /** The znode's data and Stat, or null if the znode does not exist. No watch is set in that case. */
   readonly node: { readonly data: Uint8Array; readonly stat: Stat } | null;
   /**
-   * Resolves with the type of the next change. Also resolves, with `dataChanged`, after an access change that may have hidden an event.
-   * Never settles if the session ends first.
+   * Resolves with the type of the znode's next change. It also resolves, with `dataChanged`, after a permission change that may have caused
+   * an event to be withheld. It never settles if the session ends first.
    */
   readonly changed: Promise<WatchEventType>;
 }
 
 /**
- * Reads a znode and sets a watch on it. Uses `getData` because `exists` would leak a watch if the znode is already gone. `onDenied` is
- * called if READ is revoked.
+ * Reads a znode and sets a watch on it. This uses `getData`, because `exists` would leave a watch behind if the znode has already been
+ * deleted. `onDenied` is called if the session loses READ permission on the znode.
  */
 export async function readAndWatch(client: GroveClient, path: string, onDenied?: () => void): Promise<WatchedRead> {
   let resolveChanged: (type: WatchEventType) => void = () => undefined;
@@ -128,8 +128,8 @@ type Waiter = (type: WatchEventType | null, error?: unknown) => void;
 const watched = new WeakMap<GroveClient, Map<string, Set<Waiter>>>();
 
 /**
- * Resolves at the znode's next change, or immediately with `deleted` if it does not exist. Waiters for the same znode in a session share
- * one watch, and `signal` removes a waiter, so repeated timeouts do not leak memory.
+ * Resolves at the znode's next change, or immediately with `deleted` if the znode does not exist. All waiters for the same znode in a
+ * session share one watch, and a waiter is removed when its `signal` is aborted, so repeated timeouts do not leak memory.
  */
 export function nextChange(client: GroveClient, path: string, signal: AbortSignal): Promise<WatchEventType> {
   const paths = watched.get(client) ?? new Map<string, Set<Waiter>>();

@@ -55,7 +55,7 @@ export async function createContainers(sessions: Sessions, client: GroveClient, 
       await retryThrottled(sessions, () => client.create(each, null, { container: true, ...acl }));
     } catch (error) {
       if (hasCode(error, ErrorCode.NONODE)) return;
-      // The caller may lack CREATE on this ancestor but have it further down.
+      // Ignore NOAUTH as well, because the caller may lack CREATE permission for this ancestor but have it for a deeper path.
       if (!hasCode(error, ErrorCode.NODEEXISTS, ErrorCode.NOAUTH)) throw error;
       if (hasCode(error, ErrorCode.NOAUTH) && (await client.exists(each)) === null) throw error;
     }
@@ -63,8 +63,8 @@ export async function createContainers(sessions: Sessions, client: GroveClient, 
 }
 
 /**
- * Deletes an ephemeral znode of this session, if it still exists. Stops waiting if the session is SUSPENDED: the deletion stays queued, so
- * the znode is deleted either after a reconnect or with the session.
+ * Deletes an ephemeral znode of this session, if the znode still exists. If the session is SUSPENDED, this function resolves without
+ * waiting for the response. The delete request stays queued, so the znode is deleted either after a reconnect or when the session ends.
  */
 export function remove(sessions: Sessions, client: GroveClient, path: string): Promise<void> {
   let stop = (): void => undefined;
@@ -82,7 +82,7 @@ async function deleteOwn(sessions: Sessions, client: GroveClient, path: string):
   try {
     await retryThrottled(sessions, () => client.delete(path));
   } catch (error) {
-    // Ephemeral znodes are deleted with their session.
+    // If the session has ended, there is nothing left to do, because ephemeral znodes are deleted with their session.
     if (hasCode(error, ErrorCode.NONODE) || endsSession(error)) return;
     if (isTemporaryRefusal(error)) void retryRemoval(sessions, client, path);
     throw error;

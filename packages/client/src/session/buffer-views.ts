@@ -1,6 +1,9 @@
 import type { EventDetails } from '@grove/wire';
 
-/** The size of Node's buffer pool. Even a copy can keep this many bytes alive, so copying out of a smaller buffer saves nothing. */
+/**
+ * The size of Node's buffer pool. A small copy is allocated from the pool and can keep this many bytes alive, so copying data out of a
+ * buffer smaller than this saves no memory.
+ */
 export const RETAINED_BYTES_MIN = 8 * 1024;
 
 /** Returns true if the view keeps alive a large buffer that is at least twice as long as the view. */
@@ -9,7 +12,10 @@ export function isSmallView(bytes: Uint8Array): boolean {
   return heldBytes > RETAINED_BYTES_MIN && bytes.length * 2 <= heldBytes;
 }
 
-/** Copies a small view so that it does not retain its message. Preserves the class, but avoids Buffer's `slice`, which returns a view. */
+/**
+ * Copies a small view so that it does not keep the whole received message alive. The copy has the same class as the input. Buffer's `slice`
+ * is not used, because it returns a view instead of a copy.
+ */
 export function detachView(bytes: Uint8Array): Uint8Array {
   return isSmallView(bytes) ? Uint8Array.prototype.slice.call(bytes) : bytes;
 }

@@ -3,13 +3,16 @@ import type { ItemHold, SessionResponseVisitor } from '@grove/wire';
 import type { ClientClock } from './ports';
 
 /**
- * How a response reaches the application: through a callback; through a promise returned directly from a client method (all such promises
- * take the same number of microtasks to settle); or later, through a generator or chained promise.
+ * How a response reaches the application:
+ *
+ * - `callback`: through a callback.
+ * - `promise`: through a promise that a client method returned directly. All such promises take the same number of microtasks to settle.
+ * - `generator`: through a generator or a chained promise, which takes more microtasks.
  * @internal
  */
 export type AnswerTaker = 'callback' | 'promise' | 'generator';
 
-/** Sentinel for deliveries that span several zxids. It equals no real zxid. */
+/** Sentinel value of `awaitedZxid` for when the delivered items have more than one zxid. It never equals a real zxid. */
 const MULTIPLE_ZXIDS = -1;
 
 /**
@@ -22,16 +25,19 @@ const MULTIPLE_ZXIDS = -1;
  */
 export class DeliveryOrder implements ItemHold {
   isHeld = false;
-  /** The zxid of delivered items whose continuations may still be pending; null if there are none. */
+  /** The zxid of the delivered responses and events whose promise continuations may not have run yet; null if there are no such items. */
   private awaitedZxid: number | null = null;
   /** True if all delivered items with pending continuations are responses to promises returned directly from a client method. */
   private isSameDepth = true;
-  /** Queued delivery steps. Only the first has started. Each step returns true when it is complete. */
+  /** The queue of delivery steps. Only the step at the head has started. Each step returns true when it is complete. */
   private readonly waiting: (() => boolean)[] = [];
 
   constructor(private readonly clock: ClientClock) {}
 
-  /** Returns true if delivery of an item must wait; the item is then visited again later. Events use `callback`. */
+  /**
+   * Returns true if the delivery of a response or event must be postponed. A postponed item is visited again later. For events, `taker` is
+   * `callback`.
+   */
   holds(zxid: number, taker: AnswerTaker): boolean {
     this.isHeld = this.awaitedZxid !== null && this.awaitedZxid !== zxid && !(this.isSameDepth && taker !== 'callback');
     return this.isHeld;
@@ -46,8 +52,8 @@ export class DeliveryOrder implements ItemHold {
   }
 
   /**
-   * Delivers the items of a frame in order. `isWanted` is checked each time reading resumes. `done` receives false if the frame is
-   * malformed.
+   * Delivers the items of a frame in order. Each time reading starts or resumes, it calls `isWanted` and discards the rest of the frame if
+   * the result is false. `done` receives false if the frame is malformed.
    */
   read(frame: Uint8Array, visitor: SessionResponseVisitor, isWanted: () => boolean, done: (isValid: boolean) => void): void {
     let position = 0;

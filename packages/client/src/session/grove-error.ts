@@ -13,11 +13,11 @@ export class GroveError extends Error {
   override readonly name: string;
   /** The numeric {@link ErrorCode}. */
   readonly code: number;
-  /** The path of the operation; empty if it has none. */
+  /** The path of the operation that failed; empty if the operation has no path. */
   readonly path: string;
   /** The zxid of the failed write or of the state that was read; 0 if unknown. */
   readonly zxid: number;
-  /** For THROTTLEDOP, the delay before a retry, in milliseconds. Otherwise 0. */
+  /** The delay before the operation should be retried, in milliseconds. It is 0 for every error except THROTTLEDOP. */
   readonly retryAfterMs: number;
 
   /** Builds an error whose message joins the code's name, the path and `detail`. */

@@ -12,7 +12,7 @@ const COPIED_BYTES_MAX = RETAINED_BYTES_MIN / 4;
  * @internal
  */
 export class Answer {
-  /** An ErrorCode; 0 on success. */
+  /** The response's ErrorCode; 0 on success. */
   code = 0;
   /** The zxid of the write, or of the state that was read. 0 for a client-side failure. */
   zxid = 0;
@@ -35,8 +35,9 @@ export class Answer {
   }
 
   /**
-   * Like `result`, for callers that retain the result. A small getData result would keep its large frame alive, so it is decoded from a
-   * copy of a few kilobytes. Neighboring results share that copy, which is cheaper than one copy each.
+   * Like `result`, but for callers that retain the result. A small getData result would otherwise keep the whole received frame alive, so
+   * it is decoded from a copy of a few kilobytes of the frame. Neighboring results share that copy, which is cheaper than making one copy
+   * per result.
    */
   resultToKeep(): OperationResult | null {
     const { frame, resultStart, resultEnd } = this;
@@ -81,8 +82,8 @@ export class Answer {
 export type RequestCallback = (answer: Answer) => void;
 
 /**
- * A request that is waiting for its response. Thousands can be live at once and dominate garbage collection, so each is a single object,
- * and its encoded operation is a range in a shared buffer.
+ * A request that is waiting for its response. Thousands of requests can be live at once, and they dominate the cost of garbage collection.
+ * Each request is therefore a single object, and its encoded operation is a range in a shared buffer.
  * @internal
  */
 export abstract class PendingRequest implements OperationSlice {
@@ -95,8 +96,8 @@ export abstract class PendingRequest implements OperationSlice {
   /** The request ID used in the most recent send. */
   id = 0;
   /**
-   * The write's sequence number; 0 for reads. Assigned when the write is first sent to a replica that has a leader, and reused for retries.
-   * Once it is assigned, the outcome is unknown until a response arrives.
+   * The write's sequence number; 0 for reads. It is assigned when the write is first sent to a replica that has a leader, and is reused for
+   * retries. From then on, the write may or may not have been applied until its response arrives.
    */
   sequence = 0;
 
@@ -143,8 +144,8 @@ export class CallbackRequest extends PendingRequest {
 const COMPACT_AT = 1024;
 
 /**
- * A FIFO queue of outstanding requests: those in flight, followed by those not yet sent. Responses arrive in request order, so each one
- * belongs to the head of the queue.
+ * A FIFO queue of outstanding requests: first the requests in flight, then the requests not yet sent. Responses arrive in request order, so
+ * each response belongs to the request at the head of the queue.
  */
 export class PendingRequests {
   /** The requests. Slots before `head` are cleared so that completed requests can be garbage collected before the array is compacted. */
@@ -169,7 +170,7 @@ export class PendingRequests {
     this.list.push(request);
   }
 
-  /** Inserts requests at the head of the queue. No request may be in flight. */
+  /** Inserts requests at the head of the queue. Must be called only when no request is in flight. */
   pushFirst(requests: readonly PendingRequest[]): void {
     this.list = [...requests, ...this.unanswered()];
     this.head = 0;
@@ -206,7 +207,7 @@ export class PendingRequests {
     }
   }
 
-  /** After a lost connection, marks all outstanding requests as unsent and drops internal ones. */
+  /** Called after a connection is lost. Marks all outstanding requests as unsent, and drops internal (setWatches) requests. */
   rewind(): void {
     this.list = this.unanswered().filter((request) => !request.isInternal);
     this.head = 0;

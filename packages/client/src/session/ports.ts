@@ -18,8 +18,8 @@ export interface ClientClock {
   /** Runs `fire` at the end of this event loop iteration, so that requests submitted until then share one frame. */
   defer(fire: () => void): void;
   /**
-   * Runs `fire` after all pending promise continuations and before any new I/O. May be omitted if responses and events go only to
-   * callbacks.
+   * Runs `fire` after all pending promise continuations and before any new I/O. An implementation may omit this method if all responses and
+   * events are delivered to callbacks rather than promises.
    */
   afterContinuations?(fire: () => void): void;
 }
@@ -29,7 +29,7 @@ export interface ClientClock {
  * @internal
  */
 export interface ClientRandom {
-  /** Uniform in [0, 1). */
+  /** Returns a random number that is uniformly distributed in [0, 1). */
   next(): number;
 }
 
@@ -60,6 +60,6 @@ export interface ConnectionEvents {
  * @internal
  */
 export interface ClientTransport {
-  /** Starts a stream to `endpoint` (host:port). Frames may be sent at once. */
+  /** Starts a stream to `endpoint` (host:port). The caller may send frames immediately, without waiting for the connection. */
   connect(endpoint: string, events: ConnectionEvents): ClientConnection;
 }

@@ -143,7 +143,7 @@ describe('a lost connection', () => {
     }
     const before = transport.connections.length;
     clock.advance(10_000);
-    // An attempt that hangs is abandoned too.
+    // The client also abandons a connection attempt that hangs, and starts a new one.
     expect(transport.connections.length).toBeGreaterThan(before);
   });
 
@@ -250,7 +250,8 @@ describe('session termination', () => {
     clock.runDeferred();
     transport.last.break();
     clock.advance(100);
-    // The replica forwards the attach and crashes. The attach on the next replica is applied first.
+    // The first replica forwards the attach request to the leader and then crashes. The client attaches through the next replica, and that
+    // second request is applied before the first.
     expect(transport.last.attach).not.toBeNull();
     transport.last.break();
     clock.advance(100);
@@ -301,11 +302,11 @@ describe('session confirmation', () => {
     connect();
     for (let round = 0; round < 20; round++) {
       clock.advance(1_000);
-      // The last confirmation is one second old.
+      // The pong reports that the leader last confirmed the session one second ago.
       if (transport.last.pings.length > 0) transport.last.pong(10, 1_000).flush();
     }
     expect(states).toEqual(['CONNECTED']);
-    // The replica responds, but has no leader to confirm the session.
+    // Now the replica still responds to pings, but has no leader to confirm the session, so the confirmation in each pong gets older.
     let age = 1_000;
     for (let round = 0; round < 8; round++) {
       age += 500;
@@ -559,7 +560,7 @@ describe('S66: a process paused for longer than its session timeout', () => {
     submit(set('/a'), 'write');
     clock.runDeferred();
     expect(last.requests.map(({ operation }) => operation.type)).toEqual(['getData']);
-    // The pong for a ping sent before the pause does not confirm the session.
+    // This pong responds to a ping that was sent before the process paused, so it does not show that the session is still alive.
     last.answer(last.requests[0], 11).pong(11, 0).flush();
     clock.runDeferred();
     expect(last.requests).toHaveLength(1);
@@ -627,7 +628,7 @@ describe('a replica without a leader', () => {
     expect(first.requests.map(({ sequence }) => sequence)).toEqual([0, 0]);
     first.answer(first.requests[0], 10, undefined, ErrorCode.NOTREADONLY).answer(first.requests[1], 10).flush();
     expect(answers).toEqual([`write:${ErrorCode.NOTREADONLY}@10`, 'read:0@10']);
-    // A pong from a read-only replica does not confirm the session.
+    // A pong from a read-only replica does not show that the session is still alive, because only the leader can confirm that.
     clock.advance(1_100);
     first.pong(10, 0).flush();
     expect([core.state, core.id, states]).toEqual(['CONNECTED_READ_ONLY', 0, ['CONNECTED_READ_ONLY']]);

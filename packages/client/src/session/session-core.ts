@@ -23,11 +23,11 @@ import { WatchRegistry } from './watch-registry';
 /** Target size of a frame. A single request may exceed it, up to the server's limit. */
 const FRAME_BYTES_SOFT_MAX = 1024 * 1024;
 /**
- * The server's default frame limit minus space for the envelope. A larger request would make the server close the stream, so it fails
- * locally.
+ * The maximum size of an encoded operation: the server's default frame limit minus space for the envelope. The client rejects a larger
+ * request locally, because sending it would make the server close the stream.
  */
 const OPERATION_BYTES_MAX = 4 * 1024 * 1024 - 64 * 1024;
-/** The minimum interval between pings while a write is waiting for the session to be confirmed. */
+/** The minimum interval between pings while a write is waiting for the leader to confirm that the session is alive. */
 const CONFIRMATION_PING_INTERVAL_MS = 50;
 
 interface ConnectionAttempt {
@@ -35,15 +35,15 @@ interface ConnectionAttempt {
   readonly connection: ClientConnection;
   readonly startedAtMs: number;
   isStarted: boolean;
-  /** When the replica accepted the session. Valid if `isStarted`. */
+  /** The time at which the replica accepted the session. Valid only if `isStarted` is true. */
   acceptedAtMs: number;
-  /** The replica has no leader. */
+  /** True if the replica accepted the session in read-only mode because it has no leader. */
   isReadOnly: boolean;
   /** True once the replica has responded to a request, or to a ping while no request was pending. Accepting the session does not count. */
   hasServed: boolean;
   lastFrameAtMs: number;
   pingId: number;
-  /** When the outstanding ping was sent; null if there is none. */
+  /** The time at which the outstanding ping was sent; null if no ping is outstanding. */
   pingSentAtMs: number | null;
   lastPingAtMs: number;
 }
@@ -70,7 +70,7 @@ export interface SessionPorts {
  */
 export class SessionCore implements SessionResponseVisitor {
   readonly watches = new WatchRegistry();
-  /** Called if the session's permissions may have changed. */
+  /** Listeners that are called whenever the session's permissions may have changed. */
   readonly accessListeners = new Set<() => void>();
   private readonly pending = new PendingRequests();
   private readonly builder = new SessionRequestBuilder();
@@ -89,14 +89,20 @@ export class SessionCore implements SessionResponseVisitor {
   private flushScheduled = false;
   private sessionId = 0;
   private secret: Uint8Array = new Uint8Array(0);
-  /** The generation returned by the last successful attach. Each applied attach increments it. */
+  /**
+   * The session's generation, as returned by the last successful attach. The cluster increments the generation each time it applies an
+   * attach request.
+   */
   private generation = 0;
-  /** Attach requests that got no response. They may still be applied, even after later ones. */
+  /**
+   * The number of attach requests that received no response. The cluster may still apply such a request, even after it has applied a later
+   * attach request.
+   */
   private unansweredAttaches = 0;
   private lastZxid = 0;
   /** Watches have received every change up to this zxid. Lags behind `lastZxid` while watches are being restored. */
   private watchedZxid = 0;
-  /** The position within the zxid after `watchedZxid`, if only some of its events have arrived; otherwise null. */
+  /** The position from which to resume watches if only some events of the zxid after `watchedZxid` have arrived; otherwise null. */
   private partialZxid: { readonly zxid: number; readonly cursor: Uint8Array } | null = null;
   private isReplaying = false;
   private lastSequence = 0;
@@ -148,7 +154,7 @@ export class SessionCore implements SessionResponseVisitor {
     return { sessionId: this.sessionId, sessionSecret: this.secret };
   }
 
-  /** The negotiated timeout; 0 until the session is open. */
+  /** The negotiated session timeout, in milliseconds; 0 until the session is open. */
   get timeoutMs(): number {
     return this.confirmation.timeoutMs;
   }
@@ -178,9 +184,9 @@ export class SessionCore implements SessionResponseVisitor {
   }
 
   /**
-   * Sends an encoded operation. The callback is called once, with the response or a client-side failure, such as SESSIONEXPIRED (not
-   * applied) or OUTCOMEUNKNOWN (a write that was in flight when the session ended). `taker` describes how the callback passes the response
-   * on.
+   * Sends an encoded operation. The callback is called once, with the response or a client-side failure, such as SESSIONEXPIRED (the
+   * operation was not applied) or OUTCOMEUNKNOWN (a write was in flight when the session ended). `taker` specifies how the callback
+   * delivers the response to the application: directly, through a promise or through a generator.
    */
   submit(
     type: OperationType,
@@ -212,8 +218,8 @@ export class SessionCore implements SessionResponseVisitor {
   }
 
   /**
-   * Closes the session after all earlier requests have completed, which deletes its ephemeral znodes. `done` is called once, with code 0
-   * even if the session had already ended.
+   * Waits for all earlier requests to complete and then closes the session, which deletes its ephemeral znodes. `done` is called once. It
+   * receives code 0 even if the session had already ended.
    */
   close(done: (code: number) => void): void {
     if (this.end !== null || this.sessionId === 0) {
@@ -235,7 +241,7 @@ export class SessionCore implements SessionResponseVisitor {
     this.finish('CLOSED', ErrorCode.CONNECTIONLOSS, 'the client was stopped');
   }
 
-  // Sending.
+  // Methods that send requests.
 
   private scheduleFlush(): void {
     if (this.flushScheduled || this.attempt?.isStarted !== true) return;
@@ -253,8 +259,8 @@ export class SessionCore implements SessionResponseVisitor {
     if (attempt?.isStarted !== true) return;
     const { builder, pending, options } = this;
     const nowMs = this.ports.clock.nowMs();
-    // Delay writes if the session may have expired, for example after a process pause. The replica may not know of the expiry yet, and the
-    // caller may have lost its locks.
+    // Delay writes if the session may have expired, for example after a process pause. The caller may have lost its locks, while the
+    // replica may not know about the expiry yet.
     const isOutdated = !attempt.isReadOnly && this.confirmation.mayHaveExpired(nowMs);
     if (isOutdated) this.updateState(nowMs);
     for (;;) {
@@ -264,7 +270,8 @@ export class SessionCore implements SessionResponseVisitor {
         if (attempt.pingSentAtMs === null && nowMs - attempt.lastPingAtMs >= CONFIRMATION_PING_INTERVAL_MS) this.ping(attempt, nowMs);
         break;
       }
-      // A write with an unknown outcome must wait for a leader, as must all requests after it (P2).
+      // A write that already has a sequence number may have been applied, so it must not be resent to a replica without a leader. Stop
+      // here, so that the requests after it also wait and stay in order (P2).
       if (attempt.isReadOnly && request.sequence !== 0) break;
       if (pending.inFlight > 0 && pending.inFlightBytes + request.byteLength > options.maxInFlightBytes) break;
       if (builder.byteLength > 0 && builder.byteLength + request.byteLength > FRAME_BYTES_SOFT_MAX) attempt.connection.send(builder.take());
@@ -273,7 +280,8 @@ export class SessionCore implements SessionResponseVisitor {
         this.acknowledgedSent = this.acknowledgedSequence;
       }
       request.id = this.nextId++;
-      // A read-only replica rejects the write, so it must not consume a sequence number.
+      // Assign a sequence number to a new write, unless the replica is read-only. A read-only replica rejects the write, so the write must
+      // not consume a sequence number.
       if (request.isWrite && request.sequence === 0 && !attempt.isReadOnly) request.sequence = ++this.lastSequence;
       pending.markSent(request);
       builder.request(request.id, request.sequence, request.consistency, request.minZxid, request.buffer, request.start, request.end);
@@ -281,7 +289,7 @@ export class SessionCore implements SessionResponseVisitor {
     if (builder.byteLength > 0) attempt.connection.send(builder.take());
   }
 
-  // Connections.
+  // Methods that open and close connections.
 
   private dial(): void {
     this.retryTimer = null;
@@ -350,7 +358,7 @@ export class SessionCore implements SessionResponseVisitor {
     return true;
   }
 
-  // Receiving.
+  // Methods that handle frames received from the replica.
 
   private onFrame(frame: Uint8Array, attempt: ConnectionAttempt): void {
     const nowMs = this.ports.clock.nowMs();
@@ -371,8 +379,8 @@ export class SessionCore implements SessionResponseVisitor {
   onStarted(started: SessionStarted): void {
     const attempt = this.attempt;
     if (attempt === null || attempt.isStarted) return;
-    // The request that opens a session does not include `lastZxid`, so check here that a leaderless replica is not behind what the client
-    // has seen (P4).
+    // Check that a replica without a leader is not behind the state that the client has already seen (P4). The client must do this itself,
+    // because the request that opens a session does not include `lastZxid`.
     if (started.readOnly && started.zxid < this.lastZxid) {
       this.onLost(`${attempt.endpoint} has no leader and is at zxid ${started.zxid}, but the client has seen ${this.lastZxid}`);
       return;
@@ -386,7 +394,8 @@ export class SessionCore implements SessionResponseVisitor {
       this.secret = new Uint8Array(started.sessionSecret);
     }
     if (!started.readOnly) {
-      // Each skipped generation accounts for one unanswered attach request that was applied, and so can no longer take over the session.
+      // If the generation advanced by more than one, each extra step is an earlier attach request that was applied although it got no
+      // response. Such a request can no longer take over the session, so stop counting it.
       this.unansweredAttaches = Math.max(0, this.unansweredAttaches - Math.max(0, started.generation - this.generation - 1));
       this.generation = started.generation;
     }
@@ -423,7 +432,8 @@ export class SessionCore implements SessionResponseVisitor {
 
   onAnswer(frame: Uint8Array, view: AnswerView): void {
     const attempt = this.attempt;
-    // Ignore the rest of a frame if its connection was dropped midway. The requests will be resent.
+    // Ignore the rest of a frame if its connection was dropped while the frame was being processed. The requests that have no response yet
+    // will be resent.
     if (attempt === null) return;
     const request = this.pending.peekInFlight();
     if (request === undefined || request.id !== view.id) {
@@ -433,7 +443,7 @@ export class SessionCore implements SessionResponseVisitor {
       return;
     }
     if (view.code === ErrorCode.GAP && request.isWrite) {
-      // The replica is missing an earlier sequence number. Reconnect and resend all outstanding requests.
+      // The replica has not received a write with an earlier sequence number. Reconnect and resend all outstanding requests.
       this.onLost(`${attempt.endpoint} is missing a write before sequence ${request.sequence}`);
       return;
     }
@@ -451,7 +461,8 @@ export class SessionCore implements SessionResponseVisitor {
     if (details?.cursor === undefined || this.isReplaying) {
       this.observeZxid(zxid);
     } else {
-      // More events of this zxid may follow, so watches must resume from this event's cursor rather than from the zxid.
+      // Further events with the same zxid may follow. After a reconnect, watches must therefore resume from this event's cursor rather than
+      // from its zxid.
       if (zxid > this.lastZxid) this.lastZxid = zxid;
       this.watchedZxid = Math.max(this.watchedZxid, zxid - 1);
       this.partialZxid = { zxid, cursor: new Uint8Array(details.cursor) };
@@ -491,7 +502,7 @@ export class SessionCore implements SessionResponseVisitor {
     const reason = [errorName(code), message].filter((part) => part !== '').join(': ');
     switch (code) {
       case ErrorCode.SESSIONEXPIRED:
-        // No session was opened yet, so try another replica.
+        // If the client has not opened a session yet, there is no session to lose, so try another replica.
         if (this.sessionId === 0) break;
         this.finish(this.closeRequested ? 'CLOSED' : 'EXPIRED', code, message);
         return;
@@ -526,7 +537,7 @@ export class SessionCore implements SessionResponseVisitor {
     this.watchedZxid = this.lastZxid;
   }
 
-  // Timers.
+  // Methods that run the periodic timer for pings and timeouts.
 
   private scheduleTick(): void {
     if (this.end !== null) return;
@@ -543,8 +554,8 @@ export class SessionCore implements SessionResponseVisitor {
 
   private tick(): void {
     const nowMs = this.ports.clock.nowMs();
-    // A late tick means that this process was paused and has unread data from the replica. Update the session state now, but postpone
-    // connection timeouts to the next tick.
+    // A late tick means that this process was paused, so data from the replica may be waiting unread. Update the session state now, but
+    // postpone the connection timeout checks to the next tick.
     const isLate = nowMs - this.tickDueMs > 250;
     this.updateState();
     const attempt = this.attempt;
@@ -561,7 +572,7 @@ export class SessionCore implements SessionResponseVisitor {
       this.pending.inFlight === 0 &&
       nowMs - attempt.startedAtMs >= Math.max(this.options.attemptTimeoutMs, timeoutMs / 3)
     ) {
-      // Try another replica, which may have a leader.
+      // Drop this connection and try another replica, which may have a leader.
       this.onLost(`${attempt.endpoint}: the replica has no leader`);
       return;
     }
@@ -572,8 +583,8 @@ export class SessionCore implements SessionResponseVisitor {
       }
       return;
     }
-    // Ping every sixth of the timeout rather than every third. The confirmation in a pong is already up to one interval old, and it ages by
-    // another interval before the next pong.
+    // Send a ping every sixth of the session timeout rather than every third. A pong reports when the leader last confirmed the session.
+    // That confirmation is already up to one ping interval old, and it ages by another interval before the next pong arrives.
     const isDue = nowMs - attempt.lastPingAtMs >= timeoutMs / 6;
     const isQuiet = this.pending.inFlight > 0 && nowMs - attempt.lastFrameAtMs >= silenceMs / 4;
     if (isDue || isQuiet) this.ping(attempt, nowMs);
@@ -592,7 +603,7 @@ export class SessionCore implements SessionResponseVisitor {
     attempt.connection.send(this.builder.take());
   }
 
-  // States.
+  // Methods that update the session state.
 
   private updateState(nowMs = this.ports.clock.nowMs()): void {
     if (this.end !== null) return;
@@ -606,7 +617,8 @@ export class SessionCore implements SessionResponseVisitor {
     if (state === previous) return;
     this.currentState = state;
     this.changes.push({ state, previous });
-    // Re-entrant call from a listener: the outer loop reports this change after the current one.
+    // If this is a re-entrant call from a listener, return. The outer call's loop reports this state change after the change that it is
+    // currently reporting.
     if (this.changes.length > 1) return;
     for (let change = this.changes[0]; change !== undefined; change = this.changes[0]) {
       const { state: next, previous: last } = change;

@@ -16,14 +16,14 @@ export type SessionState = 'CONNECTING' | 'CONNECTED' | 'CONNECTED_READ_ONLY' | 
 /** Called with the new and the previous session state. */
 export type StateListener = (state: SessionState, previous: SessionState) => void;
 
-/** Tracks when the leader last confirmed the session. It never underestimates the age of the confirmation. */
+/** Tracks when the leader last confirmed that the session is alive. It never underestimates how old that confirmation is. */
 export class Confirmation {
   private confirmedAtMs: number | null = null;
   timeoutMs = 0;
 
   /**
-   * Records a confirmation. `sentAtMs` is when the request was sent, and `ageMs` is the age of the leader's confirmation according to the
-   * response.
+   * Records that the leader confirmed the session. `sentAtMs` is the time at which the request was sent, and `ageMs` is the age of the
+   * leader's confirmation according to the response.
    */
   confirm(sentAtMs: number, ageMs: number): void {
     const atMs = sentAtMs - ageMs;
@@ -39,7 +39,7 @@ export class Confirmation {
     return this.confirmedAtMs !== null && nowMs - this.confirmedAtMs >= this.timeoutMs;
   }
 
-  /** Returns when the session becomes suspended unless it is confirmed again; null before the first confirmation. */
+  /** Returns the time at which the session becomes SUSPENDED unless the leader confirms it again; null before the first confirmation. */
   suspendedAtMs(): number | null {
     return this.confirmedAtMs === null ? null : this.confirmedAtMs + this.timeoutMs * (2 / 3);
   }

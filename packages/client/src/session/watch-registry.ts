@@ -10,7 +10,7 @@ export interface SessionWatchEvent extends EventDetails {
   readonly zxid: number;
 }
 
-/** Receives watch events. An exception that it throws is rethrown asynchronously as an uncaught exception. */
+/** Receives watch events. If the listener throws, the exception is rethrown asynchronously as an uncaught exception. */
 export type WatchListener = (event: SessionWatchEvent) => void;
 
 /** The event options of a persistent watch. */
@@ -70,20 +70,22 @@ export class WatchRegistry {
   private readonly persistent: Registry<PersistentListener> = new Map();
   private readonly recursive: Registry<PersistentListener> = new Map();
   /**
-   * How many times each event has been delivered to persistent watches during the replay, including interrupted attempts; null outside a
-   * replay. It is a count because one zxid can produce several identical events.
+   * Counts how many times each event has been delivered to persistent watches while missed events are replayed after a reconnect, including
+   * replays that were interrupted. Null if no replay is in progress. A count is needed because one zxid can produce several identical
+   * events.
    */
   private deliveredCounts: Map<string, number> | null = null;
   /**
-   * How many times the current SetWatches request has replayed each event. The server replays all events for each request, regardless of
-   * earlier requests.
+   * Counts how many times the server has replayed each event for the current SetWatches request. The server replays all missed events for
+   * each request, even if it already replayed them for an earlier request.
    */
   private readonly replayedCounts = new Map<string, number>();
   private lastReplayedZxid = 0;
   /** The number of outstanding SetWatches requests for persistent watches. */
   private unanswered = 0;
   /**
-   * Events up to this zxid have already been replayed to persistent watches. If they are replayed again, they go only to one-shot watches.
+   * Events up to this zxid have already been replayed to persistent watches. If the server replays such an event again, it is delivered
+   * only to one-shot watches.
    */
   private replayedUpToZxid = 0;
 
@@ -95,7 +97,10 @@ export class WatchRegistry {
     add(isRecursive ? this.recursive : this.persistent, path, listener);
   }
 
-  /** Returns true if this was the last listener for the path and mode, so the server's watch can be removed. */
+  /**
+   * Removes a listener of a persistent watch. Returns true if it was the last listener for the path and mode, in which case the server's
+   * watch can be removed.
+   */
   removePersistent(path: string, isRecursive: boolean, listener: PersistentListener): boolean {
     const registry = isRecursive ? this.recursive : this.persistent;
     const listeners = registry.get(path);
@@ -196,8 +201,8 @@ export class WatchRegistry {
     putPersistent('persistentPaths', 'persistent', this.persistent);
     putPersistent('persistentRecursivePaths', 'persistentRecursive', this.recursive);
     this.unanswered = lists.length;
-    // Put one-shot watches in a separate request. They need no history, so they must not be lost if the persistent watches fail with
-    // COMPACTED.
+    // Put one-shot watches in a separate request. The server can restore them without its event history, so they must not be lost if the
+    // request for the persistent watches fails with COMPACTED.
     bytes = PATH_BYTES_PER_REQUEST;
     put('dataPaths', this.oneShot.data.keys());
     put('existsPaths', this.oneShot.exists.keys());
@@ -259,7 +264,8 @@ export class WatchRegistry {
   private isRepeat(event: SessionWatchEvent, isCovered: boolean): boolean {
     const { deliveredCounts: given, replayedCounts: told } = this;
     if (given === null || !isCovered) return false;
-    // A lower zxid means that the preceding events were live events for watches restored by an earlier request.
+    // If the zxid goes backward, the preceding events were not part of this replay: they were live events for watches that an earlier
+    // request restored. Restart the replay counts.
     if (event.zxid < this.lastReplayedZxid) told.clear();
     this.lastReplayedZxid = event.zxid;
     const key = `${event.zxid} ${event.type} ${event.path}`;

@@ -92,14 +92,17 @@ export class FakeServer {
   readonly watchRequests: WatchRequest[] = [];
   readonly watchStreams = new Set<ServerWritableStream<Buffer, Buffer>>();
   membership: Membership = { version: 7, featureLevel: 2, members: [1, 2, 3].map((replica) => fakeMember(replica, true)) };
-  /** The membership changes received. `changeCodes` holds the codes to respond with, in order; 0 applies the change. */
+  /**
+   * The membership changes that the server has received. `changeCodes` holds the error codes to respond with, in order; code 0 applies the
+   * change.
+   */
   readonly changes: (MembershipChange & { readonly users: readonly string[] })[] = [];
   readonly changeCodes: number[] = [];
-  /** The response to a dry run; null simulates a version without dry runs. */
+  /** The response to a dry run, or null to simulate a server version that does not support dry runs. */
   dryRun: DryRun | null = { code: 0, message: '', members: [] };
-  /** The response code for ListMembers: 0 succeeds, null never responds. */
+  /** The response code for ListMembers. With 0 the call succeeds, and with null the server never responds. */
   listCode: number | null = 0;
-  /** Null simulates a version without SaveSnapshot. */
+  /** The snapshot that SaveSnapshot returns, or null to simulate a server version that does not support SaveSnapshot. */
   snapshot: FakeSnapshot | null = null;
   /** The credentials of each SaveSnapshot call. */
   readonly snapshotUsers: string[] = [];

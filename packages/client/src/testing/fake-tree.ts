@@ -31,11 +31,11 @@ export class FakeTree {
   readonly znodes = new Map<string, FakeZnode>();
   readonly quotas = new Map<string, Quota>();
   readonly identities = new Map<number, Identity[]>();
-  /** The registered watches, as `session type path`. */
+  /** The registered watches, each as a string of the form `session type path`. */
   readonly watches = new Set<string>();
   maxSubtreeDeletions = 10_000;
   zxid = 10;
-  /** The last operation was an addAuth that failed. */
+  /** True if the last operation was an addAuth that failed. */
   isRefused = false;
 
   constructor() {

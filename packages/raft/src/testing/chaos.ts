@@ -58,7 +58,7 @@ export class Chaos implements TestHost {
   private faults = true;
   private readonly leaderOfTerm = new Map<number, ReplicaId>();
   private readonly committed: Block[] = [];
-  /** For each committed block, the term in which it was first seen committed. */
+  /** For each committed block, the term in which the block was first observed to be committed. */
   private readonly committedInTerm: number[] = [];
   private readonly committedEnd = new Map<number, Block>();
   private readonly openReads = new Map<number, { replica: TestReplica; floor: number }>();
@@ -129,7 +129,7 @@ export class Chaos implements TestHost {
     return { committed: this.committed.length, ...this.counts };
   }
 
-  // --- events ---
+  // --- Event scheduling ---
 
   private at(atMs: number, run: () => void): void {
     const event: Event = { atMs, order: this.order++, run };
@@ -186,7 +186,7 @@ export class Chaos implements TestHost {
     });
   }
 
-  // --- replicas ---
+  // --- Starting, stepping and crashing replicas ---
 
   private start(id: ReplicaId, disk?: TestDisk): void {
     const own = disk ?? this.disks.get(id);
@@ -283,13 +283,14 @@ export class Chaos implements TestHost {
       }
     }
     const { id } = replica;
-    // Fast restarts are the harder case, because peers are still acting on messages from before the crash.
+    // Often restart within milliseconds. A fast restart is the harder case, because peers are still acting on messages from before the
+    // crash.
     this.at(this.nowMs + (this.chance(0.4) ? this.between(0.5, 4) : this.between(10, 900)), () => {
       if (!this.replicas.has(id)) this.start(id);
     });
   }
 
-  // --- faults ---
+  // --- Fault injection ---
 
   private fault(): void {
     if (!this.faults) return;
@@ -402,7 +403,7 @@ export class Chaos implements TestHost {
     this.afterStep(replica);
   }
 
-  // --- load ---
+  // --- Client workload ---
 
   private propose(): void {
     for (const replica of [...this.replicas.values()]) {
@@ -422,7 +423,7 @@ export class Chaos implements TestHost {
     this.deliver(replica, { type: 'readIndex', token: this.token });
   }
 
-  // --- TestHost ---
+  // --- Implementation of TestHost ---
 
   send({ from, to, message }: TestMessage): void {
     const channel = `${from}>${to}`;
@@ -471,7 +472,7 @@ export class Chaos implements TestHost {
     }
   }
 
-  // --- checks ---
+  // --- Safety checks ---
 
   private checkElected(leader: TestReplica): void {
     this.counts.elections += 1;
@@ -481,7 +482,8 @@ export class Chaos implements TestHost {
     this.leaderOfTerm.set(term, leader.id);
     const held = new Map(leader.log.map((block) => [block.lastIndex, block.chain]));
     for (const [at, block] of this.committed.entries()) {
-      // Only leaders of later terms must have the block. A leader of an earlier term may learn of its election late.
+      // Only a leader of a later term is required to have the committed block. A leader of an earlier term may learn that it won its
+      // election only after the block was committed.
       if ((this.committedInTerm[at] ?? Infinity) >= term || block.lastIndex <= (leader.disk.snapshot?.meta.index ?? 0)) continue;
       if (held.get(block.lastIndex) !== block.chain)
         throw new Error(`leader ${leader.id} of term ${term} lacks the committed block ${block.lastIndex}`);
@@ -489,7 +491,7 @@ export class Chaos implements TestHost {
     this.checkLogs();
   }
 
-  /** Checks log matching: blocks with the same index and term have the same chain checksum. */
+  /** Checks the log matching property: blocks with the same index and term must have the same cumulative checksum (`chain`). */
   private checkLogs(): void {
     const chains = new Map<string, number>();
     for (const replica of this.replicas.values()) {
@@ -528,7 +530,7 @@ export class Chaos implements TestHost {
     return new Error(`seed ${this.settings.seed}, ${this.settings.voters} voters, at ${this.nowMs.toFixed(1)} ms: ${what}`);
   }
 
-  // --- randomness ---
+  // --- Random choices ---
 
   private chance(probability: number): boolean {
     return this.random() < probability;
@@ -553,7 +555,7 @@ function before(a: Event, b: Event): boolean {
   return a.atMs < b.atMs || (a.atMs === b.atMs && a.order < b.order);
 }
 
-/** Control messages, appends and snapshots each use a separate connection. */
+/** Returns the connection that carries a message. Control messages, appends and snapshots each use a separate connection. */
 function laneOf(message: Message): string {
   switch (message.type) {
     case 'append':

@@ -34,7 +34,7 @@ export class TestCluster implements TestHost {
   readonly hungDisks = new Set<ReplicaId>();
   /** Messages that match this predicate are dropped. */
   lose: (message: TestMessage) => boolean = () => false;
-  /** Called with every effect. */
+  /** Test hook that is called with every effect that a replica emits. */
   watch: (replica: TestReplica, effect: Effect) => void = () => undefined;
   /** Called with every message that is delivered. */
   delivered: (message: TestMessage) => void = () => undefined;
@@ -52,7 +52,7 @@ export class TestCluster implements TestHost {
     for (const id of [...voters, ...learners]) this.start(id, emptyDisk(config, `volume-${id}`));
   }
 
-  // --- lifecycle ---
+  // --- Starting and crashing replicas ---
 
   start(id: ReplicaId, disk?: TestDisk, damaged = false): TestReplica {
     const own = disk ?? this.disks.get(id);
@@ -96,7 +96,7 @@ export class TestCluster implements TestHost {
     return first;
   }
 
-  // --- inputs ---
+  // --- Delivering inputs and messages ---
 
   input(id: ReplicaId, input: Input): readonly Effect[] {
     const replica = this.at(id);
@@ -174,7 +174,7 @@ export class TestCluster implements TestHost {
     }
   }
 
-  // --- TestHost ---
+  // --- Implementation of TestHost ---
 
   send(message: TestMessage): void {
     this.queue.push(message);

@@ -46,7 +46,7 @@ export class TestReplica {
   raft: Raft;
   /** Writes that have been issued but not synced. */
   readonly writes: Persist[] = [];
-  /** Results of loads and stores, which the harness feeds back as inputs. */
+  /** Results of disk reads and writes, which the test harness feeds back to Raft as inputs. */
   readonly answers: Input[] = [];
   readonly notes: string[] = [];
   readonly reads = new Map<number, number | null>();
@@ -55,7 +55,7 @@ export class TestReplica {
   /** Bodies of the entry blocks applied since the last start or snapshot, in order. */
   readonly appliedBodies: string[] = [];
   private readonly held: { to: ReplicaId; message: Message; after: number }[] = [];
-  /** All blocks written, whether or not they are synced. */
+  /** All log blocks that have been written, whether or not they have been synced to disk. */
   private readonly memory: Block[];
   private synced = 0;
 
@@ -128,7 +128,7 @@ export class TestReplica {
     this.step(nowMs, { type: 'snapshotTaken', meta, chunks, compactTo });
   }
 
-  /** All retained blocks, for comparing logs. */
+  /** All blocks that have not been compacted. Tests use this to compare logs. */
   get log(): readonly Block[] {
     return this.memory;
   }
@@ -197,7 +197,8 @@ export class TestReplica {
   private incomingChunks = 0;
 
   private install(meta: SnapshotMeta): void {
-    // Flush pending writes first. The snapshot replaces their blocks, but their hard state must be kept.
+    // Flush pending writes before installing the snapshot. The snapshot replaces the log blocks in those writes, but the term and vote in
+    // them must be kept.
     while (this.writes.length > 0) {
       const write = this.writes.shift();
       if (write === undefined) break;
@@ -217,7 +218,7 @@ export class TestReplica {
   }
 
   private release(): void {
-    // Send the messages whose writes are durable, in their original order.
+    // Send the delayed messages whose disk writes have become durable, in their original order.
     const ready = this.held.filter((send) => send.after <= this.synced);
     const waiting = this.held.filter((send) => send.after > this.synced);
     this.held.length = 0;

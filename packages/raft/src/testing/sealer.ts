@@ -1,6 +1,9 @@
 import type { Block, BlockSealer, BlockType, ClusterConfig, LogPosition } from '../types';
 
-/** A sealer with a simple chain checksum that depends on all earlier blocks. A block is a 16-byte header followed by the body. */
+/**
+ * Encodes log blocks for tests, with a simple cumulative checksum that depends on all earlier blocks. A block is a 16-byte header followed
+ * by the body.
+ */
 export const testSealer: BlockSealer = {
   seal(prev: LogPosition, term: number, type: BlockType, count: number, body: Uint8Array): Block {
     let chain = mix(mix(mix(prev.chain, prev.index), term), type.length * 1000 + count);
