@@ -14,8 +14,9 @@ export interface Caller {
   /** The unverified credential from the call's `authorization` header. */
   readonly authorization?: Credential;
   /**
-   * The result of `EngineApi.authenticate`, for calls that the replica makes on a client's behalf. Credentials are then not checked again, so
-   * a password change has no effect; token expiry and user removal still do.
+   * The identities returned by `EngineApi.authenticate`, for calls that the replica makes on a client's behalf. If set, the credentials are
+   * not checked again, so a password change does not affect the call. The call still fails if the token has expired or the user was
+   * removed.
    */
   readonly authenticated?: readonly string[];
 }
@@ -28,13 +29,15 @@ export interface Credential {
 
 /** Per-stream options for front ends of other protocols, such as ZooKeeper's. The defaults are those for Grove's own clients. */
 export interface StreamOptions {
-  /** Writes that exceed a hard quota cause a warning instead of failing. */
+  /** If true, writes that exceed a hard quota cause a warning instead of failing. */
   readonly quotaWarnsOnly?: boolean;
-  /** The front end applies backpressure with `EngineApi.hasRoomFor`, so its writes are not rejected when the pending queue is full. */
+  /**
+   * If true, the front end applies backpressure with `EngineApi.hasRoomFor`, so its writes are not rejected when the pending queue is full.
+   */
   readonly waitsForRoom?: boolean;
-  /** Maximum size of a list in a response. Defaults to what fits in a gRPC message. */
+  /** Maximum size of a list in a response, in bytes. Defaults to the size that fits in a gRPC message. */
   readonly listBytesMax?: number;
-  /** Accepts any text as a `digest` credential, as ZooKeeper does, instead of only `user:password`. */
+  /** If true, any text is accepted as a `digest` credential, as in ZooKeeper. Otherwise the credential must be `user:password`. */
   readonly takesAnyDigest?: boolean;
   /** Verifies a `sasl` response to the front end's challenge. Returns the authenticated user name, or null. */
   readonly checkSasl?: (response: Uint8Array, secretOf: (user: string) => string | undefined) => string | null;
@@ -44,7 +47,10 @@ export interface StreamOptions {
 export interface ClientSink {
   /** Sends one encoded SessionResponse. The sink takes ownership of the bytes. */
   send(frame: Uint8Array): void;
-  /** Returns the bytes passed to `send` that have not left the process. The engine disconnects a client whose backlog exceeds the limit. */
+  /**
+   * Returns the client's backlog: the number of bytes passed to `send` that are still buffered in this process. The engine disconnects a
+   * client whose backlog exceeds the limit.
+   */
   backlogBytes(): number;
   /** Returns the total backlog of all clients of this replica, if known. */
   backlogOfAllBytes?(): number;
@@ -62,8 +68,8 @@ export interface SessionStream {
   /** Signals that the backlog has drained, so paused reads can resume. */
   drained?(): void;
   /**
-   * May be called after `receive` if the sink can send immediately. A client that sends one request at a time then gets its response
-   * without waiting for the end of the event loop iteration.
+   * Sends the pending response now if the client has only one request outstanding, instead of at the end of the event loop iteration. May
+   * be called after `receive` if the sink can send immediately.
    */
   answerIfAlone?(): void;
   /** Signals that the connection has closed. */
@@ -85,25 +91,25 @@ export interface UnaryCall {
   readonly allowReadOnly?: boolean;
   /** A 16-byte ID that makes a write idempotent. May be empty or absent. Any other length fails with BADARGUMENTS. */
   readonly requestId?: Uint8Array;
-  /** Absent for calls from within this process. */
+  /** The client that made the call. Absent for calls from within this process. */
   readonly caller?: Caller;
   readonly credentials?: readonly Credential[];
 }
 
 /** Options of a membership call. */
 export interface MembershipCall extends SessionCredentials {
-  /** The consistency required when listing members. */
+  /** True if listing the members must be a linearizable read. */
   readonly linearizable: boolean;
   readonly minZxid: number;
   readonly allowReadOnly?: boolean;
-  /** Absent for calls from within this process. */
+  /** The client that made the call. Absent for calls from within this process. */
   readonly caller?: Caller;
   readonly credentials?: readonly Credential[];
-  /** Marks a call that the replica makes itself, which skips authorization. It must never be set from a request. */
+  /** True if the replica itself makes the call. Such a call skips authorization, so this flag must never be set from a request. */
   readonly isOwn?: boolean;
 }
 
-/** An encoded grove.v1.Answer without its ID. */
+/** An encoded grove.v1.Answer message without its request ID field. */
 export type AnswerBytes = Uint8Array;
 
 export interface SessionCredentials {
@@ -119,9 +125,9 @@ export type SessionResult<T> =
 export interface WatchCall {
   readonly path: string;
   readonly recursive: boolean;
-  /** If empty, the stream starts at the current state. */
+  /** Cursor from which the stream resumes. If empty, the stream starts at the current state. */
   readonly startCursor: Uint8Array;
-  /** EventType numbers, or empty for all types. */
+  /** The EventType numbers of the events to deliver, or empty for all types. */
   readonly types: readonly number[];
   readonly minZxid: number;
   readonly withData?: boolean;
@@ -142,7 +148,10 @@ export interface WatchSink {
   /** Sends an encoded WatchResponse. */
   send(response: Uint8Array): void;
   backlogBytes(): number;
-  /** Code 0 means that the server's shutdown cancelled the stream. `retryAfterMs` suggests when to retry on this replica. */
+  /**
+   * Ends the stream. Code 0 means that the stream was cancelled because the server is shutting down. `retryAfterMs` suggests when to retry
+   * on this replica.
+   */
   end(code: number, message: string, retryAfterMs?: number): void;
 }
 
@@ -150,9 +159,9 @@ export interface WatchSink {
 export interface PartSink {
   /** Sends an encoded message. */
   send(part: Uint8Array): void;
-  /** Returns the bytes passed to `send` that have not left the process. */
+  /** Returns the number of bytes passed to `send` that are still buffered in this process. */
   backlogBytes(): number;
-  /** Code 0 means that everything was sent. */
+  /** Ends the stream. Code 0 means that all messages were sent. */
   end(code: number, message: string, retryAfterMs?: number): void;
 }
 
@@ -174,7 +183,7 @@ export interface EngineStatus {
   readonly diskFreeBytes: number | null;
   /** True if free space is below the disk reserve. */
   readonly diskLow: boolean;
-  /** Accounted memory use, and its limit (0 for none). */
+  /** Accounted memory use and the memory limit, in bytes. A limit of 0 means unlimited. */
   readonly memoryBytes: number;
   readonly memoryMaxBytes: number;
   /** True if this replica rejected a watch in the last five minutes because `maxWatchBytes` was reached. */
@@ -197,7 +206,7 @@ export interface EngineStatus {
   readonly diverged: boolean;
   /** True if the replica was notified of its removal from the cluster. */
   readonly removed?: boolean;
-  /** Leader only: how far cluster time is ahead of the voters' clocks; negative if it is behind. */
+  /** How far cluster time is ahead of the voters' clocks (negative if it is behind). Set only on the leader. */
   readonly clusterTimeOffsetMs?: number;
   readonly featureLevel: number;
   /** The membership as of `appliedIndex`. Uncommitted changes are excluded because they may be rolled back. */
@@ -209,7 +218,10 @@ export type DiagnosisCaller = Pick<MembershipCall, 'sessionId' | 'sessionSecret'
 
 /** Diagnostics for operators. These methods use only local state, so they work without a leader. */
 export interface DiagnosisApi {
-  /** Authorizes a diagnostic call. Passes the error to `done`, or null if the call is allowed. `operation` is its name in the audit log. */
+  /**
+   * Authorizes a diagnostic call. Passes the error to `done`, or null if the call is allowed. `operation` is the call's name in the audit
+   * log.
+   */
   authorize(
     call: DiagnosisCaller,
     operation: string,
@@ -217,7 +229,7 @@ export interface DiagnosisApi {
   ): void;
   /** Returns one page of sessions. */
   sessions(query: SessionsQuery): SessionsPage;
-  /** Returns the top `limit` clients and paths on this replica. A limit of 0 selects the default. */
+  /** Returns the `limit` clients and paths with the most traffic on this replica. A limit of 0 selects the default. */
   traffic(limit: number): Traffic;
   /** Returns the other members that are reachable and caught up, or an empty list if this replica is not the leader. */
   caughtUpMembers(): readonly ReplicaId[];
@@ -231,24 +243,27 @@ export interface DiagnosisApi {
 export interface EngineApi extends PeerEvents {
   /** The random ID of the data directory, or empty until it is opened. */
   readonly incarnation: string;
-  /** Null until the data directory is opened, and while the log is damaged. */
+  /**
+   * The data directory's progress counters, which peers use to detect a rollback. Null until the data directory is opened, and while the
+   * log is damaged.
+   */
   readonly volumeAge: DataDirProgress | null;
   /** The cluster that the data directory belongs to, or null until it has joined one. */
   readonly lineage: Lineage | null;
-  /** True if the replica is waiting to join an existing cluster that it has found, so it will not bootstrap one. */
+  /** True if the replica has found an existing cluster and is waiting to join it. The replica then does not bootstrap a new cluster. */
   readonly hasFoundCluster: boolean;
   start(done: (error: Error | null) => void): void;
   openStream(sink: ClientSink, caller?: Caller, options?: StreamOptions): SessionStream;
   /**
-   * Returns true if a write of this `OperationField` can be queued for the leader now. Used by front ends that apply backpressure. Memory
-   * and disk pressure are not covered; they cause errors instead.
+   * Returns true if a write of this `OperationField` can be queued for the leader now. Used by front ends that apply backpressure. The
+   * result ignores memory and disk pressure, which make the write fail with an error instead.
    */
   hasRoomFor(operationField: number): boolean;
   /** Same as `EngineStatus.ready`. */
   readonly isReady: boolean;
   /**
-   * The zxid of the last access policy change, or 0 if there is no policy. If this value changes, data that was read earlier must be read
-   * again.
+   * The zxid of the last access policy change, or 0 if there is no policy. If this value changes, data that was read under the old policy
+   * must be read again.
    */
   readonly policyZxid: number;
   call(call: UnaryCall, done: (answer: AnswerBytes) => void): void;
@@ -271,13 +286,13 @@ export interface EngineApi extends PeerEvents {
     done: (result: SessionResult<{ confirmedMsAgo: number; timeoutMs: number; zxid: number }>) => void,
   ): void;
   closeSession(credentials: SessionCredentials, done: (result: SessionResult<{ zxid: number }>) => void): void;
-  /** Closes a session without its secret. The caller of this method checks permission. */
+  /** Closes a session without requiring its secret. The caller of this method is responsible for checking permissions. */
   terminateSession(sessionId: number, done: (result: SessionResult<{ zxid: number }>) => void): void;
   openWatch(call: WatchCall, sink: WatchSink): { cancel(): void };
   listMembers(call: MembershipCall, done: (result: SessionResult<Membership>) => void): void;
   /**
-   * Adds, removes or moves members, and calls `done` after the change is committed. Requires a superuser. With `dryRun`, nothing is
-   * changed.
+   * Adds or removes members or changes their addresses, and calls `done` after the change is committed. Requires a superuser. With
+   * `dryRun`, nothing is changed.
    */
   changeMembers(call: MembershipCall, change: MembershipChange, done: (result: SessionResult<Membership>) => void): void;
   /** Streams a consistent snapshot as encoded SaveSnapshotResponse messages. Requires a superuser. */

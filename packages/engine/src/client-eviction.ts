@@ -8,11 +8,11 @@ const DISK_HANGS = 'the disk of this replica does not respond: connect to anothe
 
 /** A disk that has confirmed no write for this long is considered hung. */
 const DISK_HANGS_MS = 10_000;
-/** A snapshot transfer without a chunk for this long is considered abandoned. */
+/** A snapshot transfer is considered abandoned if no chunk has arrived for this long. */
 const CHUNK_GAP_MS = 2_000;
 /**
- * How long the replica may have no leader before it disconnects clients. Longer than an election (P10), so that a failover disconnects no
- * session.
+ * How long the replica may have no leader before it disconnects clients. This is longer than an election takes (P10), so that a normal
+ * failover does not disconnect any client.
  */
 const LEADERLESS_MS = 1_000;
 
@@ -25,8 +25,8 @@ export interface EvictionDeps {
 }
 
 /**
- * Disconnects clients that this replica cannot serve although another replica may. A client that stays until its session is suspended
- * loses its locks; a client that is disconnected early attaches elsewhere and keeps them.
+ * Disconnects clients if this replica cannot serve them but another replica might. A client that stays until its session is suspended loses
+ * its locks, whereas a client that is disconnected early attaches to another replica and keeps its locks.
  */
 export class ClientEviction {
   /** The reason why new streams are rejected, or null if they are accepted. */
@@ -35,7 +35,10 @@ export class ClientEviction {
 
   constructor(private readonly deps: EvictionDeps) {}
 
-  /** A removed replica applies no more entries, so pending calls would never complete. */
+  /**
+   * Called when this replica is removed from the cluster. A removed replica applies no more entries, so its pending calls would never
+   * complete.
+   */
   onRemoved(): void {
     const { clients } = this.deps;
     clients.endAll(REMOVED);
@@ -51,15 +54,15 @@ export class ClientEviction {
     this.streamRefusal = null;
   }
 
-  /** Called periodically. */
+  /** Disconnects clients if this replica can no longer serve them. Called periodically. */
   check(nowMs: number): void {
     const { clients } = this.deps;
     const refusal = this.findRefusal(nowMs);
     if (refusal !== null && this.streamRefusal === null) clients.endAll(refusal);
     this.streamRefusal = refusal;
     if (this.deps.leaderlessMs(nowMs) < LEADERLESS_MS) return;
-    // A session is suspended after two thirds of its timeout without confirmation. Disconnecting after one third leaves the client time to
-    // attach to another replica.
+    // A session is suspended if the leader has not confirmed it for two thirds of its timeout. Disconnect after one third, which leaves the
+    // client time to attach to another replica.
     for (const connection of [...clients.sessions.connections.values()]) {
       if (connection.confirmedMsAgo() * 3 > connection.timeoutMs) connection.end(ErrorCode.CONNECTIONLOSS, 'this replica has no leader');
     }
@@ -68,7 +71,8 @@ export class ClientEviction {
   private findRefusal(nowMs: number): string | null {
     if (this.deps.isInstallingSnapshot() || nowMs - this.lastChunkMs < CHUNK_GAP_MS) return RESTORING;
     const raft = this.deps.raft();
-    // Disconnect clients only if a quorum commits without this disk. Otherwise no other replica could attach their sessions.
+    // A hung disk is a reason to disconnect clients only if the other replicas are still committing entries. Without a working quorum, the
+    // clients could not attach their sessions anywhere else.
     const othersCommit = Math.max(raft.commitIndex, raft.leaderCommit) > this.deps.appliedIndex();
     return othersCommit && raft.diskWaitingMs >= DISK_HANGS_MS ? DISK_HANGS : null;
   }

@@ -103,7 +103,8 @@ export class ClientServices implements ConnectionHost, UnaryServices {
       maxBytes: options.memoryMaxBytes,
       memory: () => this.currentTree.memory(),
       shrinkCaches: (limits) => {
-        // Do not shrink the change history while event delivery or a setWatches request is in progress: they keep a position in it.
+        // Do not shrink the change history while event delivery or a setWatches request is in progress, because each of them holds a
+        // position in the history.
         const isInUse = this.events.isPending || this.watchBudget.hasReservations;
         this.currentTree.shrinkCaches(isInUse ? { ...limits, historyBytes: Infinity, historyAclBytes: Infinity } : limits);
       },
@@ -216,7 +217,8 @@ export class ClientServices implements ConnectionHost, UnaryServices {
   replaceTree(tree: TreeApi): void {
     this.currentTree = tree;
     tree.audit.auditor = this.ports.audit ?? null;
-    // Record the gap in the audit log: in-flight writes that the snapshot covers produce no audit records.
+    // Note the snapshot in the audit log, because it leaves a gap there: in-flight writes that the snapshot covers produce no audit
+    // records.
     this.logins.record('snapshotInstalled', { sessionId: 0, identities: [] }, ErrorCode.OK);
     this.values.onReplaced();
   }
@@ -276,7 +278,7 @@ export class ClientServices implements ConnectionHost, UnaryServices {
   }
 
   releaseApply(holder: object): void {
-    // Deferred because applying entries re-enters the connection.
+    // Defer resuming the apply loop, because applying entries would re-enter the connection that is calling this method.
     this.turn.defer(() => {
       this.rest.apply().release(holder);
     });
@@ -306,7 +308,7 @@ export class ClientServices implements ConnectionHost, UnaryServices {
 
   hosts(connection: SessionConnection): void {
     this.sessions.hosts(connection);
-    // The session was still starting when the divergence was detected. A diverged replica must serve no clients.
+    // A diverged replica must not serve clients. End the stream if the state diverged while this session was still starting.
     if (this.rest.isDiverged())
       connection.end(ErrorCode.CONNECTIONLOSS, 'this replica is rebuilding its state: connect to another replica');
   }
@@ -359,7 +361,8 @@ export class ClientServices implements ConnectionHost, UnaryServices {
       this.sessions.report(this.leader.id);
       return;
     }
-    // A reply with round 0 matches no report, so it confirms no sessions.
+    // The leader uses an unsolicited session report reply to announce that a watch needs values. Round 0 matches no report, so the reply
+    // confirms no sessions.
     const { term, config } = this.rest.raft();
     const bytes = encodeControl({
       type: 'sessionReportReply',

@@ -26,7 +26,7 @@ export const defaultEngineOptions: Omit<EngineOptions, 'replica' | 'initialMembe
   maxDataBytes: 1024 * 1024 - 1,
   maxFrameBytes: 4 * 1024 * 1024,
   maxPathBytes: 16 * 1024,
-  // This is more parts than fit in a request of ZooKeeper's default maximum size.
+  // The limit is higher than the number of operations that fit in a multi request of ZooKeeper's default maximum size.
   maxMultiParts: 100_000,
   maxOutstandingRequests: 10_000,
   maxSessions: 100_000,

@@ -45,7 +45,7 @@ describe('a cluster of engines', () => {
       const startedMs = made.clock.nowMs;
       made.start();
       made.untilReady();
-      // The shortest election timeout is 300 ms.
+      // Startup did not wait for an election timeout, which is at least 300 ms.
       expect(made.clock.nowMs - startedMs).toBeLessThan(250);
     }
   });
@@ -113,7 +113,7 @@ describe('a cluster of engines', () => {
   ])('P2: a frame received during a send is processed after the rest %s', (_name, isEarly) => {
     const made = cluster(1);
     const writer = new TestClient(made).open(1);
-    // Reading this znode makes the engine send in the middle of a request frame.
+    // This znode is so large that reading it makes the engine send a response frame while it is still processing the request frame.
     expect(writer.do({ type: 'create', path: '/large', data: new Uint8Array(600_000), kind: 'persistent', sequential: false }).code).toBe(
       0,
     );
@@ -250,7 +250,7 @@ describe('a cluster of engines', () => {
     const old = new TestClient(made);
     Object.assign(old, { sessionId: client.sessionId, secret: client.secret, lastZxid: client.lastZxid });
     old.attach(2);
-    // The previous replica learns of the move when it applies the same block.
+    // The session's previous replica learns that the session has moved when it applies the attach entry.
     made.clock.until(() => old.received.includes('started') && client.ended !== null);
     expect(client.ended?.code).toBe(ErrorCode.SESSIONMOVED);
     expect(old.lastSequence).toBe(1);
@@ -584,7 +584,7 @@ describe('a cluster of engines', () => {
     made.clock.until(() => stopped);
     expect(done.filter((step) => step !== 'witness written')).toEqual([
       'log written',
-      // This write records the commit index.
+      // The second log write records the commit index.
       'log written',
       'log closed',
       'witness on disk',
@@ -599,7 +599,7 @@ function freshStore(
   part: 'log' | 'snapshots' | 'witness',
   from: { log: unknown; snapshots: unknown; witness: unknown },
 ): unknown {
-  // An empty data directory that uses the existing cluster's clock.
+  // Make the new, empty store use the existing cluster's options, including its clock.
   const store = from[part] as { options: unknown };
   const old = made.replicas[0]?.[part] as unknown as { options: unknown };
   store.options = old.options;

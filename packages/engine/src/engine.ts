@@ -54,7 +54,7 @@ const DISK_FULL = 'the disk of this replica is full: replication is paused until
 
 /**
  * The lifecycle of one replica: open the data directory, bootstrap or join a cluster, serve, and shut down. All I/O goes through injected
- * ports (clock, randomness, transport, stores), so the simulator runs this same code.
+ * interfaces (clock, randomness, transport, stores), so the simulator runs this same code.
  */
 export class Engine implements EngineApi {
   readonly diagnosis: Diagnosis;
@@ -62,7 +62,9 @@ export class Engine implements EngineApi {
   private readonly processes: PeerProcesses;
   private readonly rollbackDetector = new RollbackDetector();
   private readonly standing: OwnStatusMonitor;
-  /** Incarnations from other clusters that have connected with a member's ID. */
+  /**
+   * Incarnations (data directory IDs) of replicas from other clusters that have connected using the ID of one of this cluster's members.
+   */
   private readonly foreignIncarnations = new Set<string>();
   private recovered: Recovered | null = null;
   private bootstrap: Bootstrap | null = null;
@@ -97,7 +99,7 @@ export class Engine implements EngineApi {
 
   start(done: (error: Error | null) => void): void {
     recover(this.options, this.ports, this.snapshots, (error, recovered) => {
-      // A graceful shutdown closes the stores during recovery. That is not a startup failure.
+      // If a graceful shutdown closed the stores during recovery, do not report a startup failure.
       if (this.stopping) return;
       if (error !== null || recovered === null) {
         done(error);
@@ -139,8 +141,8 @@ export class Engine implements EngineApi {
   }
 
   /**
-   * `version` is the membership version that has just admitted this replica, or 0. `level` is the highest feature level that all initial
-   * members support after a bootstrap, or 0 if unknown.
+   * Starts this replica as a member of the cluster. `version` is the membership version that has just admitted this replica, or 0. `level`
+   * is the highest feature level that all initial members support after a bootstrap, or 0 if unknown.
    */
   private join(recovered: Recovered, config: ClusterConfig, version = 0, level = 0): void {
     this.bootstrap = null;
@@ -155,7 +157,7 @@ export class Engine implements EngineApi {
       },
     });
     this.live = new LiveReplica(pace.options, this.ports, recovered, config, this.snapshots, this.rollbackDetector, version, level);
-    // Release the blocks read at startup. The components that need them have their own references by now.
+    // Release the log blocks that were read at startup. The components that need them have their own references by now.
     (recovered.blocks as Block[]).length = 0;
     this.schedulePace(pace);
   }
@@ -216,7 +218,7 @@ export class Engine implements EngineApi {
   }
 
   onPeerReset(peer: ReplicaId, process?: string): void {
-    // Ignore resets from a process that is not the accepted one for this peer.
+    // Ignore a connection reset unless it comes from the process that is accepted as this peer.
     if (process === undefined || this.processes.isAccepted(peer, process)) this.live?.onPeerReset(peer);
   }
 
@@ -489,8 +491,8 @@ export class Engine implements EngineApi {
   }
 
   /**
-   * First step of a graceful shutdown: transfers leadership, then ends client streams so that they attach elsewhere. Unary calls are still
-   * served.
+   * First step of a graceful shutdown: transfers leadership, then ends client streams so that the clients attach to another replica. Unary
+   * calls are still served.
    */
   retire(done: () => void): void {
     this.retiring = true;

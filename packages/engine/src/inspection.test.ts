@@ -32,7 +32,7 @@ test('lists sessions, optionally with their ephemeral znodes and watches', () =>
   ]);
   expect(all?.watchCount).toBe(7);
   expect(engine?.inspect(false)).toEqual({ ...all, ephemerals: [], watches: [] });
-  // The configuration has never changed, and there are no followers.
+  // The configuration has never changed, and a single replica has no followers to list as caught up.
   expect(all).toMatchObject({ configZxid: 0, inStep: [] });
 });
 

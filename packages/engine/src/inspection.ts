@@ -24,10 +24,10 @@ export interface Inspection {
   readonly inStep: readonly ReplicaId[];
 }
 
-/** The result before the replica has joined a cluster. */
+/** The inspection result that is returned before the replica has joined a cluster. */
 export const EMPTY_INSPECTION: Inspection = { sessions: [], ephemerals: [], watches: [], watchCount: 0, configZxid: 0, inStep: [] };
 
-/** With `withPaths`, also lists ephemeral znodes and watches. */
+/** Lists the sessions in the cluster. With `withPaths`, also lists ephemeral znodes and watches. */
 export function inspect(
   tree: TreeApi,
   table: WatchTableApi<{ readonly sessionId: number }>,

@@ -32,7 +32,8 @@ import type { BlockEvents } from './write-path';
 
 /**
  * A replica that is a member of a cluster. Routine work is done by the write path, the client services and the periodic tasks. This class
- * wires them together and handles what affects all three: changes of leader, of membership, or of the entire state.
+ * wires these three components together and handles the events that affect all of them: a leader change, a membership change, or a
+ * replacement of the entire state.
  */
 export class LiveReplica implements ConsensusEvents, BlockEvents {
   readonly replica: ReplicaId;
@@ -54,8 +55,8 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
   private readonly snapshots: SnapshotSchedule;
   private stopped = false;
   /**
-   * The configuration as of the applied index. Raft reports a committed configuration only after the commit itself. If that value were
-   * used, a snapshot taken in between would omit the change, and log compaction would lose it.
+   * The configuration as of the applied index. It is tracked here because Raft reports a configuration as committed only after it has
+   * reported the commit. A snapshot taken between the two reports would omit the change, and log compaction would then lose it.
    */
   private committedConfig: ClusterConfig;
   /** The latest configuration reported by Raft, committed or not. */
@@ -109,7 +110,10 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     });
   }
 
-  /** Resolves `consensus` on each call, so components that are constructed before it can hold this function. */
+  /**
+   * Passes an input to `consensus`. The field is looked up on each call, so that components constructed before `consensus` can be given
+   * this function.
+   */
   private readonly step: Consensus['step'] = (input) => {
     this.consensus.step(input);
   };
@@ -359,7 +363,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     if (!this.stopped) this.inbox.take(from, channel, bytes, incarnation);
   }
 
-  /** Handles a message from a process that is not the accepted one for this peer. */
+  /** Handles a message from a process that uses a peer's ID but has not been accepted as that peer. */
   onUnverifiedMessage(from: ReplicaId, bytes: Uint8Array, incarnation: string): void {
     if (!this.stopped) this.inbox.takeUnverified(from, bytes, incarnation);
   }
@@ -395,7 +399,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     if (isLeader !== wasLeader) writes.proposer.reset();
     if (isLeader && !wasLeader) writes.logClock.beginLeading(this.consensus.raft.lastIndex);
     if (!isLeader) writes.logClock.endLeading();
-    // Must run before any client write can enter the log.
+    // Set the feature level of a new cluster. This must happen before any client write can enter the log.
     if (isLeader && !wasLeader) this.levels.beginNewCluster();
     if (isLeader && ready && !this.leader.isReadyLeader) {
       clients.readyIndex = this.consensus.raft.commitIndex;
@@ -507,7 +511,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     const { raft } = this.consensus;
     if (this.stopped || this.isDiverged || !this.leader.isServing || this.snapshots.isInstalling) return false;
     if (this.membership.isRemoved || this.eviction.streamRefusal !== null) return false;
-    // The generous lag limit keeps a burst of writes from making the replica unready.
+    // The limit on replication lag is generous so that a burst of writes does not make the replica unready.
     return this.clients.isFresh() && Math.max(raft.commitIndex, raft.leaderCommit) - this.appliedIndex < 100_000;
   }
 
@@ -537,7 +541,10 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     return raft.role === 'leader' ? raft.term : 0;
   }
 
-  /** Closes the log during graceful shutdown, after pending writes finish and the tail marker is updated. */
+  /**
+   * Closes the log during graceful shutdown, after pending writes finish and the tail marker (a separate record of where the log ends) is
+   * updated.
+   */
   closeLog(done: () => void): void {
     const { log } = this.recovered;
     log.noteCommitted(this.appliedIndex);

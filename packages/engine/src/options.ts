@@ -5,11 +5,14 @@ export interface EngineOptions {
   readonly replica: ReplicaId;
   /** The members that bootstrap the cluster, including this replica. */
   readonly initialMembers: readonly { readonly id: ReplicaId; readonly peerAddress: string; readonly clientAddress: string }[];
-  /** With an empty data directory, wait to join an existing cluster and never bootstrap a new one. */
+  /** If true, a replica with an empty data directory waits to join an existing cluster and never bootstraps a new one. */
   readonly joinsOnly: boolean;
-  /** With an empty data directory and no other initial member, bootstrap immediately instead of first listening for an existing cluster. */
+  /**
+   * If true, a replica with an empty data directory that is the only initial member bootstraps immediately, instead of first waiting to be
+   * contacted by an existing cluster.
+   */
   readonly mayFormAlone: boolean;
-  /** The highest feature level that this replica supports. It is lower than the newest only to emulate an older version. */
+  /** The highest feature level that this replica supports. Set it below the newest level only to emulate an older version. */
   readonly featureLevel: number;
   readonly clusterName: string;
   readonly heartbeatIntervalMs: number;
@@ -26,13 +29,16 @@ export interface EngineOptions {
   readonly maxPathBytes: number;
   readonly maxMultiParts: number;
   readonly maxOutstandingRequests: number;
-  /** Maximum sessions in the cluster; further opens fail with THROTTLEDOP. Each replica checks its own state. */
+  /**
+   * Maximum number of sessions in the cluster. Requests to open more fail with THROTTLEDOP. Each replica checks the limit against its own
+   * copy of the state.
+   */
   readonly maxSessions: number;
   /** Maximum watches per session on this replica. */
   readonly maxWatchesPerSession: number;
-  /** Memory limit for all watches and Watch streams on this replica. 0 derives it from `memoryMaxBytes`. */
+  /** Memory limit for all watches and Watch streams on this replica. If 0, the limit is derived from `memoryMaxBytes`. */
   readonly maxWatchBytes: number;
-  /** Maximum bytes of local clients' unapplied writes. Further writes fail with THROTTLEDOP. */
+  /** Maximum total size of the writes from this replica's clients that are not yet applied. Further writes fail with THROTTLEDOP. */
   readonly maxPendingBytes: number;
   /**
    * On the leader, maximum bytes of forwarded writes that wait to be proposed. Further writes are rejected and resent by the replicas that
@@ -52,7 +58,7 @@ export interface EngineOptions {
   readonly superuserDigest: string;
   /** The subject of the superuser's client certificate, or empty for none. */
   readonly superuserX509: string;
-  /** A client is disconnected if its unread frames exceed this size. */
+  /** A client is disconnected if the responses that it has not read yet exceed this size. */
   readonly maxClientBacklogBytes: number;
   /** Limit on the total bytes of unread frames across all clients. The per-client limit shrinks as the total approaches this limit. */
   readonly maxBacklogBytes: number;

@@ -43,12 +43,14 @@ const REJECTED: GroupVerdict = { taken: false, expected: null };
 
 /** Routes messages from peers to the responsible components. Malformed messages are logged and dropped. */
 export class PeerInbox {
-  /** The last non-member incarnation seen for each replica ID, so that each is logged once. */
+  /**
+   * For each replica ID, the last incarnation (data directory ID) seen that is not a member. Used to log each such incarnation only once.
+   */
   private readonly loggedIncarnations = new Map<ReplicaId, string>();
 
   constructor(private readonly host: PeerInboxDeps) {}
 
-  /** `incarnation` identifies the sender's data directory. It is empty if the sender does not report one. */
+  /** Handles a message from a peer. `incarnation` identifies the sender's data directory, and is empty if the sender does not report it. */
   take(from: ReplicaId, channel: PeerChannel, bytes: Uint8Array, incarnation: string): void {
     switch (channel) {
       case 'control':
@@ -68,8 +70,9 @@ export class PeerInbox {
   }
 
   /**
-   * Handles a message from an unverified process. Only probes and probe replies are accepted: neither carries a vote, and a lagging replica
-   * may know only an old address of the leader.
+   * Handles a message from a process that has not been verified at its peer's registered address. Only probes and probe replies are
+   * accepted. They are safe because they carry no vote, and they are needed because a lagging replica may know only an old address of the
+   * leader.
    */
   takeUnverified(from: ReplicaId, bytes: Uint8Array, incarnation: string): void {
     const decoded = decodeControlMessage(bytes);
@@ -88,16 +91,16 @@ export class PeerInbox {
   }
 
   /**
-   * Returns true if the message is a vote or an acknowledgement from an incarnation other than the one registered for the member. Such a
-   * message must not count towards a quorum, because its sender lacks the member's state or was removed. Messages from leaders are not
-   * filtered, because a lagging replica may not know the current members.
+   * Returns true if the message is a vote or an acknowledgement from an incarnation (data directory) other than the one registered for the
+   * member. Such a message must not count towards a quorum, because its sender lacks the member's state or was removed. Messages from
+   * leaders are not filtered, because a lagging replica may not know the current members.
    */
   private isFromWrongIncarnation(from: ReplicaId, { type }: Message, incarnation: string): boolean {
     const isOfLog = type === 'appendReply' || type === 'heartbeatReply' || type === 'snapshotChunkReply';
     const { raft } = this.host.consensus;
     if (incarnation === '' || !(type === 'voteReply' || (isOfLog && raft.role === 'leader'))) return false;
     const member = raft.config.members.find(({ id }) => id === from);
-    // A member without an incarnation is waiting to be admitted, and may catch up meanwhile.
+    // A member with no registered incarnation (data directory ID) is waiting to be admitted, and is allowed to catch up in the meantime.
     if (member === undefined || member.incarnation === '' || member.incarnation === incarnation) return false;
     if (this.loggedIncarnations.get(from) !== incarnation) {
       this.loggedIncarnations.set(from, incarnation);
@@ -146,8 +149,8 @@ export class PeerInbox {
   }
 
   /**
-   * Accepts forwarded writes only from the member's current incarnation. A new incarnation chooses its epoch from the state, so the old one
-   * must not write after being replaced.
+   * Accepts forwarded writes only from the member's current incarnation (data directory). A new incarnation chooses its epoch from the
+   * replicated state, so the old incarnation must not write after it has been replaced.
    */
   private onForward(from: ReplicaId, group: Uint8Array, incarnation: string): void {
     const { raft } = this.host.consensus;

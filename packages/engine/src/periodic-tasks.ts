@@ -12,7 +12,7 @@ import { Reaper } from './state/reaper';
 import type { Recovered } from './state/startup';
 import type { WritePath } from './write-path';
 
-/** Number of timer intervals between session reports. */
+/** Number of timer intervals between the reports of active sessions to the leader. */
 const ROUNDS_PER_REPORT = 2;
 /** If the timer fires late this many times in a row, the cause is an overloaded machine rather than a single pause. */
 const LATE_ROUNDS_MAX = 10;
@@ -95,7 +95,7 @@ export class PeriodicTasks {
     }
     clients.forwarder.checkStalled(nowMs);
     this.settleRepair();
-    // A damaged log may hold an outdated configuration.
+    // Record whether this replica is the only voter. Skip this if the log is damaged, because its configuration may be outdated.
     if (!this.damaged) this.recovered.log.noteSoleVoter(writes.consensus.raft.isSoleVoter);
     if (round % ROUNDS_PER_CLEANUP === 0) {
       this.recovered.log.writeCommittedIfIdle();
@@ -123,8 +123,8 @@ export class PeriodicTasks {
   private runLeaderTasks(nowMs: number, late: boolean): void {
     const { clients, writes } = this.deps;
     clients.freshness.touch(nowMs);
-    // Skip session expiry after the event loop was blocked, because session reports may still be unread. If the timer is always late, run
-    // expiry occasionally anyway.
+    // Skip session expiry after the event loop was blocked, because reports of active sessions may still be waiting to be read. If the
+    // timer is always late, expire sessions occasionally anyway.
     this.lateRounds = late ? this.lateRounds + 1 : 0;
     if (this.lateRounds % LATE_ROUNDS_MAX === 0) clients.sessions.expire();
     this.reaper.poll();
@@ -134,7 +134,7 @@ export class PeriodicTasks {
     if (config !== null) writes.consensus.step({ type: 'proposeConfig', config });
   }
 
-  /** Transfers leadership if this disk is nearly full. Unlike a follower, a leader cannot pause its log. */
+  /** Transfers leadership if this replica's disk is nearly full. Unlike a follower, a leader cannot stop appending to its log. */
   private transferIfDiskLow(nowMs: number): void {
     if (nowMs < this.handoverDueMs) return;
     const { raft } = this.deps.writes.consensus;
@@ -149,7 +149,7 @@ export class PeriodicTasks {
     for (const { id } of raft.config.members) this.deps.rollbackDetector.onAcknowledged(id, raft.matchIndexOf(id));
   }
 
-  /** Durably marks a damaged log as repaired once it has caught up. */
+  /** Durably marks a damaged log as repaired once the replica has caught up with the leader. */
   private settleRepair(): void {
     if (!this.damaged || this.deps.writes.consensus.raft.damaged) return;
     this.damaged = false;

@@ -7,7 +7,7 @@ const LATE_TIMER_MS = 20;
 
 /** A repeating timer. If it fires late, the callback runs only after pending socket input is read, and receives `late` as true. */
 export class PeriodicTimer {
-  /** Null while stopped. */
+  /** The pending timer, or null while stopped. */
   private timer: TimerHandle | null = null;
   private dueMs = 0;
   private rounds = 0;

@@ -22,17 +22,18 @@ export interface Clock {
 }
 
 export interface Random {
-  /** Uniform in [0, 1). */
+  /** Returns a uniformly distributed number in [0, 1). */
   next(): number;
   /** Returns cryptographically secure random bytes. */
   bytes(length: number): Uint8Array;
 }
 
-/** Each channel has its own connection, so that bulk data never delays a vote. */
+/** The kinds of traffic between replicas. Each channel has its own connection, so that bulk data never delays a vote. */
 export type PeerChannel = 'control' | 'append' | 'snapshot';
 
 /**
- * Progress counters of a data directory. They fall below the values reported to peers only if the directory is replaced by an older copy.
+ * Progress counters of a data directory. Peers use them to detect a rollback: the counters fall below previously reported values only if
+ * the directory is replaced by an older copy.
  */
 export interface DataDirProgress {
   readonly starts: number;
@@ -43,28 +44,29 @@ export interface DataDirProgress {
 
 /** The identity that a replica process reports to its peers. */
 export interface PeerIdentity {
-  /** The random ID of its data directory, or empty if not reported. */
+  /** The random ID of the process's data directory, or empty if the process did not report it. */
   readonly incarnation: string;
-  /** The random ID of this process start, or empty for older versions. */
+  /** A random ID chosen when the process starts, or empty if the process runs an older version. */
   readonly process: string;
-  /** Null if unknown or if the log is damaged. */
+  /** Progress counters of the data directory, or null if they are unknown or the log is damaged. */
   readonly volumeAge: DataDirProgress | null;
   /**
-   * The cluster that the data directory belongs to. Null if it has none yet; undefined for a cluster that was never recovered or restored.
+   * The cluster that the data directory belongs to. Null if the directory has not joined a cluster yet. Undefined if its cluster was never
+   * recovered or restored.
    */
   readonly lineage?: Lineage | null;
 }
 
 /**
- * A peer's verdict on a process that connected to it.
+ * The status that a peer assigns to a process that has connected to it.
  *
- * - `counts`: accepted.
- * - `copy`: another process with the same incarnation is at the registered address.
+ * - `counts`: the process is accepted.
+ * - `copy`: another process with the same incarnation (data directory ID) is at the registered address.
  * - `other`: a process with a different incarnation is at the registered address.
  * - `unreached`: the process was not found at the registered address.
- * - `forgotten`: its data directory was rolled back.
- * - `superseded`: its data predates a recovery of this cluster.
- * - `foreign`: it belongs to another cluster with the same name.
+ * - `forgotten`: the process's data directory was rolled back.
+ * - `superseded`: the process's data predates a recovery of this cluster.
+ * - `foreign`: the process belongs to another cluster with the same name.
  *
  * All messages from `superseded` and `foreign` processes are dropped. Other unaccepted processes may send only probes and probe replies.
  */
@@ -94,17 +96,26 @@ export interface PeerTransport {
 
 /** Callbacks from the transport to the engine. */
 export interface PeerEvents {
-  /** Called when a process connects with this peer's ID. The connection is established after the callback reports the verdict. */
+  /**
+   * Called when a process connects with this peer's ID. The connection is established after `done` reports the status assigned to that
+   * process.
+   */
   onPeerHello(from: ReplicaId, dialer: PeerIdentity, done: (standing: PeerStatus) => void): void;
-  /** `incarnation` and `process` identify the sender, if it reports them. */
+  /**
+   * Called for each message from a peer. `incarnation` and `process` identify the sender's data directory and process, if the sender
+   * reports them.
+   */
   onPeerMessage(from: ReplicaId, channel: PeerChannel, bytes: Uint8Array, incarnation?: string, process?: string): void;
-  /** Called when a channel to the peer is connected. `standing` is the peer's verdict on this process, and defaults to `counts`. */
+  /**
+   * Called when a channel to the peer is connected. `standing` is the status that the peer has assigned to this process, and defaults to
+   * `counts` (accepted).
+   */
   onPeerConnected(peer: ReplicaId, channel: PeerChannel, standing?: PeerStatus): void;
   /** Called when a connection to or from the peer is reset or refused. For an incoming connection, `process` identifies the sender. */
   onPeerReset(peer: ReplicaId, process?: string): void;
 }
 
-/** `level`, `time` and `message` are reserved because every log line has them. */
+/** Structured fields of a log line. The names `level`, `time` and `message` are reserved because every log line has them. */
 type LogFields = Record<string, string | number | boolean | null> & { level?: never; time?: never; message?: never };
 
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
@@ -122,13 +133,13 @@ export interface Host {
 
 /** Metrics callbacks. Durations are in milliseconds. */
 export interface EngineObserver {
-  /** Reads answered in one tick. */
+  /** Reports the number of reads that were answered in one tick. */
   reads(count: number): void;
-  /** Writes received from local clients in one tick. */
+  /** Reports the number of writes that were received from local clients in one tick. */
   writesReceived(count: number): void;
   /** Reports the number of local clients' writes that were answered in one batch, and the latency of the oldest one. */
   writesAnswered(count: number, oldestMs: number): void;
-  /** A block proposed by the leader. */
+  /** Reports the size of a block of log entries that this replica proposed as leader. */
   proposed(entries: number, bytes: number): void;
   applied(entries: number, durationMs: number): void;
   fsync(durationMs: number, bytes: number): void;
@@ -136,9 +147,9 @@ export interface EngineObserver {
   snapshot(durationMs: number, bytes: number): void;
   watchEvents(count: number): void;
   sessionsExpired(count: number): void;
-  /** A peer reported a different state digest at the same zxid. */
+  /** Called when a peer reports a different state checksum at the same zxid. */
   digestDiffered(): void;
-  /** A local client's request exceeded `slowRequestMs`. Reports are rate-limited. */
+  /** Called when a local client's request took longer than `slowRequestMs`. These calls are rate-limited. */
   slowRequest(request: SlowRequest): void;
 }
 
@@ -146,7 +157,7 @@ export interface EngineObserver {
 export interface SlowRequest {
   /** The operation name. `session` stands for a session open or close, a credential, or a rejected write. */
   readonly operation: string;
-  /** Empty if the operation has no path. */
+  /** The path that the operation refers to, or empty if it has none. */
   readonly path: string;
   readonly sessionId: number;
   /** The client's host:port or host, or empty if unknown. */
@@ -154,11 +165,12 @@ export interface SlowRequest {
   /** Total time since the request arrived at this replica. */
   readonly ms: number;
   /**
-   * Consecutive phases. For a write: `waiting` (until sent to the leader), `leader` (until appended locally), `majority` (until committed)
-   * and `apply`. For a read, what it waited for: the `leader`, a newer `state`, or the `queue` of earlier requests.
+   * The consecutive phases of the request. For a write, these are `waiting` (until sent to the leader), `leader` (until appended locally),
+   * `majority` (until committed) and `apply`. For a read, the phase is named after what the read waited for: the `leader`, a newer `state`,
+   * or the `queue` of earlier requests.
    */
   readonly parts: readonly { readonly name: string; readonly ms: number }[];
-  /** Duration of the local disk write, which overlaps the phases. Null if unknown or for a read. */
+  /** Duration of the local disk write, which overlaps the phases in `parts`. Null if the duration is unknown or the request is a read. */
   readonly diskMs: number | null;
   /** Number of slow requests suppressed since the previous report. */
   readonly untold: number;
@@ -194,7 +206,7 @@ export interface Verifier {
 }
 
 export interface AuditLog extends Auditor {
-  /** The last zxid audited before this process started. Later writes are audited during log replay. */
+  /** The last zxid that was written to the audit log before this process started. Writes after this zxid are audited during log replay. */
   readonly recordedZxid: number;
 }
 
@@ -205,11 +217,14 @@ export interface EnginePorts {
   readonly log: KeyValueStore;
   readonly snapshots: KeyValueStore;
   readonly witness: TailMarkerFile;
-  /** Makes small log writes durable ahead of the key-value store. If absent, the store syncs them itself. */
+  /**
+   * A journal file that makes small log writes durable before they reach the key-value store. If absent, the store syncs these writes
+   * itself.
+   */
   readonly journal?: JournalFile;
-  /** If absent, free space is not monitored. */
+  /** Measures free disk space. If absent, free space is not monitored. */
   readonly diskSpace?: DiskSpace;
-  /** If absent, passwords and tokens are rejected. */
+  /** Verifies passwords and tokens. If absent, all passwords and tokens are rejected. */
   readonly verifier?: Verifier;
   readonly audit?: AuditLog;
   readonly host: Host;

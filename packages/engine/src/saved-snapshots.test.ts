@@ -12,7 +12,7 @@ const META_ROWS = 0x6d;
 const call: MembershipCall = { sessionId: 0, sessionSecret: new Uint8Array(0), linearizable: false, minZxid: 0 };
 const superuser: MembershipCall = { ...call, caller: { identities: ['x509:CN=root'] } };
 
-/** A SaveSnapshot client whose reading the test controls. */
+/** A SaveSnapshot client that reads from its stream only when the test allows it. */
 class Saver {
   header: SavedSnapshotHeader | null = null;
   readonly chunks: Uint8Array[] = [];
@@ -50,7 +50,7 @@ class Saver {
     this.stream.cancel();
   }
 
-  /** Loads the saved snapshot and verifies its digest. */
+  /** Loads the saved snapshot and verifies its checksum. */
   load(): TreeApi {
     expect(this.outcome).toEqual({ code: ErrorCode.OK, message: '', retryAfterMs: 0 });
     const bytes = this.chunks.reduce((sum, chunk) => sum + chunk.length, 0);
@@ -169,7 +169,7 @@ test('times out a stalled caller, releases a cancelled one, and limits concurren
   made.clock.run(70_000);
   expect(savers.map(({ outcome }) => outcome?.code)).toEqual([undefined, ...[1, 2, 3].map(() => ErrorCode.OPERATIONTIMEOUT)]);
   expect(savers[0]?.chunks.length).toBe(sent);
-  // The snapshot is no longer pinned.
+  // The streams that timed out no longer pin their snapshot, so it can be deleted once a newer one exists.
   fill(made, 1, '/later');
   const last = new Saver(replica);
   made.clock.until(() => last.outcome !== null);

@@ -17,7 +17,9 @@ import type { Snapshots } from './state/snapshots';
 const CONCURRENT_STREAMS_MAX = 4;
 /** Reading from disk pauses while the caller's backlog is at least this large. */
 const BACKLOG_BYTES = 1024 * 1024;
-/** Polling interval for a backlogged caller. With the backlog limit, this caps throughput at about 100 MB/s. */
+/**
+ * How often to check whether a slow caller's backlog has drained. Together with the backlog limit, this caps throughput at about 100 MB/s.
+ */
 const POLL_INTERVAL_MS = 10;
 /** The stream is ended if the caller reads nothing for this long. */
 const SILENCE_MS_MAX = 60_000;
@@ -110,7 +112,7 @@ class SnapshotStream {
       this.end(code, message, retryAfterMs);
     };
     this.awaitLeader();
-    // The snapshot must include every write acknowledged before the call.
+    // Catch up with the leader first, because the snapshot must include every write that was acknowledged before the call.
     replica.unary.whenFresh(LINEARIZABLE, fail, () => {
       if (this.isEnded) return;
       if (!isPermitted()) {
@@ -124,7 +126,7 @@ class SnapshotStream {
     });
   }
 
-  /** Fails early if there is no leader, because another replica may have one. */
+  /** Fails the call early if this replica has no leader, because another replica may still be in contact with one. */
   private awaitLeader(): void {
     if (this.replica.leaderlessMs() >= LEADERLESS_MS) {
       this.end(ErrorCode.CONNECTIONLOSS, 'this replica has no leader, so its state may be stale; retry on another replica', RETRY_AFTER_MS);
@@ -195,7 +197,7 @@ class SnapshotStream {
         featureLevel,
         members: clusterMembers(stored.meta.config),
         bytes: stored.bytes,
-        // Filled in by the front end.
+        // The server's version is not known here. The front end fills it in.
         version: '',
       }),
     );

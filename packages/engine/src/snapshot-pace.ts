@@ -2,23 +2,23 @@ import type { LogStore } from '@grove/storage';
 import type { DiskReserve } from './admission/disk-reserve';
 import type { EngineOptions } from './options';
 
-/** The size limit for the log that is retained before a snapshot is never lower than this many bytes. */
+/** Lower bound, in bytes, for the size limit on the log entries that are retained from before the latest snapshot. */
 const KEPT_BYTES_MIN = 32 * 1024 * 1024;
 /**
- * Size limit for both the retained log and the log between snapshots, as a fraction of the disk reserve. RocksDB needs the same space again
- * for compaction. The smaller fraction applies if less than twice the reserve is free.
+ * Size limit for both the retained log and the log between snapshots, as a fraction of the disk reserve. RocksDB needs as much space again
+ * for compaction. The smaller fraction applies if the free space is less than twice the reserve.
  */
 const LOG_SHARE = 1 / 4;
 const CLOSE_FACTOR = 2;
 const LOG_SHARE_WHEN_CLOSE = 1 / 8;
-/** A scheduled snapshot starts only if it would leave this fraction of the reserve free. */
+/** A scheduled snapshot starts only if at least this fraction of the disk reserve would remain free afterwards. */
 const LEFT_SHARE_MIN = 1 / 4;
 /** After a snapshot, disk space is reclaimed on this many consecutive polls, because obsolete data is deleted incrementally. */
 const RECLAIM_POLLS = 10;
 
 export interface SnapshotPaceDeps {
   readonly log: Pick<LogStore, 'byteLength' | 'logStart' | 'logEnd'>;
-  /** Returns null until disk monitoring has started. */
+  /** Returns the state of the disk, or null until disk monitoring has started. */
   disk(): Pick<DiskReserve, 'isReached' | 'leftBytes' | 'reserveBytes'> | null;
   /** Returns the approximate size of a snapshot. */
   dataBytes(): number;
@@ -57,20 +57,23 @@ export class SnapshotPace {
     };
   }
 
-  /** Infinity if the disk is not monitored. */
+  /** The size limit for the log in bytes, or Infinity if the disk is not monitored. */
   private get logBytesMax(): number {
     const disk = this.sources.disk();
     if (disk === null || disk.leftBytes === Infinity) return Infinity;
     return disk.reserveBytes * (disk.leftBytes < disk.reserveBytes * CLOSE_FACTOR ? LOG_SHARE_WHEN_CLOSE : LOG_SHARE);
   }
 
-  /** True if a snapshot fits on the disk. A failed write would stop the process. */
+  /** True if a snapshot fits on the disk. This is checked in advance because a failed write would stop the process. */
   private get fits(): boolean {
     const disk = this.sources.disk();
     return disk === null || disk.leftBytes >= this.sources.dataBytes() + disk.reserveBytes * LEFT_SHARE_MIN;
   }
 
-  /** Retains fewer entries if they are large, because startup loads the entire log into memory. */
+  /**
+   * Returns the number of log entries to retain after a snapshot. Fewer entries are retained if they are large, because startup loads the
+   * entire log into memory.
+   */
   private keptEntries({ logKeepEntries, snapshotEveryBytes }: EngineOptions): number {
     const { byteLength, logStart, logEnd } = this.sources.log;
     const entries = Math.max(1, logEnd.index - logStart.index);
@@ -78,7 +81,7 @@ export class SnapshotPace {
     return Math.min(logKeepEntries, Math.floor((entries * bytesMax) / Math.max(1, byteLength)));
   }
 
-  /** Must be called once per second. */
+  /** Reclaims disk space after a snapshot if the disk is nearly full. Must be called once per second. */
   poll(): void {
     const { sources } = this;
     const isTaking = sources.isTaking();

@@ -20,7 +20,7 @@ import { epochAbove } from './state/startup';
 import type { Recovered } from './state/startup';
 import type { FlushScheduler } from './flush-scheduler';
 
-/** Per-block callbacks from the write path. */
+/** Callbacks that the write path makes for each block (a batch of log entries). */
 export interface BlockEvents {
   onConfigApplied(config: ClusterConfig, index: number, term: number): void;
   onLevelApplied(index: number, term: number): void;
@@ -31,8 +31,8 @@ export interface BlockEvents {
 /**
  * The path of a write from request to response. The methods appear in this order:
  *
- * 1. The forwarder numbers and batches the write, and `send` passes its group to the leader.
- * 2. The leader's proposer adds the group to a block, which Raft replicates to a quorum.
+ * 1. The forwarder numbers the write and batches it into a group of entries, and `send` passes the group to the leader.
+ * 2. The leader's proposer adds the group to a log block, which Raft replicates to a quorum.
  * 3. `onCommit` starts the apply loop.
  * 4. `onEntry` delivers the watch events, and `answer` sends the response.
  */
@@ -138,7 +138,10 @@ export class WritePath implements LogEvents, ApplyEvents {
 
   // Forwarding.
 
-  /** Passes a group to the local or remote leader. Returns false if there is no leader or the local proposer rejects the group. */
+  /**
+   * Passes a group of entries to the leader, which may be this replica. Returns false if there is no leader or the local proposer rejects
+   * the group.
+   */
   send(group: Uint8Array): boolean {
     if (this.leader.id === this.options.replica) return this.proposer.add(group).taken;
     if (this.leader.id === null) return false;
@@ -185,7 +188,8 @@ export class WritePath implements LogEvents, ApplyEvents {
   onCommit(index: number): void {
     this.times.onCommitted(index, this.clients.nowMs());
     this.apply.commitTo(index);
-    // Flush now: data written to HTTP/2 at the end of a tick is sent only after the next socket poll.
+    // If only a few clients are waiting, send their responses now. Data written to HTTP/2 at the end of a tick would be sent only after the
+    // next socket poll.
     if (this.clients.frames.areFew) this.clients.frames.flush(this.clients.nowMsOfClock);
     if (this.proposer.bytesWaiting > 0) this.turn.wantFlush();
   }
@@ -243,7 +247,10 @@ export class WritePath implements LogEvents, ApplyEvents {
 
   // Forwarding epochs.
 
-  /** Chooses an epoch above any that the leader's state has recorded for this replica ID. */
+  /**
+   * Chooses the epoch for this process's forwarded writes. It must be above every epoch that the leader's state has recorded for this
+   * replica ID.
+   */
   findEpoch(): void {
     this.clients.barrier.linearizable({
       onBarrier: () => {
@@ -253,7 +260,7 @@ export class WritePath implements LogEvents, ApplyEvents {
     });
   }
 
-  /** Restarts forwarding if another incarnation has used this replica's ID with a higher epoch. */
+  /** Restarts forwarding with a new epoch if another process has forwarded writes under this replica's ID with a higher epoch. */
   private checkEpoch(): void {
     const { forwarder } = this;
     if (!forwarder.hasBegun || this.tree.lastOriginEpoch(this.options.replica) <= forwarder.epoch) return;

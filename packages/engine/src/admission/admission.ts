@@ -26,7 +26,7 @@ const TOO_MANY_OUTSTANDING = 'too many outstanding requests';
 const Field = { path: 1, sequential: 4, data: 2, setAclEntries: 2, createAclEntries: 6, parts: 1, partCreate: 1, partSetData: 3 } as const;
 /** Protobuf key of the `call` field, which holds the options of a unary call. */
 const CALL_OPTIONS_KEY = 15 * 8 + 2;
-/** Digits that a sequential create appends to its path. */
+/** Number of digits that a sequential create appends to its path. */
 const SEQUENCE_BYTES = 10;
 /** Protobuf wire type of length-delimited fields. */
 const WIRE_BYTES = 2;
@@ -42,7 +42,7 @@ export function isWrite(field: number): boolean {
  */
 export class Admission {
   private readonly reader = new ByteReader();
-  /** Number of sessions whose open entry has been neither applied nor abandoned. */
+  /** Number of sessions that are being opened: their openSession log entry has been neither applied nor abandoned. */
   opening = 0;
 
   constructor(
@@ -63,11 +63,11 @@ export class Admission {
    * Returns the error code that rejects a write before it is logged, or 0 to admit it. The operation is buffer[start, end), including its
    * tag. Malformed operations are admitted and fail when applied. `outstanding` counts the session's unanswered requests.
    *
-   * `waits` is set for front ends that use backpressure (`waitsForRoom`). Under resource pressure they get QUOTAEXCEEDED instead of
-   * THROTTLEDOP, which would make their clients retry for a long time.
+   * `waits` is set for front ends that use backpressure (`waitsForRoom`). Under resource pressure these front ends get QUOTAEXCEEDED,
+   * because THROTTLEDOP would make their clients retry for a long time.
    *
-   * `call` options in a stream request or a multi part are rejected with BADARGUMENTS: they contain secrets, and admitted bytes are logged
-   * verbatim.
+   * A stream request or an operation inside a multi is rejected with BADARGUMENTS if it has `call` options. These options contain secrets,
+   * and an admitted operation is written to the log verbatim.
    */
   refusal(field: number, buffer: Uint8Array, start: number, end: number, outstanding: number, waits = false): number {
     const { limits, shortage } = this;
@@ -84,8 +84,8 @@ export class Admission {
   }
 
   /**
-   * Returns the reason why a session cannot be opened or attached now, or null if it can. Pending starts are limited because an abandoned
-   * start keeps its sequence number until a leader is elected.
+   * Returns the reason why a session cannot be opened or attached now, or null if it can. The number of pending opens and attaches is
+   * limited, because even an abandoned one keeps its sequence number until a leader is elected.
    *
    * `sessions` is the current session count, or null for an attach. An attach ignores the pending-bytes limit, so that other clients'
    * writes cannot make the session expire.
@@ -175,7 +175,8 @@ export class Admission {
       reader.skip();
     }
     if (pathEnd - pathStart + (sequential ? SEQUENCE_BYTES : 0) <= this.limits.maxPathBytes) return 0;
-    // A create of an existing path must still return NODEEXISTS. Parents that it creates have shorter paths, so they need no check.
+    // The path is too long, but if it already exists the create is admitted so that it fails with NODEEXISTS. Any parents that the create
+    // adds have shorter paths, so they need no check.
     return !sequential && this.exists(decodeUtf8(reader.buffer, pathStart, pathEnd) ?? '') ? 0 : ErrorCode.BADARGUMENTS;
   }
 

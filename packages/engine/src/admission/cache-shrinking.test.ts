@@ -31,7 +31,7 @@ test.each<[string, (n: number) => Operation]>([
   client.do({ type: 'addWatch', path: '/', mode: 'persistentRecursive', withData: true, withPreviousData: true });
   for (let n = 0; n < 100; n += 1) {
     const operation = creation(n);
-    // Without a sequence number, the session stores no response.
+    // The write has no sequence number, so the session does not cache its response.
     expect(client.do(operation, { sequence: 0 }).code).toBe(0);
     expect(client.do(remove('path' in operation ? operation.path : '')).code).toBe(0);
     cluster.clock.run(100);

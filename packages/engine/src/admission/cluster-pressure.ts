@@ -51,7 +51,7 @@ export class ClusterPressure {
   readonly intake: LogIntake;
   private decision = NONE;
   private readonly reports = new Map<ReplicaId, Report>();
-  /** The previous leader's decision. It stays in effect until the members have reported to this leader. */
+  /** The resource pressure that the previous leader announced. It stays in effect until the members have reported to this leader. */
   private inherited = NONE;
   private leaderSinceMs: number | null = null;
 
@@ -91,7 +91,7 @@ export class ClusterPressure {
       if ((shortage & Shortage.memory) !== 0) shortOfMemory.push(id);
       if ((shortage & Shortage.disk) !== 0) shortOfDisk.push(id);
     }
-    // A newly elected leader has not received any reports yet.
+    // A newly elected leader has not received reports yet, so it does not treat silent members as down.
     const isNew = silent.length > 0 && this.leaderSinceMs !== null && nowMs() - this.leaderSinceMs < SILENT_MS;
     const hasSpace = (id: ReplicaId): boolean => !shortOfDisk.includes(id) && (isNew || !silent.includes(id));
     const lacksDisk = shortOfDisk.length > 0 && !isQuorum(electorateOf(config), hasSpace);
@@ -124,7 +124,7 @@ export class ClusterPressure {
     this.reports.clear();
   }
 
-  /** Must be called several times per second. */
+  /** Refreshes the resource pressure state. Must be called several times per second. */
   poll(): void {
     if (this.leaderSinceMs !== null) this.decision = this.decide();
     this.updateRefused();

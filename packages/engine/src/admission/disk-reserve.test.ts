@@ -40,7 +40,7 @@ test('S08 rejects writes that add data while a majority is below the disk reserv
   made.clock.until(() => other.sessionId !== 0);
   expect(other.do({ type: 'close' }).code).toBe(0);
 
-  // Because of hysteresis, being slightly above the reserve is not enough.
+  // Because of hysteresis, free space slightly above the reserve does not clear the disk pressure.
   for (const id of [2, 3]) made.replica(id).freeBytes = RESERVE * 1.2;
   made.clock.run(5_000);
   client.ping();
@@ -104,13 +104,13 @@ test('S08 a follower below half its disk reserve stops appending, still votes, a
   const before = made.replica(full).engine?.status().appliedIndex ?? 0;
   const client = new TestClient(made).open(leader);
   for (let n = 0; n < 20; n++) expect(client.do(create(`/n${n}`)).code).toBe(0);
-  // The entry that opened the new client's session may still have been appended.
+  // The replica with the full disk falls behind, although it may still have appended the entry that opened the new client's session.
   expect(made.replica(full).engine?.status()).toMatchObject({ ready: false });
   expect(made.replica(full).engine?.status().appliedIndex).toBeLessThan(before + 20);
   expect(stranded.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
   made.clock.run(10_000);
 
-  // The replica with the full disk still votes, which elects the replica that has the complete log.
+  // The replica with the full disk still votes, so the replica that has the complete log can be elected.
   made.replica(leader).crash();
   made.clock.until(() => made.leader?.id === third);
   made.replica(full).freeBytes = 1e12;

@@ -9,13 +9,16 @@ const FAST_POLL_FACTOR = 2;
 const QUERY_TIMEOUT_MS = 30_000;
 /** Hysteresis: disk pressure clears only when this multiple of the reserve is free. */
 const RECOVERY_FACTOR = 1.25;
-/** Log data is briefly stored twice: in the write-ahead log and in the table that replaces it. */
+/**
+ * Disk space used per byte of log data. The data is briefly stored twice: in RocksDB's write-ahead log and in the table file that replaces
+ * it.
+ */
 const WRITTEN_FACTOR = 2;
 
 export interface ReserveOptions {
-  /** Undefined disables monitoring. */
+  /** Source of free-space measurements. If undefined, the disk is not monitored. */
   readonly space: DiskSpace | undefined;
-  /** 0 disables monitoring. */
+  /** Disk space to keep free, in bytes. If 0, the disk is not monitored. */
   readonly reserveBytes: number;
   /** Returns the estimated size of the next snapshot. */
   snapshotBytes(): number;
@@ -63,7 +66,7 @@ export class DiskReserve {
     this.writtenBytes += bytes;
   }
 
-  /** Must be called periodically with the monotonic time. */
+  /** Measures the free space if a measurement is due. Must be called periodically with the monotonic time. */
   poll(nowMs: number): void {
     const { space, reserveBytes } = this.host;
     if (space === undefined || reserveBytes === 0) return;
@@ -82,7 +85,7 @@ export class DiskReserve {
 
   private onMeasured(freeBytes: number | null): void {
     this.free = freeBytes;
-    // Keep the current state if the query failed. A failed write stops the process anyway.
+    // Keep the current state if the free-space query failed. If the disk is really full, the next write fails and stops the process.
     if (freeBytes === null) return;
     const { reserveBytes, log } = this.host;
     const snapshotBytes = this.host.snapshotBytes();

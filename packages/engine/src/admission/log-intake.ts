@@ -9,7 +9,10 @@ const LEFT_SHARE_MIN = 1 / 2;
 const LEFT_SHARE_MIN_IN_NEED = 1 / 8;
 /** If the commit index stalls this long while entries are pending, the quorum is assumed to need this replica. */
 const STALL_MS = 1_000;
-/** After a stall, the quorum is assumed to need this replica for this long. By then the leader has announced the disk pressure. */
+/**
+ * How long the quorum is assumed to need this replica after the commit index stalls. This gives the leader time to announce the disk
+ * pressure.
+ */
 const NEED_MS = 10_000;
 /** Hysteresis: appends resume once free space reaches this multiple of the threshold. */
 const RECOVERY_FACTOR = 1.25;

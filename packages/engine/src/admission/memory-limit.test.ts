@@ -14,7 +14,7 @@ function cluster(limits: readonly number[]): TestCluster {
 
 const refuses = (made: TestCluster, id: number): boolean => made.replica(id).engine?.status().refusedForMemory === true;
 
-/** Writes until a write is rejected, and returns the number accepted. */
+/** Writes until a write is rejected, and returns the number of accepted writes. */
 function fill(client: TestClient, prefix: string): number {
   for (let n = 0; n < 50; n += 1) {
     client.cluster.clock.run(200);

@@ -9,13 +9,13 @@ const RECOVERY_SHARE = 0.95;
  * reused only by values of similar size. services/replica leaves headroom for fragmentation.
  */
 const HELD_SHARE_MAX = 1.15;
-/** Fixed allowance on top of the limit on allocated memory, because each size class has a partly filled 1 MiB slab. */
+/** Fixed allowance on top of the limit on allocated memory, because the allocator keeps a partly filled 1 MiB slab for each size class. */
 const HELD_EXTRA_BYTES = 64 * 1024 * 1024;
 /** Each value above 128 KiB needs a handle from a fixed-size pool. This many handles are reserved for in-flight writes. */
 const LARGE_VALUES_LEFT_MIN = 2_000;
 
 export interface MemoryLimitOptions {
-  /** 0 disables the limit. */
+  /** Memory limit for the replicated state, in bytes. 0 disables the limit. */
   readonly maxBytes: number;
   memory(): TreeMemory;
   shrinkCaches(limits: CacheLimits): void;
@@ -37,7 +37,10 @@ export class MemoryLimit {
     return this.host.maxBytes;
   }
 
-  /** Must be called several times per second. services/replica leaves headroom for the writes between calls. */
+  /**
+   * Compares memory usage with the limit. Must be called several times per second. services/replica leaves headroom for the writes that
+   * arrive between calls.
+   */
   poll(): void {
     const { maxBytes, log } = this.host;
     const memory = this.memoryAfterShrinking();

@@ -8,7 +8,7 @@ const NONE = -1;
  */
 export function withoutUnsetLimits(operation: Uint8Array): Uint8Array {
   const decoded = decodeOperation(operation);
-  // A malformed operation fails when it is applied.
+  // Leave a malformed operation unchanged. It fails when it is applied.
   if (decoded?.type !== 'setQuota') return operation;
   const { countHard, countSoft, bytesHard, bytesSoft } = decoded.quota;
   const quota = {

@@ -83,7 +83,7 @@ export class Authenticator {
     const { scheme, credential: proof } = credential;
     const address = caller?.identities[0] ?? '';
     const settle = (result: CallerResult, user = ''): void => {
-      // Audit only existing user names: an unknown name may be a password typed into the wrong field.
+      // Write the user name to the audit log only if the user exists: an unknown name may be a password typed into the wrong field.
       const name = this.users?.has(user) === true ? user : '';
       if (!result.ok)
         this.record(name === '' ? 'login' : `login ${name}`, { sessionId: 0, identities: this.ofConnection(caller) }, result.code);
@@ -101,7 +101,10 @@ export class Authenticator {
     return expiresAtMs !== Infinity && expiresAtMs <= this.ports.clock.wallMs() ? EXPIRED : null;
   }
 
-  /** Returns the reason why the session must not be renewed, or null. `identities` belong to the attaching connection. */
+  /**
+   * Returns the reason why the session must not be renewed, or null if it may be. `identities` are those of the connection that is
+   * attaching to the session.
+   */
   renewalRefusalOf(sessionId: number, identities: readonly string[] = NO_IDENTITIES): string | null {
     return this.expiryReasonOf(this.state.tree().callers.principalOf({ sessionId, identities }));
   }

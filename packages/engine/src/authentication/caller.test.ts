@@ -6,7 +6,7 @@ const bytes = (text: string): Uint8Array => Uint8Array.from(text, (character) =>
 const digest = (text: string) => ({ scheme: 'digest', credential: bytes(text) });
 
 describe('caller identities', () => {
-  // From `printf user:password | openssl sha1 -binary | base64`.
+  // The expected hashes were computed with `printf user:password | openssl sha1 -binary | base64`.
   test.each([
     ['super:test', 'digest:super:D/InIHSb7yEEbrWz8b9l71RjZJU='],
     ['alice:secret', 'digest:alice:aYXlLOpEooaV1cRAvUL1fp9Qt7E='],

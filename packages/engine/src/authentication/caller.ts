@@ -16,9 +16,9 @@ const NO_IDENTITIES: readonly string[] = [];
 const COLON = 0x3a;
 const BASE64 = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/';
 
-/** Superuser configuration. An empty string disables the corresponding method. */
+/** The ways to authenticate as the superuser. An empty string disables the corresponding method. */
 export interface SuperuserOptions {
-  /** `user:base64(SHA-1(user:password))`. */
+  /** The superuser's digest credential, in the form `user:base64(SHA-1(user:password))`. */
   readonly superuserDigest: string;
   /** Subject of the superuser's client certificate. */
   readonly superuserX509: string;
@@ -29,8 +29,8 @@ export type CallerResult =
   { readonly ok: true; readonly identities: readonly string[] } | { readonly ok: false; readonly code: number; readonly message: string };
 
 /**
- * Resolves a caller's identities on the replica it is connected to. Only these identities are logged and replicated; they contain hashes,
- * never passwords.
+ * Resolves a caller's identities on the replica that the caller is connected to. Only these identities are logged and replicated; they
+ * contain hashes, never passwords.
  */
 export class CallerIdentities {
   private readonly superDigest: string | null;
@@ -56,7 +56,8 @@ export class CallerIdentities {
 
   /**
    * Returns the identities for one addAuth credential, or AUTHFAILED if the scheme is not `digest` or the credential is not
-   * `user:password`. With `takesAnyDigest`, a credential without a colon is a user name.
+   * `user:password`. With `takesAnyDigest`, a credential without a colon is treated as a user name.
+   *
    * As in ZooKeeper's digest scheme, there is no user database: the identity is derived from the password.
    */
   ofCredential(credential: Credential, takesAnyDigest = false): CallerResult {

@@ -6,7 +6,7 @@ import type { ClientSink } from '../api';
  * backlog limit, and bounds the memory used by a client that never reads.
  */
 const READ_AHEAD_BYTES = 2 * clientDrainedBytes;
-/** Each client may always have this many unread bytes, even if the shared backlog limit is reached. */
+/** Each client may always have this many unread response bytes, even if the backlog limit that all clients share is reached. */
 const GUARANTEED_BACKLOG_BYTES = 256 * 1024;
 
 export interface BacklogLimits {
@@ -41,7 +41,10 @@ export class ClientBacklog {
     return this.fullSinceMs !== null && nowMs - this.fullSinceMs > timeoutMs;
   }
 
-  /** True if the client must be disconnected. The per-client limit shrinks as the shared backlog fills up. */
+  /**
+   * True if the client's backlog is so large that it must be disconnected. The per-client limit shrinks as the total backlog of all clients
+   * grows.
+   */
   get isOverLimit(): boolean {
     const { maxClientBacklogBytes, maxBacklogBytes } = this.limits;
     const roomBytes = maxBacklogBytes - (this.sink.backlogOfAllBytes?.() ?? 0);

@@ -36,7 +36,10 @@ export interface ReadingConnection extends SessionWatcher, BufferedConnection {
   endAfter(id: number): void;
 }
 
-/** A connection whose requests are held while a credential is verified, and then passed back to it. */
+/**
+ * A connection that authenticates its client. Its requests are queued while a credential is verified, and are then passed back to the
+ * connection.
+ */
 export interface AuthenticatingConnection extends ClientConnection {
   onRequest(frame: Uint8Array, request: RequestView): void;
 }

@@ -10,7 +10,7 @@ export const SILENT_ELECTION_TIMEOUTS = 2;
  */
 export class KnownLeader {
   id: ReplicaId | null = null;
-  /** True if this replica is the leader and knows the commit index of earlier terms. */
+  /** True if this replica is the leader and knows which entries were committed in earlier terms. */
   isReadyLeader = false;
   /** True once a leader has been known since startup. The first leader does not count as a leader change. */
   hasSeenLeader = false;

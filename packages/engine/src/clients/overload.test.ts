@@ -44,7 +44,7 @@ describe('ten thousand sessions', () => {
     const owner = new TestClient(made).open(leader, TIMEOUT_MS);
     owner.do(create('/news'));
 
-    // Their replica crashes, and all clients attach to another one in the same tick.
+    // The replica that serves the clients crashes, and all clients attach to another replica in the same tick.
     made.replica(follower).crash();
     waiting = clients;
     for (const [at, client] of clients.entries()) {
@@ -55,7 +55,7 @@ describe('ten thousand sessions', () => {
     expect(clients.filter((client) => client.ended !== null)).toEqual([]);
     expect(made.leader?.id).toBe(leader);
 
-    // All clients watch one znode. Its events must not delay another session's write.
+    // All clients watch one znode. Delivering its events must not delay another session's write.
     for (const client of clients) {
       client.add({ type: 'getData', path: '/news', watch: true });
       client.flush();
@@ -121,7 +121,7 @@ describe('fairness between sessions', () => {
     greedy.do(create('/n'));
     small.do(create('/small'));
     const before = greedy.answers.length;
-    // 14 consecutive frames of 1 MiB each.
+    // Send 14 consecutive frames of 1 MiB each.
     for (let frame = 0; frame < 14; frame += 1) {
       for (let at = 0; at < 16; at += 1) greedy.add(set('/n', 64 * 1024));
       greedy.flush();
@@ -205,7 +205,7 @@ describe('a slow client', () => {
     made.clock.run(1);
     owner.do(set('/news', 1));
     made.clock.run(1);
-    // The client reads its backlog and the responses that this unblocks, but not all queued reads.
+    // The client reads its backlog, which lets more of its queued reads run, but it stops before all of them have been answered.
     for (let round = 0; round < 2; round += 1) {
       slow.read();
       made.clock.run(1);
@@ -238,7 +238,7 @@ describe('a slow client', () => {
   test('S58 is disconnected if responses that cannot be delayed exceed its backlog limit', () => {
     const { made, leader, owner } = withLarge({ maxClientBacklogBytes: 1024 * 1024 });
     const slow = new SlowClient(made, leader);
-    // Reads before a write of the same session must run before it is applied, regardless of the backlog.
+    // Reads that precede a write of the same session must run before the write is applied, even if the client's backlog is full.
     for (let n = 0; n < 50; n += 1) slow.client.add({ type: 'getData', path: '/large', watch: false });
     slow.client.add(create('/behind'));
     slow.client.flush();

@@ -21,7 +21,7 @@ const outcome: ReadOutcome = { code: 0, answer: EMPTY, rows: 0, watch: null };
 
 /** Executes one session's reads and registers their watches. `SessionReads` decides when each read runs. */
 export class ReadExecutor {
-  /** The setWatches request at the head of the queue, if it spans several ticks. */
+  /** The setWatches request at the head of the queue if it is being processed over several ticks, otherwise null. */
   private pendingSetWatches: Generator<undefined, number> | null = null;
   private holdsApply = false;
 
@@ -31,7 +31,7 @@ export class ReadExecutor {
     private readonly builder: SessionResponseBuilder,
   ) {}
 
-  /** Executes a read against the current state. Returns its cost in read budget units. */
+  /** Executes a read against the current state. Returns the cost to charge against this tick's read budget. */
   read(id: number, field: number, frame: Uint8Array, start: number, end: number): number {
     const { host, watcher } = this;
     let work = 1;
@@ -68,13 +68,13 @@ export class ReadExecutor {
     const { host, watcher } = this;
     const pendingSetWatches = this.pendingSetWatches ?? this.begin(operation);
     const step = pendingSetWatches.next();
-    // Clients do not surface a failure to restore one-shot watches. End the stream so that they reconnect to a replica that may have
-    // capacity.
+    // Clients do not report a failure to restore one-shot watches to the application. End the stream instead, so that the client
+    // reconnects, possibly to a replica that has capacity.
     if (step.value === OVER_BUDGET) watcher.end(ErrorCode.THROTTLEDOP, host.watchBudget.refusal);
     if (step.value === ErrorCode.THROTTLEDOP) watcher.end(ErrorCode.THROTTLEDOP, this.countRefusal());
     if (step.done === true || watcher.isEnded) host.watchBudget.release(watcher);
     if (watcher.isEnded) {
-      // The step may have set watches after the connection ended.
+      // Remove any watches that the last step set after the connection ended.
       host.watches.removeWatcher(watcher);
       return false;
     }
@@ -128,7 +128,10 @@ export class ReadExecutor {
     return { tree: this.host.tree(), watches, watcher, reader: watcher.reader, logins, budget, maxWatches: limits.maxWatchesPerSession };
   }
 
-  /** Replayed events are exempt from the backlog limit. Otherwise a client that missed many events could never resume. */
+  /**
+   * Returns the function that sends replayed events. These events are exempt from the backlog limit, because otherwise a client that missed
+   * many events could never resume.
+   */
   private replay(): Emit {
     return new Replay(this.host.limits.maxClientBacklogBytes, (type, path, zxid, details) => {
       if (this.watcher.isEnded) return;

@@ -14,7 +14,10 @@ const KIND_MASK = 0xff;
 const FIELD_SHIFT = 8;
 const FIELD_MASK = 0xff;
 const READY = 1 << 16;
-/** Flag on the last of several consecutive requests that share a frame. The frame's bytes are counted until that request is removed. */
+/**
+ * Flag that is set on the last of several consecutive requests that share a frame. The frame's bytes count as retained memory until that
+ * request is removed.
+ */
 const OWNS_FRAME = 1 << 17;
 /** Number of 64-bit values per slot: the request ID and `detail` (see `RequestQueue`). */
 const NUMBERS = 2;
@@ -24,9 +27,10 @@ const NO_NUMBERS = new Float64Array(0);
 const NO_FRAMES: (Uint8Array | null)[] = [];
 
 /**
- * A session's unanswered requests in the order they were sent. Ring buffers avoid allocating an object per request, and are created only
- * when the first request has to wait.
- * `detail` is a read's minimum zxid or a failure's error code. For a write, `end` holds its length.
+ * A session's unanswered requests in the order they were sent. The queue uses ring buffers to avoid allocating an object per request, and
+ * creates them only when the first request has to wait.
+ *
+ * `detail` is a read's minimum zxid or a failure's error code. For a write, `end` holds the length of the operation.
  */
 export class RequestQueue {
   private words: Uint32Array = NO_WORDS;
@@ -35,15 +39,15 @@ export class RequestQueue {
   private slots = 0;
   private head = 0;
   private tail = 0;
-  /** Bytes of the frames that queued reads keep alive. */
+  /** Total size of the frames that queued reads still reference, in bytes. */
   frameBytes = 0;
-  /** Ticket of the newest request that has a frame. */
+  /** Ticket (queue position) of the newest request that references a frame. */
   private lastOwner = -1;
 
   /** `total` is a counter of retained frame bytes that all sessions share. */
   constructor(private readonly total: { bytes: number }) {}
 
-  /** Returns whether the newest queued read already keeps this frame alive. */
+  /** Returns true if the newest queued read already references this frame. */
   keeps(frame: Uint8Array): boolean {
     return this.lastOwner >= this.head && this.frames[this.lastOwner & (this.slots - 1)] === frame;
   }

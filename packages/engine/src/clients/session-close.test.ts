@@ -3,13 +3,16 @@ import { TestClient, TestCluster, create } from '../testing/test-cluster';
 
 const TIMEOUT_MS = 4_000;
 const EPHEMERALS = 5;
-/** A close takes about 2 ms of virtual time, from the client's frame until the last replica applies it. */
+/**
+ * Step between the times at which a fault is injected. Closing a session takes about 2 ms of virtual time, from the client's request until
+ * the last replica applies it.
+ */
 const STEP_MS = 0.5;
 const STEPS = 6;
 
 type Fault = (made: TestCluster, leader: number, host: number) => void;
 
-/** Faults injected during a close. Each is healed after 1.5 s. */
+/** Faults that are injected while a session is closing. Each fault is healed after 1.5 s. */
 const faults: readonly (readonly [string, Fault])[] = [
   ['the leader crashes', (made, leader) => made.replica(leader).crash()],
   ['the replica of the session crashes', (made, _leader, host) => made.replica(host).crash()],
@@ -30,7 +33,7 @@ const faults: readonly (readonly [string, Fault])[] = [
 describe('closing a session', () => {
   test.each(faults)('S30 no ephemeral znode survives on any replica if %s at any step (ZK-2355, 4837)', (_name, fault) => {
     for (let step = 0; step < STEPS; step += 1) {
-      // A restarted replica loads its sessions and their ephemeral znodes from a snapshot.
+      // Take snapshots often, so that a restarted replica loads the sessions and their ephemeral znodes from a snapshot.
       const made = new TestCluster(3, { snapshotEveryEntries: 4, logKeepEntries: 2 }, step + 1);
       made.start();
       made.untilReady();
@@ -46,7 +49,7 @@ describe('closing a session', () => {
       made.heal();
       for (const replica of made.replicas) if (replica.engine === null) replica.start();
       made.untilReady();
-      // The client stays silent. If its close was lost, the session expires one timeout after the last election.
+      // The client sends nothing more. If its close request was lost, the session expires one timeout after the last election.
       made.clock.run(1.5 * TIMEOUT_MS);
       made.untilConverged();
       for (const { id, engine } of made.replicas) {
@@ -64,7 +67,10 @@ describe('closing a session', () => {
 });
 
 describe('session expiry', () => {
-  /** Sets up a 4 s session with an ephemeral znode. It stays silent until its expiry entry is in the leader's log, uncommitted. */
+  /**
+   * Sets up a session with a 4 s timeout and an ephemeral znode. The client stays silent until the entry that expires the session is in the
+   * leader's log but not yet committed.
+   */
   function decided(): { made: TestCluster; client: TestClient; leader: number; beforeDecision: () => void; decide: () => void } {
     const made = new TestCluster(3, {}, 1);
     made.start();
@@ -91,7 +97,7 @@ describe('session expiry', () => {
     const { made, client, leader, beforeDecision, decide } = decided();
     client.disconnect();
     beforeDecision();
-    // The attach is logged before the expiry entry, but committed after the decision to expire.
+    // The attach is logged before the expiry entry, but it is committed only after the leader has decided to expire the session.
     client.attach(leader);
     made.clock.run(5);
     decide();

@@ -24,7 +24,7 @@ import { SessionStart } from './session-start';
 import type { StartedSession } from './session-start';
 import { SessionWrites } from './session-writes';
 
-/** Sentinel request ID. Client request IDs are never negative. */
+/** Request ID that stands for "no request". Client request IDs are never negative. */
 const NO_REQUEST = -3;
 
 /** Maximum encoded size of an event, including its cursor but not its path and values. */
@@ -36,7 +36,7 @@ const DEFAULT_OPTIONS: StreamOptions = {};
 
 /** The shared session services, plus methods for registering and unregistering connections. */
 export interface ConnectionHost extends SessionServices {
-  /** Registers a starting connection that allows read-only service if there is no leader. */
+  /** Registers a connection whose session is still starting and whose client accepts read-only service if there is no leader. */
   startsOrReadsOnly(connection: SessionConnection): void;
   /** Registers a connection that is served read-only until there is a leader. */
   hostsReadOnly(connection: SessionConnection): void;
@@ -63,7 +63,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   private readonly builder = new SessionResponseBuilder();
   readonly queue: RequestQueue;
   private readonly writes: SessionWrites;
-  /** ID of the latest in-flight close request. Its response ends the stream. */
+  /** ID of the latest in-flight close request. The response to that request ends the stream. */
   private closeRequestId = NO_REQUEST;
   private readonly start: SessionStart;
   /** ID of the request whose response ends the stream (a rejected credential), or NO_REQUEST. */
@@ -72,16 +72,16 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   private readonly login: SessionLogin;
   /** Frames received before the session started. */
   private early: HeldFrames | null = null;
-  /** Frames that wait for space in the write window, or for the current send to finish. */
+  /** Received frames that are waiting for the session's in-flight writes to drop below the limit, or for the current send to finish. */
   private readonly held: HeldFrames;
   private readonly backlog: ClientBacklog;
   readonly reads: SessionReads;
-  /** Position of the last event sent. */
+  /** Position (zxid and ordinal) of the last event that was sent. */
   private eventZxid = 0;
   private eventOrdinal = 0;
   /**
-   * True during `sink.send`, which may run in the middle of a request frame. Frames received re-entrantly are held so that they do not
-   * overtake the rest of that frame.
+   * True during `sink.send`, which may be called while a request frame is only partly processed. Frames that arrive during that call are
+   * queued, so that they do not overtake the remaining requests of the current frame.
    */
   private isSending = false;
   /** True if the sink drained during `sink.send`. */
@@ -167,7 +167,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     } else this.take(frame);
   }
 
-  /** Processes held frames, oldest first, while `may` returns true. */
+  /** Processes queued frames, oldest first, while `may` returns true. */
   private takeHeld(may: () => boolean): void {
     this.held.takeWhile(
       () => !this.isEnded && may(),
@@ -180,7 +180,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   private take(frame: Uint8Array): void {
     if (!this.visit(frame, this)) return;
     this.startOrRefuse();
-    // Checked after the frame is processed, because the frame may acknowledge responses.
+    // Check the number of unacknowledged responses only after the frame is processed, because the frame may acknowledge some of them.
     if (this.isLive) this.stopWithoutAcknowledgements();
   }
 
@@ -191,7 +191,10 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     return isValid;
   }
 
-  /** Disconnects a client that never acknowledges responses. Stored responses are never dropped. */
+  /**
+   * Disconnects a client that has too many unacknowledged responses. This is the only way to bound them, because stored responses are never
+   * dropped.
+   */
   private stopWithoutAcknowledgements(): void {
     if (this.writes.keepsTooManyAnswers)
       this.end(
@@ -200,7 +203,10 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
       );
   }
 
-  /** A separate method because the visitor may have changed `phase`, which type narrowing does not see. */
+  /**
+   * Ends the stream if its first frame did not start a session. This is a separate method because decoding the frame may change `phase`,
+   * and TypeScript's type narrowing in the caller would miss that change.
+   */
   private startOrRefuse(): void {
     if (this.phase === 'new') this.end(ErrorCode.BADARGUMENTS, 'the first frame must carry `open` or `attach`');
   }
@@ -335,7 +341,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   }
 
   private takeCredential(frame: Uint8Array, view: RequestView): void {
-    // The stream is about to end, so do not let the client try more credentials.
+    // A credential was already rejected and the stream is about to end, so do not let the client try more credentials.
     if (this.lastRequestId !== NO_REQUEST) return;
     const request = { ...view };
     const onChecked = (result: CallerResult): void => {
@@ -352,9 +358,9 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   }
 
   /**
-   * Handles addAuth without a sequence number on a read-only connection. As in ZooKeeper, the identity applies only to this connection, and
-   * clients resend it after reconnecting. An addAuth with a sequence number is rejected like any write, because its number could not be
-   * recorded as used.
+   * Handles an addAuth request that has no sequence number on a read-only connection. As in ZooKeeper, the identity applies only to this
+   * connection, and clients resend the credential after reconnecting. An addAuth request with a sequence number is rejected like any write,
+   * because the number could not be recorded as used.
    */
   private addLocalIdentities(request: RequestView, result: CallerResult): void {
     const identities = mergeIdentities(this.reader.identities, result.ok ? result.identities : NO_IDENTITIES);
@@ -396,7 +402,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     else this.writes.forward(kind, refusal, request, buffer, start, end);
   }
 
-  /** Ends the stream if `id` is the request with the rejected credential. */
+  /** Ends the stream if `id` identifies the request whose credential was rejected. */
   endAfter(id: number): void {
     if (id === this.lastRequestId) this.end(ErrorCode.AUTHFAILED, this.authFailureMessage);
   }
@@ -424,12 +430,13 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     const wasRefused = this.queue.headEnd() === 0;
     this.writes.popApplied();
     this.host.countAnswer();
-    // The stored response is gone if the client retries a write that it has already acknowledged.
+    // An empty response means that the client retried a write whose response it had already acknowledged, so the response is no longer
+    // stored.
     if (outcome.answer.length === 0)
       this.builder.failure(requestId, zxid, ErrorCode.OUTCOMEUNKNOWN, 'the response was already acknowledged and is no longer stored', 0);
     else if (outcome.code === ErrorCode.THROTTLEDOP) {
       const { admission } = this.host;
-      // A retry reports the zxid of the original rejection.
+      // If the request is a retry, report the zxid of the original rejection.
       const refusedAt = outcome.repeated ? zxidOf(outcome.answer) : zxid;
       this.builder.failure(requestId, refusedAt, outcome.code, admission.reason(outcome.code), admission.retryAfterMs());
     } else if (outcome.code === ErrorCode.AUTHFAILED)
@@ -443,18 +450,18 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
       return;
     }
     if (this.closeRequestId !== NO_REQUEST && this.host.tree().session(this.sessionId) === undefined) {
-      // Another call may have closed the session first.
+      // The session is gone. If this request failed, another call closed the session first.
       if (outcome.code === 0) this.end(0, '');
       else this.end(ErrorCode.SESSIONEXPIRED, 'the session was closed');
       return;
     }
-    // The close failed (GAP or THROTTLEDOP), so the session stays open.
+    // If this was the close request, it failed (with GAP or THROTTLEDOP) and the session stays open.
     if (requestId === this.closeRequestId) this.closeRequestId = NO_REQUEST;
     this.reads.drain();
   }
 
   onOutcomeUnknown(): void {
-    // The client reattaches and retries its writes. The session's stored responses then provide their outcomes.
+    // End the stream so that the client reattaches and retries its writes. The retries are answered from the session's stored responses.
     this.end(ErrorCode.CONNECTIONLOSS, 'the replica installed a snapshot: reattach the session');
   }
 
@@ -469,7 +476,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
 
   /**
    * Sends a watch event. If the events of one zxid span several frames or ticks (`inParts`), the last event of each frame carries a cursor.
-   * Without a cursor, a client resumes after the last zxid that it saw.
+   * The cursor is needed because a client would otherwise resume after the last zxid that it saw, and miss that zxid's remaining events.
    */
   event(type: number, path: string, zxid: number, ordinal: number, details: EncodedEventDetails | undefined, inParts: boolean): void {
     // One change can produce an event for the znode and one for its parent. They share a cursor, so they must stay in one frame.
@@ -528,7 +535,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     }
   }
 
-  /** Discards the buffered output because it came from a diverged state. */
+  /** Discards the buffered output. Called if this replica's state has diverged, so that clients never see results from that state. */
   discardOutput(): void {
     if (this.builder.byteLength > 0) this.builder.take();
   }
@@ -559,10 +566,10 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
 class RequestsOnly implements SessionRequestVisitor {
   constructor(private readonly connection: SessionConnection) {}
   onOpen(): void {
-    // Already handled.
+    // The `open` field was already handled when the frame first arrived.
   }
   onAttach(): void {
-    // Already handled.
+    // The `attach` field was already handled when the frame first arrived.
   }
   onAcknowledged(sequence: number): void {
     this.connection.onAcknowledged(sequence);

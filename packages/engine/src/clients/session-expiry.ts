@@ -9,7 +9,7 @@ interface Lease {
   bucket: number;
 }
 
-/** Bucket width, which bounds how late a session can expire. */
+/** Width of the time buckets that group session deadlines. A session expires at most this much later than its deadline. */
 const BUCKET_MS = 100;
 
 /**
@@ -67,7 +67,7 @@ export class SessionExpiry {
     this.lastReportMs.set(host, nowMs);
   }
 
-  /** Returns the sessions that have timed out. Each is returned once and counts as ended until it is added again. */
+  /** Returns the sessions that have timed out. Each session is returned only once, and counts as ended until it is added again. */
   due(nowMs: number): number[] {
     const ended: number[] = [];
     const current = Math.floor(nowMs / BUCKET_MS);
@@ -92,8 +92,8 @@ export class SessionExpiry {
   }
 
   /**
-   * Returns the extra time for a session whose replica has stopped reporting (paused or partitioned): the length of the silence, up to one
-   * session timeout.
+   * Returns the extra time granted to a session whose replica has stopped reporting, for example because it is paused or partitioned. The
+   * extra time is how long the replica has been silent, up to one session timeout.
    */
   private credit(lease: Lease, nowMs: number): number {
     const lastReportMs = this.lastReportMs.get(lease.host);

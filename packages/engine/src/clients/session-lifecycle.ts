@@ -7,13 +7,13 @@ import { SessionExpiry } from './session-expiry';
 import { SessionReports } from './session-reports';
 
 /**
- * Maximum sessions and ephemeral znodes per session-expiry log entry, which is applied without yielding. The last session added may exceed
- * the ephemeral limit.
+ * Maximum numbers of sessions and of ephemeral znodes that one session-expiry log entry may remove, because an entry is applied without
+ * yielding. The last session added to an entry may take it over the limit on ephemeral znodes.
  */
 const EXPIRED_PER_ENTRY = 100;
 const EPHEMERALS_PER_ENTRY = 2_000;
 
-/** Owner for entries that the leader creates itself, which need no response. */
+/** Placeholder owner for log entries that the leader creates itself. No client is waiting for their outcome. */
 const NO_OWNER: EntryOwner = {
   onApplied: () => undefined,
   onOutcomeUnknown: () => undefined,
@@ -26,7 +26,7 @@ export interface SessionManagerDeps {
   nowMs(): number;
   /** Returns true if the leader has applied everything committed before its term, so it knows every session that has ended. */
   isUpToDate(): boolean;
-  /** Sends a report to a remote leader. */
+  /** Sends a session activity report to the leader, if the leader is another replica. */
   sendReport(report: { round: number; sessionIds: readonly number[] }): void;
   countExpired(count: number): void;
 }
@@ -38,7 +38,7 @@ export class SessionManager {
   readonly reports = new SessionReports((id) => this.host.tree().session(id) !== undefined);
   private readonly expiry = new SessionExpiry();
   private readonly hosted = new Map<number, SessionConnection>();
-  /** Connections that are waiting for their session and allow read-only service. */
+  /** Connections whose session is still starting and whose client accepts read-only service. */
   private readonly starting = new Set<SessionConnection>();
   private readonly readOnly = new Set<SessionConnection>();
   private leading = false;
@@ -53,7 +53,7 @@ export class SessionManager {
     this.readOnly.add(connection);
   }
 
-  /** Starts read-only service for the waiting connections that allow it. Called after a period without a leader. */
+  /** Starts read-only service for the waiting connections that accept it. Called after the replica has had no leader for a while. */
   startReadOnly(): void {
     for (const connection of [...this.starting]) {
       if (connection.startReadOnly()) this.starting.delete(connection);
@@ -81,8 +81,8 @@ export class SessionManager {
     const older = this.hosted.get(connection.sessionId);
     this.hosted.set(connection.sessionId, connection);
     if (older !== undefined && older !== connection) endAsMoved(older);
-    // Date the confirmation to when the entry was forwarded. The leader accepted it later, so the confirmation's age is never understated,
-    // however late this replica applies the entry.
+    // Count the session as confirmed by the leader at the time when its open or attach entry was forwarded. The leader accepted the entry
+    // later than that, so the confirmation never appears newer than it is, no matter how late this replica applies the entry.
     this.reports.confirm(connection.sessionId, connection.requestedAtMs);
   }
 
@@ -129,8 +129,8 @@ export class SessionManager {
   }
 
   /**
-   * Tracks a session again after an attach. An expiry entry that is already in the log has no effect, because it names the session's
-   * previous generation.
+   * Resumes tracking a session's deadline after an attach. An expiry entry that is already in the log has no effect, because it refers to
+   * the session's previous generation.
    */
   private attached(sessionId: number, origin: ReplicaId): void {
     const nowMs = this.host.nowMs();
@@ -189,8 +189,8 @@ export class SessionManager {
   }
 
   /**
-   * Ends streams whose session has been unconfirmed for two thirds of its timeout, so that clients stop relying on their locks before the
-   * session can expire.
+   * Ends streams whose session the leader has not confirmed for two thirds of its timeout, so that clients stop relying on their locks
+   * before the session can expire.
    */
   endUnconfirmed(): void {
     for (const connection of [...this.hosted.values()]) {

@@ -5,7 +5,10 @@ import type { SessionConnection } from './session-connection';
 /** Maximum sessions per page. Building a page of this size takes a few milliseconds. */
 const LISTED_MAX = 250;
 const PATHS_MAX = 100;
-/** Scan limits per page, because a page is built in one tick. The last session may exceed the ephemeral limit. */
+/**
+ * Maximum numbers of sessions and of ephemeral znodes scanned for one page, because a page is built in a single tick. The last session may
+ * take the page over the limit on ephemeral znodes.
+ */
 const SEEN_SESSIONS_MAX = 5_000;
 const SEEN_EPHEMERALS_MAX = 10_000;
 /** Maximum paths per page. Decoding paths to strings is the main cost. */

@@ -6,15 +6,24 @@ import type { Credential, StreamOptions } from '../api';
 import type { AuthenticatingConnection } from './connection-roles';
 import type { SessionServices } from './session-services';
 
-/** Grace period for anonymous sessions, because clients authenticate after the session starts. The session has no permissions meanwhile. */
+/**
+ * How long a session may stay anonymous. A grace period is needed because clients authenticate after the session starts. The session has no
+ * permissions during this period.
+ */
 const ANONYMOUS_MS_MAX = 10_000;
 
-/** Authenticates one stream. Requests after a credential wait until it is verified (P2), and the stream ends when a login expires. */
+/**
+ * Authenticates one stream. Requests that follow a credential wait until the credential is verified (P2). The stream ends when a login
+ * expires.
+ */
 export class SessionLogin {
   isChecking = false;
   private waiting: { readonly frame: Uint8Array; readonly request: RequestView }[] = [];
   private waitingBytes = 0;
-  /** The access policy under which the caller was last accepted without an expiry time, or undefined if the caller must be re-evaluated. */
+  /**
+   * The access policy under which the caller was last accepted, cached only if the caller's logins never expire. Undefined if the caller
+   * must be authorized again.
+   */
   private admittedBy: PolicyView | null | undefined = undefined;
   private anonymousSinceMs: number | null = null;
 
@@ -33,7 +42,7 @@ export class SessionLogin {
     });
   }
 
-  /** Verifies a credential. If that is not possible now, ends the stream so that the client retries on another replica. */
+  /** Verifies a credential. If this replica cannot verify it now, ends the stream so that the client retries on another replica. */
   check(credential: Credential, then: (result: CallerResult) => void): void {
     const { connection } = this;
     this.isChecking = true;
@@ -51,7 +60,7 @@ export class SessionLogin {
     });
   }
 
-  /** Queues a request that arrived while `isChecking` is true. */
+  /** Queues a request that arrived while a credential is being verified. */
   hold(frame: Uint8Array, request: RequestView): void {
     const { maxOutstandingRequests, maxClientBacklogBytes } = this.host.limits;
     if (this.waiting.at(-1)?.frame !== frame) this.waitingBytes += frame.length;
@@ -67,7 +76,7 @@ export class SessionLogin {
     this.admittedBy = undefined;
   }
 
-  /** Re-evaluates the caller only if the result may have changed. */
+  /** Checks again whether the caller is allowed, but only if the result may have changed since the last check. */
   evaluateIfChanged(): void {
     if (this.admittedBy !== this.host.tree().callers.policy) this.evaluate();
   }

@@ -22,10 +22,10 @@ const EMPTY = new Uint8Array(0);
 export class SessionReads implements WaitingReader {
   private readonly answers: ReadExecutor;
   private readonly blockingAllowance = new BlockingReadAllowance();
-  /** True while this session's reads block one of its writes, and therefore the apply loop. */
+  /** True while a write of this session must wait for the session's earlier reads. The apply loop is blocked during that time. */
   private blocksApply = false;
   private waitingForZxid = 0;
-  /** Number of queued reads, and a time no earlier than the arrival of the oldest. */
+  /** Number of queued reads, and an upper bound on the arrival time of the oldest queued read. */
   private waitingReads = 0;
   private waitingSinceMs = 0;
 
@@ -71,7 +71,7 @@ export class SessionReads implements WaitingReader {
     }
     const ticket = this.enqueue(QueuedKind.read, frame, request);
     if (ticket === null) return;
-    // The zxid may not exist. Check with the leader, or the read could block the queue forever.
+    // The requested zxid may not exist at all. Check with the leader, because otherwise the read could block the queue forever.
     if (request.minZxid > host.tree().appliedZxid) this.readyWhenLinearizable(ticket);
     if (this.queue.length === 1) this.drain();
   }
@@ -85,7 +85,7 @@ export class SessionReads implements WaitingReader {
       queue.keeps(frame) ||
       (queue.frameBytes + frame.length <= SHARED_FRAME_BYTES_MAX && requestMemory.admits(queue.frameBytes, frame.length));
     if (!sharesFrame && !requestMemory.admits(queue.frameBytes, end - start)) {
-      // End the stream, because clients do not surface a failure to restore one-shot watches.
+      // If setWatches is rejected, end the stream, because clients do not report a failure to restore one-shot watches to the application.
       if (field === OperationField.setWatches) this.connection.end(ErrorCode.THROTTLEDOP, admission.reason(ErrorCode.THROTTLEDOP));
       else this.fail(id, ErrorCode.THROTTLEDOP, admission.reason(ErrorCode.THROTTLEDOP));
       return null;
@@ -112,9 +112,9 @@ export class SessionReads implements WaitingReader {
   }
 
   /**
-   * Runs the reads that are queued before a write of this session that is about to be applied. If they ran later, they would see that write
-   * (P2). The state is fresh enough for all of them: the write was proposed after they arrived, so every write acknowledged before them has
-   * a lower zxid and is applied. Returns false if the reads need another tick.
+   * Runs the reads that are queued before a write of this session that is about to be applied. If the reads ran later, they would see that
+   * write (P2). The state is fresh enough even for linearizable reads: the write was proposed after the reads arrived, so every write that
+   * was acknowledged before them has a lower zxid and is already applied. Returns false if the reads need another tick.
    */
   finishBeforeWrite(): boolean {
     this.blocksApply = !this.drain(true);
@@ -123,7 +123,7 @@ export class SessionReads implements WaitingReader {
 
   /**
    * Answers the ready requests at the head of the queue. With `all`, answers every read up to the next write, ready or not. Returns false
-   * if some must wait for the next tick.
+   * if some requests must wait for the next tick.
    */
   drain(all = false): boolean {
     // An entry's watch events must be sent before any response that reflects the entry. All sessions are resumed after the events are sent.
@@ -144,7 +144,8 @@ export class SessionReads implements WaitingReader {
         this.answerFailure(id, detail, '');
         continue;
       }
-      // Ignore backpressure if a write of this session is next, because the read must not see that write.
+      // Pause if the client's backlog is full, unless a write of this session is about to be applied: the read must run first so that it
+      // does not see that write.
       if (!all && !this.answers.isSettingWatches && this.isFull()) break;
       const isReady = all || this.queue.headReady();
       if (kind === QueuedKind.linearizable && !isReady) break;
@@ -164,8 +165,8 @@ export class SessionReads implements WaitingReader {
       const isSpent = all && field !== OperationField.setWatches ? workBeforeWrite >= BLOCKING_WORK_PER_TURN : readTurn.isSpent;
       const isRefused = isSpent && all && field !== OperationField.setWatches && this.blockingAllowance.isSpent(this.host.nowMs());
       if (isSpent && !isRefused) {
-        // Consecutive setWatches requests must see the same state. Otherwise a watch set by the first could deliver an event that the
-        // second replays.
+        // Consecutive setWatches requests must see the same state. Otherwise a watch set by the first request could deliver an event that
+        // the second request also replays.
         if (isBehindSetWatches && field === OperationField.setWatches) this.answers.setWatchesLater(this.headOperation());
         readTurn.wait(this);
         isDone = false;
@@ -224,14 +225,17 @@ export class SessionReads implements WaitingReader {
     });
   }
 
-  /** Executes a read and returns its cost in read budget units. */
+  /** Executes a read, and returns the cost to charge against this tick's read budget. */
   private read(id: number, field: number, frame: Uint8Array, start: number, end: number): number {
     const work = this.answers.read(id, field, frame, start, end);
     if (this.builder.byteLength >= FRAME_BYTES_MAX) this.connection.flush();
     return work;
   }
 
-  /** Sends a response that has a status code but no result, in queue order. addAuth also uses this, with the code OK. */
+  /**
+   * Sends a response that has a status code but no result, in queue order. A successful addAuth is also answered this way, with the code
+   * OK.
+   */
   fail(id: number, code: number, message: string): void {
     if (this.queue.length === 0 && !this.host.events.isPending) this.answerFailure(id, code, message);
     // A queued failure keeps only its code, not its message.

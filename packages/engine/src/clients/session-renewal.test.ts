@@ -27,7 +27,8 @@ test('S34 an expired session is not confirmed even if its replica has not applie
     return other.do({ type: 'exists', path: '/lock', watch: false }).code === ErrorCode.NONODE;
   }, 3 * TIMEOUT_MS);
   expect(other.do(create('/lock')).code).toBe(0);
-  // The client pings too late. If it were confirmed, it would hold the lock at the same time as the new owner.
+  // The client pings after its session has expired. If the ping were confirmed, the client would believe that it holds the lock at the same
+  // time as the new owner.
   for (let round = 0; round < 10; round += 1) {
     client.ping();
     neighbour.ping();

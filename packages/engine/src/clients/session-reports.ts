@@ -1,4 +1,4 @@
-/** Maximum number of unanswered reports. Older ones are treated as lost. */
+/** Maximum number of session reports that may be waiting for the leader's reply. Older reports are treated as lost. */
 const ROUNDS_KEPT = 64;
 
 interface Report {
@@ -8,8 +8,8 @@ interface Report {
 }
 
 /**
- * Tracks which sessions were active on this replica since its last report, and when the leader last confirmed each. A confirmation is dated
- * to when the report was sent, so clients never underestimate its age.
+ * Tracks which sessions were active on this replica since its last report to the leader, and when the leader last confirmed each session.
+ * The confirmation time is the time when the report was sent, so a confirmation never appears newer to a client than it is.
  */
 export class SessionReports {
   private active = new Set<number>();
@@ -69,8 +69,8 @@ export class SessionReports {
   }
 
   /**
-   * Handles the leader's reply to a report. `refusedIds` are sessions that the leader has ended or is expiring; this replica may not have
-   * applied that yet.
+   * Handles the leader's reply to a report. `refusedIds` are sessions that the leader has ended or is expiring, although they may still
+   * exist in this replica's state.
    */
   onConfirmed(round: number, refusedIds: readonly number[]): void {
     const refused = new Set(refusedIds);
@@ -86,7 +86,7 @@ export class SessionReports {
         // Do not recreate state for a session that has ended meanwhile.
         if (this.isSession(id)) {
           if (refused.has(id)) {
-            // Report it again, because it may have been reattached.
+            // The leader refused to confirm the session. Include it in the next report too, because it may have been reattached.
             this.active.add(id);
             continue;
           }

@@ -5,7 +5,7 @@ import type { BarrierWaiter } from '../reads/read-barrier';
 import type { ClientConnection } from './connection-roles';
 import type { SessionServices } from './session-services';
 
-/** Request IDs of the entries that start a session. Client request IDs are never negative. */
+/** Request IDs of the log entries that open or attach a session. They are negative so that they cannot collide with client request IDs. */
 const OPEN_REQUEST = -1;
 const ATTACH_REQUEST = -2;
 
@@ -23,16 +23,21 @@ export interface StartedSession {
   readonly readOnly: boolean;
 }
 
-/** Starts a stream's session with an open or attach entry, or read-only from local state if there is no leader. */
+/**
+ * Starts a stream's session by logging an open or attach entry. If there is no leader, it can instead start a read-only session from local
+ * state.
+ */
 export class SessionStart {
   /** When the open or attach entry was forwarded. */
   requestedAtMs = 0;
   private secret: Uint8Array = EMPTY;
-  /** The session being attached, or 0 for an open. */
+  /** ID of the session being attached, or 0 if a new session is being opened. */
   private attachedId = 0;
   private wantedTimeoutMs = 0;
   private lastZxidSeen = 0;
-  /** The forwarder's number for the open or attach entry while that entry can be withdrawn, otherwise 0. */
+  /**
+   * The number that the forwarder assigned to the open or attach entry, which is needed to withdraw it. 0 if there is no entry to withdraw.
+   */
   private number = 0;
   private isOpening = false;
 
@@ -61,7 +66,8 @@ export class SessionStart {
     this.lastZxidSeen = lastZxidSeen;
     const forward = (): void => {
       const { superuser } = this.host;
-      // Include the known generation, so that an abandoned attach has no effect if a newer attach overtakes it.
+      // Include the session's current generation, so that this attach has no effect if the client abandons it and a newer attach is applied
+      // first.
       const generation = this.host.tree().session(sessionId)?.generation ?? 0;
       const payload = encodeSessionAttached({ sessionId, secretHash: this.host.hashSecret(secret), identities, superuser, generation });
       this.forward(EntryKind.sessionAttach, ATTACH_REQUEST, payload);
@@ -75,7 +81,8 @@ export class SessionStart {
       forward();
       return;
     }
-    // Catch up with the leader first. The client may have seen a newer zxid, and a rejection is final, so it must not rest on stale state.
+    // Catch up with the leader first. The client may have seen a newer zxid, and a rejection is final, so it must not be based on stale
+    // state.
     const waiter: BarrierWaiter = {
       onBarrier: () => {
         if (!this.connection.isStarting) return;
@@ -95,8 +102,8 @@ export class SessionStart {
   }
 
   /**
-   * Forwards the open or attach entry so that it can be withdrawn later. Otherwise, if the client has moved to another replica, a late
-   * attach would move its session back to a closed connection.
+   * Forwards the open or attach entry in a way that allows withdrawing it later. If the client moves to another replica, an attach that was
+   * not withdrawn could arrive late and move the session back to a closed connection.
    */
   private forward(kind: number, requestId: number, payload: Uint8Array): void {
     this.requestedAtMs = this.host.nowMs();
@@ -144,11 +151,11 @@ export class SessionStart {
   applied(requestId: number, zxid: number, outcome: Outcome): StartedSession | null {
     this.number = 0;
     this.opened();
-    // The connection became read-only meanwhile. Its client reconnects when notified that there is a leader.
+    // The connection became read-only while the entry was in flight. Its client reconnects when it is notified that there is a leader.
     if (!this.connection.isStarting) return null;
     const opened = requestId === OPEN_REQUEST;
     if (outcome.code === ErrorCode.SESSIONMOVED) {
-      // If the client is still connected, it retries, and the retried attach supersedes the concurrent one.
+      // A concurrent attach was applied first. If this client is still connected, it retries, and the retry takes the session over.
       this.connection.end(ErrorCode.CONNECTIONLOSS, 'another request to attach to this session took precedence: attach again');
       return null;
     }

@@ -9,7 +9,7 @@ import type { SessionServices } from './session-services';
 
 /**
  * Maximum bytes of in-flight writes per session. Further frames wait outside the forwarding queue that all sessions share, so that a busy
- * session does not delay the others. The window is two blocks: one fills while the other is replicated.
+ * session does not delay the others. The limit fits two blocks (batches of entries): one block fills while the other is replicated.
  */
 const WRITE_WINDOW_BYTES = 2 * 1024 * 1024;
 

@@ -24,7 +24,7 @@ function cutOff(made: TestCluster, replica: number): void {
   for (const { id } of made.replicas) if (id !== replica) made.partition(replica, id);
 }
 
-/** Advances time while every client pings each 250 ms. */
+/** Advances time while every client sends a ping every 250 ms. */
 function pinging(made: TestCluster, durationMs: number, clients: readonly TestClient[]): void {
   for (let passedMs = 0; passedMs < durationMs; passedMs += 250) {
     for (const client of clients) if (client.ended === null) client.ping();
@@ -56,7 +56,8 @@ describe('overload', () => {
       made.clock.run(20);
       most = Math.max(most, leader.engine?.waitingBytes ?? 0);
     }
-    // The limit applies twice (waiting groups and unapplied log), plus one group and one block.
+    // The peak can reach twice the limit, which applies separately to writes waiting to be proposed and to the unapplied log, plus one
+    // forwarded group and one block of entries.
     expect(most).toBeGreaterThan(200_000);
     expect(most).toBeLessThan(2 * 200_000 + 256 * 1024 + 10_000 + 50_000);
     made.release();
@@ -101,7 +102,7 @@ describe('overload', () => {
     expect(made.replica(1).engine?.status().sessions).toBe(50);
     expect(clients.map(({ ended }) => ended?.code)).toEqual(clients.map((_, n) => (n < 50 ? undefined : ErrorCode.THROTTLEDOP)));
     expect(results.every(({ ok, code }) => !ok && code === ErrorCode.THROTTLEDOP)).toBe(true);
-    // Abandoned opens do not count.
+    // Open requests that their clients abandoned do not count towards the session limit.
     clients[0]?.do({ type: 'close' });
     for (let n = 0; n < 20; n += 1) new TestClient(made).open(1).disconnect();
     const late = new TestClient(made).open(1);
@@ -244,7 +245,7 @@ describe('session lifecycle', () => {
       const rival = new TestClient(made).open(other, 40_000);
       expect(rival.do({ type: 'exists', path: '/lock', watch: true }).code).toBe(0);
       cutOff(made, old);
-      // The client's view: its last confirmation, dated to when it sent the ping.
+      // The time of the session's last confirmation as the client sees it, that is, when the client sent the confirmed ping.
       let confirmedAtMs = -Infinity;
       let freeAtMs = Infinity;
       for (let passedMs = 0; passedMs < 20_000 && freeAtMs === Infinity; passedMs += 20) {
@@ -270,7 +271,7 @@ describe('session lifecycle', () => {
     const made = cluster();
     const [learner = 0] = followersOf(made);
     made.replica(learner).crash();
-    // An empty data directory that uses the existing cluster's clock.
+    // Create a replica that has an empty data directory, and make it use the existing cluster's clock.
     const fresh = new TestCluster(3).replica(learner);
     for (const part of ['log', 'snapshots', 'witness'] as const) {
       const store = fresh[part] as unknown as { options: unknown };
@@ -362,7 +363,7 @@ describe('read-only mode', () => {
     client.ping();
     made.clock.run(5);
     expect(client.confirmedMsAgo).toBe(client.timeoutMs);
-    // A client that does not allow read-only mode waits.
+    // A client that does not accept read-only mode waits for a leader.
     const strict = new TestClient(made).open(host);
     made.clock.run(1000);
     expect([strict.sessionId, strict.ended]).toEqual([0, null]);
@@ -549,7 +550,7 @@ test.each([true, false])(
     client.do(create('/a'));
     const same = { sessionId: client.sessionId, secret: client.secret, lastZxid: client.lastZxid };
     client.disconnect();
-    // This attach is delayed, so the client moves on to the next replica.
+    // The attach on the slow replica is delayed, so the client moves on to the next replica.
     made.hold('append', slow);
     const givenUp = Object.assign(new TestClient(made), same).attach(slow);
     made.clock.run(50);
@@ -561,7 +562,7 @@ test.each([true, false])(
     expect(live.ended).toBeNull();
     expect(live.do(create('/b')).code).toBe(0);
     if (!isKnown) expect(givenUp.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
-    // A deliberate attach does take the session.
+    // In contrast, a new attach that is not abandoned does take over the session.
     const taker = Object.assign(new TestClient(made), same, { lastZxid: live.lastZxid }).attach(slow);
     made.clock.until(() => taker.received.includes('started') && live.ended !== null);
     expect(live.ended?.code).toBe(ErrorCode.SESSIONMOVED);

@@ -66,7 +66,7 @@ type Fail = (code: number, message: string, retryAfterMs?: number) => void;
 /** The consistency that a read requires. */
 export type ReadConsistency = Pick<UnaryCall, 'sessionId' | 'linearizable' | 'minZxid' | 'allowReadOnly'>;
 
-/** Requires a linearizable read. */
+/** The consistency options for a linearizable read. */
 export const LINEARIZABLE: ReadConsistency = { sessionId: 0, linearizable: true, minZxid: 0 };
 
 /** The parts of a call that go into its log entry. */
@@ -83,7 +83,7 @@ interface Pending {
   readonly deadlineMs: number;
   readonly applied: (zxid: number, outcome: Outcome) => void;
   readonly failed: Fail;
-  /** Resubmits the call if its outcome is unknown. Set only if a request ID makes the call idempotent. */
+  /** Resubmits the call if its outcome is unknown. Null unless the call has a request ID, which makes it idempotent. */
   readonly retry: (() => void) | null;
 }
 
@@ -170,8 +170,8 @@ export class UnaryCalls implements EntryOwner {
   }
 
   /**
-   * Returns true if the caller is a superuser. Callers check twice: immediately, and with `isFinal` after catching up with the leader,
-   * because the role may have been revoked.
+   * Returns true if the caller is a superuser. Call this twice: once immediately, and again with `isFinal` after catching up with the
+   * leader, because the role may have been revoked.
    */
   permitsSuperuser(operation: string, caller: ReadCaller, isFinal = false): boolean {
     const { isSuperuser } = this.host.tree().callers.principalOf(caller);
@@ -271,8 +271,8 @@ export class UnaryCalls implements EntryOwner {
   /**
    * Runs `then` once the state is fresh enough. Calls `fail` on timeout or if the cluster has not reached `minZxid`.
    *
-   * A session's read without `minZxid` waits for the leader's state, because the session may have seen newer state on another replica (P4).
-   * A replica without a leader serves the other non-linearizable reads from local state.
+   * A read that has a session but no `minZxid` waits until this replica has caught up with the leader, because the session may have seen
+   * newer state on another replica (P4). A replica without a leader serves all other non-linearizable reads from local state.
    */
   whenFresh(wanted: ReadConsistency, fail: Fail, then: () => void): void {
     const { linearizable, minZxid, allowReadOnly = false } = wanted;
@@ -296,7 +296,7 @@ export class UnaryCalls implements EntryOwner {
         isGone,
       });
     }
-    // Only the leader can confirm that a zxid unknown to this replica exists.
+    // This replica has not reached `minZxid`. Only the leader can confirm that this zxid exists.
     this.host.barrier.linearizable({
       onBarrier: () => {
         if (this.settle(id) === null) return;
@@ -332,8 +332,8 @@ export class UnaryCalls implements EntryOwner {
   }
 
   /**
-   * Verifies a session's secret. If the session is unknown, catches up first because it may be newer than the local state. Calls `failed`
-   * if catching up fails; the session must not be reported as expired in that case.
+   * Verifies a session's secret. If the session is unknown, first catches up with the leader, because the session may be newer than the
+   * local state. Calls `failed` if catching up fails; the session must not be reported as expired in that case.
    */
   private verifySecret(credentials: SessionCredentials, done: (known: boolean) => void, failed: Fail): void {
     const hash = this.host.hashSecret(credentials.sessionSecret);
@@ -486,7 +486,10 @@ export class UnaryCalls implements EntryOwner {
     else call.failed(ErrorCode.OUTCOMEUNKNOWN, 'the replica installed a snapshot; the write may or may not have been applied');
   }
 
-  /** Called periodically to time out calls. Calls are roughly ordered by deadline, so the scan stops at the first that is not due. */
+  /**
+   * Fails calls that have timed out. Called periodically. Calls are roughly ordered by deadline, so the scan stops at the first call whose
+   * deadline has not passed.
+   */
   sweep(nowMs: number): void {
     const isCutOff = this.catchingUp.size > 0 && this.host.isCutOff();
     for (const [id, read] of this.catchingUp) {
@@ -551,7 +554,7 @@ function failedAnswer(zxid: number, code: number, message: string, retryAfterMs:
   return writer.take();
 }
 
-/** Marks a pending call as a read, which has no effect and can be retried on another replica. */
+/** Placeholder callback that marks a pending call as a read. A read changes nothing, so it can be retried on another replica. */
 const NOT_LOGGED = (): void => undefined;
 const NO_BYTES = new Uint8Array(0);
 const NO_IDENTITIES: readonly string[] = [];

@@ -47,8 +47,8 @@ export function hasRoomFor<W>(
 export const OVER_BUDGET = 1;
 
 /**
- * Validates a setWatches request and runs `rearm`, passing missed events to `emit`. The caller must release the watcher's budget
- * reservation.
+ * Validates a setWatches request and restores its watches with `rearm`, passing missed events to `emit`. The caller must release the
+ * watcher's reservation in the watch budget.
  */
 export function* setWatches<W>(
   operation: Uint8Array,

@@ -99,7 +99,7 @@ test('a sole initial member bootstraps automatically after listening for an exis
   expect(made.replica(1).engine?.status().config.members).toEqual([]);
   made.untilReady();
   expect(new TestClient(made).open(1).do(create('/a')).code).toBe(0);
-  // With existing data, it starts without waiting.
+  // A replica that already has data starts without waiting.
   made.replica(1).crash();
   made.replica(1).start();
   made.clock.run(1_000);

@@ -13,16 +13,17 @@ const PROBE_INTERVAL_MS = 50;
 /** Interval at which a replica without a cluster logs the peers that it is waiting for. */
 const LOG_INTERVAL_MS = 5_000;
 /**
- * How long the only initial member waits before it bootstraps. The replica may belong to a cluster that has since grown, but it knows no
- * peer to probe. The leader of such a cluster connects within a second and then sends the membership every 500 ms.
+ * How long a replica that is the only initial member waits before it bootstraps a cluster. The replica may have lost its data and belong to
+ * a cluster that has since grown, but it knows no peer to probe. The wait gives such a cluster time to contact it: the leader connects
+ * within a second and then sends the membership every 500 ms.
  */
 const SOLE_MEMBER_WAIT_MS = 3_000;
 
 /**
  * Bootstraps or joins a cluster for a replica with an empty data directory.
  *
- * A new cluster is bootstrapped only after ALL initial members have reported empty data directories. Each member then knows every
- * incarnation, and no existing data can be overlooked.
+ * A new cluster is bootstrapped only after ALL initial members have reported empty data directories. Each member then knows the incarnation
+ * (data directory ID) of every other member, and no existing data can be overlooked.
  *
  * If a cluster already exists, the replica waits until a configuration entry admits its new incarnation as a learner. It must not take over
  * as the voter with its ID, because it has lost that voter's votes and acknowledgements.
@@ -34,7 +35,7 @@ export class Bootstrap {
   private isAnswered = false;
   /** Addresses to probe, by replica ID: the initial members, plus members learned from replies. */
   private readonly probeTargets = new Map<ReplicaId, string>();
-  /** The challenge from each leader, which this replica echoes to verify its address. */
+  /** The challenge number received from each leader. This replica echoes it so that the leader can verify this replica's address. */
   private readonly challenges = new Map<ReplicaId, number>();
   private readonly levels = new Map<ReplicaId, number>();
   /** Version of the newest membership received. */
@@ -45,7 +46,7 @@ export class Bootstrap {
   constructor(
     private readonly options: EngineOptions,
     private readonly incarnation: string,
-    /** False if this replica may only join a cluster: it was a member before, or it knows that a cluster exists. */
+    /** False if this replica may only join an existing cluster, because it was a member before or knows that a cluster exists. */
     private mayBootstrap: boolean,
     private readonly clock: Clock,
     private readonly transport: PeerTransport,
@@ -138,7 +139,8 @@ export class Bootstrap {
     this.isAnswered = true;
     if (reply.challenge !== 0) this.challenges.set(reply.replica, reply.challenge);
     const config = decodeConfig(reply.initialConfig);
-    // The configuration contains this incarnation: as a voter after a bootstrap, otherwise as a learner.
+    // Check whether the configuration lists this replica with its current incarnation (data directory ID). It is listed as a voter after a
+    // bootstrap, and as a learner otherwise.
     if (config?.members.some((member) => member.id === this.options.replica && member.incarnation === this.incarnation) === true) {
       this.finish(config, reply.version, reply.featureLevel, reply.lineage);
     } else if (config !== null) this.addProbeTargets(config, reply.version);

@@ -13,7 +13,7 @@ const append = (commitIndex: number, term = 2): Append => ({
   blocks: [],
 });
 
-/** Returns the notices sent at the end of a tick at `nowMs`, and when the next is due. */
+/** Returns the commit notices sent at the end of a tick at `nowMs`, and the time when the next notice is due. */
 function endOfTurn(notices: CommitNotices, nowMs = 0): { sent: [number, number][]; dueMs: number | null } {
   const sent: [number, number][] = [];
   const dueMs = notices.takeDue(nowMs, (to, { commitIndex }) => sent.push([to, commitIndex]));
@@ -65,7 +65,7 @@ describe('a follower with no waiting clients', () => {
     notices.add(2, notice(7), 100);
     notices.add(3, notice(7), 100);
     expect(endOfTurn(notices, 100)).toEqual({ sent: [[3, 7]], dueMs: 100 + NOTICE_DELAY_MS_MAX });
-    // No new notice, so no flush is needed.
+    // No new notice was added, so no flush is needed.
     expect(notices.isWaiting).toBe(false);
     // A later commit does not extend the delay.
     notices.add(2, notice(8), 103);

@@ -3,7 +3,10 @@ import type { Message, ReplicaId } from '@grove/raft';
 type Heartbeat = Extract<Message, { type: 'heartbeat' }>;
 type Append = Extract<Message, { type: 'append' }>;
 
-/** Maximum delay of a commit notice that no client is waiting for. An append sent within this time makes the notice unnecessary. */
+/**
+ * Maximum delay of a commit notice (a message that tells a follower the new commit index) if no client is waiting for it. An append that is
+ * sent within this time carries the commit index, which makes the notice unnecessary.
+ */
 export const NOTICE_DELAY_MS_MAX = 5;
 /** For this long after a follower forwards a write, its clients are assumed to be waiting for commits. */
 const FORWARDED_MS = 1_000;
@@ -60,7 +63,7 @@ export class CommitNotices {
     this.forwardedAtMs.set(from, nowMs);
   }
 
-  /** Sends the notices that are urgent or due. Returns when the next one is due, or null if none remains. */
+  /** Sends the notices that are urgent or due. Returns the time when the next notice is due, or null if none remains. */
   takeDue(nowMs: number, send: (to: ReplicaId, notice: Heartbeat) => void): number | null {
     this.isNew = false;
     let dueMs: number | null = null;
@@ -83,7 +86,7 @@ export class CommitNotices {
     return waiting?.notice;
   }
 
-  /** Resets all state on a role change, because follower reports apply to one term. */
+  /** Resets all state when this replica's Raft role changes, because the followers' reports are valid for only one term. */
   clear(): void {
     this.notices.clear();
     this.delayable.clear();

@@ -8,9 +8,9 @@ import { encodeRaftMessage } from './peer-codec';
 import type { DigestReport } from './peer-codec';
 import { SpareFollowers } from './spare-followers';
 
-/** Callbacks on the write path. */
+/** Callbacks from consensus to the write path. A block is a batch of log entries that is replicated as a unit. */
 export interface LogEvents {
-  /** Called when blocks are appended. If `truncateFrom` is set, they replace the log from that index. */
+  /** Called when blocks of entries are appended to the log. If `truncateFrom` is set, the blocks replace the log from that index on. */
   onBlocksAppended(truncateFrom: number | null, blocks: readonly Block[]): void;
   /** Called when new blocks are durable on this replica, so the proposer may build the next block. */
   onPersisted(): void;
@@ -18,7 +18,7 @@ export interface LogEvents {
   onCommit(index: number): void;
   /** Requests a call to `sendCommitNotices` at the end of this tick. */
   onCommitNotices(): void;
-  /** Returns true if no local client has a write in flight and no write is waiting for a block. */
+  /** Returns true if no local client has a write in flight and no write is waiting to be proposed. */
   hasOnlyRemoteWaiters(): boolean;
 }
 
@@ -30,7 +30,7 @@ export interface ConsensusEvents {
   onStoreChunk(from: ReplicaId, meta: SnapshotMeta, chunk: number, chunks: number, data: Uint8Array): void;
   onLoadChunk(peer: ReplicaId, lastIndex: number, chunk: number): void;
   onInstallSnapshot(from: ReplicaId, meta: SnapshotMeta): void;
-  /** Returns the digest information to piggyback on the next heartbeat. */
+  /** Returns the state digests (checksums used to detect divergence) to piggyback on the next heartbeat. */
   digestNews(): DigestReport;
 }
 
@@ -98,7 +98,7 @@ export class Consensus {
         this.performAll(this.raft.step(this.clock.nowMs(), next));
       }
     } catch (error) {
-      // After an invariant violation, the in-memory state cannot be trusted.
+      // Stop processing inputs, because the in-memory state cannot be trusted after an invariant violation.
       this.stop();
       this.host.fatal('consensus invariant violated', error instanceof Error ? error : new Error(String(error)));
     } finally {
@@ -118,8 +118,8 @@ export class Consensus {
   }
 
   /**
-   * Executes effects in order, with one exception: `send` effects that directly follow a `persist` effect run before it, because
-   * replication takes longer than the local write. Messages that depend on the write still wait in `held`.
+   * Executes effects in order, with one exception: `send` effects that directly follow a `persist` effect run before the `persist`, because
+   * replication takes longer than the local write. Messages that depend on the write are still queued in `held` until it is durable.
    */
   private performAll(effects: readonly Effect[]): void {
     if (effects[0]?.type === 'commit' && effects.length > 1 && this.blocks.hasOnlyRemoteWaiters() && this.noticesFirst(effects)) return;
@@ -137,7 +137,7 @@ export class Consensus {
 
   /**
    * Sends commit notices before the leader applies the committed entries, so that the followers' clients do not wait for the leader to
-   * apply them. Returns false and does nothing if there are other effects.
+   * apply them. Returns false and does nothing if any effect after the commit is not a commit notice.
    */
   private noticesFirst([commit, ...rest]: readonly Effect[]): boolean {
     if (commit === undefined || !rest.every((effect) => effect.type === 'send' && isCommitNotice(effect.message))) return false;
@@ -163,7 +163,8 @@ export class Consensus {
       case 'truncated':
         return;
       case 'roleChanged':
-        // Pending notices belong to the previous term. Followers learn the commit index from the next leader's heartbeat.
+        // Drop pending commit notices, because they belong to the previous term. Followers learn the commit index from the next leader's
+        // heartbeat.
         this.notices.clear();
         this.events.onRoleChanged(effect.role, effect.term, effect.leader, effect.ready);
         return;
@@ -219,7 +220,7 @@ export class Consensus {
     });
   }
 
-  /** Sends the commit notices that are due, and schedules a timer for the rest. Called at the end of a tick. */
+  /** Sends the commit notices that are due, and schedules a timer for the remaining notices. Called at the end of a tick. */
   sendCommitNotices(): void {
     if (this.stopped) return;
     const nowMs = this.clock.nowMs();
@@ -242,7 +243,7 @@ export class Consensus {
 
   private send(to: ReplicaId, message: Message): void {
     if (message.type === 'heartbeat') this.notices.carriedBy(to, message);
-    // The follower must apply the read index before it can serve the read, so send its commit notice now.
+    // The follower must apply the log up to the read index before it can serve the read, so send it the commit index now.
     if (message.type === 'readIndexReply') this.sendNoticeNow(to);
     if (message.type === 'append') {
       this.spares.take(to, message);
@@ -274,7 +275,8 @@ export class Consensus {
     const dueMs = this.raft.nextDeadlineMs;
     if (dueMs === this.timerDueMs && this.timer !== null) return;
     if (this.timer !== null) {
-      // If the deadline moved later, let the timer fire early and reschedule. That is cheaper than resetting it for every message.
+      // If the deadline moved later, keep the current timer; it fires early and is then rescheduled. That is cheaper than resetting the
+      // timer for every message.
       if (dueMs >= this.timerDueMs) return;
       this.clock.clearTimer(this.timer);
       this.timer = null;

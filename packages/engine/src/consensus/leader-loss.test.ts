@@ -23,7 +23,7 @@ describe("a deposed leader's unreplicated entries", () => {
     const client = new TestClient(made).open(leader, 40_000);
     client.do(create('/before'));
     for (const other of others) made.partition(leader, other);
-    // The partitioned leader appends and persists these writes, but no quorum has them.
+    // The partitioned leader appends and persists these writes, but they never reach a quorum.
     for (let n = 0; n < 5; n += 1) client.add(create(`/lost-${n}`, '', 'persistent'));
     client.flush();
     made.clock.run(50);
@@ -36,13 +36,14 @@ describe("a deposed leader's unreplicated entries", () => {
       made.heal();
       made.replica(leader).start();
     } else {
-      // The pending writes are resent to the next leader (P8). This test is only about the truncated entries.
+      // Once the partition heals, the pending writes are resent to the next leader (P8). This test checks only what happens to the
+      // truncated entries.
       made.heal();
     }
     made.untilReady();
     made.clock.until(() => (made.replica(leader).engine?.status().term ?? 0) > term);
     made.clock.run(2_000);
-    // Equal digests at equal indexes show that nothing was applied twice or from outside the log.
+    // Equal state checksums at equal indexes show that no entry was applied twice and no truncated entry was applied.
     made.untilConverged();
     for (const { id } of made.replicas) {
       expect(exists(made, id, '/after')).toBe(0);
@@ -63,7 +64,7 @@ describe("a deposed leader's unreplicated entries", () => {
       made.replica(id).engine?.status().role === 'leader' && made.replica(id).engine?.status().ready === true;
     made.clock.until(() => others.some(leads));
     const [next, third] = leads(others[0] ?? 0) ? others : [...others].reverse();
-    // Drop the writes that it forwards to the next leader, so that no other replica has them.
+    // Drop the writes that the original leader forwards to the next leader, so that no other replica has them.
     const send = made.send.bind(made);
     made.send = (from, to, channel, bytes) => {
       if (channel !== 'append' || decodeAppend(bytes)?.type !== 'forward') send(from, to, channel, bytes);

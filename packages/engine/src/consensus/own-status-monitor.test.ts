@@ -62,7 +62,7 @@ test('a replica that has not joined a cluster logs no warning', () => {
   const { own, said, fatal, clock } = standing(null);
   for (; clock.nowMs < 10_000; clock.nowMs += 1_000) own.onPeerReport(2, 'other');
   expect([said, fatal]).toEqual([[], []]);
-  // A copy still exits.
+  // The replica still exits if a peer reports that it is running on a copied data directory.
   own.onPeerReport(2, 'copy');
   expect(fatal).toHaveLength(1);
 });

@@ -27,7 +27,10 @@ const warnings: { readonly [Standing in PeerStatus]?: string } = {
  * back.
  */
 export class OwnStatusMonitor {
-  /** The latest status from each peer. It is kept while the peer is down, because the peer may accept this process again. */
+  /**
+   * The latest status that each peer has reported for this process. A report is kept while its peer is down, because the peer may accept
+   * this process again.
+   */
   private readonly reports = new Map<ReplicaId, { readonly standing: PeerStatus; readonly sinceMs: number; isLogged: boolean }>();
 
   /** Peers that have accepted this process since it started. */

@@ -28,7 +28,7 @@ test('stays connected to the leader while replaying an old configuration that la
     { id: 2, address: 'first-2:7400' },
     { id: 1, address: 'first-1:7400' },
   ]);
-  // The leader's last known address is used.
+  // If the configuration omits the leader, the leader's last known address is used.
   spokenTo(peers, config(member(1, 'moved'), member(2), member(3)), 1, 0);
   expect(spokenTo(peers, without, 1, 0)).toContainEqual({ id: 1, address: 'moved-1:7400' });
 });
@@ -75,7 +75,7 @@ test("uses a moved member's old address until shortly after the commit or a time
   expect(peers.hasExpiredGrace(4_000)).toBe(true);
   expect(peers.of(after, after, 2, 4_000)).toEqual(at('moved'));
   expect(peers.hasExpiredGrace(9_000)).toBe(false);
-  // A reverted move takes effect immediately.
+  // Rolling back an uncommitted address change cancels its timer, so the next change waits the full 5 s again.
   expect(peers.of(before, after, 2, 10_000)).toEqual(at('moved'));
   expect(peers.of(after, after, 2, 10_100)).toEqual(at('moved'));
   expect(peers.of(before, after, 2, 10_200)).toEqual(at('moved'));

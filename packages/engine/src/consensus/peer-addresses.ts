@@ -21,7 +21,7 @@ const UNCOMMITTED_MS = 5_000;
 export class PeerAddresses {
   private readonly known = new Map<ReplicaId, string>();
   private members: ReadonlySet<ReplicaId> = new Set();
-  /** Removed members, and when to disconnect from each. */
+  /** Removed members, and the time at which to disconnect from each of them. */
   private readonly left = new Map<ReplicaId, number>();
   /** For each member whose address has changed: the old address, and the time until which it is still used. */
   private readonly moved = new Map<ReplicaId, { readonly address: string; untilMs: number; isCommitted: boolean }>();
@@ -57,8 +57,8 @@ export class PeerAddresses {
   }
 
   /**
-   * Returns the peers to use while the leader is unknown. Any announced member may be the leader, and it is accepted only at its current
-   * address.
+   * Returns the peers to connect to while the leader is unknown. Any member of the announced membership may be the leader, and a leader is
+   * accepted only at its current address, so announced addresses override those in the local configuration.
    */
   private announcedPeers({ members }: ClusterConfig): readonly PeerAddress[] {
     const addresses = new Map([...members.map(({ id, peerAddress }) => [id, peerAddress] as const), ...(this.announced?.addresses ?? [])]);
@@ -81,8 +81,8 @@ export class PeerAddresses {
   }
 
   /**
-   * Returns the address to use for a member. The old address is kept briefly after a move is committed, because the member may still be
-   * there waiting for the response. At startup, the latest address in the log is used.
+   * Returns the address to use for a member. The old address is kept briefly after an address change is committed, because the member may
+   * still be at the old address, waiting for the response to that change. At startup, the latest address in the log is used.
    */
   private addressOf(id: ReplicaId, address: string, isCommitted: boolean, nowMs: number): string {
     const used = this.used.get(id) ?? address;

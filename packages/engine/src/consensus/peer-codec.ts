@@ -4,7 +4,7 @@ import { decodeAppend, decodeControl, decodeSnapshot, encodeAppend, encodeContro
 import type { AppendMessage, ControlMessage, SnapshotMessage } from '@grove/wire';
 import type { PeerChannel } from '../ports';
 
-/** The state digest at a zxid. */
+/** The digest (checksum) of the replicated state at a zxid. */
 export interface DigestCheckpoint {
   readonly zxid: number;
   readonly digest: string;
@@ -15,7 +15,10 @@ export interface EncodedPeerMessage {
   readonly bytes: Uint8Array;
 }
 
-/** Digests piggybacked on heartbeats: the sender's newest checkpoint and, from a leader, the newest checkpoint that a quorum agrees on. */
+/**
+ * State digests (checksums) that are piggybacked on heartbeats: the sender's newest digest and, from a leader, the newest digest that a
+ * quorum agrees on.
+ */
 export interface DigestReport {
   readonly newest: DigestCheckpoint | null;
   readonly agreed: DigestCheckpoint | null;
@@ -23,7 +26,7 @@ export interface DigestReport {
 
 const NO_DIGESTS: DigestReport = { newest: null, agreed: null };
 
-/** Encodes a Raft message. Heartbeats carry digests (P11); vote and heartbeat replies carry the sender's wall clock. */
+/** Encodes a Raft message. Heartbeats carry state checksums (P11). Replies to votes and heartbeats carry the sender's wall-clock time. */
 export function encodeRaftMessage(message: Message, { newest, agreed }: DigestReport = NO_DIGESTS, wallMs = 0): EncodedPeerMessage {
   const digestZxid = newest?.zxid ?? 0;
   const digest = newest?.digest ?? '';
@@ -36,7 +39,8 @@ export function encodeRaftMessage(message: Message, { newest, agreed }: DigestRe
     case 'timeoutNow':
       return { channel: 'control', bytes: encodeControl(message) };
     case 'heartbeat':
-      // Hot path for commit notices. Fields are listed because a spread followed by more fields takes V8's slow path.
+      // This is the hot path for commit notices. The fields are listed explicitly because an object spread followed by more fields is slow
+      // in V8.
       return {
         channel: 'control',
         bytes: encodeControl({
@@ -148,8 +152,8 @@ export type DecodedAppend =
   | { readonly kind: 'malformed'; readonly reason: string };
 
 /**
- * Decodes an append and verifies its blocks' hash chain from the previous position. Rejects a block that raises the feature level above
- * `levelMax`, because this version would misapply the entries after it.
+ * Decodes an append message and verifies that its blocks continue the hash chain from the preceding log position. Rejects a block that
+ * raises the feature level above `levelMax`, because this version would apply the subsequent entries incorrectly.
  */
 export function decodeAppendMessage(bytes: Uint8Array, levelMax: number): DecodedAppend {
   const message = decodeAppend(bytes);

@@ -3,7 +3,10 @@ import { PeerProcesses } from './peer-processes';
 
 const identity = (process: string, incarnation = 'volume'): PeerIdentity => ({ incarnation, process, volumeAge: null });
 
-/** A peer's view of replica 2: the process at its address, and the verdicts on connecting processes. */
+/**
+ * Simulates a peer's view of replica 2: which process listens at replica 2's address, and the status assigned to each process that connects
+ * as replica 2.
+ */
 class Peers {
   there: PeerIdentity | null = null;
   readonly left: string[] = [];
@@ -77,7 +80,7 @@ test('accepts a restarted process when it connects, and drops the connections to
   peers.there = second;
   expect([peers.judged(second), ...peers.counts('second', 'first')]).toEqual(['counts', true, false]);
   expect(peers.left).toEqual(['first', 'second']);
-  // The predecessor is still running at an address that the name no longer resolves to.
+  // The first process is still running, but the member's host name no longer resolves to its address.
   expect(peers.judged(first)).toBe('copy');
 });
 

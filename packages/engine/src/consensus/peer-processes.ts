@@ -11,13 +11,16 @@ export interface PeerLookup {
  * Decides which process is accepted for each peer ID: the one listening at the member's registered address.
  *
  * A process started from a copied data directory is indistinguishable from a restart of the original. If both were accepted, they could
- * vote twice in a term and acknowledge entries for each other. Only one can own the address. While the address is unreachable, the accepted
- * process does not change.
+ * vote twice in a term and acknowledge entries for each other. Only one of the two can listen at the registered address. While the address
+ * is unreachable, the accepted process does not change.
  */
 export class PeerProcesses {
   private readonly accepted = new Map<ReplicaId, string>();
   private lookupCount = 0;
-  /** The newest completed lookup per peer. Results of older lookups that arrive later are ignored. */
+  /**
+   * For each peer, the number of the newest completed lookup of the process at its address. Results of older lookups that arrive later are
+   * ignored.
+   */
   private readonly completedLookups = new Map<ReplicaId, number>();
 
   constructor(private readonly host: PeerLookup) {}
@@ -31,8 +34,8 @@ export class PeerProcesses {
   }
 
   /**
-   * Determines the status of a process that connects as `peer`. The address is looked up after the connection arrives, because an earlier
-   * lookup could have found the process's predecessor.
+   * Determines the status of a process that connects as `peer`, by looking up which process listens at the peer's address. The lookup
+   * starts after the connection arrives, because an earlier lookup could have found the previous process at that address.
    */
   verify(peer: ReplicaId, dialer: PeerIdentity, done: (standing: PeerStatus) => void): void {
     if (this.accepted.get(peer) === dialer.process) {
@@ -65,7 +68,8 @@ export class PeerProcesses {
       // Older versions send no process ID and are accepted without a lookup.
       return dialer.process === '' && accepted === undefined ? 'counts' : 'unreached';
     }
-    // This lookup found the process, but a newer lookup has found a different one.
+    // This lookup found the connecting process at the address, but the process is not accepted because a newer lookup has found a different
+    // one.
     if (atAddress.process === dialer.process) return 'unreached';
     return atAddress.incarnation !== '' && atAddress.incarnation === dialer.incarnation ? 'copy' : 'other';
   }

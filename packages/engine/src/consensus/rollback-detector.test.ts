@@ -38,7 +38,7 @@ test.each([
   for (const index of [80, 90, 100]) memory.onAcknowledged(2, index);
   expect(memory.isRolledBack(2, older, 9)).toBe(true);
   expect(memory.isRolledBack(2, identity('c', 50, 10, 200), 0)).toBe(true);
-  // An empty data directory starts with a clean record.
+  // A new, empty data directory is not compared with the previous directory's history.
   expect(memory.isRolledBack(2, identity('d', 1, 0, 0, 'fresh'), 0)).toBe(false);
   expect(memory.isRolledBack(2, identity('e', 2, 0, 0, 'fresh'), 0)).toBe(false);
 });

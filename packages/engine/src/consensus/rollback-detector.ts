@@ -6,15 +6,18 @@ interface PeerRecord {
   /** Process ID and start count of the newest accepted process. */
   process: string;
   starts: number;
-  /** The newest term that the peer has led. A candidate persists its term before requesting votes. */
+  /**
+   * The newest term in which the peer was leader. Its stored term cannot be lower, because a candidate persists its term before requesting
+   * votes.
+   */
   led: number;
   /** The last few distinct log indexes that the peer acknowledged to this leader, oldest first. */
   acknowledged: number[];
 }
 
 /**
- * Number of acknowledged indexes kept per peer. Only the oldest is checked, because a write-ahead log can silently lose its newest records,
- * which the leader then resends.
+ * Number of acknowledged log indexes kept per peer. Only the oldest index is used to detect a rollback, because a write-ahead log can
+ * silently lose its newest records, which the leader then resends.
  */
 const SAMPLES_KEPT = 3;
 
@@ -25,7 +28,8 @@ const SAMPLES_KEPT = 3;
 export class RollbackDetector {
   private readonly known = new Map<ReplicaId, PeerRecord>();
   /**
-   * Incarnations found to be rolled back. They are remembered because each restart increases the start count and could hide the rollback.
+   * Incarnations (data directory IDs) that were found to be rolled back. They are remembered because each restart increases the directory's
+   * start count, which could hide the rollback from a later check.
    */
   private readonly old = new Set<string>();
 
@@ -44,7 +48,7 @@ export class RollbackDetector {
     if (acknowledged.length > SAMPLES_KEPT) acknowledged.shift();
   }
 
-  /** Clears the acknowledged indexes, because the next leader may overwrite those entries. */
+  /** Called when this replica loses leadership. Clears the acknowledged indexes, because the next leader may overwrite those entries. */
   endLeading(): void {
     for (const known of this.known.values()) known.acknowledged.length = 0;
   }
@@ -63,7 +67,8 @@ export class RollbackDetector {
     const isOld =
       (known.process !== process && starts <= known.starts) ||
       term < known.led ||
-      // In a later term, another leader may have truncated the peer's log.
+      // A shorter log indicates a rollback only up to the term that this replica leads. In a later term, another leader may have truncated
+      // the peer's log.
       (term <= ledTerm && lastIndex < acknowledged);
     if (isOld) this.old.add(incarnation);
     known.process = process;

@@ -1,7 +1,7 @@
 import { NOTICE_DELAY_MS_MAX } from './commit-notices';
 import { SpareFollowers } from './spare-followers';
 
-/** A leader after one write to both followers, which follower 3 acknowledged before follower 2. */
+/** Creates a leader that has sent one write to both followers. Follower 3 acknowledged the write before follower 2. */
 function leader(hurried: readonly number[] = []) {
   const raft = { term: 1, commitIndex: 0, lastIndex: 0, isQuorumWith: (peers: readonly number[]) => peers.length > 0 };
   const clock = { nowMs: () => Date.now(), setTimer: (ms: number, fire: () => void) => setTimeout(fire, ms), clearTimer: () => undefined };

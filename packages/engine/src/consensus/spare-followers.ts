@@ -4,16 +4,16 @@ import { NOTICE_DELAY_MS_MAX } from './commit-notices';
 
 type Append = Extract<Message, { type: 'append' }>;
 
-/** How often a block is sent to all followers at once, to measure which are fastest. */
+/** How often a block of entries is sent to all followers at once, to measure which followers are fastest. */
 const RACE_EVERY_MS = 1_000;
 /** For this long after a follower requests a read index, its clients are assumed to be waiting. */
 const READ_INDEX_WINDOW_MS = 1_000;
 const SINGLE_WRITE_BYTES_MAX = 4_096;
 
 /**
- * Reduces the cost of back-to-back single writes. Each block is sent immediately only to a quorum: first the followers with waiting
- * clients, then the fastest followers. The other followers receive several blocks in one delayed message and sync once. To Raft this looks
- * like a slow network.
+ * Reduces the cost of back-to-back single writes. Each block of entries is sent immediately to only enough followers for a quorum,
+ * preferring followers with waiting clients and then the fastest followers. The other followers receive several blocks in one delayed
+ * message and need only one fsync for them. To Raft this looks like a slow network.
  *
  * If a member of that quorum fails, one write is delayed. The next write is then no longer back-to-back and goes to all followers.
  */

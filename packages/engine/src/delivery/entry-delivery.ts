@@ -17,8 +17,9 @@ export interface EntryDeliveryDeps {
 }
 
 /**
- * Delivers an applied entry to clients: first its events, then its response (P6). The apply loop is paused, even in the middle of a block,
- * while the events span several ticks or too many clients wait for frames. This bounds the buffered output.
+ * Delivers an applied entry to clients: first its events, then its response (P6). To bound the buffered output, the apply loop is paused
+ * while an entry's events span several ticks or too many clients are waiting for their output to be sent. It may pause in the middle of a
+ * block of entries.
  */
 export class EntryDelivery {
   /** The last applied entry, kept while its events are being delivered over several ticks. */
@@ -37,7 +38,7 @@ export class EntryDelivery {
   onEntry(zxid: number, origin: Origin, outcome: Outcome): void {
     const { host } = this;
     if (!host.events.dispatch()) {
-      // Copy the outcome: its buffer is reused, and sessionless reads continue meanwhile.
+      // Copy the outcome, because its buffer is reused by reads without a session, which keep running while the events are delivered.
       this.held = { zxid, origin: { ...origin }, outcome: { ...outcome, answer: outcome.answer.slice() } };
       this.hold();
       return;
@@ -46,7 +47,7 @@ export class EntryDelivery {
     if (host.frames.isBehind) host.apply().hold(host.frames);
   }
 
-  /** Delivers the events of a configuration block, which has no response. */
+  /** Delivers the watch events of a configuration change, which has no response. */
   onOwnChange(): void {
     if (!this.host.events.dispatch()) this.hold();
   }

@@ -9,10 +9,10 @@ import { mayReceive, isVisible, visibleDetails } from '../watches/event-visibili
 export interface EventDispatchDeps {
   tree(): TreeApi;
   nowMs(): number;
-  /** Called if changes were dropped from the history before they could be delivered. */
+  /** Called if changes were dropped from the change history before their events could be delivered. */
   onHistoryLost(): void;
   countEvents(count: number): void;
-  /** Called when a watch that requests values is set. */
+  /** Called when a client sets a watch whose events must include the znode's data. */
   valuesWanted(): void;
   /** Called when any watch is set. */
   onWatchAdded(): void;
@@ -22,22 +22,25 @@ export interface EventDispatchDeps {
 export const CHANGES_PER_TURN = 2_000;
 export const EVENTS_PER_TURN = 2_000;
 const BYTES_PER_TURN = 4 * 1024 * 1024;
-/** Per-tick time limit, and how often the clock is read. */
+/** Time limit for delivering events in one tick, and how often the clock is read to check that limit. */
 const DISPATCH_MS_PER_TURN = 8;
 const EVENTS_PER_CLOCK_CHECK = 64;
-/** An entry with several changes is delivered in one tick, without cursors, if it can produce at most this many events. */
+/**
+ * If an entry with several changes can produce at most this many events, its events are delivered in one tick and need no resume cursors.
+ */
 const UNSPLIT_EVENTS_MAX = 100;
 
 /**
- * Delivers watch events to the sessions on this replica, in history order.
+ * Delivers watch events to the sessions on this replica, in the order of the change history.
  *
- * READ permission is checked against the ACL at the time of the change: the znode's own, or the parent's for a child event. As in
+ * READ permission is checked against the ACL at the time of the change: the znode's own ACL, or the parent's for a child event. As in
  * ZooKeeper, a one-shot watch is consumed even if its event is suppressed. A change to the access policy or an ACL can hide events, so
- * affected watchers receive a bookmark with `access_changed`.
+ * affected watchers receive a bookmark (a progress notification) with `access_changed` set.
  *
- * An entry with many events is delivered over several ticks. Meanwhile (`isPending`) no entry is applied and no session is answered, so no
- * client sees the entry before its events (P6). If the entry has several changes, each event carries a cursor for resuming within the zxid
- * (P7), and a bookmark ends the zxid. Events are never queued: only a history position and the current change's watchers are stored.
+ * An entry with many events is delivered over several ticks. During that time (`isPending`), no entry is applied and no session is
+ * answered, so no client sees the entry before its events (P6). If the entry has several changes, each event carries a cursor for resuming
+ * within the zxid (P7), and a bookmark marks the end of the zxid. Events are never queued: only a position in the history and the current
+ * change's watchers are stored.
  */
 export class EventDispatch {
   readonly watches = new WatchTable<SessionWatcher>(
@@ -51,7 +54,10 @@ export class EventDispatch {
   );
   /** True while some events of the last entry have not been sent. */
   isPending = false;
-  /** The next history position to deliver. `change` holds the previous record until all of its watchers have been notified. */
+  /**
+   * The position in the change history of the next change to deliver. `change` holds the previous change until all of its watchers have
+   * been notified.
+   */
   private position: number;
   private change: ChangeRecord | null = null;
   /** True if the current entry's events carry cursors and may span several ticks. */
@@ -59,7 +65,9 @@ export class EventDispatch {
   /** True if the current entry must be delivered in one tick, because it has several changes and no cursors. */
   private isUnsplittable = false;
   private readonly awaitingBookmark = new Set<SessionWatcher>();
-  /** The connections whose bookmark at the end of this entry must report an access change. */
+  /**
+   * The connections that must be notified of an access change, in the bookmark (progress notification) that follows this entry's events.
+   */
   private readonly accessChanged = new Set<SessionWatcher>();
   private eventsLeft = 0;
   private bytesLeft = 0;
@@ -86,13 +94,14 @@ export class EventDispatch {
     return this.isPending ? appliedZxid - 1 : appliedZxid;
   }
 
-  /** Delivers one tick's worth of events. Returns false, and sets `isPending`, if some remain. */
+  /** Delivers as many events as one tick allows. Returns false, and sets `isPending`, if some events remain. */
   dispatch(): boolean {
     const { history } = this.host.tree();
     const next = history.nextPosition;
     if (!this.isPending) {
       if (this.watches.size > 0 && this.position < history.oldestPosition) {
-        // One entry made more changes than the history holds. Clients must not assume that they received every event.
+        // One entry made more changes than the change history holds, so some events are lost. Report this so that clients do not assume
+        // that they received every event.
         this.host.onHistoryLost();
       }
       this.position = this.watches.size === 0 ? next : Math.max(this.position, history.oldestPosition);
@@ -118,7 +127,7 @@ export class EventDispatch {
     }
     const { history } = this.host.tree();
     const end = Math.min(next, this.position + CHANGES_PER_TURN);
-    // Stop early if no watches remain. No watch can be set until delivery finishes.
+    // Stop early if no watches remain. This is safe because no watch can be set until delivery finishes.
     while (this.position < end && this.watches.size > 0) {
       if (this.isSpent()) return false;
       this.change = history.at(this.position);

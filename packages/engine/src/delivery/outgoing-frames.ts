@@ -4,15 +4,15 @@ import type { BufferedConnection } from '../clients/connection-roles';
  * Maximum clients flushed per tick. Each frame costs tens of microseconds in HTTP/2, so 10,000 would block the event loop for about 300 ms.
  */
 export const FRAMES_PER_TURN = 500;
-/** Per-tick time limit, and how often the clock is read. */
+/** Time limit for sending frames in one tick, and how often the clock is read to check that limit. */
 const SENDING_MS_PER_TURN = 8;
 const FRAMES_PER_CLOCK_CHECK = 32;
 /** If at most this many clients are waiting, their responses are sent immediately after a commit. */
 const FRAMES_AT_ONCE = 4;
 
 /**
- * A FIFO queue of connections with buffered output. Each gets one frame per tick with all of its output. Connections beyond the per-tick
- * limit wait and keep buffering, which does not change the order of their output.
+ * A FIFO queue of connections with buffered output. Each connection gets one frame per tick, which contains all of its output. Connections
+ * beyond the per-tick limit wait and keep buffering, which does not change the order of their output.
  */
 export class OutgoingFrames {
   private waiting: BufferedConnection[] = [];
@@ -52,7 +52,7 @@ export class OutgoingFrames {
       connection.dirty = false;
       connection.endOfTurn();
     }
-    // The remaining connections stay ahead of those queued during this flush.
+    // Connections that were not flushed in this tick stay ahead of the connections that were queued during this flush.
     if (sent < waiting.length) this.waiting = waiting.slice(sent).concat(this.waiting);
   }
 }

@@ -1,21 +1,21 @@
 import type { TreeApi } from '@grove/tree';
 
-/** Size of the value history after startup, until it is known whether any watch needs values. */
+/** Size limit for the history of znode values after startup. It applies until it is known whether any watch needs these values. */
 const STARTING_BYTES = 4 * 1024 * 1024;
 
 /**
- * Tracks whether any watch in the cluster requests the values of changes (data, Stat, previous data). Values take up to
- * `valueHistoryMaxBytes`, so no replica keeps them until the first such watch. After that all replicas keep them until they restart, so
- * that a client can resume on any replica.
+ * Tracks whether any watch in the cluster requests the values of changes (data, Stat, previous data). These values take up to
+ * `valueHistoryMaxBytes`, so no replica keeps them until the first such watch is set. After that, all replicas keep them until they
+ * restart, so that a client can resume on any replica.
  *
  * A starting process keeps `STARTING_BYTES` of values, including those from log replay, until every earlier session has reconnected or
- * expired. This covers a restart of all replicas, which loses the flag.
+ * expired. This covers a restart of all replicas, after which no replica remembers that values were requested.
  *
- * Interest is announced immediately through the leader and repeated in session reports and their replies. If a message is lost, a few
- * values are reported as absent.
+ * The first such watch is announced to all replicas immediately through the leader, and the announcement is repeated in session reports and
+ * their replies. If a message is lost, a few events report their values as absent.
  */
 export class ValueInterest {
-  /** True once any watch has requested values. */
+  /** True once any watch has requested that its events include znode values. */
   isActive = false;
   private isStarting = true;
 
@@ -25,7 +25,7 @@ export class ValueInterest {
     private readonly announce: () => void,
   ) {}
 
-  /** Must be called at startup, before any entry is applied. */
+  /** Starts keeping a limited history of values. Must be called at startup, before any entry is applied. */
   begin(): void {
     this.tree().keepValues(STARTING_BYTES);
   }
@@ -36,7 +36,7 @@ export class ValueInterest {
     if (!this.isActive) this.tree().dropValues();
   }
 
-  /** Starts keeping values, for a local watch or after another replica's announcement. */
+  /** Starts keeping the values of changes. Called when a local watch requests them, or when another replica announces such a watch. */
   activate(): void {
     if (this.isActive) return;
     this.isActive = true;
@@ -44,7 +44,7 @@ export class ValueInterest {
     this.announce();
   }
 
-  /** Reapplies the setting after the tree is replaced. */
+  /** Applies the current size limit for the value history to the new tree after the tree is replaced. */
   onReplaced(): void {
     if (this.isActive) this.tree().keepValues();
     else if (this.isStarting) this.tree().keepValues(STARTING_BYTES);

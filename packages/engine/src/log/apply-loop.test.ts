@@ -15,7 +15,7 @@ const silent = {
   onTimestamp: () => undefined,
   onProgress: () => undefined,
 };
-/** An undecodable group, whose entries are applied as no-ops. */
+/** A group of entries that cannot be decoded. Its entries are applied as no-ops. */
 const NOTHING = new Uint8Array(6);
 const newTree = (): Tree => new Tree({ maxDataBytes: 1000, maxMultiParts: 10, historyMaxBytes: 10_000 });
 
@@ -33,7 +33,7 @@ describe('the apply loop', () => {
     };
     const config = { members: [{ id: 1, incarnation: 'a', voter: true, peerAddress: 'p', clientAddress: 'c' }] };
     const first = blockCodec.seal(LOG_ORIGIN, 1, 'entries', 1, encodeBlockBody(1_000, [group(1)]));
-    // A duplicate with a later timestamp, which has no effect.
+    // The second block repeats the first block's entry with a later timestamp. The duplicate has no effect.
     const repeat = blockCodec.seal(endOf(first), 1, 'entries', 1, encodeBlockBody(2_000, [group(1)]));
     const change = blockCodec.seal(endOf(repeat), 1, 'config', 1, blockCodec.encodeConfig(config));
 
@@ -68,7 +68,8 @@ describe('the apply loop', () => {
       stale.push(blockCodec.seal(prev === undefined ? LOG_ORIGIN : endOf(prev), 1, 'entries', 2, encodeBlockBody(at, [NOTHING])));
     }
     loop.onBlocksAppended(null, stale);
-    // Another leader's log up to index 6. Its next block has different boundaries than the stale one.
+    // Install a snapshot of another leader's log up to index 6. That leader's next block covers a different range of indexes than the stale
+    // block.
     const snapshotEnd = { index: 6, term: 2, chain: 7 };
     loop.restart(newTree(), snapshotEnd);
     const next = blockCodec.seal(snapshotEnd, 2, 'entries', 3, encodeBlockBody(9, [NOTHING]));
@@ -114,7 +115,7 @@ describe('the apply loop', () => {
     expect(applied).toEqual(Array.from({ length: ENTRIES }, (_, n) => n + 2));
     expect(new Set(indexes)).toEqual(new Set([1]));
     expect(loop.appliedIndex).toBe(ENTRIES + 2);
-    // Progress for the first block is reported while the second is partly applied, when no snapshot may be taken.
+    // Progress for the first block is reported while the second block is only partly applied. No snapshot may be taken at that point.
     expect(whole).toEqual([
       [1, false],
       [ENTRIES + 1, true],

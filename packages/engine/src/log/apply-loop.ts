@@ -11,7 +11,7 @@ export interface ApplyEvents {
   beforeEntry(origin: Origin): boolean;
   /** Called after each entry is applied, to send its watch events and then its response (P6). */
   onEntry(zxid: number, origin: Origin, outcome: Outcome): void;
-  /** Called after a configuration block is applied. */
+  /** Called after a log block that changes the cluster configuration is applied. */
   onConfigBlock(): void;
   /** Called with the configuration that takes effect at this index and term. Later snapshots must include it. */
   onConfigApplied(config: ClusterConfig, index: number, term: number): void;
@@ -19,7 +19,9 @@ export interface ApplyEvents {
   onLevelApplied(index: number, term: number): void;
   /** Called with the leader's timestamp and the term of a block. */
   onTimestamp(timeMs: number, term: number): void;
-  /** Called after each pass of the apply loop that completes at least one block. The following block may be partly applied. */
+  /**
+   * Called after each pass of the apply loop that completes at least one block of entries. The next block may already be partly applied.
+   */
   onProgress(appliedIndex: number, entries: number, durationMs: number): void;
 }
 
@@ -30,14 +32,15 @@ export interface ApplyEvents {
 const TURN_BUDGET_MS = 4;
 
 /**
- * Used for a block without a timestamp, so that the tree uses the last timestamp in its own state. The last timestamp seen by this loop
- * would not be deterministic: it depends on where replay began, and on blocks that had no effect.
+ * Passed to the tree for a block that has no timestamp, so that the tree uses the last timestamp in its own state. Passing the last
+ * timestamp that this loop has seen would not be deterministic, because that value depends on where replay began and on blocks that had no
+ * effect.
  */
 const NO_TIMESTAMP = 0;
 
 /**
- * Applies committed blocks to the tree in order, exactly once, with bounded work per tick. The state between two entries of a block is
- * valid for that zxid and can be read, but the applied index advances only at block boundaries.
+ * Applies committed blocks (batches of log entries) to the tree in order, exactly once, with bounded work per tick. The state between two
+ * entries of a block is valid for that zxid and can be read, but the applied index advances only at block boundaries.
  *
  * Unapplied blocks are kept in memory, as the same bytes that were written to disk.
  */
@@ -50,17 +53,20 @@ export class ApplyLoop {
   /** True if applied blocks have not been reported to `onProgress` yet. */
   private hasUnreportedProgress = false;
   private unreportedEntries = 0;
-  /** While this set is not empty, no entry is applied, even within a block. */
+  /** The components that have paused the apply loop. While this set is not empty, no entry is applied, even in the middle of a block. */
   private readonly holders = new Set<object>();
   /** True once this tick's time budget is used up. */
   private isSpent = false;
   private turnStartMs = 0;
-  /** Position in a partly applied block. Rereading from the start could use up every tick's budget. */
+  /**
+   * The read position in a partly applied block. It is kept between ticks because rereading the block from its start could use up every
+   * tick's time budget.
+   */
   private reader: BlockBodyReader | null = null;
   /** True if the reader's current entry has not been applied yet. */
   private isEntryWaiting = false;
   private doneInBlock = 0;
-  /** The end of the last applied block. */
+  /** The log position at the end of the last applied block of entries. */
   position: LogPosition;
   appliedBytes = 0;
   /** Bytes of the blocks that are appended but not applied. */
@@ -116,8 +122,8 @@ export class ApplyLoop {
   }
 
   /**
-   * Restarts from an installed snapshot. All held blocks are dropped: any beyond the snapshot belong to a discarded log, and Raft accepts
-   * no new blocks before this call.
+   * Restarts from an installed snapshot and drops all unapplied blocks. Even blocks beyond the snapshot can be dropped: they belong to the
+   * discarded log, because Raft accepts no new blocks before this call.
    */
   restart(tree: TreeApi, position: LogPosition): void {
     this.tree = tree;
@@ -131,7 +137,10 @@ export class ApplyLoop {
     this.reader = null;
   }
 
-  /** Pauses applying until every holder has called `release`. The current block does not count as applied until it is finished. */
+  /**
+   * Pauses the apply loop until every holder has called `release`. The current block does not count as applied until all of its entries are
+   * applied.
+   */
   hold(holder: object): void {
     this.holders.add(holder);
   }
@@ -185,7 +194,7 @@ export class ApplyLoop {
     }
   }
 
-  /** Returns false if the block was only partly applied. */
+  /** Applies the entries of a block. Returns false if it had to stop before the end of the block. */
   private applyBlock(block: Block): boolean {
     if (block.firstIndex !== this.position.index + 1) {
       throw new Error(

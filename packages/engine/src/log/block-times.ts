@@ -1,4 +1,4 @@
-/** Ring size. Must be a power of two and exceed the number of in-flight blocks. */
+/** Number of recent blocks whose timings are kept in the ring buffer. Must be a power of two and exceed the number of in-flight blocks. */
 const KEPT = 1_024;
 const MASK = KEPT - 1;
 
@@ -17,7 +17,7 @@ export class BlockTimes {
   private readonly appendedMs = new Float64Array(KEPT);
   private readonly durableMs = new Float64Array(KEPT);
   private readonly committedMs = new Float64Array(KEPT);
-  /** Numbers of appended, durable and committed blocks. */
+  /** Running counts of the blocks that were appended, made durable and committed. */
   private count = 0;
   private durable = 0;
   private committed = 0;
@@ -31,7 +31,7 @@ export class BlockTimes {
     this.count += 1;
   }
 
-  /** `undurable` is the number of blocks that are not yet on disk. */
+  /** Records the time at which blocks became durable. `undurable` is the number of blocks that are still not on disk. */
   onPersisted(undurable: number, nowMs: number): void {
     for (let at = Math.max(this.durable, this.count - KEPT); at < this.count - undurable; at += 1) this.durableMs[at & MASK] = nowMs;
     this.durable = Math.max(this.durable, this.count - undurable);
@@ -56,7 +56,7 @@ export class BlockTimes {
   of(index: number): BlockTime | null {
     for (let at = this.count - 1; at >= Math.max(0, this.count - KEPT); at -= 1) {
       if ((this.lastIndexes[at & MASK] ?? 0) < index) return null;
-      // The first index of the oldest tracked block is unknown.
+      // Skip this block if the entry is in an earlier one. Also skip the oldest block in the ring, because its first index is unknown.
       if (at > 0 && (at === this.count - KEPT || (this.lastIndexes[(at - 1) & MASK] ?? 0) >= index)) continue;
       const slot = at & MASK;
       return {

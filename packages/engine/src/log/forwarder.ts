@@ -20,7 +20,7 @@ interface SentGroup {
   readonly firstNumber: number;
   readonly count: number;
   bytes: Uint8Array;
-  /** When the group was completed, and when it was last sent to the leader. */
+  /** When this group of entries was completed, and when it was last sent to the leader. */
   readonly cameMs: number;
   sentMs: number;
   /** The party that may withdraw this group of entries. A withdrawn group is replaced by a no-op with the same entry number. */
@@ -28,10 +28,10 @@ interface SentGroup {
   isWithdrawn: boolean;
 }
 
-/** 'leader': withdrawn when this replica loses leadership. 'owner': withdrawn by the submitter. */
+/** Determines when an entry is withdrawn. 'leader': when this replica loses leadership. 'owner': when the entry's submitter requests it. */
 type Withdrawer = 'leader' | 'owner';
 
-/** Sends a group to the leader's proposer, local or remote. Returns false if there is no leader. */
+/** Sends a group of entries to the leader, which may be this replica. Returns false if there is no leader. */
 export type GroupSink = (group: Uint8Array) => boolean;
 
 /**
@@ -43,22 +43,23 @@ const WINDOW_BYTES_MAX = 16 * 1024 * 1024;
 /** A group of entries is sent once it reaches this many bytes. */
 const GROUP_BYTES_MAX = 256 * 1024;
 
-/** Placeholder until the epoch is chosen. Real epochs are positive. */
+/** Placeholder that is used until this process has chosen its epoch. Real epochs are positive. */
 const NO_EPOCH = 0;
 
 const NO_BYTES = new Uint8Array(0);
 const NOOP_ENTRY = { kind: EntryKind.noop, sessionId: 0, generation: 0, sequence: 0, acknowledgedSequence: 0, refusalCode: 0 };
 
 /**
- * Unapplied groups are resent after this long without progress, because they can be lost without notice, for example in a leader change.
+ * Unapplied groups of entries are resent after this long without progress, because they can be lost silently, for example in a leader
+ * change.
  */
 const RESEND_AFTER_MS = 500;
 
 /**
  * Forwards the writes of this replica's clients to the leader, in groups of entries.
  *
- * Each replica numbers the entries that it forwards consecutively. They are applied only in that order and only once, so unapplied groups
- * can safely be resent to any leader. A leader change therefore neither loses nor duplicates a write.
+ * Each replica assigns consecutive numbers to the entries that it forwards. The entries are applied only in that order and only once, so
+ * unapplied groups can safely be resent to any leader. A leader change therefore neither loses nor duplicates a write.
  */
 export class Forwarder {
   private readonly builder = new EntryGroupBuilder();
@@ -70,14 +71,17 @@ export class Forwarder {
   private nextNumber = 1;
   /** The number of the oldest unapplied entry. */
   private firstPending = 1;
-  /** Groups ordered by number. Those before `sentHead` are applied; they are trimmed lazily because the array can be long. */
+  /**
+   * Groups of entries, ordered by entry number. The groups before `sentHead` are already applied, and are removed lazily because the array
+   * can be long.
+   */
   private sent: (SentGroup | null)[] = [];
   private sentHead = 0;
   private sentBytes = 0;
   /** The groups in `sent` from `sentHead` up to `inFlightEnd` were sent to the current leader. `inFlightBytes` is their total size. */
   private inFlightEnd = 0;
   private inFlightBytes = 0;
-  /** The entry number at which the last resend requested by the leader started, or 0 after a full resend. */
+  /** The entry number from which the leader last requested a resend, or 0 after a full resend. */
   private resentFrom = 0;
   private lastProgressMs = 0;
   /** Number of unapplied entries that their owners may withdraw or have withdrawn. Each such entry is in a group of its own. */
@@ -118,8 +122,8 @@ export class Forwarder {
   }
 
   /**
-   * Abandons all pending entries and waits for a new epoch. Called when another incarnation has written under this replica's ID, after
-   * which the pending entries can no longer take effect.
+   * Abandons all pending entries and waits for a new epoch. Called when a process with a different data directory has written under this
+   * replica's ID, after which the pending entries can no longer take effect.
    */
   end(): void {
     this.cut();
@@ -153,9 +157,9 @@ export class Forwarder {
   }
 
   /**
-   * Queues a withdrawable entry in its own group and returns its number. `withdraw` cancels entries that are valid only while this replica
-   * leads; `withdrawEntry` cancels one for its owner. After that, a no-op is sent under the same number, and whichever copy is logged first
-   * takes effect.
+   * Queues a withdrawable entry in its own group and returns its number. `withdraw` cancels the entries that are valid only while this
+   * replica is the leader, and `withdrawEntry` cancels a single entry for its owner. A cancelled entry is replaced by a no-op with the same
+   * number. If the original was already sent, whichever of the two is logged first takes effect.
    */
   addWithdrawable(owner: EntryOwner, requestId: number, entry: EntryFields, payload: Uint8Array, by: Withdrawer = 'leader'): number {
     this.cut();
@@ -238,7 +242,10 @@ export class Forwarder {
     return this.sentHead < this.sent.length;
   }
 
-  /** Sends groups while the window has space. A group counts as sent even if there is no leader, because a leader change resends it. */
+  /**
+   * Sends groups while the in-flight window has space. A group counts as sent even if there is no leader, because it is resent when a
+   * leader is elected.
+   */
   private sendWithinWindow(): void {
     if (this.currentEpoch === NO_EPOCH) return;
     while (this.inFlightEnd < this.sent.length && (this.inFlightEnd === this.sentHead || this.inFlightBytes < WINDOW_BYTES_MAX)) {
@@ -251,7 +258,7 @@ export class Forwarder {
     }
   }
 
-  /** Resends unapplied groups, up to the window size, after a leader change or a gap. */
+  /** Resends unapplied groups, up to the window size. Called after a leader change or after a gap in the entry numbers is detected. */
   resend(nowMs: number): void {
     this.resentFrom = 0;
     this.lastProgressMs = nowMs;
@@ -262,8 +269,8 @@ export class Forwarder {
 
   /** Resends from the entry number that the leader expects next. */
   resendFrom(number: number, nowMs: number): void {
-    // The leader reports a gap once for every group that follows it. Resending for each report would multiply the traffic in every round
-    // trip.
+    // Ignore repeated requests for the same entry number. The leader reports a gap once for every group that follows the gap, and resending
+    // for each report would multiply the traffic in every round trip.
     if (number === this.resentFrom) return;
     this.resentFrom = number;
     this.lastProgressMs = nowMs;
@@ -273,7 +280,7 @@ export class Forwarder {
     this.sendWithinWindow();
   }
 
-  /** Called periodically to recover from lost messages. */
+  /** Resends unapplied groups if there has been no progress for too long, to recover from lost messages. Called periodically. */
   checkStalled(nowMs: number): void {
     if (this.isSending && nowMs - this.lastProgressMs >= RESEND_AFTER_MS) this.resend(nowMs);
   }

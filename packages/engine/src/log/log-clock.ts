@@ -3,22 +3,25 @@ import type { TreeApi } from '@grove/tree';
 import { CLOCK_TOLERANCE_MS } from './voter-clocks';
 import type { ClockEvidence } from './voter-clocks';
 
-/** Log time catches up with the wall clocks by at most this fraction of the elapsed monotonic time, plus a fixed slack. */
+/**
+ * Log time (the timestamp of log entries) catches up with the wall clocks gradually: by at most this fraction of the elapsed monotonic
+ * time, plus a fixed slack.
+ */
 const SLEW_RATE = 0.1;
 const SLEW_SLACK_MS = 10_000;
 /**
- * Minimum clock error that is corrected if the leader's own clock does not confirm it. It is large because the peers' readings lag by the
- * network delay.
+ * If a majority of the voters' clocks does not agree with the leader's clock, an error in cluster time is corrected only if it exceeds this
+ * threshold. The threshold is high because the peers' readings lag by the network delay.
  */
 const DISPUTED_ERROR_MS = 10_000;
 /**
- * How long a new leader that has no reference time waits for the remaining voters to report their clocks, if the clocks reported so far
- * disagree.
+ * How long a new leader waits for the remaining voters to report their clocks. It waits only if the clocks reported so far disagree and it
+ * has seen no recent log timestamp to continue from.
  */
 const DISPUTE_WAIT_MS = 200;
 
 export interface BlockStamp {
-  /** Log time. Never decreases. */
+  /** The block's timestamp in log time, which never decreases. */
   readonly timeMs: number;
   /** The clock offset from this block on, or null if it is unchanged. */
   readonly clockOffsetMs: number | null;
@@ -35,11 +38,14 @@ export interface LogClockDeps {
 }
 
 /**
- * Chooses the timestamps of a leader's blocks. TTLs and request IDs age by log time. Client-visible timestamps are log time plus the clock
- * offset, which is 0 below feature level 4. See "Time" in DESIGN.md.
+ * Chooses the timestamps (log time) of the blocks that a leader appends. The age of TTL znodes and request IDs is measured in log time. The
+ * timestamps that clients see are log time plus the clock offset, which is 0 below feature level 4. See "Time" in DESIGN.md.
  */
 export class LogClock {
-  /** A recent log time and the monotonic time when it was observed. `referenceMs` is 0 if this process has seen none. */
+  /**
+   * The reference time: a recent log timestamp and the monotonic time when it was observed. `referenceMs` is 0 if this process has not
+   * observed a timestamp yet.
+   */
   private referenceMs = 0;
   private referenceAtMs = 0;
   private leadingSinceMs = 0;
@@ -52,7 +58,7 @@ export class LogClock {
 
   constructor(private readonly deps: LogClockDeps) {}
 
-  /** `lastIndex` is the end of the log that the new leader inherits. */
+  /** Called when this replica becomes leader. `lastIndex` is the end of the log that it inherits. */
   beginLeading(lastIndex: number): void {
     this.inheritedIndex = lastIndex;
     this.leadingSinceMs = this.deps.nowMs();
@@ -113,13 +119,14 @@ export class LogClock {
     const evidence = this.deps.evidence(nowMs);
     const clocksMs = evidence.type === 'disputed' ? clamp(expectedMs, evidence) : evidence.wallMs;
     if (lastTimeMs > clocksMs) return Math.round(lastTimeMs - clocksMs);
-    // Before the first timestamp of a term, an old time only means that nothing was written.
+    // Report that cluster time is behind only after this leader has timestamped a block. Before that, an old log time only means that
+    // nothing was written.
     return this.isStamping && expectedMs < clocksMs - 1 ? Math.round(expectedMs - clocksMs) : 0;
   }
 
   /**
-   * Computes a leader's first timestamp if it has no reference time. The whole cluster may have been down, and that downtime counts as
-   * elapsed time.
+   * Computes a leader's first timestamp if it has seen no recent log timestamp to continue from. The whole cluster may have been down, and
+   * that downtime counts as elapsed time.
    */
   private resume(evidence: ClockEvidence, canCorrect: boolean): number {
     const { lastMs } = this;
@@ -132,7 +139,7 @@ export class LogClock {
     return targetMs - this.offsetMs;
   }
 
-  /** Computes a subsequent timestamp from the elapsed monotonic time. */
+  /** Computes the next timestamp by adding the elapsed monotonic time to the reference time. */
   private advance(evidence: ClockEvidence, canCorrect: boolean, nowMs: number): number {
     const expectedMs = this.expectedMs(nowMs);
     const errorMs = this.targetMs(evidence, expectedMs + this.offsetMs) - this.offsetMs - expectedMs;

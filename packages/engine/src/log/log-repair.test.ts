@@ -23,7 +23,7 @@ function flipRecord(replica: TestReplica, name: string): void {
   expect(replica.log.flipByte(record?.key ?? new Uint8Array(0), 3)).toBe(true);
 }
 
-/** Corrupts the rows of the snapshot store that have this key prefix. */
+/** Corrupts the records in the snapshot store whose keys have this prefix. */
 function flipSnapshots(replica: TestReplica, prefix: number): void {
   const rows = replica.snapshots.dump().filter(({ key }) => key[0] === prefix);
   expect(rows.length).toBeGreaterThan(0);
@@ -79,7 +79,7 @@ test.each(kinds)('S23 %s: the replica starts, repairs itself from its peers and 
   for (let n = 0; n < 12; n++) expect(client.do(create(`/o${n}`, 'x')).code).toBe(0);
   cluster.untilConverged();
   cluster.clock.run(500);
-  // Kill instead of crash, so that the journaled blocks are in the store, where the damage is injected.
+  // Kill the process instead of crashing the machine, so that recently written blocks reach the store, where the damage is injected.
   victim.kill();
   expect(blocksOf(victim).length).toBeGreaterThan(5);
   damage(victim);
@@ -89,7 +89,7 @@ test.each(kinds)('S23 %s: the replica starts, repairs itself from its peers and 
   cluster.untilReady();
   cluster.untilConverged();
   cluster.assertHealthy();
-  // The replica votes again: writes continue with another replica down.
+  // Check that the repaired replica counts towards the quorum again: writes continue while another replica is down.
   cluster.clock.run(2_000);
   const other = cluster.replicas.find((replica) => replica !== cluster.leader && replica !== victim);
   other?.crash();

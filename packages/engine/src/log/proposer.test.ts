@@ -20,7 +20,7 @@ interface State {
   unapplied: number;
   appliedNumber: number;
   leads: boolean;
-  /** The followers commit without the leader's disk. */
+  /** True if the leader's disk hangs. The followers then commit entries without the leader's own write. */
   diskHangs: boolean;
 }
 

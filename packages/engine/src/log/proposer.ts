@@ -32,15 +32,15 @@ export type GroupVerdict = { readonly taken: true } | { readonly taken: false; r
 const ACCEPTED: GroupVerdict = { taken: true };
 
 /**
- * Maximum entries per block, though a block always holds at least one group. A much larger block could block the event loop for a large
- * part of an election timeout.
+ * Maximum entries per block, although a block always holds at least one complete group of entries. A much larger block could stall the
+ * event loop for a large part of an election timeout.
  */
 const BLOCK_ENTRIES_MAX = 4_096;
 
 /**
- * Batches forwarded groups into blocks on the leader. Everything that arrives while one block is being committed forms the next block, but
- * a full block does not wait. Each block costs every replica an fsync and at least three messages, so batching raises throughput without
- * delaying a single write. See DESIGN.md.
+ * Runs on the leader and batches the groups of entries that replicas forward into log blocks. Everything that arrives while one block is
+ * being committed forms the next block, but a full block does not wait. Each block costs every replica an fsync and at least three
+ * messages, so batching raises throughput. A write that arrives on its own is not delayed. See DESIGN.md.
  */
 export class Proposer {
   private waiting: WaitingGroup[] = [];
@@ -49,8 +49,8 @@ export class Proposer {
   private lastBlockEntries = 0;
 
   /**
-   * `waitingBytesMax` limits two things. If the waiting groups reach it, new groups are rejected and their senders resend them. If the
-   * unapplied log reaches it, no more blocks are built.
+   * `waitingBytesMax` limits both the groups that wait to be proposed and the unapplied log. If the waiting groups reach the limit, new
+   * groups are rejected and their senders resend them. If the unapplied log reaches the limit, no more blocks are built.
    */
   constructor(
     private readonly target: ProposalTarget,
@@ -101,8 +101,8 @@ export class Proposer {
   }
 
   /**
-   * Returns true if the group leaves no gap after its sender's last applied entry. Entries that an earlier leader committed are not resent,
-   * so this leader may never receive them.
+   * Returns true if there is no gap between the sender's last applied entry and this group. The applied state must be checked because
+   * entries that an earlier leader committed are not resent, so this leader may never receive them.
    */
   private followsApplied({
     originReplica,
@@ -117,14 +117,14 @@ export class Proposer {
   }
 
   /**
-   * Resets duplicate detection for an origin after a gap in the log, which occurs if earlier groups were lost with a previous leader. The
-   * resent groups must not be dropped as duplicates.
+   * Resets duplicate detection for a replica after a gap in its entry numbers appears in the log. Such a gap occurs if earlier groups were
+   * lost with a previous leader. The replica resends those groups, and they must not be dropped as duplicates.
    */
   forget(origin: ReplicaId): void {
     this.expected.delete(origin);
   }
 
-  /** Drops the waiting groups from a member after it is removed or replaced by another incarnation. */
+  /** Drops a member's waiting groups after the member is removed or its data directory is replaced. */
   drop(origin: ReplicaId): void {
     this.forget(origin);
     this.waiting = this.waiting.filter(({ bytes }) => {
@@ -135,8 +135,8 @@ export class Proposer {
   }
 
   /**
-   * Builds the next block once the previous block is committed. The commit need not include this replica, whose disk may be hung. A full
-   * block is built as soon as the local disk has caught up.
+   * Builds the next block once the previous block is committed. The previous block need not be on this replica's own disk, which may be
+   * hung. A full block does not wait for the commit: it is built as soon as the local disk has caught up.
    */
   pump(): void {
     while (

@@ -4,7 +4,7 @@ import type { SlowRequest } from '../ports';
 import type { BlockTimes } from './block-times';
 import { truncatePath } from './truncate-path';
 
-/** Rate limit for reports. After a disk stall, thousands of requests are slow for the same reason. */
+/** Rate limit for slow-request reports. After a disk stall, thousands of requests are slow for the same reason. */
 const REPORTS_MAX = 10;
 const REPORT_WINDOW_MS = 10_000;
 
@@ -30,11 +30,11 @@ export interface AnsweredRead {
   readonly sessionId: number;
   readonly caller: Caller | undefined;
   readonly ms: number;
-  /** The name of the phase in `SlowRequest.parts`. */
+  /** What the request waited for. Used as the name of the phase in `SlowRequest.parts`. */
   readonly waitedFor: 'leader' | 'state' | 'queue';
 }
 
-/** Reports slow requests with a latency breakdown. A fast request costs one comparison. */
+/** Reports slow requests with a latency breakdown. For a request that is not slow, the only overhead is one comparison. */
 export class SlowRequests {
   private untilMs = 0;
   private reported = 0;

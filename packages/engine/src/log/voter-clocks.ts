@@ -3,16 +3,25 @@ import type { Clock } from '../ports';
 
 /** Maximum difference between clocks that are considered to agree. */
 export const CLOCK_TOLERANCE_MS = 2_000;
-/** Maximum age of a reading. Peers report with every heartbeat reply, so an older reading means that the peer is down. */
+/**
+ * Maximum age of a peer's clock reading. Peers report their clocks with every heartbeat reply, so an older reading means that the peer is
+ * down.
+ */
 const READING_MS_MAX = 3_000;
 
 /** The current time according to the voters' wall clocks. */
 export type ClockEvidence =
   /** The clocks of a majority of voters, including this replica, agree with this replica's clock. */
   | { readonly type: 'confirmed'; readonly wallMs: number }
-  /** If a majority of the clocks is correct, the time is in this range. `isComplete` is true if every voter has reported. */
+  /**
+   * The clocks disagree. Provided that a majority of them is correct, the true time is in this range. `isComplete` is true if every voter
+   * has reported its clock.
+   */
   | { readonly type: 'disputed'; readonly minMs: number; readonly maxMs: number; readonly isComplete: boolean }
-  /** Fewer than a majority have reported, for example because the peers run a release that reports no time. */
+  /**
+   * Fewer than a majority of the voters have reported their clocks, for example because the peers run a release that does not report its
+   * time.
+   */
   | { readonly type: 'unverified'; readonly wallMs: number };
 
 /** The wall clocks of the voters, as reported in replies to votes and heartbeats. */
@@ -43,7 +52,8 @@ export class VoterClocks {
       times.push(timeMs);
     }
     times.sort((one, other) => one - other);
-    // Any majority of the readings contains a correct one.
+    // Assuming that most clocks are correct, any majority of the readings contains a correct one, which bounds the true time from both
+    // sides.
     const minMs = times[times.length - majority];
     const maxMs = times[majority - 1];
     if (minMs === undefined || maxMs === undefined) return { type: 'unverified', wallMs };

@@ -2,7 +2,7 @@ import { ErrorCode, encodeOperation } from '@grove/wire';
 import { TestClient, TestCluster, create } from '../testing/test-cluster';
 import type { TestReplica } from '../testing/test-cluster';
 
-/** Longer than any write takes. */
+/** An idle period that is longer than any write takes. */
 const QUIET_MS = 60_000;
 const WRITE_MS_MAX = 50;
 

@@ -23,9 +23,12 @@ export interface ChangeProposerDeps {
   objectionToLevel(level: number): LevelObjection | null;
 }
 
-/** Maximum number of requests remembered per term. */
+/** Maximum number of membership change requests whose replies are remembered in one term. */
 const REMEMBERED_MAX = 100;
-/** A quorum must be unreachable for this many polls (50 ms apart) before a change is rejected, to rule out a pause of this replica. */
+/**
+ * A membership change is rejected only after a quorum has been unreachable for this many polls (50 ms apart). This rules out that the peers
+ * only seem unreachable because this replica was paused.
+ */
 const NO_QUORUM_POLLS = 3;
 /** Number of polls to wait for the first report from a member that has just started or just found this leader. */
 const NO_REPORT_POLLS = 20;
@@ -37,7 +40,7 @@ export class ChangeProposer {
   /** Voters that were already tried as successors for a leader that is being removed. */
   private readonly declined = new Set<ReplicaId>();
 
-  /** Requests that currently lack a reachable quorum, and the poll at which that was first seen. */
+  /** Requests that currently lack a reachable quorum, each with the number of the poll at which it was first blocked. */
   private readonly blockedSince = new Map<string, number>();
   private polls = 0;
 
@@ -61,7 +64,7 @@ export class ChangeProposer {
     const key = `${from} ${token}`;
     const before = this.replies.get(key);
     if (before !== undefined) return before;
-    // Ignore non-members, including other incarnations of a member's ID.
+    // Ignore requests from non-members, including a process that has a member's ID but a different data directory.
     if (!isMember) return null;
     const answer: Answer = (code, message, index = 0, entryTerm = 0) => ({
       type: 'membershipChangeReply',
@@ -104,12 +107,13 @@ export class ChangeProposer {
       return null;
     }
     host.step({ type: 'proposeConfig', config });
-    // Raft validates again at the time of the step and may reject the change if this process was paused. The requester then retries.
+    // Raft validates the change again when it is proposed, and may reject it if this process was paused in between. The requester then
+    // retries.
     if (raft.config !== config) return null;
     return this.remember(key, answer(0, '', raft.configIndex, raft.term));
   }
 
-  /** Encodes a dry run: the resulting membership and each member's lag. */
+  /** Encodes the result of a dry run: the membership that the change would produce, and each member's replication lag. */
   private encodeDryRun(wanted: ClusterConfig, objection: ConfigRejection | null, featureLevel = this.host.tree().featureLevel): Uint8Array {
     const { host } = this;
     const raft = host.raft();
@@ -156,8 +160,8 @@ export class ChangeProposer {
   }
 
   /**
-   * Returns true if the request has been blocked for at least `polls` polls. After a pause, this replica needs a few polls to read its
-   * peers' messages.
+   * Returns true if the request has been blocked for at least `polls` polls. Several polls are required because, after a pause of this
+   * process, it takes a few polls to read the peers' messages.
    */
   private hasPersisted(key: string, polls = NO_QUORUM_POLLS): boolean {
     const since = this.blockedSince.get(key) ?? this.polls;
@@ -166,7 +170,7 @@ export class ChangeProposer {
     return this.polls - since >= polls;
   }
 
-  /** Must be called periodically. */
+  /** Counts one poll, which is the unit in which a request's waiting time is measured. Must be called periodically. */
   poll(): void {
     this.polls += 1;
   }
@@ -185,8 +189,8 @@ export class ChangeProposer {
   }
 
   /**
-   * Returns true if the change removes, demotes or moves this leader, so leadership must be transferred first. Returns false for the only
-   * voter.
+   * Returns true if the change removes or demotes this leader or changes its address, so leadership must be transferred first. Returns
+   * false if this leader is the only voter.
    */
   private mustStepDown(before: ClusterConfig, after: ClusterConfig): boolean {
     const { replica } = this.host;

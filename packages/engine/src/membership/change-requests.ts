@@ -52,20 +52,20 @@ export interface ChangeRequestsDeps {
   defer(run: () => void): void;
 }
 
-/** Each epoch has its own range of request tokens, of this size. */
+/** Number of request tokens per epoch. Each process start has its own epoch, and therefore its own range of tokens. */
 const TOKENS_PER_EPOCH = 2 ** 20;
 const EPOCH_MODULUS = 2 ** 32;
 
-/** Same as the timeout of unary calls. */
+/** Timeout of a membership change request. It equals the timeout of unary calls. */
 const TIMEOUT_MS = 15_000;
 const RESEND_INTERVAL_MS = 200;
 /** Number of applied configurations kept for matching against proposed changes. */
 const APPLIED_KEPT = 32;
 
 /**
- * Forwards membership changes requested on this replica to the leader and tracks their outcome. The leader replies with the index and term
- * of the proposal. The change succeeded if and only if this replica applies an entry with that term at that index. A leader change
- * therefore leaves only unanswered requests in doubt.
+ * Forwards the membership changes that are requested on this replica to the leader, and tracks their outcome. The leader replies with the
+ * index and term of the proposal. The change succeeded if and only if this replica applies an entry with that term at that index. After a
+ * leader change, the outcome is therefore uncertain only for requests that got no reply.
  */
 export class ChangeRequests {
   private readonly requests = new Set<Request>();
@@ -84,7 +84,7 @@ export class ChangeRequests {
     this.knownAfter = appliedIndex;
   }
 
-  /** Submits a membership change. After the request arrives, the caller must catch up with the leader before calling this. */
+  /** Submits a membership change. The caller must have caught up with the leader at some point after the request arrived. */
   submit(change: MembershipChange, done: Done, fail: Fail): void {
     const objection = levelObjection(change, hasJoint(this.host.tree()));
     if (objection !== null) {
@@ -128,7 +128,7 @@ export class ChangeRequests {
     }
   }
 
-  /** Records an applied configuration, or a feature level change with the configuration at that index. */
+  /** Records an applied configuration. A feature level change is also recorded here, with the configuration in effect at its index. */
   onConfigApplied(config: ClusterConfig, index: number, term: number, version = index): void {
     this.applied.push({ config, index, term, version });
     if (this.applied.length > APPLIED_KEPT) this.knownAfter = this.applied.shift()?.index ?? index;
@@ -147,12 +147,13 @@ export class ChangeRequests {
   }
 
   /**
-   * Resolves pending requests after this replica learns that the committed `config` excludes it. A removed replica never applies that
-   * configuration itself. A request with an expected version succeeds only if the leader's reply was received.
+   * Resolves pending requests after this replica learns that the committed `config` excludes it. This is needed because a removed replica
+   * never applies that configuration itself. A request with an expected version succeeds only if the leader's reply was received.
    */
   onRemoved(config: ClusterConfig, version: number): void {
     for (const request of [...this.requests]) {
-      // A removed replica cannot observe a feature level change, and a dry run has no observable effect.
+      // Skip requests whose outcome cannot be inferred from `config`: a removed replica cannot observe a feature level change, and a dry
+      // run has no observable effect.
       if (request.change.featureLevel !== undefined || request.change.dryRun === true) continue;
       const isPlaced = request.placed !== null && request.placed.index <= version;
       if ((isPlaced || (request.term !== 0 && request.change.version === null)) && isInEffect(config, request.change)) {
@@ -165,7 +166,7 @@ export class ChangeRequests {
     return this.requests.size > 0;
   }
 
-  /** Fails the requests that no leader has received. They had no effect. */
+  /** Fails the requests that no leader has received, which therefore had no effect. */
   failUnsent(message: string): void {
     for (const request of [...this.requests]) if (request.term === 0) this.failed(request, ErrorCode.CONNECTIONLOSS, message);
   }
@@ -194,7 +195,7 @@ export class ChangeRequests {
     request.sentMs = nowMs;
     const { token, bytes, change } = request;
     if (leader === host.replica) {
-      // Deferred because this may be running inside a Raft step.
+      // Defer the call, because this code may be running inside a Raft step.
       host.defer(() => {
         const reply = host.proposer.take(leader, term, token, change, true);
         if (reply !== null) this.onReply(leader, reply);
@@ -225,8 +226,8 @@ export class ChangeRequests {
   }
 
   /**
-   * Determines the outcome of a request sent to a previous leader. After catching up with the new leader, any surviving proposal is
-   * applied. If the membership is unchanged by then, the request will never take effect.
+   * Determines the outcome of a request that was sent to a previous leader. Once this replica has caught up with the new leader, it has
+   * applied any proposal that survived the leader change. If the membership is unchanged by then, the request will never take effect.
    */
   private resolveOutcome(request: Request): void {
     request.isResolving = true;
@@ -236,7 +237,7 @@ export class ChangeRequests {
         if (!this.requests.has(request)) return;
         const config = this.host.committedConfig();
         const version = versionOf(this.host.tree());
-        // The current leader completes a joint configuration. Check again after that.
+        // The configuration is still joint. The current leader will complete the change, and the outcome is checked again after that.
         if (config.joint !== undefined) return;
         if (version === request.versionBefore || request.change.dryRun === true) this.retry(request);
         else if (request.change.version === null && isInEffect(config, request.change)) this.succeeded(request, config, version);
@@ -272,7 +273,7 @@ export class ChangeRequests {
     }
     const found = this.applied.find(({ index }) => index === placed.index);
     if (found?.term === placed.term) {
-      // A committed joint configuration is always completed.
+      // A committed joint configuration is always completed, so look for the final configuration that follows it.
       const end = this.applied.find(({ index, config }) => index >= found.index && config.joint === undefined);
       if (end !== undefined) this.succeeded(request, end.config, end.version);
     } else if (placed.index > this.knownAfter || versionOf(this.host.tree()) < placed.index) this.retry(request);

@@ -13,7 +13,7 @@ function change(made: TestCluster, edit: (members: readonly Member[]) => readonl
   const { consensus } = (made.leader?.engine as unknown as Inside).live;
   made.clock.until(() => {
     const config: ClusterConfig = { members: edit(consensus.raft.config.members) };
-    // The proposal is rejected until the previous one is committed.
+    // Raft rejects the proposal until the previous configuration change is committed.
     consensus.step({ type: 'proposeConfig', config });
     return consensus.raft.config === config;
   });
@@ -43,7 +43,8 @@ test("a replica that is removed and added again continues forwarding its clients
   made.untilReady();
   expect(client.attach(out.id).do(create('/after')).code).toBe(0);
   made.untilConverged();
-  // If the state had lost this replica's last entry number, every forwarded write would look like a gap and be resent forever.
+  // Check that the log stays short. If the state had lost the number of this replica's last forwarded entry, every later write would appear
+  // to follow a gap and would be resent forever.
   expect(out.engine?.status().commitIndex).toBeLessThan(40);
   made.clock.until(() => out.engine?.status().config.members.every(({ voter }) => voter) === true);
   made.assertHealthy();
@@ -52,10 +53,10 @@ test("a replica that is removed and added again continues forwarding its clients
 test('a removed learner soon stops treating its former leader as available', () => {
   const { made, out, client } = cluster();
   change(made, (members) => members.map((member) => (member.id === out.id ? { ...member, voter: false } : member)));
-  // Remove it before the leader promotes it again.
+  // Remove the demoted replica before the leader promotes it again.
   change(made, (members) => members.filter(({ id, voter }) => id !== out.id || voter));
   expect(out.engine?.status().role).toBe('learner');
-  // The removed learner receives no more entries, so this write is never answered here.
+  // The removed learner receives no more entries, so it never answers this write.
   client.add(create('/lost'));
   client.flush();
   made.clock.until(() => client.ended !== null);

@@ -5,7 +5,9 @@ import type { TreeApi } from '@grove/tree';
 import type { ClusterMember, MemberAddress, MembershipChange } from '@grove/wire';
 
 const REPLICA_MAX = 9;
-/** Addresses are written verbatim to /zookeeper/config, so they must not contain its separators. */
+/**
+ * A valid member address (host:port). Addresses are written verbatim to /zookeeper/config, so they must not contain that file's separators.
+ */
 const ADDRESS = /^(?:\[[0-9a-fA-F:.]+\]|[A-Za-z0-9._-]{1,253}):([0-9]{1,5})$/;
 const PORT_MAX = 65_535;
 
@@ -27,14 +29,15 @@ export function hasJoint(tree: Pick<TreeApi, 'featureLevel'>): boolean {
 }
 
 /**
- * Returns the configuration that promotes the next caught-up learner, or null. Promoting the last new learner also removes the voters being
- * replaced. A learner without an incarnation is never caught up, because its match index may belong to an earlier member with that ID.
+ * Returns the configuration that promotes the next caught-up learner, or null if there is none. Promoting the last new learner also removes
+ * the voters being replaced. A learner whose incarnation (data directory ID) is not known yet never counts as caught up, because its match
+ * index may belong to an earlier member with the same ID.
  */
 export function promotion(raft: Raft): ClusterConfig | null {
   const { config } = raft;
   if (config.joint !== undefined) return null;
   const learners = config.members.filter(({ voter, observer }) => !voter && observer !== true);
-  // A learner that cannot be promoted now must not block the others.
+  // A learner that cannot be promoted now must not block the promotion of other learners.
   const next = learners.find((member) => hasCaughtUp(raft, member) && raft.objectionTo(withVote(config, member))?.kind !== 'notAllowed');
   if (next === undefined) return null;
   const promoted = withVote(config, next);
@@ -60,9 +63,9 @@ function withVote({ members }: ClusterConfig, learner: Member): ClusterConfig {
 }
 
 /**
- * Returns the configuration in which a member's new, empty data directory replaces its old incarnation. The member becomes a learner, or
- * stays an observer, and keeps its registered addresses. Returns null if the ID is unknown, the incarnation is already a member, or a joint
- * change is in progress.
+ * Returns the configuration in which a member's new, empty data directory replaces its old one. The member becomes a learner, or stays an
+ * observer, and keeps its registered addresses. Returns null if the replica ID is unknown, the data directory's ID (`incarnation`) is
+ * already in the configuration, or a joint change is in progress.
  */
 export function replacement(config: ClusterConfig, probe: { replica: ReplicaId; incarnation: string }): ClusterConfig | null {
   const current = config.members.find((member) => member.id === probe.replica);
@@ -72,8 +75,8 @@ export function replacement(config: ClusterConfig, probe: { replica: ReplicaId; 
 }
 
 /**
- * Returns an error message if the change needs a higher feature level, or null. The receiving replica checks this, because an older leader
- * would ignore the unknown fields and apply the rest.
+ * Returns an error message if the change needs a higher feature level, or null. The replica that receives the request performs this check,
+ * because a leader that runs an older version would ignore the fields that it does not know and apply only part of the change.
  */
 export function levelObjection(change: MembershipChange, allowsJoint: boolean): string | null {
   return isExtended(change) && !allowsJoint ? `observers and voter replacement require ${LEVEL_NEEDED}` : null;
@@ -84,11 +87,11 @@ function isExtended({ observing = [], promoting = [], replacing = [] }: Membersh
 }
 
 /**
- * Returns the configuration that results from a change, or an error message. A new member starts as a learner without an incarnation, until
- * `replacement` admits its data directory.
+ * Returns the configuration that results from a change, or an error message. A new member starts as a learner with an empty incarnation
+ * (data directory ID), until `replacement` admits its data directory.
  *
- * A change is atomic: one log entry, or a joint change if `allowsJoint` is set. Otherwise only one voter may leave or move, so that the
- * old and new quorums overlap.
+ * A change is atomic: it is either one log entry or, if `allowsJoint` is set, a joint change. Without `allowsJoint`, only one voter may
+ * leave or change its address, so that the old and new quorums overlap.
  */
 export function applyChange(config: ClusterConfig, change: MembershipChange, allowsJoint: boolean): ClusterConfig | string {
   const { observing = [], promoting = [], replacing = [] } = change;
@@ -113,7 +116,7 @@ export function applyChange(config: ClusterConfig, change: MembershipChange, all
   }
   for (const id of promoting) edit(members, id, ({ observer: _, ...member }) => member);
   for (const id of replacing) edit(members, id, (member) => (member.voter ? { ...member, replaced: true } : member));
-  // Without a new learner, no voter can be marked as being replaced.
+  // If no learner is waiting to become a voter, no voter can be marked as being replaced.
   if (![...members.values()].some(isNew)) {
     if (replacing.length > 0) return 'these voters cannot be replaced because no new member is joining; remove them instead';
     for (const { id, replaced } of config.members) if (replaced === true) edit(members, id, ({ replaced: _, ...member }) => member);
@@ -154,8 +157,8 @@ export function isInEffect(config: ClusterConfig, change: MembershipChange): boo
 }
 
 /**
- * Returns the members as reported to clients. During a joint change, voters of either configuration are shown as voters, and leaving
- * members as replaced.
+ * Returns the members as reported to clients. During a joint change, voters of either configuration are shown as voters, and members that
+ * are leaving are shown as being replaced.
  */
 export function clusterMembers(config: ClusterConfig): readonly ClusterMember[] {
   const { joint, members } = config;

@@ -7,7 +7,7 @@ import type { TestReplica } from '../testing/test-cluster';
 const BEFORE = 1;
 const raise = (featureLevel = -1) => ({ featureLevel });
 
-/** Three replicas of the previous version, with some data. */
+/** Starts a cluster of three replicas that run the previous version, and writes some data. */
 function olderCluster(): { made: TestCluster; client: TestClient } {
   const made = new TestCluster(3, { superuserX509: 'CN=root' });
   for (const replica of made.replicas) replica.overrides = { featureLevel: BEFORE };
@@ -31,7 +31,7 @@ test('a new cluster is raised to the highest feature level before the first writ
   const made = new TestCluster(3);
   made.start();
   made.untilReady();
-  // Every client write follows the level entry in the log.
+  // The entry that sets the feature level precedes every client write in the log.
   expect(new TestClient(made).open(1).do(create('/a')).code).toBe(0);
   made.untilConverged();
   expect(levels(made)).toEqual([FEATURE_LEVEL_NEWEST, FEATURE_LEVEL_NEWEST, FEATURE_LEVEL_NEWEST]);
@@ -65,7 +65,7 @@ test('the feature level is raised on request once every member supports it, and 
   made.untilConverged();
   expect(levels(made)).toEqual([FEATURE_LEVEL_NEWEST, FEATURE_LEVEL_NEWEST, FEATURE_LEVEL_NEWEST]);
   expect(list(made, second).featureLevel).toBe(FEATURE_LEVEL_NEWEST);
-  // Raising it again has no effect, and an unsupported level is rejected.
+  // Raising the feature level again has no effect, and an unsupported level is rejected.
   expect(codeOf(made, requestChange(third, raise()))).toBe(0);
   expect(codeOf(made, requestChange(third, raise(99)))).toBe(ErrorCode.BADARGUMENTS);
   made.assertHealthy();
@@ -93,7 +93,7 @@ test('an older replica that was down when the feature level was raised stops rep
   for (const replica of made.replicas) restart(made, replica, FEATURE_LEVEL_NEWEST);
   const away = made.replicas.find((replica) => replica !== made.leader) as TestReplica;
   made.clock.run(500);
-  // Its last report is still recent enough to count.
+  // Kill the replica. Its last report of its supported feature level is still recent enough to count.
   away.kill();
   const asker = made.replicas.find((replica) => replica !== away) as TestReplica;
   expect(codeOf(made, requestChange(asker, raise()))).toBe(0);

@@ -13,7 +13,7 @@ export interface FeatureLevelsDeps {
   tree(): Pick<TreeApi, 'featureLevel' | 'lastTimeMs'>;
   /** Returns the latest configuration. */
   config(): ClusterConfig;
-  /** Returns true if the log has unapplied entries or an unapplied level change. */
+  /** Returns true if the log has unapplied entries or an unapplied feature level change. */
   hasUnapplied(): boolean;
   nowMs(): number;
   /** Leader only: proposes the feature level. */
@@ -21,15 +21,16 @@ export interface FeatureLevelsDeps {
   warn(message: string, fields: Record<string, number>): void;
 }
 
-/** Maximum age of a member's report of its supported level. Members report ten times per second. */
+/** Maximum age of a member's report of the feature level that it supports. Members report ten times per second. */
 const REPORT_MAX_AGE_MS = 2_000;
 /** The feature level of a cluster whose level was never raised. */
 const INITIAL_LEVEL = 1;
 
 /**
- * Raises the replicated feature level. Entries are applied and snapshots written according to that level, not the running version. Mixed
- * versions therefore keep identical state, and a downgrade is possible until an operator raises the level. A version that does not support
- * the new level cannot read the block that raises it, and stops there instead of misapplying entries.
+ * Raises the replicated feature level. Entries are applied and snapshots are written according to that level, not according to the running
+ * version. Replicas that run different versions therefore keep identical state, and a downgrade is possible until an operator raises the
+ * level. A version that does not support the new level cannot read the log block that raises it, and stops there instead of applying
+ * entries incorrectly.
  */
 export class FeatureLevels {
   private readonly reported = new Map<ReplicaId, { readonly level: number; readonly atMs: number }>();
@@ -37,7 +38,7 @@ export class FeatureLevels {
 
   constructor(
     private readonly host: FeatureLevelsDeps,
-    /** The highest level that all initial members support, or 0 unless this process took part in the bootstrap. */
+    /** The highest feature level that all initial members support, or 0 if this process did not take part in the bootstrap. */
     private readonly bootstrapLevel: number,
   ) {}
 
@@ -55,7 +56,7 @@ export class FeatureLevels {
     }
   }
 
-  /** Called on election. A new cluster starts at the highest level that all initial members support. */
+  /** Called when this replica is elected leader. If the cluster is new, sets the highest feature level that all initial members support. */
   beginNewCluster(): void {
     const { host, bootstrapLevel: foundersLevel } = this;
     const tree = host.tree();
@@ -64,8 +65,8 @@ export class FeatureLevels {
   }
 
   /**
-   * Returns the reason why the level cannot be raised now, or null. `mayPass` marks a reason that may be transient, such as a member that
-   * has just started.
+   * Returns the reason why the feature level cannot be raised now, or null if it can. `mayPass` marks a reason that may be transient, such
+   * as a missing report from a member that has just started.
    */
   objectionTo(level: number): LevelObjection | null {
     const { host } = this;

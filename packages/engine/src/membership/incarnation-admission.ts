@@ -29,7 +29,8 @@ interface PendingProbe {
 }
 
 /**
- * Admits a new incarnation of a member on the leader: a newly added replica, or one that has lost its data directory.
+ * Runs on the leader and admits a new incarnation (data directory) of a member: a newly added replica, or a replica that has lost its data
+ * directory.
  *
  * Admission revokes the previous incarnation's vote, and a process may have been started with the wrong ID. The process must therefore echo
  * a challenge sent to the member's registered address, and the previous incarnation must be unreachable.
@@ -45,7 +46,10 @@ export class IncarnationAdmission {
     this.pendingProbes.clear();
   }
 
-  /** Returns the challenge for a member, or 0 if messages to it are not going to its registered address. */
+  /**
+   * Returns the challenge number that a member must echo to verify its address, or 0 if messages to the member are not currently sent to
+   * its registered address.
+   */
   challengeOf(id: ReplicaId): number {
     const { host } = this;
     const member = host.isReadyLeader() ? host.raft().config.members.find((each) => each.id === id) : undefined;

@@ -135,7 +135,7 @@ test('a leader asked to remove itself transfers leadership first, and writes con
   made.assertHealthy();
 });
 
-/** Makes the replica ignore a leadership transfer. */
+/** Makes the replica ignore requests to take over leadership. */
 function declines({ engine }: TestReplica): void {
   const onPeerMessage = engine?.onPeerMessage.bind(engine);
   if (engine === null || onPeerMessage === undefined) throw new Error('no engine');
@@ -212,7 +212,7 @@ test('a joining replica keeps its registered address regardless of its own setti
   made.assertHealthy();
 });
 
-/** A cluster bootstrapped by replica 1 alone, which lost its data directory after the others joined. */
+/** Creates a cluster that replica 1 bootstrapped alone. After the other replicas have joined, replica 1 loses its data directory. */
 function grown(of: Partial<EngineOptions>): { made: TestCluster; fresh: TestReplica; client: TestClient } {
   const { testCluster: made, leader } = cluster(1);
   for (const id of [2, 3]) {
@@ -237,7 +237,7 @@ test('a wiped initial member started with --join rejoins instead of bootstrappin
   expect(client.do(create('/after')).code).toBe(0);
   made.untilConverged();
   made.assertHealthy();
-  // The same holds if it knows no peers, both before and after the leader reaches it.
+  // A replica that may only join a cluster does not bootstrap one even if it knows no peers, both before and after the leader reaches it.
   const alone = grown({ joinsOnly: true, initialMembers: [{ id: 1, peerAddress: 'r1:7420', clientAddress: 'r1:7410' }] });
   for (const id of [2, 3]) alone.made.partition(1, id);
   alone.made.clock.run(5_000);
@@ -248,7 +248,7 @@ test('a wiped initial member started with --join rejoins instead of bootstrappin
 
 test('a wiped initial member that bootstrapped its own cluster does not count towards the quorum', () => {
   const { made, fresh, client } = grown({ initialMembers: [{ id: 1, peerAddress: 'r1:7420', clientAddress: 'r1:7410' }] });
-  // Let it reach the other replicas.
+  // Let the replica with the empty data directory reach the other replicas.
   const ways = new Map([2, 3].map((id) => [id, `r${id}:7420`]));
   Object.defineProperty(fresh, 'peers', { get: () => ways, set: () => undefined });
   made.clock.run(500);
@@ -260,7 +260,7 @@ test('a wiped initial member that bootstrapped its own cluster does not count to
   made.clock.run(2_000);
   expect(client.answers.some(({ id, code }) => id === 2 && code === 0)).toBe(false);
   expect(leader?.engine?.status()).toMatchObject({ commitIndex: before });
-  // Its vote does not elect a leader either.
+  // The replica with the empty data directory cannot help elect a leader with its vote either.
   expect(made.replicas.filter((replica) => replica !== fresh && replica.engine?.status().role === 'leader')).toEqual([]);
   expect(leader?.logLines.some((line) => line.includes('ignoring a replica whose data directory'))).toBe(true);
 });
@@ -494,7 +494,7 @@ test('a follower asked to remove itself reports success', () => {
   const asked = requestChange(follower, { leaving: [follower.id] });
   expect(membersOf(awaitSuccess(made, asked))).not.toContain(follower.id);
   expect(membersOf(list(made, other))).not.toContain(follower.id);
-  // After that, it immediately sends callers to another replica.
+  // After its removal, the replica immediately directs callers to another replica.
   made.clock.run(2_000);
   const late = requestChange(follower, { joining: [address(4)] });
   const listed: PendingChange = { result: null };
@@ -525,7 +525,7 @@ test('a follower learns of its removal from the next leader if the leader crashe
   };
   const others = made.replicas.filter((replica) => replica !== leader && replica !== follower);
   made.clock.until(() => others.every((replica) => !seenBy(replica).includes(follower.id)));
-  // Wait until the other replicas have disconnected from it.
+  // Wait until the other replicas have disconnected from the removed replica.
   made.clock.run(1_500);
   expect(asked.result).toBeNull();
   leader.crash();
@@ -589,7 +589,7 @@ test('without a leader, a change fails after a short wait and later changes fail
     made.clock.run(waitMs);
     for (const { result } of asked) expect(result).toMatchObject({ ok: false, code: ErrorCode.CONNECTIONLOSS });
   }
-  // A non-linearizable list is still served from local state.
+  // A non-linearizable request for the member list is still served from local state.
   const local: PendingChange = { result: null };
   follower.engine?.listMembers({ ...superuser, linearizable: false }, (result) => (local.result = result));
   expect(local.result).toMatchObject({ ok: true });
@@ -605,7 +605,7 @@ test('a moved voter is reached at its new address and keeps its vote', () => {
   expect(follower.engine?.status().ready).toBe(false);
   follower.peerAddress = 'elsewhere:7420';
   made.untilReady();
-  // The quorum now depends on the moved voter.
+  // Crash another voter, so that the quorum depends on the voter whose address changed.
   other.crash();
   expect(new TestClient(made).open(follower.id).do(create('/on')).code).toBe(0);
 });

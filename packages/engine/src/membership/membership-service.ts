@@ -28,9 +28,9 @@ export interface MembershipServiceDeps {
   readonly log: Host['log'];
   /** The highest feature level that this replica supports. */
   readonly levelSupported: number;
-  /** The highest level that all initial members support, or 0 unless this process took part in the bootstrap. */
+  /** The highest feature level that all initial members support, or 0 if this process did not take part in the bootstrap. */
   readonly bootstrapLevel: number;
-  /** The cluster's lineage, which is sent to joining replicas. */
+  /** The cluster's lineage (its ID, which changes on recovery or restore). It is sent to joining replicas. */
   readonly lineage: Lineage;
   /** Returns the reason why the feature level cannot be raised to `level`, or null. */
   objectionToLevel(level: number): LevelObjection | null;
@@ -79,15 +79,18 @@ export class MembershipService {
   private readonly proposer: ChangeProposer;
   private readonly requests: ChangeRequests;
   private readonly replacement: IncarnationAdmission;
-  /** Challenges received from peers, which this replica echoes to verify its address. */
+  /** Challenge numbers received from peers. This replica echoes them so that the peers can verify its address. */
   private readonly challenges = new Map<ReplicaId, number>();
   /** True once this replica has been notified of its removal. */
   private wasRemoved = false;
   /** The current or most recent leader. */
   private lastLeader: ReplicaId | null = null;
-  /** Leader only: removed members, and until when they are sent removal notices. */
+  /** Removed members, each with the time until which removal notices are sent to it. Used only on the leader. */
   private readonly removalNotices = new Map<ReplicaId, number>();
-  /** Removed members and when each removal was applied. The leader that removed them may have failed before notifying them. */
+  /**
+   * Removed members and the time when each removal was applied. Every replica tracks them, because the leader that removed them may fail
+   * before notifying them.
+   */
   private readonly removedAtMs = new Map<ReplicaId, number>();
   /** The last term in which this replica, as leader, resent removal notices. */
   private notifiedTerm = 0;
@@ -128,7 +131,7 @@ export class MembershipService {
         fail(ErrorCode.NOAUTH, SUPERUSER_REQUIRED);
         return;
       }
-      // Catch up first, so that any change observed later happened after this request arrived.
+      // Catch up with the leader first, so that any change observed later is known to have happened after this request arrived.
       this.whenFresh(LINEARIZABLE, fail, () => {
         if (call.isOwn !== true && !this.host.unary.permitsSuperuser('changeMembers', caller, true)) {
           fail(ErrorCode.NOAUTH, SUPERUSER_REQUIRED);
@@ -149,13 +152,15 @@ export class MembershipService {
     return this.wasRemoved;
   }
 
-  /** Rejects the request if this replica was removed, because it can never catch up. */
+  /** Rejects the request and returns true if this replica was removed, because a removed replica can never catch up with the leader. */
   private refusesAll(done: (result: SessionResult<Membership>) => void): boolean {
     if (this.wasRemoved) failing(done)(ErrorCode.CONNECTIONLOSS, NO_MEMBER);
     return this.wasRemoved;
   }
 
-  /** Like `UnaryCalls.whenFresh`, but fails early if there is no leader, because another replica may have one. */
+  /**
+   * Like `UnaryCalls.whenFresh`, but fails early if this replica has no leader, because another replica may still be in contact with one.
+   */
   private whenFresh(wanted: ReadConsistency, fail: Fail, then: () => void): void {
     const entry = { fail };
     this.waiting.add(entry);
@@ -178,7 +183,10 @@ export class MembershipService {
     this.requests.failUnsent(message);
   }
 
-  /** `isMember` is true if the sender's ID and incarnation match a member. */
+  /**
+   * Handles a membership message from a peer. `isMember` is true if the sender's replica ID and incarnation (data directory ID) match a
+   * member.
+   */
   onMessage(from: ReplicaId, message: Message, isMember: boolean): void {
     switch (message.type) {
       case 'membershipChange': {
@@ -195,7 +203,7 @@ export class MembershipService {
         if (message.challenge !== 0) this.challenges.set(from, message.challenge);
         if (config !== null && message.version > versionOf(this.host.tree())) this.host.onAddressesAnnounced(message.version, config);
         // Trust a removal notice from this replica's last leader. A notice from another peer may be stale, so trust it only if there is no
-        // leader and it is newer than any known membership.
+        // leader and the notice is newer than any known membership.
         const known = Math.max(this.admittedVersion, versionOf(this.host.tree()));
         const isTrusted =
           from === this.lastLeader || (this.host.leaderId() === null && this.host.appliedIndex() > 0 && message.version > known);
@@ -204,7 +212,7 @@ export class MembershipService {
     }
   }
 
-  /** Handles a request to admit a new incarnation of a member. */
+  /** Handles a request to admit a member that has a new data directory. */
   onProbe(probe: Probe): void {
     this.replacement.take(probe);
   }
@@ -221,7 +229,8 @@ export class MembershipService {
   /** Handles a membership announcement that may exclude this replica. */
   private onMembershipAnnounced(config: ClusterConfig, version: number): void {
     const { replica, log } = this.host;
-    // If the ID is listed, even without an incarnation, this replica is being added again.
+    // If this replica's ID is listed, even without an incarnation (data directory ID), the replica is being added again rather than
+    // removed.
     if (config.members.some(({ id }) => id === replica)) return;
     // Ignore a delayed removal notice that a later change has undone.
     if (version < versionOf(this.host.tree())) return;
@@ -250,7 +259,7 @@ export class MembershipService {
     this.wasRemoved = false;
   }
 
-  /** `before` is the previous configuration. */
+  /** Called after a configuration is applied. `before` is the previous configuration. */
   onConfigApplied(before: ClusterConfig, config: ClusterConfig, index: number, term: number): void {
     this.requests.onConfigApplied(config, index, term);
     const { replica } = this.host;
@@ -260,7 +269,7 @@ export class MembershipService {
     for (const map of [this.removalNotices, this.removedAtMs]) for (const id of map.keys()) if (isMember(id)) map.delete(id);
     // Ignore old configurations that are replayed while catching up.
     if (index !== this.host.raft().configIndex) return;
-    // Only a leader applies its own removal; other removed members never receive the entry.
+    // Handle this replica's own removal. Only a leader gets here, because other removed members never receive the entry that removes them.
     if (!isMember(replica) && before.members.some(({ id }) => id === replica)) this.onMembershipAnnounced(config, index);
     if (!this.host.isReadyLeader()) return;
     for (const { id } of before.members) {
@@ -283,7 +292,10 @@ export class MembershipService {
     }
   }
 
-  /** Repeats removal notices during the grace period. A removed member has no leader, and its pending requests wait for the notice. */
+  /**
+   * Repeats removal notices during the grace period. The notices matter because a removed member has no leader, and its pending requests
+   * wait until it is notified.
+   */
   private sendRemovalNotices(): void {
     for (const [id, untilMs] of this.removalNotices) {
       if (untilMs <= this.host.nowMs()) this.removalNotices.delete(id);
@@ -322,7 +334,7 @@ export class MembershipService {
     this.requests.onSnapshot();
   }
 
-  /** Must be called periodically. */
+  /** Performs periodic membership work, such as resending requests and removal notices. Must be called periodically. */
   poll(): void {
     this.proposer.poll();
     this.requests.poll();
@@ -333,7 +345,7 @@ export class MembershipService {
     this.sendRemovalNotices();
   }
 
-  /** If this replica was added again and has kept its data directory, sends its incarnation to the leader. */
+  /** If this replica was added again and has kept its data directory, sends the directory's ID (its incarnation) to the leader. */
   private claim(): void {
     const { host } = this;
     const leader = host.leaderId();

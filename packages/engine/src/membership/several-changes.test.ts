@@ -79,7 +79,7 @@ test('S29 an observer serves clients and is promoted only on request, not after 
   expect(isObserver()).toBe(true);
   awaitSuccess(made, requestChange(follower, { promoting: [4] }));
   untilSeen(made, made.replicas, [1, 2, 3, 4]);
-  // Demote it to an observer again.
+  // Demote replica 4 to an observer again.
   expect(membersOf(awaitSuccess(made, requestChange(follower, { observing: [address(4)] })))).toEqual([1, 2, 3, -4]);
   expect(isObserver()).toBe(true);
 });
@@ -115,7 +115,7 @@ test.each<[string, Partial<MembershipChange>]>([
   expect(list(made, follower).version).toBe(0);
 });
 
-/** Makes the replica decode changes like the released version, which skips newer fields. */
+/** Makes the replica decode membership changes as the released version does, which skips newer fields. */
 function readsAsReleased({ engine }: TestReplica): void {
   const onPeerMessage = engine?.onPeerMessage.bind(engine);
   if (engine === null || onPeerMessage === undefined) throw new Error('no engine');

@@ -62,7 +62,7 @@ function watch(made: TestCluster, replica: number, options: Partial<WatchCall> =
   return seen;
 }
 
-/** Writes /a up to this version on the replicas other than `replica`. */
+/** Updates /a until it reaches this version, on all replicas except `replica`. */
 function writeBehind(made: TestCluster, replica: number, version: number): void {
   const other = leaderOf(made) === replica ? (replica % 3) + 1 : leaderOf(made);
   const client = new TestClient(made).open(other);
@@ -121,7 +121,7 @@ test('S64 a paused follower or leader does not serve its stale state on resuming
     client.do(create('/a'));
     made.clock.run(5_000);
     const answers: Told[][] = [];
-    // The client's request is read before the peers' messages.
+    // When the replica resumes, it reads the client's request before its peers' messages.
     made.replica(still).whenAwake('timers', () => answers.push(read(made, still)));
     made.replica(still).resume();
     made.clock.until(() => answers[0]?.length === 1);

@@ -17,7 +17,7 @@ export const RETRY_AFTER_MS = 1_000;
 export class Freshness {
   private touchedMs = -Infinity;
   private silences = 0;
-  /** The value of `silences` for which freshness was last verified. */
+  /** The value of `silences` (the number of gaps in contact with the leader) when freshness was last verified. */
   private verifiedSilences = -1;
   private isVerifying = false;
 
@@ -27,7 +27,7 @@ export class Freshness {
     private readonly silenceMsMax: number,
   ) {}
 
-  /** Records contact with the leader. A leader calls this periodically. */
+  /** Records contact with the leader. If this replica is the leader, it calls this method periodically. */
   touch(nowMs: number): void {
     const wasSilent = nowMs - this.touchedMs > this.silenceMsMax;
     this.touchedMs = nowMs;

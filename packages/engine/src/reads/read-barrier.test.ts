@@ -15,7 +15,7 @@ function barrier(): { made: ReadBarrier; asked: number[] } {
 test('retries any number of failed reads with a single read index request', () => {
   const { made, asked } = barrier();
   let answered = 0;
-  // More than the maximum number of function arguments.
+  // Use more reads than a function call can take as arguments, so that spreading them into a call would throw.
   const reads = 300_000;
   for (let at = 0; at < reads; at += 1) made.linearizable({ onBarrier: () => (answered += 1) });
   made.flush();

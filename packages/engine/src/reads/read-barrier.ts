@@ -12,14 +12,14 @@ interface Waiting {
 }
 
 /**
- * Implements linearizable reads and reads with a minimum zxid (Raft dissertation, §6.4). All readers in one tick share a read index and
- * continue after this replica has applied it.
+ * Implements linearizable reads and reads with a minimum zxid (Raft dissertation, §6.4). All readers in one tick share a read index, and
+ * continue after this replica has applied the log up to that index.
  */
 export class ReadBarrier {
   private queued: BarrierWaiter[] = [];
   private readonly inFlight = new Map<number, BarrierWaiter[]>();
   private nextToken = 1;
-  /** Sorted by zxid. */
+  /** Readers that are waiting for a zxid to be applied, sorted by zxid. */
   private waiting: Waiting[] = [];
 
   constructor(
@@ -28,7 +28,7 @@ export class ReadBarrier {
     private readonly wantFlush: () => void,
   ) {}
 
-  /** Notifies the waiter once every write acknowledged anywhere before this call is applied here. */
+  /** Notifies the waiter once this replica has applied every write that any replica acknowledged before this call. */
   linearizable(waiter: BarrierWaiter): void {
     this.queued.push(waiter);
     this.wantFlush();
@@ -55,13 +55,14 @@ export class ReadBarrier {
     this.requestReadIndex(token);
   }
 
-  /** Handles Raft's result. A null index means that the request failed; `retry` repeats it. */
+  /** Handles the result of a read index request. A null index means that the request failed; `retry` repeats it. */
   onReady(token: number, index: number | null): void {
     const waiters = this.inFlight.get(token);
     if (waiters === undefined) return;
     this.inFlight.delete(token);
     if (index === null) {
-      // An immediate retry would fail again without a leader. `retry` runs on the next leader change or timer round.
+      // Requeue the readers without retrying now, because without a leader the request would fail again. `retry` runs on the next leader
+      // change or periodic timer.
       for (const waiter of waiters) this.queued.push(waiter);
       return;
     }

@@ -25,7 +25,7 @@ beforeEach(() => {
   world.most.reads = 0;
 });
 
-/** A cluster with a znode that has many children. `most` records the maximum number of slow reads in one tick. */
+/** Creates a cluster with a znode that has many children. `most` records the maximum number of slow reads in one tick. */
 function withMany(): { made: TestCluster; leader: number; slow: Operation; most: { reads: number }; zxid: number } {
   const made = new TestCluster(3);
   made.start();
@@ -151,7 +151,7 @@ test('P2 P6 setWatches replays a long history over several ticks from one state,
   other.do({ type: 'sync', path: '/' });
   made.clock.run(10);
   const paths = client.events.map(({ path }) => path);
-  // The children come first, then the changes made by the earlier tests.
+  // The events for the children come first, followed by the changes that the earlier tests made.
   expect(paths.slice(0, CHILDREN)).toEqual(Array.from({ length: CHILDREN }, (_, n) => `/many/${n}`));
   expect(paths.slice(-2)).toEqual(['/many/other', '/many/own']);
   expect(new Set(paths.filter((path) => path !== '/many/new')).size).toBe(CHILDREN + 2);

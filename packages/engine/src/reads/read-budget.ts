@@ -1,6 +1,6 @@
 /** Read budget per tick. One unit is a simple read of about 2 µs, so the budget is about 8 ms. */
 export const READ_WORK_PER_TURN = 4_000;
-/** Rows scanned, or response bytes, that count as one unit. */
+/** The number of znodes scanned, and the number of response bytes, that each count as one unit of the read budget. */
 const ROWS_PER_UNIT = 16;
 const BYTES_PER_UNIT = 16 * 1024;
 
@@ -10,8 +10,8 @@ export function readWork(rows: number, answerBytes: number): number {
 }
 
 /**
- * Per-session limit for reads that block the apply loop because they precede a write of their session. It equals 1,000,000 rows per second;
- * further reads are rejected.
+ * Per-session rate limit for reads that block the apply loop because they precede a write of their session. The limit corresponds to
+ * scanning 1,000,000 znodes per second. Further reads are rejected.
  */
 const BLOCKING_WORK_PER_SECOND = 62_500;
 /** Per-tick limit for reads that block the apply loop. */
@@ -35,7 +35,7 @@ export class BlockingReadAllowance {
   }
 }
 
-/** A reader that continues in a later tick. */
+/** A reader that ran out of read budget and continues in a later tick. */
 export interface WaitingReader {
   drain(): void;
 }

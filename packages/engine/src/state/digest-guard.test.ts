@@ -3,7 +3,7 @@ import { DigestGuard } from './digest-guard';
 
 type Checkpoints = readonly { readonly zxid: number; readonly digest: string }[];
 
-/** Creates replica 1's guard with these checkpoints, and records its reports. */
+/** Creates a DigestGuard for replica 1 with these checkpoints (state checksums by zxid), and records the mismatches that it reports. */
 function guarded(checkpoints: Checkpoints, voters = [1, 2, 3]): { guard: DigestGuard; alarms: string[]; outvoted: string[] } {
   const alarms: string[] = [];
   const outvoted: string[] = [];

@@ -2,38 +2,39 @@ import type { ReplicaId } from '@grove/raft';
 import type { TreeApi } from '@grove/tree';
 import type { DigestCheckpoint, DigestReport } from '../consensus/peer-codec';
 
-/** Number of digest checkpoints kept per peer. The tree keeps the same number of local checkpoints. */
+/** Number of checkpoints (state checksums at a zxid) kept per peer. The tree keeps the same number of local checkpoints. */
 const CHECKPOINTS_MAX = 64;
 
 export interface DigestGuardDeps {
   tree(): TreeApi;
   /** Returns the voters of the latest configuration, which may not include this replica. */
   voters(): readonly ReplicaId[];
-  /** Called once per peer and zxid if their digests differ. It is not yet known which replica is wrong. */
+  /** Called once per peer and zxid if the peer's state checksum differs from this replica's. It is not yet known which replica is wrong. */
   differs(peer: ReplicaId, zxid: number, mine: string, theirs: string): void;
   /**
-   * Called if a majority of voters agrees on a digest that differs from this replica's. `soundZxid` is the last checkpoint at which this
-   * replica matched, or 0.
+   * Called if a majority of voters agrees on a state checksum that differs from this replica's. `soundZxid` is the last zxid at which this
+   * replica's checksum matched, or 0.
    */
   outvoted(zxid: number, mine: string, theirs: string, soundZxid: number): void;
 }
 
 /**
- * Compares state digests at equal zxids (P11). A mismatch means that two replicas applied the same log with different results, because of a
- * bug or memory corruption.
+ * Compares the replicas' state digests (checksums) at equal zxids (P11). A mismatch means that two replicas applied the same log with
+ * different results, because of a bug or memory corruption.
  *
- * The leader collects all checkpoints and announces in its heartbeats the newest digest that a majority of voters shares. Any replica with
- * a different digest has diverged, including the leader. Without a majority, a mismatch is only reported.
+ * The leader collects every replica's checkpoints (a zxid and its digest), and announces in its heartbeats the newest digest that a
+ * majority of voters shares. Any replica with a different digest has diverged, even if it is the leader. Without a majority, a mismatch is
+ * only reported.
  */
 export class DigestGuard {
-  /** Checkpoints by peer, oldest first. */
+  /** The state checksums that each peer has reported, oldest first. */
   private readonly peerCheckpoints = new Map<ReplicaId, DigestCheckpoint[]>();
   private readonly reportedZxids = new Map<ReplicaId, number>();
   private agreed: DigestCheckpoint | null = null;
   private soundZxid = 0;
-  /** The zxid of the newest checkpoint that differed from a peer's. */
+  /** The newest zxid at which this replica's state checksum differed from a peer's. */
   private differedZxid = 0;
-  /** This replica's newest checkpoint at the time of the last comparison. */
+  /** The zxid of this replica's newest state checksum at the time of the last comparison. */
   private comparedZxid = 0;
 
   constructor(
@@ -41,12 +42,15 @@ export class DigestGuard {
     private readonly host: DigestGuardDeps,
   ) {}
 
-  /** True if a peer's digest differs and no majority has confirmed this replica's state since. */
+  /** True if a peer's state checksum differed from this replica's, and no majority has confirmed this replica's state since then. */
   get isDisputed(): boolean {
     return this.differedZxid > this.soundZxid;
   }
 
-  /** Returns the digests for the next heartbeat. Also compares peer checkpoints that arrived before this replica reached their zxid. */
+  /**
+   * Returns the state checksums to send with the next heartbeat. Also compares the checksums that peers sent before this replica had
+   * reached the corresponding zxid.
+   */
   report(): DigestReport {
     const checkpoints = this.host.tree().checkpoints();
     const newest = checkpoints[checkpoints.length - 1] ?? null;
@@ -82,7 +86,7 @@ export class DigestGuard {
     this.count(newest);
   }
 
-  /** Records the digest as agreed if a majority of voters has it at this zxid. */
+  /** Records a state checksum as agreed if a majority of voters has that checksum at this zxid. */
   private count({ zxid, digest }: DigestCheckpoint): void {
     if (zxid <= (this.agreed?.zxid ?? 0)) return;
     const voters = this.host.voters();

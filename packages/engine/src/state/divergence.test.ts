@@ -3,7 +3,7 @@ import { ErrorCode, SessionRequestBuilder, visitSessionResponse } from '@grove/w
 import { TestClient, TestCluster, create } from '../testing/test-cluster';
 import type { TestReplica } from '../testing/test-cluster';
 
-/** More writes than the interval between digest checkpoints. */
+/** Enough writes to span the interval at which replicas compare their state checksums. */
 const WRITES = 1_200;
 
 const silent = {
@@ -72,7 +72,7 @@ test.each([
   const refused = new TestClient(made).open(wrong.id);
   expect(refused.ended).toMatchObject({ code: ErrorCode.CONNECTIONLOSS, message: 'this replica is rebuilding its state' });
   startAnew(wrong);
-  // It votes right after the restart, forming a quorum with one other replica.
+  // The rebuilt replica can vote right after the restart, so it forms a quorum with one other replica.
   if (keepsVote) {
     const third = made.replicas.find((replica) => replica !== made.leader && replica !== wrong);
     third?.crash();
@@ -99,7 +99,7 @@ test('P11: a replica discards its buffered output when it detects divergence', (
   const onPeerMessage = engine?.onPeerMessage.bind(engine);
   if (engine === null || onPeerMessage === undefined) throw new Error('no engine');
   let saidBefore = -1;
-  // The ping arrives earlier in the same tick, so its response is still buffered.
+  // Send a ping just before each peer message, in the same tick, so that its response is still buffered when the divergence is detected.
   engine.onPeerMessage = (from, channel, bytes, incarnation) => {
     if (reader.ended === null) {
       reader.pongZxid = -1;
@@ -120,7 +120,7 @@ test('P11: a diverged leader transfers leadership before it exits, and is rebuil
   const elsewhere = made.replicas.find((replica) => replica !== wrong)?.id ?? 0;
   const writer = new TestClient(made).open(elsewhere);
   made.clock.until(() => writer.sessionId > 0);
-  // A connection whose session has not started yet.
+  // Open a connection whose session has not started yet.
   const ended: number[] = [];
   const builder = new SessionRequestBuilder();
   const idle = wrong.engine?.openStream({
@@ -147,7 +147,7 @@ test('P11: a diverged leader transfers leadership before it exits, and is rebuil
   for (const id of ids) expect(writer.answerTo(id).code).toBe(0);
   made.clock.run(500);
   expect(wrong.engine?.status()).toMatchObject({ role: 'follower', ready: false });
-  // Its session was opened in the log, but must be served by another replica.
+  // The connection's session was created in the log, but the connection is ended because another replica must serve the session.
   expect(ended).toEqual([ErrorCode.CONNECTIONLOSS]);
   startAnew(wrong);
   made.untilReady();

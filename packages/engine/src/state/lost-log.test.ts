@@ -2,7 +2,7 @@ import { decodeTailMarker } from '@grove/storage';
 import { address, requestChange, cluster, outcome } from '../testing/member-commands';
 import { TestClient, create, type TestCluster, type TestReplica } from '../testing/test-cluster';
 
-/** Simulates the state after the log store has been set aside. */
+/** Simulates a replica whose log store was moved out of its data directory. */
 function loseLog(replica: TestReplica): void {
   replica.log.dropRange(new Uint8Array(0), Uint8Array.of(0xff));
 }
@@ -33,7 +33,7 @@ test('a replica without its log keeps its identity, term and vote, and does not 
     expect(follower.engine?.status().term).toBe(before.hardState.term);
     follower.crash();
   }
-  // Its vote would elect a replica that lacks the acknowledged write.
+  // The follower that lost its log must not vote, because its vote would elect a replica that lacks the acknowledged write.
   other.start();
   for (let start = 1; start <= 2; start++) {
     follower.start();

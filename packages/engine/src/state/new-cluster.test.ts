@@ -107,7 +107,7 @@ test('sequence numbers that the lost replicas may have assigned are not reused',
 test('a later recovery starts above every zxid that an earlier recovery can have reached', () => {
   const day = 86_400_000;
   const beganMs = Date.UTC(2026, 0, 1);
-  // The zxid of a cluster that sustains 100,000 writes per second.
+  // Returns the zxid that a cluster reaches after `ms` milliseconds at 100,000 writes per second.
   const after = (begun: number, ms: number): number => begun + ms * 100;
   const never = after(1, 30 * day);
   const first = firstZxid(never, beganMs, beganMs + 1_000);
@@ -126,7 +126,7 @@ test('a later recovery starts above every zxid that an earlier recovery can have
     expect(begun).toBeGreaterThan(highest);
     highest = after(begun, 4_000);
   }
-  // The clock is behind the data.
+  // The first zxid is higher than the data's even if the wall clock is far behind the time of the data.
   const late = firstZxid(highest, savedMs, beganMs - 1_000 * day);
   expect(late).toBeGreaterThan(highest + 2 ** 39);
 });

@@ -19,7 +19,7 @@ export interface RescuedState {
   readonly term: number;
 }
 
-/** The full contents of a data directory. */
+/** Everything that offline recovery reads from a data directory. */
 export interface RescuedDataDir extends RescuedState {
   /** The ID of the replica that owns the directory, or 0 if unknown. */
   readonly replica: number;
@@ -35,12 +35,12 @@ export interface RescuedDataDir extends RescuedState {
  * A recovered cluster derives its first zxid from the wall clock, so that zxids, session IDs, cursors and fencing tokens never repeat. No
  * cluster sustains a million writes per second, so no earlier cluster can have reached that zxid. This scheme works until the year 2290.
  *
- * If the data is newer than the current time, one of the clocks was wrong. The first zxid is then far above the newest zxid in the data,
- * and still depends on the time.
+ * If the recovered data is newer than the current time, either this clock or the old cluster's clock was wrong. The first zxid is then
+ * chosen far above the newest zxid in the data, and still varies with the current time.
  */
 const ZXIDS_PER_MS = 2 ** 10;
 const ZXID_GAP = 2 ** 40;
-/** 2020-01-01T00:00:00Z. */
+/** The time from which zxids are counted: 2020-01-01T00:00:00Z. */
 const CLOCK_START_MS = 1_577_836_800_000;
 
 export function firstZxid(newestKnown: number, newestMs: number, wallMs: number): number {
@@ -59,7 +59,7 @@ const noopEvents: ApplyEvents = {
   onProgress: () => undefined,
 };
 
-/** Returns a loader for the chunks of a saved snapshot. Its `finish` verifies the digest. */
+/** Returns a loader for the chunks of a saved snapshot. The loader's `finish` method verifies the state checksum. */
 export function savedStateLoader(options: EngineOptions): SnapshotLoader {
   return new SnapshotLoader(treeOptions(options));
 }
@@ -139,7 +139,7 @@ export function beginRecoveredCluster(
   const fail = (error: Error): void => {
     done(error, 0);
   };
-  /** The steps run in sequence. */
+  /** The steps that initialize the data directory. They run one after another. */
   const steps: ((next: (error: Error | null) => void) => void)[] = [];
   const run = (): void => {
     const step = steps.shift();

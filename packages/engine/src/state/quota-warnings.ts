@@ -18,7 +18,7 @@ export class QuotaWarnings {
 
   constructor(private readonly host: QuotaReport) {}
 
-  /** Must be called periodically with the monotonic time. */
+  /** Logs the quota limits that were crossed since the last check. Must be called periodically with the monotonic time. */
   poll(nowMs: number): void {
     if (nowMs < this.dueMs) return;
     this.dueMs = nowMs + INTERVAL_MS;

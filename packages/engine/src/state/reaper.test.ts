@@ -76,7 +76,7 @@ test("a deposed leader's proposed deletions are not applied", () => {
   made.clock.run(1_700);
   for (const { id } of made.replicas) if (id !== old) made.partition(old, id);
   made.clock.until(() => made.leader !== undefined && made.leader.id !== old);
-  // Recreate the znode with a different zxid.
+  // Delete and recreate the znode, so that it has a different zxid than the one in the old leader's proposal.
   expect(client.do({ type: 'delete', path: '/a', version: null }).code).toBe(0);
   expect(client.do(ttl('/a', 60_000)).code).toBe(0);
   made.clock.run(2_000);

@@ -44,7 +44,7 @@ function compacted(size: number): { readonly made: TestCluster; readonly write: 
   return { made, write };
 }
 
-// Use the number below the first real format to simulate an older format.
+// No older snapshot format exists, so simulate one with the number just below the first real format.
 test.each([
   ['older', 2],
   ['newer', 9],

@@ -77,9 +77,9 @@ class Scheduled {
 }
 
 test('takes a snapshot once replay would take a second, within a CPU budget of a tenth of a core', () => {
-  // Replay at startup is assumed to run at less than half the speed of normal applying.
+  // The schedule assumes that log replay at startup is less than half as fast as applying entries in normal operation.
   expect(new Scheduled().run(20, 1_000, 40).takenAt).toEqual([10_000, 20_000]);
-  // At most one snapshot every 5 s.
+  // Snapshots are taken at most once every 5 s.
   expect(new Scheduled().run(16, 1_000, 900).takenAt).toEqual([5_000, 10_000, 15_000]);
   // A 160 MiB snapshot costs about 2 s of CPU time.
   const large = new Scheduled();
@@ -105,7 +105,7 @@ test('under disk pressure, keeps only one snapshot, and takes a new one if that 
   expect(short.run(2, 1, 0).takenAt).toHaveLength(1);
   short.shortage = { freeBytes: 100 * MIB };
   expect(short.run(5, 1, 0).takenAt).toEqual([10_000, 15_000]);
-  // The last snapshot may still contain deleted data.
+  // Under disk pressure, another snapshot follows after 30 s, because the last one may still contain deleted data.
   expect(short.run(40, 1, 0).takenAt).toEqual([10_000, 15_000, 45_000]);
   expect(short.run(40, 0, 0).takenAt).toEqual([10_000, 15_000, 45_000, 75_000]);
   expect(short.run(40, 0, 0).takenAt).toHaveLength(4);

@@ -10,7 +10,8 @@ import type { Recovered } from './startup';
 /** Target duration of log replay at startup. Extra snapshots are taken to meet it, within the CPU budget for snapshots. */
 const REPLAY_MS = 1_000;
 /**
- * Replay at startup is slower than steady-state applying by this factor, because the JIT is cold and other processes may be starting too.
+ * Factor by which log replay at startup is slower than applying entries in normal operation, because the JIT is cold and other processes
+ * may be starting too.
  */
 const START_SLOWNESS = 2.5;
 /** CPU time per MiB of snapshot across all threads, for copying, compression, writing and compaction. */
@@ -30,7 +31,10 @@ const PRESSURE_GAIN = 2;
 /** Under disk pressure, a snapshot is also taken after this interval, because the previous one still contains deleted data. */
 const PRESSURE_INTERVAL_MS = 30_000;
 
-/** While a digest mismatch is unresolved, the log may grow to this multiple of the usual distance between snapshots. */
+/**
+ * While a state checksum mismatch is unresolved, snapshots are postponed until the log has grown to this multiple of the usual distance
+ * between snapshots.
+ */
 const DISPUTED_DISTANCE_FACTOR = 16;
 
 const MIB = 1024 * 1024;
@@ -44,7 +48,7 @@ export interface SnapshotEvents {
   config(): ClusterConfig;
   /** Returns the free space if the disk is under pressure, otherwise null. */
   shortage(): { readonly freeBytes: number } | null;
-  /** Returns true if this replica's digest differs from a peer's and no majority has decided yet. */
+  /** Returns true if this replica's state checksum differs from a peer's and no majority has decided yet which one is correct. */
   isDisputed(): boolean;
   step(input: Input): void;
   setApplyPaused(paused: boolean): void;
@@ -87,8 +91,8 @@ export class SnapshotSchedule {
   }
 
   /**
-   * Records the feature level of a loaded state in the log store. A level that this version does not support is not recorded, because it
-   * would prevent startup.
+   * Records the feature level of a loaded state in the log store. A level that this version does not support is not recorded, because this
+   * version would then refuse to start.
    */
   private noteLevelOf({ featureLevel }: TreeApi): void {
     if (featureLevel <= this.options.featureLevel) this.log.noteLevel(featureLevel);
@@ -104,8 +108,8 @@ export class SnapshotSchedule {
   }
 
   /**
-   * Calls `onStored` with a stored snapshot at or after `index`, taking one as soon as possible if needed. Concurrent callers share it.
-   * Returns a function that cancels the request.
+   * Calls `onStored` with a stored snapshot at or after `index`, taking a new snapshot as soon as possible if needed. Concurrent callers
+   * share that snapshot. Returns a function that cancels the request.
    */
   want(index: number, onStored: (stored: SnapshotInfo) => void): () => void {
     const wanted = { index, onStored };
@@ -117,7 +121,7 @@ export class SnapshotSchedule {
   }
 
   private serveWanted(): void {
-    // A snapshot that is being installed is not verified yet.
+    // Do not hand out a snapshot while one is being installed, because that snapshot has not been verified yet.
     if (this.installing || this.wanted.size === 0 || this.snapshots.isStopped) return;
     const { newest } = this.snapshots;
     for (const wanted of [...this.wanted]) {
@@ -126,7 +130,7 @@ export class SnapshotSchedule {
     if (this.wanted.size > 0 && !this.snapshots.isTaking && this.events.isAtBlockEnd()) this.take();
   }
 
-  /** Called after blocks are applied, with the time that took. */
+  /** Called after log entries are applied, with the time that applying them took. */
   onApplied(durationMs: number): void {
     this.applyMs += durationMs;
     if (this.snapshots.isTaking || this.installing || !this.events.isAtBlockEnd()) return;
@@ -136,14 +140,14 @@ export class SnapshotSchedule {
 
   private isDue(): boolean {
     const { options, events } = this;
-    // Postpone snapshots while a digest mismatch is unresolved. A lagging replica could receive the snapshot instead of replaying the log,
-    // and would then confirm a wrong digest.
+    // Postpone snapshots while a state checksum mismatch is unresolved. A lagging replica could receive the snapshot instead of replaying
+    // the log, and would then confirm a checksum that may be wrong.
     const isDisputed = events.isDisputed();
     const factor = isDisputed ? DISPUTED_DISTANCE_FACTOR : 1;
     if (events.position().index - this.lastIndex >= factor * options.snapshotEveryEntries) return true;
     if (events.appliedBytes() - this.lastBytes >= factor * options.snapshotEveryBytes) return true;
     if (isDisputed) return false;
-    // The threshold is Infinity while there is no disk space for a snapshot.
+    // `snapshotEveryEntries` is Infinity while there is no disk space for a snapshot.
     if (options.snapshotEveryEntries === Infinity || this.applyMs * START_SLOWNESS < REPLAY_MS) return false;
     return this.isAffordable(INTERVAL_MS_MIN);
   }
@@ -165,8 +169,8 @@ export class SnapshotSchedule {
   }
 
   /**
-   * Under disk pressure, keeps only the newest snapshot and takes the next one sooner. Deletions free no space until then, because the log
-   * and older snapshots still contain the data.
+   * Under disk pressure, keeps only the newest snapshot and takes the next one sooner. Deleting znodes frees no disk space until that next
+   * snapshot, because the log and older snapshots still contain the data.
    */
   private checkSpace(): void {
     const shortage = this.events.shortage();
@@ -277,8 +281,8 @@ export class SnapshotSchedule {
         this.host.log('info', 'installed a snapshot from the leader', { index: meta.index, znodes: tree.znodeCount });
       });
     };
-    // Delete the covered blocks incrementally first. The reset is a single batch, which would block the event loop for about 500 ms with
-    // 200,000 blocks.
+    // First delete the log blocks that the snapshot covers, a few at a time. Resetting the log deletes everything in a single batch, which
+    // would stall the event loop for about 500 ms with 200,000 blocks.
     const covered = log.blockEndAtOrBefore(meta.index);
     if (covered.index <= log.logStart.index) {
       reset();

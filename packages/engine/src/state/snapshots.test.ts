@@ -63,7 +63,7 @@ test('discards the snapshots of a diverged state at any stage of writing, withou
       ended(error);
       discarded = true;
     });
-    // No new snapshot is started.
+    // After `stop`, this call must not start a new snapshot.
     take();
     queue.runAll();
     expect({ turns, discarded, taken }).toEqual({ turns, discarded: true, taken: before });
@@ -72,7 +72,7 @@ test('discards the snapshots of a diverged state at any stage of writing, withou
     whole += before;
     if (ran < turns) break;
   }
-  // The last rounds discarded a snapshot that had already been reported as complete.
+  // Check that the last iterations covered discarding a snapshot that had already been reported as complete.
   expect(whole).toBeGreaterThan(0);
 });
 

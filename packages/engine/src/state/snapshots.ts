@@ -21,17 +21,21 @@ function corrupted(reason: string): SnapshotDefect {
   return { kind: 'corrupted', reason };
 }
 
-/** The leader resends a rejected snapshot immediately, so the rejection is delayed to avoid a busy loop. */
+/**
+ * Delay before rejecting a snapshot from the leader. The leader resends a rejected snapshot immediately, so an immediate rejection would
+ * cause a busy loop.
+ */
 const REFUSAL_DELAY_MS = 1000;
 
 /**
- * Snapshot work per tick, about 0.5 ms. Building a whole chunk at once would lengthen ticks, and long ticks are preempted when all cores
- * are busy (see services/replica/DESIGN.md). Larger slices would also be allocated from the operating system each time.
+ * Amount of snapshot data that is built per tick, which takes about 0.5 ms. Building a whole chunk at once would lengthen ticks, and long
+ * ticks are preempted when all cores are busy (see services/replica/DESIGN.md). Larger slices would also need a fresh allocation from the
+ * operating system each time.
  */
 const SLICES_PER_TURN = 2;
 const SLICE_BYTES = 64 * 1024;
 
-/** Loading yields after this long. The clock is checked every `LOADED_BYTES`. */
+/** Loading a snapshot yields to the event loop after this long. The clock is checked after every `LOADED_BYTES` bytes. */
 const LOADING_MS = 2;
 const LOADED_BYTES = 32 * 1024;
 
@@ -64,7 +68,7 @@ export class Snapshots {
       {
         kept: this.kept,
         onError: (error) => {
-          // A graceful shutdown may close the store during a deletion. The next start finishes the deletion.
+          // Ignore errors after a graceful shutdown, which may close the store during a deletion. The next start finishes the deletion.
           if (!this.stopped) this.host.fatal('the snapshot store failed', error);
         },
       },
@@ -88,7 +92,7 @@ export class Snapshots {
     this.stopped = true;
   }
 
-  /** True once no more snapshots are taken. */
+  /** True after `stop` was called, when no more snapshots are taken. */
   get isStopped(): boolean {
     return this.stopped;
   }
@@ -108,7 +112,7 @@ export class Snapshots {
     return this.opened().pin(lastIndex);
   }
 
-  /** Opens the store and deletes all snapshots, for example when the data directory gets a new incarnation. */
+  /** Opens the store and deletes all snapshots, for example when the data directory is reinitialized with a new ID. */
   discardAll(done: (error: Error | null) => void): void {
     this.open((error) => {
       if (error !== null) done(error);
@@ -210,7 +214,7 @@ export class Snapshots {
   }
 
   /**
-   * Loads the newest complete snapshot that has a valid digest, and passes null to `done` if there is none. A snapshot in another format
+   * Loads the newest complete snapshot that has a valid checksum, and passes null to `done` if there is none. A snapshot in another format
    * causes an error and is not deleted, because it is newer than any alternative and may be the only copy.
    */
   loadNewest(options: TreeOptions, done: (error: Error | null, loaded: LoadedSnapshot | null) => void): void {

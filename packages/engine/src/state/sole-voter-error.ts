@@ -5,7 +5,10 @@ const REMEDIES = {
     "To continue with the intact part of the data, run `grove-replica recover` with this replica's usual options (--replica, --members, --data-dir). To restore a backup, add --from BACKUP_FILE.",
 } as const;
 
-/** The error that stops the only voter of a cluster if its data is damaged: no leader can be elected to repair it. */
+/**
+ * Returns the error that stops the only voter of a cluster if its data is damaged. The damage is fatal because no other replica can become
+ * leader and repair it.
+ */
 export function soleVoterError(cause: string, recoverFrom: keyof typeof REMEDIES): Error {
   return new Error(
     `${cause}, and there is no other replica to restore it from: this replica is the only voter. ${REMEDIES[recoverFrom]} ` +

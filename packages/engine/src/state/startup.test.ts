@@ -1,7 +1,7 @@
 import { ErrorCode } from '@grove/wire';
 import { TestClient, TestCluster, create, type TestReplica } from '../testing/test-cluster';
 
-/** A cluster whose logs were compacted, so the state cannot be rebuilt without a snapshot. */
+/** Creates a cluster whose logs were compacted, so that the state cannot be rebuilt without a snapshot. */
 function compacted(size: number): TestCluster {
   const made = new TestCluster(size, { snapshotEveryEntries: 20, logKeepEntries: 5 });
   made.start();
@@ -32,7 +32,7 @@ describe.each(losses)('all snapshots %s after log compaction', (_, lose) => {
     replica.crash();
     lose(replica);
     made.clock.run(10);
-    // Every start fails the same way, because nothing that an operator could recover is deleted.
+    // Every start fails in the same way, because a failed start deletes nothing that an operator could recover.
     for (let start = 1; start <= 2; start += 1) {
       replica.start();
       made.clock.run(2_000);

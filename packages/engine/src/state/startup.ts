@@ -12,7 +12,7 @@ import type { LoadedSnapshot, Snapshots } from './snapshots';
 export interface Recovered {
   readonly log: LogStore;
   readonly incarnation: string;
-  /** Increases with every start on this data directory. */
+  /** The default epoch for the entries that this process forwards. It increases with every start on this data directory. */
   readonly epoch: number;
   /** Number of starts on this data directory, including this one. */
   readonly boots: number;
@@ -22,7 +22,7 @@ export interface Recovered {
   readonly damaged: boolean;
   /** The highest index known to be committed, or 0 if unknown. */
   readonly committed: number;
-  /** The configuration before the first block, or null if the replica has not joined a cluster. */
+  /** The cluster configuration at the start of the log, or null if the replica has not joined a cluster. */
   readonly config: ClusterConfig | null;
   /** True if the replica may bootstrap a cluster. Relevant only if `config` is null. */
   readonly mayBootstrap: boolean;
@@ -34,7 +34,7 @@ export interface Recovered {
 
 type Done = (error: Error | null, recovered: Recovered | null) => void;
 
-/** Creates an incarnation ID from the current time and random bytes. */
+/** Creates an incarnation ID, which identifies a data directory, from the current time and random bytes. */
 export function newIncarnation(ports: EnginePorts): string {
   const random = [...ports.random.bytes(8)].map((byte) => byte.toString(16).padStart(2, '0')).join('');
   return `${Math.max(0, Math.floor(ports.clock.wallMs())).toString(36)}-${random}`;
@@ -51,15 +51,18 @@ export function epochOf(incarnation: string, boots: number): number {
   return (Number.isSafeInteger(formattedMs) ? formattedMs : 0) * BOOTS_PER_MS + boots;
 }
 
-/** Range of the per-incarnation offset that gives two data directories different epochs when they see the same state. */
+/**
+ * Range of the offset that is added to an epoch. The offset depends on the data directory's ID, so two data directories that see the same
+ * state choose different epochs.
+ */
 const EPOCH_OFFSET_RANGE = 2 ** 20;
 
 /**
  * Returns the epoch for this process's forwarded entries. `last` is the newest epoch that the state has recorded for this replica ID.
  *
- * Normally this is `epochOf`, as in older versions, which keeps a downgrade possible. If a clock was wrong or a replaced data directory has
- * returned, the result is above `last` and differs between starts. If an earlier start still has entries in flight with a higher epoch, the
- * forwarder detects them and restarts above it.
+ * Normally the result is `epochOf`, as in older versions, which keeps a downgrade possible. If a clock was wrong or a replaced data
+ * directory is in use again, the result is instead a value above `last` that differs between starts. If an earlier process still has
+ * entries in flight with a higher epoch, the forwarder detects them and restarts with an epoch above theirs.
  */
 export function epochAbove({ incarnation, epoch, boots }: Pick<Recovered, 'incarnation' | 'epoch' | 'boots'>, last: number): number {
   if (epoch > last) return epoch;
@@ -75,12 +78,15 @@ export function epochAbove({ incarnation, epoch, boots }: Pick<Recovered, 'incar
 const MAX_DATA_BYTES = 64 * 1024 * 1024;
 const MAX_MULTI_PARTS = 1_000_000;
 
-/** Maximum lag of the tail marker behind the log. If the process is killed, the marker may not cover blocks written within this time. */
+/**
+ * Maximum time by which the tail marker (a separate record of where the log ends) may lag behind the log. If the process is killed, the
+ * marker may not cover blocks written within this time.
+ */
 const TAIL_MARKER_LAG_MS = 20;
 
 /**
- * How long journaled blocks are batched before they are written to the store. A store write costs about as much as a journal write, so
- * batching amortizes that cost.
+ * How long log blocks that are already durable in the journal file are batched before they are written to the key-value store. A store
+ * write costs about as much as a journal write, so batching amortizes that cost.
  */
 const JOURNAL_LAG_MS = 20;
 
@@ -192,8 +198,8 @@ class DataDirOpener {
   }
 
   /**
-   * Handles a replica that was a member but has lost its configuration. It must not start as if it were new: it would vote with an empty
-   * log after having acknowledged entries.
+   * Handles a replica that was a member but has lost its configuration. Such a replica must not start as if it were new, because it would
+   * then vote with an empty log after having acknowledged entries.
    */
   private onConfigLost(opened: FormattedLog): void {
     const log = opened.store;
@@ -280,7 +286,7 @@ class DataDirOpener {
         this.fail(error);
         return;
       }
-      // Existing snapshots belong to the previous incarnation.
+      // Delete any existing snapshots, because they date from before the data directory was reinitialized.
       this.snapshots.discardAll((discardError) => {
         if (discardError !== null) this.fail(discardError);
         else this.done(null, this.emptyState(log, incarnation, 1, mayBootstrap));
@@ -310,14 +316,14 @@ class DataDirOpener {
   }
 
   /**
-   * Returns true if this replica is the only voter. Data directories of older releases do not record this, so the member count is the
-   * fallback.
+   * Returns true if this replica is the only voter. Data directories of older releases do not record whether it is, so the number of
+   * members is used as a fallback.
    */
   private isSoleVoter(log: LogStore, members = this.options.joinsOnly ? Infinity : this.options.initialMembers.length): boolean {
     return log.soleVoter ?? members <= 1;
   }
 
-  /** Fails because of damage that only a peer could repair. */
+  /** Fails the startup because the data directory has damage that only a peer could repair. */
   private failWithoutPeers(cause: string): void {
     if (this.mode === 'offline') this.fail(new Error(`${cause}, and there is no other replica to restore it from`));
     else this.fail(soleVoterError(cause, 'backup'));

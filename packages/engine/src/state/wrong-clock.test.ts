@@ -5,7 +5,7 @@ import type { TestReplica } from '../testing/test-cluster';
 
 const HOUR_MS = 3_600_000;
 
-/** A cluster with a reap interval of one second. */
+/** A cluster that scans for expired znodes once per second. */
 class Scenario {
   readonly cluster: TestCluster;
 

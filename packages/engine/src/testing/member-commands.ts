@@ -71,13 +71,13 @@ export function codeOf(testCluster: TestCluster, pending: PendingChange): number
 
 export const membersOf = ({ members }: Membership) => members.map(({ replica, voter }) => (voter ? replica : -replica));
 
-/** Returns the IDs in a replica's latest configuration, committed or not. Learners are negative. */
+/** Returns the member IDs in a replica's latest configuration, committed or not. The IDs of learners are negated. */
 export function latestMembers({ engine }: TestReplica): number[] {
   const { live } = engine as unknown as { live: { consensus: { raft: Raft } } };
   return live.consensus.raft.config.members.map(({ id, voter }) => (voter ? id : -id));
 }
 
-/** Returns the member IDs in a replica's status. Learners are negative. */
+/** Returns the member IDs in a replica's status. The IDs of learners are negated. */
 export function seenBy(replica: TestReplica | undefined): number[] {
   return replica?.engine?.status().config.members.map(({ id, voter }) => (voter ? id : -id)) ?? [];
 }

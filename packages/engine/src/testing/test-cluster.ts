@@ -138,7 +138,7 @@ export class TestReplica {
     });
   }
 
-  /** Creates the ports for a new process of this replica. */
+  /** Creates the injected I/O interfaces (clock, transport, stores) for a new process of this replica. */
   newProcess(): EnginePorts {
     const { cluster } = this;
     this.generation += 1;
@@ -300,7 +300,7 @@ export class TestCluster {
     };
   }
 
-  /** Starts recording the maximum work done in a single event loop callback. */
+  /** Starts recording the highest numbers of frames and events sent in a single event loop callback. */
   countMost(): ClientWork {
     const most: ClientWork = { frames: 0, events: 0 };
     const { clock, work } = this;
@@ -361,7 +361,10 @@ export class TestCluster {
     return found;
   }
 
-  /** Adds a replica with an empty disk and the addresses of all existing replicas. They learn of the new replica when they restart. */
+  /**
+   * Adds a replica that has an empty disk and knows the addresses of all existing replicas. The existing replicas learn of the new one when
+   * they restart.
+   */
   add(): TestReplica {
     const added = new TestReplica(this, this.replicas.length + 1);
     this.replicas.push(added);
@@ -408,7 +411,7 @@ export class TestCluster {
     if (fatal.length > 0) throw new Error(fatal.join('\n'));
   }
 
-  /** Waits until all running replicas have applied the same entries, and checks that their digests match. */
+  /** Waits until all running replicas have applied the same entries, and checks that their state checksums match. */
   untilConverged(): void {
     this.clock.until(() => {
       const states = this.replicas.flatMap(({ engine }) => (engine === null ? [] : [engine.status()]));
@@ -549,7 +552,7 @@ export class TestClient {
     if (!fine) throw new Error('failed to decode a frame from the server');
   }
 
-  /** Queues a request for the next `flush`; returns its id. */
+  /** Queues a request for the next `flush` and returns its ID. */
   add(operation: Operation, options: { sequence?: number; linearizable?: boolean; minZxid?: number } = {}): number {
     const id = this.nextId;
     this.nextId += 1;

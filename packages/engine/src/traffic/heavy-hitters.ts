@@ -8,12 +8,15 @@ interface Count {
   reads: number;
   writes: number;
   bytes: number;
-  /** Upper bound on the requests for this name before it was tracked. */
+  /** Upper bound on the number of requests for this name that were not counted because the name was not being tracked. */
   readonly missed: number;
   readonly sessions: number[];
 }
 
-/** Counts requests by name in bounded memory. The most frequent names are always retained, each with an upper bound on its undercount. */
+/**
+ * Counts requests by name in bounded memory. The most frequent names are always retained, each with an upper bound on the number of its
+ * requests that were not counted.
+ */
 export class HeavyHitters {
   readonly counts = new Map<string, Count>();
   /** The highest count of any evicted name. */

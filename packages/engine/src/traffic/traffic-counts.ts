@@ -5,7 +5,7 @@ export class TrafficCounts {
   private reads = 0;
   private writes = 0;
   answered = 0;
-  /** A time no later than the arrival of the oldest unanswered write, or 0 if there is none. */
+  /** A lower bound on the arrival time of the oldest unanswered write, or 0 if there is no such write. */
   private oldestWriteMs = 0;
 
   countReads(count: number): void {
@@ -22,7 +22,7 @@ export class TrafficCounts {
     if (this.reads > 0) observe.reads(this.reads);
     if (this.writes > 0) observe.writesReceived(this.writes);
     if (this.answered > 0) observe.writesAnswered(this.answered, nowMs - this.oldestWriteMs);
-    // Reset even if nothing was answered, so that a rejected or lost write does not inflate the next write's latency.
+    // Reset the arrival time even if nothing was answered, so that a rejected or lost write does not inflate the next write's latency.
     if (!hasPending) this.oldestWriteMs = 0;
     else if (this.answered > 0) this.oldestWriteMs = nowMs;
     this.reads = 0;

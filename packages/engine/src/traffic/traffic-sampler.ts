@@ -9,7 +9,7 @@ import { truncatePath } from '../log/truncate-path';
 const SAMPLES_PER_SECOND = 250;
 /** How often the sampling interval is adjusted to the request rate. */
 const ADJUST_INTERVAL_MS = 100;
-/** Length of a period. A report covers the current and the previous period. */
+/** Length of one counting period. A traffic report covers the current and the previous period. */
 const PERIOD_MS = 30_000;
 export const REPORT_LIMIT_MAX = 100;
 
@@ -25,7 +25,7 @@ class Period {
 
 /**
  * Estimates the busiest clients and paths on this replica. Requests are sampled at random intervals, and each sample is weighted by its
- * interval. The estimates are unbiased, and an unsampled request costs one subtraction.
+ * interval, so the estimates are unbiased. For a request that is not sampled, the only overhead is one subtraction.
  */
 export class TrafficSampler {
   /** Requests until the next sample, and the weight of that sample. */
@@ -50,7 +50,7 @@ export class TrafficSampler {
     if (this.left <= 0) this.sample(field, buffer, start, end, sessionId, caller);
   }
 
-  /** Returns the top `limit` clients and paths. A limit of 0 means 20. */
+  /** Returns the `limit` clients and paths with the most requests. A limit of 0 means 20. */
   report(limit: number): Traffic {
     this.rotatePeriod();
     const { now, before } = this;
@@ -105,7 +105,7 @@ export class TrafficSampler {
     this.now = new Period(nowMs);
   }
 
-  /** Uses its own generator so that sampling does not affect the engine's random sequence. */
+  /** Returns a random number from a separate generator, so that sampling does not affect the engine's random sequence. */
   private random(): number {
     this.seed ^= this.seed << 13;
     this.seed ^= this.seed >>> 17;

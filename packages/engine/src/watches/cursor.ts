@@ -1,7 +1,10 @@
 import { ByteReader, ByteWriter } from '@grove/wire';
 
 const CURSOR_VERSION = 1;
-/** An ordinal greater than any real one. It means that all changes of the zxid were seen. */
+/**
+ * A cursor ordinal (the position of a change within its zxid) that is greater than any real one. It means that all changes of the zxid were
+ * seen.
+ */
 export const WHOLE_ZXID = 0xffffffff;
 
 /** Encodes a watch's resume position: every change up to (zxid, ordinal) has been seen. */
@@ -13,7 +16,7 @@ export function encodeCursor(zxid: number, ordinal: number): Uint8Array {
   return writer.take();
 }
 
-/** Returns null if the bytes are not a valid cursor. */
+/** Decodes a watch's resume position. Returns null if the bytes are not a valid cursor. */
 export function decodeCursor(cursor: Uint8Array): { zxid: number; ordinal: number } | null {
   if (cursor[0] !== CURSOR_VERSION) return null;
   const reader = new ByteReader(cursor, 1);

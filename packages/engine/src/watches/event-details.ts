@@ -2,13 +2,16 @@ import { EventType, RequestedValues } from '@grove/tree';
 import type { ChangeRecord, EventTypeNumber, TreeApi, ZnodeValue } from '@grove/tree';
 import type { EncodedEventDetails } from '@grove/wire';
 
-/** Maximum number of later changes with the same zxid to examine before a value is reported as absent. */
+/**
+ * To find the value that a change wrote, at most this many later changes with the same zxid are examined. If there are more, the value is
+ * reported as absent.
+ */
 const SAME_ZXID_MAX = 64;
 
 /**
  * Returns the values that a watcher requested for an event (`wanted` holds `Wanted` bits), or undefined if there are none. The values come
- * from the value history. If the history has dropped the new data and the znode has not been written since, the data is read from the
- * znode; its Stat may then reflect later child changes. Unavailable values are marked absent.
+ * from the history of recent values. If that history has dropped the new data and the znode has not been written since, the data is read
+ * from the znode itself, whose Stat may then reflect later changes to its children. Unavailable values are marked absent.
  */
 export function eventDetails(
   tree: TreeApi,
@@ -44,7 +47,7 @@ export function eventDetails(
 function valueNow(tree: TreeApi, position: number, change: ChangeRecord): ZnodeValue | null {
   const now = tree.currentValue(change.path);
   if (now === null || now.mzxid !== change.zxid) return null;
-  // The same multi may have written the znode again.
+  // Check whether a later operation of the same multi wrote the znode again.
   const { history } = tree;
   for (let at = position + 1; at < history.nextPosition; at += 1) {
     const later = history.at(at);

@@ -36,7 +36,7 @@ export function visibleDetails(
   return visibility === Visibility.whole || details.stat === undefined ? details : { ...details, stat: withoutChildren(details.stat) };
 }
 
-/** Marks every value as absent. */
+/** Returns the event details with every value marked as absent. */
 export function withoutValues(details: EncodedEventDetails): EncodedEventDetails {
   return {
     ...((details.data !== undefined || details.dataAbsent === true) && { dataAbsent: true }),

@@ -1,8 +1,8 @@
 import type { WatchSink } from '../api';
 
 /**
- * If the shared backlog is under pressure, a stream is ended once its client has read nothing for this long. The client can resume from its
- * cursor.
+ * If the total backlog of all streams is near its limit, a stream is ended once its client has read nothing for this long. The client can
+ * resume from its cursor.
  */
 const STALLED_MS = 2_000;
 /** The front end drops the unread responses of an ended stream after this grace period. */
@@ -16,7 +16,10 @@ export class StreamBacklog {
 
   constructor(private readonly maxBytes: number) {}
 
-  /** Returns whether more may be sent. Above half of the limit, only clients that have read everything are served. */
+  /**
+   * Returns true if more may be sent to this sink. If the total backlog exceeds half of the limit, only clients that have read all their
+   * responses are served.
+   */
   admits(sink: WatchSink): boolean {
     return this.bytes < this.maxBytes / 2 || (this.bytes < this.maxBytes && !this.unread.has(sink));
   }
@@ -44,7 +47,7 @@ export class StreamBacklog {
     this.unread.delete(sink);
   }
 
-  /** Subtracts what clients have read since the last count. */
+  /** Updates the total backlog by subtracting the bytes that clients have read since the last count. */
   recount(nowMs: number): void {
     for (const [sink, entry] of this.unread) {
       const bytes = nowMs >= entry.dropMs ? 0 : sink.backlogBytes();

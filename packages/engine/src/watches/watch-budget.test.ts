@@ -12,7 +12,7 @@ setFlagsFromString('--expose-gc');
 const collect = runInNewContext('gc') as () => void;
 
 function heapBytes(): number {
-  // Some garbage survives the first collections.
+  // Collect several times, because some garbage survives the first collections.
   for (let round = 0; round < 3; round++) collect();
   return process.memoryUsage().heapUsed;
 }

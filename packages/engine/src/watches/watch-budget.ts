@@ -2,11 +2,11 @@ import type { EngineOptions } from '../options';
 import type { Host } from '../ports';
 
 const MIB = 1024 * 1024;
-/** The default limit is this fraction of the memory limit, clamped to fit the JavaScript heap. */
+/** The default limit on watch memory is this fraction of the replica's memory limit, clamped so that it fits in the JavaScript heap. */
 const DEFAULT = { share: 1 / 4, minBytes: 16 * MIB, maxBytes: 1024 * MIB };
 /**
- * Once usage reaches this fraction of the limit, clients that already have many watches cannot add more. The rest is reserved so that locks
- * and leader elections can still set their watches.
+ * Once watch memory reaches this fraction of the limit, clients that already have many watches cannot add more. The remaining memory is
+ * reserved so that locks and leader elections can still set their watches.
  */
 const LARGE_CLIENT_SHARE = 0.9;
 const SMALL_CLIENT = { watches: 100, requestBytes: 8 * 1024 };
@@ -20,7 +20,10 @@ export interface WatchBudgetDeps {
   readonly log: Host['log'];
 }
 
-/** Limits the memory of all watches on this replica. Watches are local, so they never cause writes to be rejected. */
+/**
+ * Limits the memory of all watches on this replica. Watches are not part of the replicated state, so they never cause writes to be
+ * rejected.
+ */
 export class WatchBudget {
   readonly maxBytes: number;
   /** Bytes reserved for setWatches requests that span several ticks. */
@@ -42,8 +45,8 @@ export class WatchBudget {
   }
 
   /**
-   * True if a watch was rejected in the last five minutes. Current usage would not reveal this, because a rejected client may lose all its
-   * watches.
+   * True if a watch was rejected in the last five minutes. Current memory usage would not reveal that the limit was reached, because a
+   * rejected client may lose all its watches.
    */
   get hasRefusedRecently(): boolean {
     return this.deps.nowMs() - this.refusedAtMs < RECENT_MS;
@@ -70,7 +73,7 @@ export class WatchBudget {
     return false;
   }
 
-  /** An owner has at most one reservation. */
+  /** Reserves `bytes` of the watch budget for `owner`. An owner has at most one reservation. */
   reserve(owner: unknown, bytes: number): void {
     this.release(owner);
     this.reservations.set(owner, bytes);

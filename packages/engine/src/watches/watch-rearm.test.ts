@@ -64,7 +64,7 @@ test('replays each change once, even if several watches match', () => {
 });
 
 test('S38 if the history is too short, persistent watches fail the request and one-shot watches use the current state', () => {
-  // The history holds one change, so it begins at zxid 3.
+  // The change history has room for only one change, so it begins at zxid 3.
   const { tree, table } = treeWithChanges('/a/b', 40);
   expect(tree.history.firstZxid).toBe(3);
   const set = (relativeZxid: number, kinds: readonly WatchKind[]): [number, string[]] => {
@@ -82,7 +82,7 @@ test('S38 if the history is too short, persistent watches fail the request and o
     expect(table.size).toBe(0);
   }
   expect(set(1, ['exists'])).toEqual([0, ['1 /a 2']]);
-  // The first zxid that the history covers completely.
+  // Resuming works from the first zxid that the change history covers completely.
   expect(set(2, ['persistentRecursive'])).toEqual([0, ['1 /a/b 3']]);
 });
 
@@ -126,7 +126,7 @@ describe("with ZooKeeper's rules", () => {
   });
 });
 
-/** A tree in which the path and its ancestors were created one zxid apart, starting at zxid 2. */
+/** Creates a tree in which the path and its ancestors were created at consecutive zxids, starting at zxid 2. */
 function treeWithChanges(path: string, historyMaxBytes = 65536): { tree: Tree; table: WatchTable<string> } {
   const tree = new Tree({ maxDataBytes: 1024, maxMultiParts: 10, historyMaxBytes });
   const outcome: Outcome = { disposition: 'applied', code: 0, answer: new Uint8Array(0), repeated: false };

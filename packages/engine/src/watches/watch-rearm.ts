@@ -12,7 +12,8 @@ import type { SetWatches } from './watch-requests';
 export type Emit = (type: EventTypeNumber, path: string, zxid: number, details?: EncodedEventDetails) => void;
 
 /**
- * Limits the total size of the values in one setWatches replay. Beyond the limit, events are still sent but their values are marked absent.
+ * Limits the total size of the znode values in the events that one setWatches request replays. Beyond the limit, events are still sent but
+ * their values are marked absent.
  */
 export class Replay {
   private valueBytes = 0;
@@ -29,22 +30,22 @@ export class Replay {
   };
 }
 
-/** Costs in read budget units of examining a history record, restoring a watch and sending an event. */
+/** The costs, in units of the read budget, of examining a history record, restoring a watch and sending an event. */
 const RECORD_WORK = 0.25;
 const WATCH_WORK = 0.5;
 const EVENT_WORK = 1;
 
-/** Missed changes to the paths of a client's one-shot watches. */
+/** The changes that a client missed while it was disconnected, for the paths of its one-shot watches. */
 interface MissedChanges {
   /** The first change to each path. */
   readonly first: Map<string, ChangeRecord>;
   /** The last change to each path, and the last change to its children. */
   readonly last: Map<string, ChangeRecord>;
   readonly lastBelow: Map<string, ChangeRecord>;
-  /** Paths whose own change, or child change, was already replayed for a persistent watch. */
+  /** Paths for which a change to the znode itself, or to its children, was already replayed for a persistent watch. */
   readonly replayedOwn: Set<string>;
   readonly replayedBelow: Set<string>;
-  /** The access policy or the ACL of a watched znode changed. */
+  /** True if the access policy or the ACL of a watched znode changed. */
   accessChanged: boolean;
 }
 
@@ -52,9 +53,10 @@ interface MissedChanges {
  * Restores a client's watches after it reconnects, and replays the events that it missed since its last zxid or cursor. Returns an
  * ErrorCode.
  *
- * Persistent watches get every missed event first, in order, or the request fails with COMPACTED. One-shot watches follow ZooKeeper's
- * setWatches rules: a watch that fires is not set again. In addition, an exists watch reports a znode that was created and deleted again,
- * if the history still has it. A one-shot watch counts as fired if its event was replayed for a persistent watch.
+ * Persistent watches are handled first. They get every missed event in order, or the request fails with COMPACTED. One-shot watches follow
+ * ZooKeeper's setWatches rules: a watch that fires is not set again. In addition, an exists watch reports a znode that was created and
+ * deleted again, if the change history still has these changes. A one-shot watch counts as fired if its event was replayed for a persistent
+ * watch.
  *
  * With `asZooKeeper`, an exists watch fires if and only if the znode exists, and persistent watches are restored even if the history is
  * incomplete.
@@ -63,7 +65,7 @@ interface MissedChanges {
  * current ACL, or no ACL for a deleted znode, as in ZooKeeper. `onAccessChanged` is called after the last event if a missed policy or ACL
  * change may have hidden events.
  *
- * The generator yields when the tick's budget is spent. The state must not change until it finishes.
+ * The generator yields when the tick's budget is spent. The state must not change until the generator finishes.
  */
 export function* rearm<W>(
   request: SetWatches,
@@ -94,7 +96,7 @@ export function* rearm<W>(
 
   const fired: { readonly type: EventTypeNumber; readonly path: string; readonly zxid: number }[] = [];
   const told = new Set<string>();
-  /** `acl` is the ACL at the time of the change, or undefined if unknown. */
+  /** Sends the event for a one-shot watch. `acl` is the ACL at the time of the change, or undefined if it is unknown. */
   const fire = (type: EventTypeNumber, path: string, zxid: number, acl: number | undefined): void => {
     const key = `${type} ${path}`;
     if (told.has(key) || (acl !== undefined && !tree.mayRead(acl, reader))) return;
@@ -112,8 +114,8 @@ export function* rearm<W>(
     }
     let stat = tree.lookup(path);
     if (stat !== null && visibility !== Visibility.whole) {
-      // The zxids in the Stat also reflect changes that the reader may not see, so use the visible changes from the history instead. If the
-      // history is incomplete, fire the watch so that the client reads again.
+      // The zxids in the Stat also reflect changes that the reader is not allowed to see, so use the visible changes from the change
+      // history instead. If the history is incomplete, fire the watch so that the client reads again.
       const pzxid = complete ? (missed.lastBelow.get(path)?.zxid ?? stat.czxid) : tree.appliedZxid;
       stat = { ...stat, pzxid, mzxid: visibility === Visibility.name ? stat.czxid : stat.mzxid };
     }

@@ -11,10 +11,10 @@ export interface WatchToSet {
 
 export interface SetWatches {
   readonly relativeZxid: number;
-  /** Resumes within a zxid. If absent, the replay starts after `relativeZxid`. */
+  /** A position within a zxid from which to resume. If absent, the replay starts after `relativeZxid`. */
   readonly cursor?: Uint8Array;
   readonly paths: readonly WatchToSet[];
-  /** Follows ZooKeeper's rules exactly; see `rearm`. */
+  /** If true, watches are restored exactly as in ZooKeeper; see `rearm`. */
   readonly asZooKeeper?: boolean;
 }
 
@@ -35,7 +35,7 @@ function watchOf(operation: AddWatchOperation): WatchToSet {
   return { kind: operation.mode, path: operation.path, ...(hasOptions && { options }) };
 }
 
-/** Returns null if the request is malformed, or 'badMode' if its mode is unknown. */
+/** Decodes an addWatch request. Returns null if the request is malformed, or 'badMode' if its mode is unknown. */
 export function decodeAddWatch(operation: Uint8Array): WatchToSet | 'badMode' | null {
   const decoded = decodeOperation(operation);
   if (decoded?.type === 'addWatch') return watchOf(decoded);
@@ -62,7 +62,7 @@ export function decodeWatcher(operation: Uint8Array): { readonly path: string; r
   return { path: decoded.path, kinds: KINDS[decoded.watcherType ?? 'any'] };
 }
 
-/** Returns null if the request is malformed. */
+/** Decodes a setWatches request. Returns null if the request is malformed. */
 export function decodeSetWatches(operation: Uint8Array): SetWatches | null {
   const decoded = decodeOperation(operation);
   if (decoded?.type !== 'setWatches') return null;

@@ -10,7 +10,7 @@ import { ReadBarrier } from '../reads/read-barrier';
 import { encodeCursor } from './cursor';
 import { WatchStreams } from './watch-streams';
 
-/** Enough for three changes with two-byte paths. */
+/** Size of the change history: enough for three changes with two-byte paths. */
 const HISTORY_BYTES = 110;
 const WHOLE_ZXID = 0xffffffff;
 

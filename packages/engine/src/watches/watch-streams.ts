@@ -26,7 +26,7 @@ export interface WatchServices {
   /** Requests a flush at the end of this tick. */
   wantFlush(): void;
   countEvents(count: number): void;
-  /** Called when a stream that requests values is opened. */
+  /** Called when a stream is opened whose events must include znode values. */
   valuesWanted(): void;
   /** Called when any stream is opened. */
   onWatchAdded(): void;
@@ -40,14 +40,14 @@ const RECORDS_PER_TURN = 20_000;
 const RECORDS_PER_STREAM_MIN = 500;
 /** A stream is paused while its unread responses exceed this size. */
 const BACKLOG_BYTES_MAX = 1024 * 1024;
-/** Interval between bookmarks while the state advances without matching events. */
+/** Interval between bookmarks (responses that only report progress) while the state advances but no events match the stream. */
 const PROGRESS_EVERY_MS = 1000;
 /**
- * Maximum interval between responses, even if the state is unchanged. It lets clients distinguish an idle replica from a hung one, and
- * keeps proxies with idle timeouts (often 30 to 60 s) from closing the stream.
+ * Maximum interval between responses, even if the state is unchanged. Regular responses let clients distinguish an idle replica from a hung
+ * one, and keep proxies with idle timeouts (often 30 to 60 s) from closing the stream.
  */
 const BOOKMARK_INTERVAL_MS = { byDefault: 5_000, least: 500, most: 60_000 };
-/** Maximum bookmarks per tick, because thousands of streams may be due at once. */
+/** Maximum number of bookmarks (responses that only report progress) per tick, because thousands of streams may be due at once. */
 const BOOKMARKS_PER_TURN = 500;
 
 /** Estimated memory overhead of a stream, including the front end's objects. */
@@ -60,7 +60,7 @@ interface Stream {
   readonly sink: WatchSink;
   readonly authResult: CallerResult;
   readonly reader: ReadCaller;
-  /** Bit set of `Wanted`. */
+  /** The values that the stream's events must include, as a bit set of `Wanted`. */
   readonly wanted: number;
   /** The next history position to examine, or -1 until the stream has started. */
   position: number;
@@ -74,7 +74,7 @@ interface Stream {
 
 /**
  * Implements the Watch RPC. Each stream is a position in the change history, so no event is lost or duplicated (P7). A slow stream uses no
- * extra memory; it falls behind until its position is dropped from the history (COMPACTED).
+ * extra memory: it falls behind, and ends with COMPACTED once its position is dropped from the history.
  */
 export class WatchStreams {
   private readonly streams = new Set<Stream>();
@@ -84,7 +84,7 @@ export class WatchStreams {
   /** When this replica stopped being caught up, or null while it is caught up. */
   private staleSinceMs: number | null = null;
 
-  /** Memory of the open streams, without their unread responses. */
+  /** Memory used by the open streams in bytes, not counting their unread responses. */
   bytes = 0;
   private readonly backlog: StreamBacklog;
 
@@ -168,8 +168,8 @@ export class WatchStreams {
   }
 
   /**
-   * Authorizes the stream. If the caller may not see the path, ends the stream and returns false; staying silent would look as if nothing
-   * had changed (P7).
+   * Authorizes the stream. If the caller is not allowed to see the path, ends the stream and returns false. Keeping the stream open without
+   * events would wrongly suggest that nothing had changed (P7).
    */
   private authorize(stream: Stream): boolean {
     const { logins } = this.host;
@@ -256,7 +256,7 @@ export class WatchStreams {
         continue;
       }
       if (isLost && stream.call.allowReadOnly !== true) {
-        // The client can resume from its cursor on a replica that has a leader (P7).
+        // End the stream. The client can resume from its cursor on a replica that has a leader (P7).
         this.fail(stream, ErrorCode.CONNECTIONLOSS, NOT_FRESH);
         continue;
       }
@@ -281,7 +281,8 @@ export class WatchStreams {
         served.push(stream);
       } else advanceToApplied(stream, tree);
       let dueMs = bookmarkDueMs(stream);
-      // Only a caught-up replica may report that nothing has changed.
+      // Send a progress bookmark if one is due. If the stream has not advanced, the bookmark means that nothing has changed, which only a
+      // caught-up replica may report.
       if (dueMs <= nowMs && bookmarks > 0 && (isFresh || stream.zxid > stream.sentZxid) && this.streams.has(stream)) {
         bookmarks -= 1;
         this.respond(stream, EMPTY_EVENTS, 0, stream.zxid, stream.ordinal, nowMs);
@@ -299,7 +300,7 @@ export class WatchStreams {
     }
   }
 
-  /** Handles a stream whose required state was not reached in time. */
+  /** Handles a stream that could not start because this replica did not reach the required zxid in time. */
   private onStartTimeout(stream: Stream, nowMs: number): void {
     if (stream.call.allowReadOnly === true && zxidWanted(stream.call) <= this.host.tree().appliedZxid) this.start(stream, nowMs);
     else this.fail(stream, ErrorCode.CONNECTIONLOSS, NOT_FRESH, RETRY_AFTER_MS);
@@ -313,7 +314,7 @@ export class WatchStreams {
     }
     const until = Math.min(history.nextPosition, stream.position + records);
     const { call } = stream;
-    // Allocated lazily, because most streams have no events in most ticks.
+    // The buffer for encoded events is allocated lazily, because most streams have no events in most ticks.
     let events: ByteWriter | null = null;
     let count = 0;
     for (; stream.position < until; stream.position += 1) {
@@ -381,7 +382,10 @@ export class WatchStreams {
 
 const EMPTY_EVENTS = new Uint8Array(0);
 
-/** Returns a copy for a stream to keep: without credentials, repeated types, or views that would keep the whole request alive. */
+/**
+ * Returns a copy of the call for the stream to keep. The copy has no credentials, no duplicate event types, and no buffer views that would
+ * keep the whole request in memory.
+ */
 function detached(call: WatchCall): WatchCall {
   const { startCursor, sessionSecret = [], types } = call;
   return {
@@ -410,15 +414,15 @@ function bookmarkIntervalMs(wantedMs: number): number {
   return wantedMs <= 0 ? byDefault : Math.min(most, Math.max(least, wantedMs));
 }
 
-/** Returns when the next bookmark is due. */
+/** Returns the time when the stream's next bookmark (a response that only reports progress) is due. */
 function bookmarkDueMs(stream: Stream): number {
   const { lastSentMs, bookmarkIntervalMs: intervalMs } = stream;
   return lastSentMs + (stream.zxid > stream.sentZxid ? Math.min(PROGRESS_EVERY_MS, intervalMs) : intervalMs);
 }
 
 /**
- * Returns the encoded events if they fill a response, otherwise null. This is a function because TypeScript narrows the caller's variable
- * to null.
+ * Returns the encoded events if they fill a response, otherwise null. This is a separate function because TypeScript wrongly narrows the
+ * caller's `events` variable to null.
  */
 function takeFull(events: ByteWriter | null, count: number): Uint8Array | null {
   return events !== null && (count >= EVENTS_PER_RESPONSE || events.byteLength >= RESPONSE_BYTES_MAX) ? events.take() : null;

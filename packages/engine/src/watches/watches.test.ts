@@ -57,7 +57,10 @@ function openWatch(
 
 const EPHEMERALS = 2 * CHANGES_PER_TURN + 500;
 
-/** Creates a session whose ephemeral znodes take three ticks of events to delete, and a session that watches them. */
+/**
+ * Creates a session with so many ephemeral znodes that delivering their deletion events takes three ticks, and a second session that
+ * watches them.
+ */
 function manyEphemerals(made: TestCluster): { owner: TestClient; watcher: TestClient } {
   const owner = new TestClient(made).open(1, 40_000);
   owner.do(create('/e'));
@@ -79,7 +82,7 @@ test('a Watch stream waits for a session that this replica does not know yet', (
   made.replica(leader).engine?.openSession(40_000, (result) => {
     if (!result.ok) throw new Error(result.message);
     const { sessionId, sessionSecret } = result.value;
-    // That replica does not know yet that the session's entry is committed.
+    // The other replica does not know yet that the entry that opened the session is committed.
     streams.push(openWatch(made, other, { sessionId, sessionSecret }));
     streams.push(openWatch(made, other, { sessionId, sessionSecret: new Uint8Array(16) }));
   });
