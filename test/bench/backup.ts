@@ -35,41 +35,41 @@ export const backupSuite: Suite = {
     const figures = new Figures('backup', context.say);
     const generator = context.generator();
     const znodes = context.quick ? QUICK_ZNODES : ZNODES;
-    const tell = (workload: string, metric: string, unit: string, value: number): void =>
+    const record = (workload: string, metric: string, unit: string, value: number): void =>
       figures.tell(workload, 'grove', metric, unit, value);
-    const folder = newDataDirectory('bench-backup');
-    const file = join(folder, 'saved.backup');
+    const directory = newDataDirectory('bench-backup');
+    const file = join(directory, 'saved.backup');
     try {
       await withClusters({ ...context, targets: ['grove'], start: { flags: { 'superuser-digest': SUPERUSER } } }, async ([target]) => {
         if (target === undefined) return;
         const { endpoints } = target;
         await prepare(target, DATA_BYTES, generator);
-        const place = { protocol: 'grove', endpoints, root: '/fill', perParent: PER_PARENT, dataBytes: DATA_BYTES } as const;
-        await resultOf('filled', { type: 'fill', ...place, from: 0, to: znodes }, generator);
+        const fillOptions = { protocol: 'grove', endpoints, root: '/fill', perParent: PER_PARENT, dataBytes: DATA_BYTES } as const;
+        await resultOf('filled', { type: 'fill', ...fillOptions, from: 0, to: znodes }, generator);
 
         const during = async (name: string, work: () => Promise<void>): Promise<void> => {
           const felt = await measureClientImpact(target, generator, work);
-          tell(name, 'time', 's', felt.seconds);
-          tell(name, 'writes of the clients meanwhile', 'op/s', felt.throughput);
-          tell(name, 'their p99, worst window', 'ms', felt.p99Ms);
-          tell(name, 'longest time without an answer', 'ms', felt.longestGapMs);
+          record(name, 'time', 's', felt.seconds);
+          record(name, 'writes of the clients meanwhile', 'op/s', felt.throughput);
+          record(name, 'their p99, worst window', 'ms', felt.p99Ms);
+          record(name, 'longest time without an answer', 'ms', felt.longestGapMs);
         };
         const command = async (name: string, ...args: readonly string[]): Promise<void> => {
           await during(name, async () => {
             const { cpuMs, residentBytes } = await grove(['snapshot', ...args], endpoints);
-            tell(name, 'CPU of the command', 's', cpuMs / 1_000);
-            tell(name, 'memory of the command', 'MB', residentBytes / 1e6);
+            record(name, 'CPU of the command', 's', cpuMs / 1_000);
+            record(name, 'memory of the command', 'MB', residentBytes / 1e6);
           });
         };
         await during('nothing else', () => pause(2 * WINDOW_MS));
         await command('save', 'save', file);
-        tell('save', 'size', 'MB', statSync(file).size / 1e6);
+        record('save', 'size', 'MB', statSync(file).size / 1e6);
         await command('verify', 'verify', file);
         await command('restore into the running cluster', 'restore', file, '/fill', '/restored');
         await during('recover into a new cluster', () => recoverBeside(file));
       });
     } finally {
-      rmSync(folder, { recursive: true, force: true });
+      rmSync(directory, { recursive: true, force: true });
     }
     return figures.rows();
   },
@@ -127,18 +127,18 @@ function grove(args: readonly string[], endpoints: readonly string[]): Promise<U
   return new Promise((resolve, reject) => {
     const env = { ...process.env, GROVE_ENDPOINTS: endpoints.join(','), GROVE_AUTH: `digest:${PASSWORD}` };
     const child = spawn(process.execPath, [GROVE, ...args], { stdio: ['ignore', 'ignore', 'pipe'], env });
-    let said = '';
+    let output = '';
     let usage: Usage = { cpuMs: 0, residentBytes: 0 };
     const timer = setInterval(() => {
       const now = child.pid === undefined ? null : processUsage(child.pid);
       if (now !== null) usage = { cpuMs: now.cpuMs, residentBytes: Math.max(usage.residentBytes, now.residentBytes) };
     }, USAGE_EVERY_MS);
-    child.stderr.setEncoding('utf8').on('data', (piece: string) => (said = (said + piece).slice(-2_000)));
+    child.stderr.setEncoding('utf8').on('data', (piece: string) => (output = (output + piece).slice(-2_000)));
     child.once('error', reject);
     child.once('close', (code) => {
       clearInterval(timer);
       if (code === 0) resolve(usage);
-      else reject(new Error(`grove ${args.slice(0, 2).join(' ')} exited with ${code}: ${said}`));
+      else reject(new Error(`grove ${args.slice(0, 2).join(' ')} exited with ${code}: ${output}`));
     });
   });
 }

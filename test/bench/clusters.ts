@@ -29,10 +29,10 @@ export const TARGETS: Readonly<Record<TargetName, Target>> = {
 const SERVES_MS = 60_000;
 
 /** Returns the installed targets and reports the missing ones. */
-export function installed(names: readonly TargetName[], say: (line: string) => void): TargetName[] {
+export function installed(names: readonly TargetName[], log: (line: string) => void): TargetName[] {
   return names.filter((name) => {
     const missing = TARGETS[name].missing();
-    if (missing !== null) say(`${name}: SKIPPED: ${missing}`);
+    if (missing !== null) log(`${name}: SKIPPED: ${missing}`);
     return missing === null;
   });
 }
@@ -47,13 +47,13 @@ export interface ClustersOptions {
 /** Runs `work` with a cluster per target, then always stops the servers and removes their data. */
 export async function withClusters<T>(options: ClustersOptions, work: (running: readonly RunningTarget[]) => Promise<T>): Promise<T> {
   const { say, signal } = options;
-  const folder = newDataDirectory('bench');
+  const directory = newDataDirectory('bench');
   const running: RunningTarget[] = [];
   try {
     for (const name of installed(options.targets, say)) {
       signal.throwIfAborted();
       say(`${name}: starting its servers`);
-      const own = join(folder, name);
+      const own = join(directory, name);
       mkdirSync(own);
       running.push(await TARGETS[name].start({ ...options.start, folder: own }));
     }
@@ -61,7 +61,7 @@ export async function withClusters<T>(options: ClustersOptions, work: (running: 
     return await work(running);
   } finally {
     await Promise.allSettled(running.map((target) => target.stop()));
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 }
 

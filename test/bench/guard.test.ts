@@ -26,9 +26,9 @@ const READS = 32;
 const BYTES_MORE = 1.02;
 const BYTES_LESS = 0.9;
 
-type Place = 'leader' | 'follower';
+type ReplicaRole = 'leader' | 'follower';
 
-function world(at: Place, watchers = 0) {
+function world(at: ReplicaRole, watchers = 0) {
   const cluster = new CountedCluster(3);
   cluster.start();
   cluster.untilReady();
@@ -54,7 +54,7 @@ function world(at: Place, watchers = 0) {
 }
 
 /** Counts the work done for one write on an otherwise idle cluster. */
-function singleWrite(at: Place): OperationCounts {
+function singleWrite(at: ReplicaRole): OperationCounts {
   const { cluster, client, settle } = world(at);
   return least(() =>
     cluster.count(() => {
@@ -98,7 +98,7 @@ function consecutiveWrites(watched: boolean): OperationCounts {
 }
 
 /** Counts the total work done for `PIPELINED` writes sent in one frame. */
-function pipelinedWrites(at: Place): OperationCounts {
+function pipelinedWrites(at: ReplicaRole): OperationCounts {
   const { cluster, client, settle } = world(at);
   return least(() => {
     let last = 0;
@@ -111,7 +111,7 @@ function pipelinedWrites(at: Place): OperationCounts {
   });
 }
 
-function reads(at: Place, linearizable: boolean): OperationCounts {
+function reads(at: ReplicaRole, linearizable: boolean): OperationCounts {
   const { cluster, client } = world(at);
   return least(() => {
     let last = 0;
@@ -268,12 +268,12 @@ test('the instrumentation counts allocations, copies and views, and is removed a
   const cluster = new CountedCluster(1);
   const constructorBefore = globalThis.Uint8Array;
   const counts = cluster.count(() => {
-    const made = new Uint8Array(100);
-    const view = made.subarray(10, 20);
-    made.set(view, 50);
+    const allocated = new Uint8Array(100);
+    const view = allocated.subarray(10, 20);
+    allocated.set(view, 50);
     view.slice();
-    made.copyWithin(0, 50, 60);
-    new Uint8Array(made.buffer, 5, 5);
+    allocated.copyWithin(0, 50, 60);
+    new Uint8Array(allocated.buffer, 5, 5);
     new Uint8Array([1, 2, 3]);
     cluster.clock.after(0, () => undefined);
   });

@@ -42,20 +42,20 @@ function contextOf(options: BenchOptions): SuiteContext {
     });
   }
   const { signal } = broken;
-  const say = (line: string): void => void process.stderr.write(`${line}\n`);
+  const log = (line: string): void => void process.stderr.write(`${line}\n`);
   let unaryGenerator: string | null | undefined;
   const { profileFolder } = options;
   return {
     ...options,
-    say,
+    say: log,
     signal,
     failed: (line) => {
-      say(line);
+      log(line);
       process.exitCode = EXIT_FAILED;
     },
     generator: () => {
       const unary = options.targets.some((name) => name.startsWith('etcd')) || options.suites.some(([name]) => name === 'unary');
-      if (unaryGenerator === undefined) unaryGenerator = unary ? buildUnaryGenerator(say) : null;
+      if (unaryGenerator === undefined) unaryGenerator = unary ? buildUnaryGenerator(log) : null;
       return { unaryGenerator, profileFolder, signal };
     },
   };

@@ -119,12 +119,12 @@ function countBuffers(counts: OperationCounts): () => void {
   const undo = [countCopies(original, counts), countCopies(globalThis.Int32Array, counts)];
   globalThis.Uint8Array = new Proxy(original, {
     construct(target, args: unknown[], newTarget) {
-      const made = Reflect.construct(target, args, newTarget as Bytes) as Uint8Array;
+      const allocated = Reflect.construct(target, args, newTarget as Bytes) as Uint8Array;
       const [source] = args;
       if (source instanceof ArrayBuffer) counts.views += 1;
-      else counts.allocatedBytes += made.length;
-      if (typeof source === 'object' && !(source instanceof ArrayBuffer)) counts.copiedBytes += made.length;
-      return made;
+      else counts.allocatedBytes += allocated.length;
+      if (typeof source === 'object' && !(source instanceof ArrayBuffer)) counts.copiedBytes += allocated.length;
+      return allocated;
     },
   });
   return () => {

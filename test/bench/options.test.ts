@@ -14,15 +14,15 @@ describe('the command line of the benchmark', () => {
     [['--frob'], "Unknown option '--frob'"],
     [['quick'], 'Unexpected argument'],
   ])('rejects %j with a one-line error', (args, message) => {
-    let told: unknown;
+    let thrown: unknown;
     try {
       readOptions(args);
     } catch (error) {
-      told = error;
+      thrown = error;
     }
-    expect(told).toBeInstanceOf(UsageError);
-    expect(String(told)).toContain(message);
-    expect(String(told)).not.toContain('\n');
+    expect(thrown).toBeInstanceOf(UsageError);
+    expect(String(thrown)).toContain(message);
+    expect(String(thrown)).not.toContain('\n');
   });
 
   test('defaults to all three systems and accepts several suites', () => {

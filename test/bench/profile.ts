@@ -42,10 +42,10 @@ function nameOf({ functionName, url, lineNumber }: CpuProfile['nodes'][number]['
   return `${file}:${lineNumber + 1} ${functionName === '' ? '(anonymous)' : functionName}`;
 }
 
-function profilesIn(place: string): string[] {
-  if (!statSync(place).isDirectory()) return [place];
-  return readdirSync(place).flatMap((name) => {
-    const inside = join(place, name);
+function profilesIn(fileOrDirectory: string): string[] {
+  if (!statSync(fileOrDirectory).isDirectory()) return [fileOrDirectory];
+  return readdirSync(fileOrDirectory).flatMap((name) => {
+    const inside = join(fileOrDirectory, name);
     return statSync(inside).isDirectory() ? profilesIn(inside) : name.endsWith('.cpuprofile') ? [inside] : [];
   });
 }

@@ -93,8 +93,8 @@ async function partitionInHub(context: SuiteContext): Promise<Row[]> {
     context.say(`${PARTITION}: SKIPPED: ${missing}`);
     return [];
   }
-  const folder = mkdtempSync(join(tmpdir(), 'grove-bench-'));
-  const json = join(folder, 'rows.json');
+  const directory = mkdtempSync(join(tmpdir(), 'grove-bench-'));
+  const json = join(directory, 'rows.json');
   try {
     const { file, args, env } = commandInHub([
       ...['--suite', 'recovery', '--only', PARTITION, '--json', json, '--targets', context.targets.join(',')],
@@ -113,7 +113,7 @@ async function partitionInHub(context: SuiteContext): Promise<Row[]> {
     if (code !== 0) throw new Error('the partition benchmark failed in its network namespace');
     return readRows(json);
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 }
 
@@ -170,16 +170,16 @@ async function oneRound(fault: Fault, target: RunningTarget, figures: Figures, g
   const recovery = new Promise<void>((resolve) => (recovered = resolve));
   let failed: (error: unknown) => void = () => undefined;
   const failure = new Promise<never>((_, reject) => (failed = reject));
-  const disturb = async (say: (word: 'next' | 'stop') => void): Promise<void> => {
+  const disturb = async (sendCommand: (word: 'next' | 'stop') => void): Promise<void> => {
     await pause(BEFORE_MS);
     faultMs = nowOfMachineMs();
     await fault.begin(target, victim);
     inForceMs = nowOfMachineMs();
-    say('next');
+    sendCommand('next');
     await Promise.race([recovery, pause(RECOVERY_MS_MAX)]);
     // Keep the writes running until the end of the period that the timeline chart covers.
     await pause(Math.max(AFTER_MS, faultMs + TIMELINE_TO_MS + STEP_MS - nowOfMachineMs()));
-    say('stop');
+    sendCommand('stop');
   };
   const job = {
     type: 'probe',
@@ -189,8 +189,8 @@ async function oneRound(fault: Fault, target: RunningTarget, figures: Figures, g
     writesPerSecond: WRITES_PER_SECOND,
   } as const;
   try {
-    const probing = runJob(job, generator, (report, say) => {
-      if (report.type === 'probing') disturb(say).catch(failed);
+    const probing = runJob(job, generator, (report, sendCommand) => {
+      if (report.type === 'probing') disturb(sendCommand).catch(failed);
       if (report.type === 'recovered') recovered();
       if (report.type === 'probed') accepted = report.accepted;
     });
@@ -217,8 +217,8 @@ function note(
   const after = accepted.filter(({ sentMs }) => sentMs > inForceMs).map(({ answeredMs }) => answeredMs - faultMs);
   figures.tell(name, target.name, 'time to the next accepted write', 'ms', Math.min(RECOVERY_MS_MAX, ...after));
   // Also measure the longest gap between successful writes, because writes can stall again after the first one succeeds.
-  const answers = [0, ...after.sort((a, b) => a - b)];
-  const gaps = answers.slice(1).map((ms, n) => ms - (answers[n] ?? 0));
+  const responseTimes = [0, ...after.sort((a, b) => a - b)];
+  const gaps = responseTimes.slice(1).map((ms, n) => ms - (responseTimes[n] ?? 0));
   figures.note(name, target.name, 'longest time without an accepted write', 'ms', gaps.length === 0 ? RECOVERY_MS_MAX : Math.max(...gaps));
   for (let from = TIMELINE_FROM_MS; from < TIMELINE_TO_MS; from += STEP_MS) {
     const count = accepted.filter(({ answeredMs }) => answeredMs - faultMs >= from && answeredMs - faultMs < from + STEP_MS).length;

@@ -16,9 +16,9 @@ const row = (suite: string, target: string, metric: string, median: number): Row
 });
 
 describe('benchmark result rows', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'grove-rows-'));
-  const file = join(folder, 'rows.json');
-  afterAll(() => rmSync(folder, { recursive: true }));
+  const directory = mkdtempSync(join(tmpdir(), 'grove-rows-'));
+  const file = join(directory, 'rows.json');
+  afterAll(() => rmSync(directory, { recursive: true }));
 
   test('a suite replaces its own rows in a file and keeps those of the others', () => {
     const recovery = row('recovery', 'grove', 'time to the next accepted write', 300);

@@ -90,38 +90,38 @@ async function znodes(target: RunningTarget, figures: Figures, context: SuiteCon
   let from = 0;
   for (const count of context.quick ? QUICK_ZNODES : ZNODES) {
     const name = `${count.toLocaleString('en-US')} znodes of 100 B`;
-    const tell = (metric: string, unit: string, value: number): void => figures.tell(name, target.name, metric, unit, value);
-    const place = { protocol, endpoints, root: '/fill', perParent: PER_PARENT, dataBytes: DATA_BYTES };
+    const record = (metric: string, unit: string, value: number): void => figures.tell(name, target.name, metric, unit, value);
+    const fillOptions = { protocol, endpoints, root: '/fill', perParent: PER_PARENT, dataBytes: DATA_BYTES };
     const first = from;
     const [filled, fillStallMs] = await withStalls(target, () =>
-      resultOf('filled', { type: 'fill', ...place, from: first, to: count }, generator),
+      resultOf('filled', { type: 'fill', ...fillOptions, from: first, to: count }, generator),
     );
-    tell('create', 'op/s', ((count - from) * 1000) / filled.durationMs);
+    record('create', 'op/s', ((count - from) * 1000) / filled.durationMs);
     from = count;
     // Let garbage collection run before measuring memory.
     await pause(context.quick ? 0 : LAG_WINDOW_MS);
-    tell('memory per znode', 'B', (largest(target) - emptyBytes) / count);
-    tell('resident memory', 'MiB', largest(target) / 2 ** 20);
-    noteStall(tell, 'while created', filled.longestGapMs, fillStallMs);
+    record('memory per znode', 'B', (largest(target) - emptyBytes) / count);
+    record('resident memory', 'MiB', largest(target) / 2 ** 20);
+    noteStall(record, 'while created', filled.longestGapMs, fillStallMs);
     const longTurns = target.watchTurns?.();
-    await writesAndSnapshot(target, tell, context, generator);
+    await writesAndSnapshot(target, record, context, generator);
     if (longTurns !== undefined) {
       const turnsMs = longTurns();
-      tell(
+      record(
         'longest turn (CPU) while written and a snapshot is taken',
         'ms',
         turnsMs.reduce((a, b) => Math.max(a, b), 0),
       );
-      tell(`turns above ${LONG_TURN_MS} ms`, 'turns', turnsMs.filter((ms) => ms > LONG_TURN_MS).length);
+      record(`turns above ${LONG_TURN_MS} ms`, 'turns', turnsMs.filter((ms) => ms > LONG_TURN_MS).length);
     }
-    for (let n = 0; n < RESTARTS; n++) tell('restart until it serves', 'ms', await restartMs(target));
+    for (let n = 0; n < RESTARTS; n++) record('restart until it serves', 'ms', await restartMs(target));
   }
 }
 
-type Tell = (metric: string, unit: string, value: number) => void;
+type RecordMetric = (metric: string, unit: string, value: number) => void;
 
 /** Writes until a snapshot has been taken under load. */
-async function writesAndSnapshot(target: RunningTarget, tell: Tell, context: SuiteContext, generator: GeneratorOptions): Promise<void> {
+async function writesAndSnapshot(target: RunningTarget, record: RecordMetric, context: SuiteContext, generator: GeneratorOptions): Promise<void> {
   let gapMs = 0;
   let stallMs: number | null = null;
   for (let run = 1; run <= SNAPSHOT_RUNS_MAX; run++) {
@@ -131,17 +131,17 @@ async function writesAndSnapshot(target: RunningTarget, tell: Tell, context: Sui
     gapMs = Math.max(gapMs, load.longestGapMs);
     if (stall !== null) stallMs = Math.max(stallMs ?? 0, stall);
     if ((await target.snapshots()) > snapshots) {
-      noteStall(tell, 'while written and a snapshot is taken', gapMs, stallMs);
+      noteStall(record, 'while written and a snapshot is taken', gapMs, stallMs);
       return;
     }
-    if (run === 1) noteStall(tell, 'while written', load.longestGapMs, stall);
+    if (run === 1) noteStall(record, 'while written', load.longestGapMs, stall);
   }
   context.say(`${target.name}: no snapshot was taken during ${SNAPSHOT_RUNS_MAX} write runs of ${WRITE_MS / 1000} s each`);
 }
 
-function noteStall(tell: Tell, when: string, gapMs: number, stallMs: number | null): void {
-  tell(`longest time without an answer ${when}`, 'ms', gapMs);
-  if (stallMs !== null) tell(`longest stall of an event loop ${when}`, 'ms', stallMs);
+function noteStall(record: RecordMetric, when: string, gapMs: number, stallMs: number | null): void {
+  record(`longest time without an answer ${when}`, 'ms', gapMs);
+  if (stallMs !== null) record(`longest stall of an event loop ${when}`, 'ms', stallMs);
 }
 
 /** Runs `work` and also returns the longest event loop stall that the servers report, or null if they report none. */
@@ -153,7 +153,7 @@ async function withStalls<T>(target: RunningTarget, work: () => Promise<T>): Pro
   const beganMs = performance.now();
   let longest = 0;
   let working = true;
-  const look = async (): Promise<void> => {
+  const sampleStall = async (): Promise<void> => {
     const stall = await target.loopStallMs();
     if (performance.now() - beganMs >= LAG_WINDOW_MS && stall !== null && Number.isFinite(stall)) longest = Math.max(longest, stall);
   };
@@ -161,13 +161,13 @@ async function withStalls<T>(target: RunningTarget, work: () => Promise<T>): Pro
     while (working) {
       await pause(LAG_POLL_MS);
       // Ignore a metrics scrape that times out, because the next scrape covers the same window.
-      await look().catch(() => undefined);
+      await sampleStall().catch(() => undefined);
     }
   })();
   try {
     return await work().then(async (result) => {
       await pause(LAG_WINDOW_MS);
-      await look();
+      await sampleStall();
       return [result, longest] as const;
     });
   } finally {
@@ -214,13 +214,13 @@ async function sessions(target: RunningTarget, figures: Figures, { quick }: Suit
   const count = quick ? QUICK_SESSIONS : SESSIONS;
   const watches = quick ? QUICK_WATCHES : WATCHES;
   const name = `${count.toLocaleString('en-US')} sessions`;
-  const tell = (metric: string, unit: string, value: number): void => figures.tell(name, target.name, metric, unit, value);
+  const record = (metric: string, unit: string, value: number): void => figures.tell(name, target.name, metric, unit, value);
   const watchName = `${watches.toLocaleString('en-US')} watches`;
   let beforeBytes = total(target);
-  await runJob({ type: 'watchers', protocol, endpoints, sessions: count, watches, changes: CHANGES }, generator, (report, say) => {
+  await runJob({ type: 'watchers', protocol, endpoints, sessions: count, watches, changes: CHANGES }, generator, (report, sendCommand) => {
     if (report.type !== 'step') return;
     const nowBytes = total(target);
-    if (report.name === 'sessions') tell('memory per session', 'KB', (nowBytes - beforeBytes) / count / 1000);
+    if (report.name === 'sessions') record('memory per session', 'KB', (nowBytes - beforeBytes) / count / 1000);
     if (report.name === 'watches') figures.tell(watchName, target.name, 'memory per watch', 'B', (nowBytes - beforeBytes) / watches);
     if (report.name === 'fan-out') {
       const [events = 0, firstMs = 0, lastMs = 0] = report.values;
@@ -230,7 +230,7 @@ async function sessions(target: RunningTarget, figures: Figures, { quick }: Suit
       figures.note(fanOut, target.name, 'events', 'events/s', (events * 1000) / lastMs);
     }
     beforeBytes = nowBytes;
-    say('next');
+    sendCommand('next');
   });
 }
 

@@ -49,18 +49,18 @@ export const steadySuite: Suite = {
           }
           const seconds = sorted(secondsOf(measurement.load.steps));
           const median = quantile(seconds, 0.5);
-          const tell = (metric: string, unit: string, value: number): void => figures.tell(LOAD.name, target.name, metric, unit, value);
+          const record = (metric: string, unit: string, value: number): void => figures.tell(LOAD.name, target.name, metric, unit, value);
           noteMeasurement(figures, LOAD.name, target.name, measurement);
-          tell('median second', 'op/s', median);
-          tell('1st percentile of the seconds / median', 'x', quantile(seconds, 0.01) / median);
-          tell('worst second / median', 'x', (seconds[0] ?? 0) / median);
-          tell('longest time without an answer', 'ms', measurement.load.longestGapMs);
-          tell('elections', '', (await target.term()) - termBefore);
-          tell('snapshots', '', (await target.snapshots()) - snapshotsBefore);
+          record('median second', 'op/s', median);
+          record('1st percentile of the seconds / median', 'x', quantile(seconds, 0.01) / median);
+          record('worst second / median', 'x', (seconds[0] ?? 0) / median);
+          record('longest time without an answer', 'ms', measurement.load.longestGapMs);
+          record('elections', '', (await target.term()) - termBefore);
+          record('snapshots', '', (await target.snapshots()) - snapshotsBefore);
           const { durations } = probe;
-          tell('raw fdatasync beside it, p50', 'ms', quantile(durations, 0.5));
-          tell('raw fdatasync beside it, p99', 'ms', quantile(durations, 0.99));
-          tell('raw fdatasync beside it, worst', 'ms', quantile(durations, 1));
+          record('raw fdatasync beside it, p50', 'ms', quantile(durations, 0.5));
+          record('raw fdatasync beside it, p99', 'ms', quantile(durations, 0.99));
+          record('raw fdatasync beside it, worst', 'ms', quantile(durations, 1));
         }
       }
       return figures.rows(['median second', 'worst second / median']);
@@ -72,7 +72,7 @@ export const steadySuite: Suite = {
 class DiskProbe {
   private readonly found: number[] = [];
   private stopped = false;
-  private readonly folder = mkdtempSync(join(newDataDirectory('bench-disk'), 'probe-'));
+  private readonly directory = mkdtempSync(join(newDataDirectory('bench-disk'), 'probe-'));
   private readonly ended = this.work();
 
   /** The measured disk latencies in milliseconds, in ascending order. */
@@ -82,11 +82,11 @@ class DiskProbe {
 
   async stop(): Promise<void> {
     this.stopped = true;
-    await this.ended.finally(() => rmSync(join(this.folder, '..'), { recursive: true, force: true }));
+    await this.ended.finally(() => rmSync(join(this.directory, '..'), { recursive: true, force: true }));
   }
 
   private async work(): Promise<void> {
-    const file = await open(join(this.folder, 'file'), 'a');
+    const file = await open(join(this.directory, 'file'), 'a');
     const bytes = Buffer.alloc(PROBE_BYTES, 'p');
     try {
       while (!this.stopped) {

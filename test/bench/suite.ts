@@ -49,7 +49,7 @@ export class Figures {
 
   constructor(
     private readonly suite: string,
-    private readonly say: (line: string) => void,
+    private readonly log: (line: string) => void,
   ) {}
 
   note(workload: string, target: string, metric: string, unit: string, value: number): void {
@@ -66,7 +66,7 @@ export class Figures {
   /** Records a value and prints it as progress. */
   tell(workload: string, target: string, metric: string, unit: string, value: number): void {
     this.note(workload, target, metric, unit, value);
-    this.say(`${workload}  ${target}: ${metric} ${shown(value)} ${unit}`);
+    this.log(`${workload}  ${target}: ${metric} ${shown(value)} ${unit}`);
   }
 
   /**

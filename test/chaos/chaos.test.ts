@@ -30,13 +30,13 @@ test('a short chaos run finds no violations', async () => {
 test('--check verifies a recorded history and exits with code 1 on a violation', async () => {
   const file = join(mkdtempSync(join(tmpdir(), 'grove-chaos-')), 'history.jsonl');
   const lines = goodHistory(3, 100);
-  const judge = (): ReturnType<typeof chaos> => {
+  const runCheck = (): ReturnType<typeof chaos> => {
     writeFileSync(file, lines.map((line) => `${JSON.stringify(line)}\n`).join(''));
     return chaos(['--check', file]);
   };
-  expect(await judge()).toEqual({ code: 0, output: '0 violations\n' });
+  expect(await runCheck()).toEqual({ code: 0, output: '0 violations\n' });
   lines.push({ type: 'digest', replica: 4, zxid: 1, digest: 'another' });
-  const broken = await judge();
+  const broken = await runCheck();
   expect(broken.code).toBe(1);
   expect(broken.output).toMatch(/^digests: .*\n1 violations\n$/);
   rmSync(dirname(file), { recursive: true });

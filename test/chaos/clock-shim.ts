@@ -11,23 +11,23 @@ export function buildClockShim(): string | null {
   if (process.platform !== 'linux') return null;
   mkdirSync(dirname(LIBRARY), { recursive: true });
   // Build under a temporary name, so that a concurrent run never loads a partly written file.
-  const made = `${LIBRARY}.${process.pid}`;
-  if (spawnSync('cc', ['-shared', '-fPIC', '-O2', '-Wall', '-Werror', '-o', made, SOURCE]).status !== 0) return null;
-  renameSync(made, LIBRARY);
+  const temporaryFile = `${LIBRARY}.${process.pid}`;
+  if (spawnSync('cc', ['-shared', '-fPIC', '-O2', '-Wall', '-Werror', '-o', temporaryFile, SOURCE]).status !== 0) return null;
+  renameSync(temporaryFile, LIBRARY);
   return LIBRARY;
 }
 
-export function clockFile(dataFolder: string): string {
-  return `${dataFolder}.clock`;
+export function clockFile(dataDir: string): string {
+  return `${dataDir}.clock`;
 }
 
 /**
  * Sets the offset of a replica's wall clock. The file is overwritten in place: the replica has it memory-mapped and would get SIGBUS if it
  * read the time while the file was truncated.
  */
-export function moveClock(dataFolder: string, offsetMs: number): void {
+export function moveClock(dataDir: string, offsetMs: number): void {
   const bytes = Buffer.alloc(8);
   bytes.writeBigInt64LE(BigInt(Math.round(offsetMs)) * 1_000_000n);
-  const file = clockFile(dataFolder);
+  const file = clockFile(dataDir);
   writeFileSync(file, bytes, { flag: existsSync(file) ? 'r+' : 'w' });
 }

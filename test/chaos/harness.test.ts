@@ -12,13 +12,13 @@ import { Recorder } from './recorder';
 
 /** Tests the parts of the harness whose failure would silently weaken a chaos run. */
 
-let folder: string;
+let directory: string;
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'grove-chaos-'));
+  directory = mkdtempSync(join(tmpdir(), 'grove-chaos-'));
 });
 
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 test.each([
   ['exited', false, false, 'leader', true],
@@ -30,14 +30,14 @@ test.each([
 });
 
 test('corruption changes exactly one byte of a data file', () => {
-  mkdirSync(join(folder, 'log'));
+  mkdirSync(join(directory, 'log'));
   const before = Buffer.alloc(100, 7);
   const files = ['000004.log', '000007.sst', 'MANIFEST-000005', 'LOG', 'OPTIONS-000009', 'IDENTITY'].map((name) =>
-    join(folder, 'log', name),
+    join(directory, 'log', name),
   );
   for (let seed = 1; seed < 30; seed++) {
     for (const file of files) writeFileSync(file, before);
-    const where = flip(folder, new SeededRandom(seed));
+    const where = flip(directory, new SeededRandom(seed));
     const changed = files.filter((file) => !readFileSync(file).equals(before));
     expect(changed).toHaveLength(1);
     expect(where).toMatch(/^byte \d+ of log\/(\d+\.(log|sst)|MANIFEST-\d+)$/);
@@ -46,18 +46,18 @@ test('corruption changes exactly one byte of a data file', () => {
 });
 
 test('journal corruption affects the written part of the file, not the trailing zeros', () => {
-  const journal = join(folder, 'journal');
+  const journal = join(directory, 'journal');
   const before = Buffer.alloc(64 * 4096).fill(7, 0, 2 * 4096);
   for (let seed = 1; seed < 30; seed++) {
     writeFileSync(journal, before);
-    const at = Number(/^byte (\d+) of journal$/.exec(flip(folder, new SeededRandom(seed)))?.[1]);
+    const at = Number(/^byte (\d+) of journal$/.exec(flip(directory, new SeededRandom(seed)))?.[1]);
     expect(at).toBeLessThan(2 * 4096);
     expect(readFileSync(journal)[at]).not.toBe(7);
   }
 });
 
 test('a power loss after a wipe ignores the sync records of the deleted files', () => {
-  const data = join(folder, 'replica-1');
+  const data = join(directory, 'replica-1');
   mkdirSync(data);
   const file = join(data, 'file');
   writeFileSync(file, 'new and not synced');
@@ -72,7 +72,7 @@ test('a power loss after a wipe ignores the sync records of the deleted files', 
 });
 
 test('the recorder ignores lines added after it is closed', () => {
-  const recorder = new Recorder(join(folder, 'history.jsonl'));
+  const recorder = new Recorder(join(directory, 'history.jsonl'));
   recorder.note('before');
   recorder.close();
   recorder.note('after');
@@ -81,7 +81,7 @@ test('the recorder ignores lines added after it is closed', () => {
 });
 
 test('each recorder numbers its clients from 1', () => {
-  const recorders = ['a', 'b'].map((name) => new Recorder(join(folder, name)));
+  const recorders = ['a', 'b'].map((name) => new Recorder(join(directory, name)));
   expect(recorders.map((recorder) => [recorder.newClient(), recorder.newClient()])).toEqual([
     [1, 2],
     [1, 2],
@@ -94,19 +94,19 @@ const shim = buildClockShim();
 (shim === null ? test.skip : test)(
   'resetting the clock offset does not crash a process that is reading the time (needs a C compiler)',
   async () => {
-    moveClock(folder, 0);
-    const asks = 'process.stdout.write("asks"); for (const end = performance.now() + 700; performance.now() < end;) Date.now();';
-    const child = spawn(process.execPath, ['-e', asks], {
-      env: { ...process.env, LD_PRELOAD: shim ?? '', GROVE_CLOCK_OFFSET: clockFile(folder) },
+    moveClock(directory, 0);
+    const script = 'process.stdout.write("asks"); for (const end = performance.now() + 700; performance.now() < end;) Date.now();';
+    const child = spawn(process.execPath, ['-e', script], {
+      env: { ...process.env, LD_PRELOAD: shim ?? '', GROVE_CLOCK_OFFSET: clockFile(directory) },
     });
     let isOver = false;
     const ended = once(child, 'exit').finally(() => (isOver = true));
     await once(child.stdout, 'data');
     while (!isOver) {
-      for (let n = 0; n < 50; n += 1) moveClock(folder, n % 2 === 0 ? 60_000 : 0);
+      for (let n = 0; n < 50; n += 1) moveClock(directory, n % 2 === 0 ? 60_000 : 0);
       await new Promise(setImmediate);
     }
-    rmSync(clockFile(folder), { force: true });
+    rmSync(clockFile(directory), { force: true });
     expect(await ended).toEqual([0, null]);
   },
 );

@@ -14,7 +14,7 @@ function planted(name: string): string {
  * Tests the recorder and checker end to end, using real replicas into which bugs were deliberately inserted. No other faults are injected.
  */
 test('the checker detects faults planted in real replicas', async () => {
-  const said: string[] = [];
+  const logLines: string[] = [];
   const result = await runRound({
     seed: 1,
     replicas: 3,
@@ -23,7 +23,7 @@ test('the checker detects faults planted in real replicas', async () => {
     workloads: WORKLOADS.filter(({ name }) => ['register', 'set', 'watch'].includes(name)),
     clientsEach: 2,
     thinkMs: 15,
-    log: (text) => said.push(text),
+    log: (text) => logLines.push(text),
     stopped: new AbortController().signal,
     preloadsOf: (id) => (id === 1 ? [planted('lose-writes'), planted('drop-watch-events')] : [planted('lose-writes')]),
   });
@@ -31,7 +31,7 @@ test('the checker detects faults planted in real replicas', async () => {
   const rules = new Set(result.violations.map((violation) => violation.slice(0, violation.indexOf(':'))));
   expect([...rules]).toEqual(expect.arrayContaining(['exactly once', 'reads', 'total order', 'watches']));
   expect([...rules]).not.toContain('run aborted');
-  expect(said.join()).toContain('a proxy between replicas');
+  expect(logLines.join()).toContain('a proxy between replicas');
 }, 60_000);
 
 test('a lock round detects a renewal that ignores a deleted lock node', async () => {

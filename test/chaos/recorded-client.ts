@@ -48,7 +48,7 @@ export class RecordedClient implements WorkloadClient {
   private readonly core: SessionCore;
   private nextId = 1;
   private unique = 1;
-  private answered = 0;
+  private completed = 0;
   private isOpen = false;
   private readonly whenOpen: Promise<void>;
 
@@ -98,7 +98,7 @@ export class RecordedClient implements WorkloadClient {
 
   /** Number of calls that are waiting for a response. */
   get waiting(): number {
-    return this.nextId - 1 - this.answered;
+    return this.nextId - 1 - this.completed;
   }
 
   get lastZxid(): number {
@@ -114,9 +114,9 @@ export class RecordedClient implements WorkloadClient {
     const id = this.nextId++;
     recorder.add({ type: 'call', client, id, operation, linearizable, minZxid, atMs: performance.now() });
     return new Promise((resolve) => {
-      const onAnswer = (answer: WireAnswer): void => {
-        this.answered++;
-        const recorded = { code: answer.code, zxid: answer.zxid, outcome: asText(answer.result()) ?? {} };
+      const onResponse = (response: WireAnswer): void => {
+        this.completed++;
+        const recorded = { code: response.code, zxid: response.zxid, outcome: asText(response.result()) ?? {} };
         recorder.add({ type: 'answer', client, id, ...recorded, atMs: performance.now() });
         this.setWatch(operation, id, recorded.code);
         resolve(recorded);
@@ -125,7 +125,7 @@ export class RecordedClient implements WorkloadClient {
         // The library returns code 0 for a close even if the session had already ended, so a close must be recorded through `close()`.
         throw new Error('use close() to close a session');
       }
-      core.submit(operation.type, isWrite(operation), encodeOperation(asBytes(operation)), linearizable ? 2 : 0, minZxid, onAnswer);
+      core.submit(operation.type, isWrite(operation), encodeOperation(asBytes(operation)), linearizable ? 2 : 0, minZxid, onResponse);
     });
   }
 
@@ -143,7 +143,7 @@ export class RecordedClient implements WorkloadClient {
     });
     return new Promise((resolve) => {
       this.core.close(() => {
-        this.answered++;
+        this.completed++;
         resolve();
       });
     });
@@ -156,14 +156,14 @@ export class RecordedClient implements WorkloadClient {
   /** Registers a watch at the same point as the client library does: before the next message on the stream is processed. */
   private setWatch(operation: Operation, id: number, code: number): void {
     const { core, recorder, number: client } = this;
-    const asked = operation.type === 'addWatch' ? operation : null;
+    const addWatchRequest = operation.type === 'addWatch' ? operation : null;
     const onEvent = (event: SessionWatchEvent): void => {
       const { type, path, zxid } = event;
-      recorder.add({ type: 'event', client, watch: id, event: type, path, zxid, ...(asked !== null && dataOf(event, asked)) });
+      recorder.add({ type: 'event', client, watch: id, event: type, path, zxid, ...(addWatchRequest !== null && dataOf(event, addWatchRequest)) });
     };
-    if (asked !== null && code === 0) {
-      const { types, withData, withPreviousData } = asked;
-      core.watches.addPersistent(asked.path, asked.mode === 'persistentRecursive', {
+    if (addWatchRequest !== null && code === 0) {
+      const { types, withData, withPreviousData } = addWatchRequest;
+      core.watches.addPersistent(addWatchRequest.path, addWatchRequest.mode === 'persistentRecursive', {
         options: {
           ...(types !== undefined && { types }),
           ...(withData === true && { withData }),

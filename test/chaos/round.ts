@@ -80,9 +80,9 @@ export interface RoundResult {
 
 /** Runs one round: starts a cluster, applies load and faults, and checks the history. */
 export async function runRound(options: RoundOptions): Promise<RoundResult> {
-  const folder = newDataDirectory(`chaos-${options.seed}`);
+  const directory = newDataDirectory(`chaos-${options.seed}`);
   const random = new SeededRandom(options.seed);
-  const recorder = new Recorder(join(folder, 'history.jsonl'));
+  const recorder = new Recorder(join(directory, 'history.jsonl'));
   const { replicas, seed } = options;
   const address = isolationMissing() === null ? CLIENTS_ADDRESS : '127.0.0.1';
   recorder.add({ type: 'run', seed, replicas, text: options.nemeses.map(({ name }) => name).join(','), address });
@@ -92,7 +92,7 @@ export async function runRound(options: RoundOptions): Promise<RoundResult> {
   const clock = buildClockShim();
   const cluster = await GroveCluster.make({
     name: 'chaos',
-    folder,
+    folder: directory,
     replicas,
     flags: { ...FLAGS, 'client-workers': options.seed % 3 === 0 && options.preloadsOf === undefined ? 1 : 0 },
     ...(network instanceof ReplicaNetwork && { hostOf: network.hostOf }),
@@ -102,11 +102,11 @@ export async function runRound(options: RoundOptions): Promise<RoundResult> {
         '--require',
         each,
       ]),
-    envOf: (dataFolder, id) => ({
+    envOf: (dataDir, id) => ({
       ...(network instanceof ProxiedNetwork && network.environment(id)),
-      ...(shim !== null && shimEnvironment(shim, shimFiles(dataFolder))),
+      ...(shim !== null && shimEnvironment(shim, shimFiles(dataDir))),
       ...(clock !== null && {
-        GROVE_CLOCK_OFFSET: clockFile(dataFolder),
+        GROVE_CLOCK_OFFSET: clockFile(dataDir),
         LD_PRELOAD: [shim, clock].filter((each) => each !== null).join(' '),
       }),
     }),
@@ -175,11 +175,11 @@ export async function runRound(options: RoundOptions): Promise<RoundResult> {
   // Do not check an aborted run: its history is incomplete, which the rules would mistake for data loss. The round has already failed, and
   // its history is kept for `--check`.
   if (!aborted && options.locks !== true) violations.push(...check(history).map(({ rule, message }) => `${rule}: ${message}`));
-  const answered = history.calls.filter(({ answer }) => answer !== null);
-  if (violations.length === 0 && !options.stopped.aborted) rmSync(folder, { recursive: true, force: true });
-  else keepFailureArtifacts(folder, options, violations);
+  const completed = history.calls.filter(({ answer }) => answer !== null);
+  if (violations.length === 0 && !options.stopped.aborted) rmSync(directory, { recursive: true, force: true });
+  else keepFailureArtifacts(directory, options, violations);
   return {
-    operations: answered.length + lockOperations,
+    operations: completed.length + lockOperations,
     events: recorder.lines.filter(({ type }) => type === 'event' || type === 'change').length,
     sessions: history.clients.size,
     readOnly: [...history.clients.values()].filter(({ states }) => states.some(({ state }) => state === 'CONNECTED_READ_ONLY')).length,
@@ -189,7 +189,7 @@ export async function runRound(options: RoundOptions): Promise<RoundResult> {
     violations,
     faults,
     missing,
-    folder,
+    folder: directory,
   };
 }
 
@@ -300,12 +300,12 @@ async function recordDigests(cluster: GroveCluster, recorder: Recorder): Promise
 }
 
 /** Keeps the history and the replicas' logs for debugging a failed round, and deletes the data directories. */
-function keepFailureArtifacts(folder: string, options: RoundOptions, violations: readonly string[]): void {
-  for (const entry of readdirSync(folder, { withFileTypes: true })) {
-    if (entry.isDirectory()) rmSync(join(folder, entry.name), { recursive: true, force: true });
-    else if (!entry.name.endsWith('.log') && !entry.name.endsWith('.jsonl')) rmSync(join(folder, entry.name), { force: true });
+function keepFailureArtifacts(directory: string, options: RoundOptions, violations: readonly string[]): void {
+  for (const entry of readdirSync(directory, { withFileTypes: true })) {
+    if (entry.isDirectory()) rmSync(join(directory, entry.name), { recursive: true, force: true });
+    else if (!entry.name.endsWith('.log') && !entry.name.endsWith('.jsonl')) rmSync(join(directory, entry.name), { force: true });
   }
-  writeFileSync(join(folder, 'violations.txt'), `${repeatCommand(options)}\n${violations.join('\n')}\n`);
+  writeFileSync(join(directory, 'violations.txt'), `${repeatCommand(options)}\n${violations.join('\n')}\n`);
 }
 
 export function repeatCommand({ seed, replicas, nemeses, workloads, seconds, locks }: RoundOptions): string {

@@ -87,10 +87,10 @@ export class UnaryCaller implements WorkloadClient {
   async call(operation: Operation, options: UnaryOptions = {}): Promise<RecordedResponse> {
     if (!isUnary(operation)) throw new Error(`${operation.type} is not a unary operation`);
     const requestId = isWrite(operation.type) && options.once === true ? textOf(randomBytes(REQUEST_ID_BYTES)) : null;
-    const answer = await this.callWith(operation, options, requestId);
-    if (requestId !== null && answer !== NEVER && !this.isOver && this.random.chance(RETRY_PROBABILITY))
+    const response = await this.callWith(operation, options, requestId);
+    if (requestId !== null && response !== NEVER && !this.isOver && this.random.chance(RETRY_PROBABILITY))
       await this.callWith(operation, options, requestId);
-    return answer;
+    return response;
   }
 
   async close(): Promise<void> {
@@ -158,28 +158,28 @@ export class UnaryCaller implements WorkloadClient {
     );
     const mayRepeat = requestId !== null || !isWrite(operation.type);
     let attempts = 0;
-    const untilAnswered = async (): Promise<RecordedResponse | null> => {
+    const retryUntilResponse = async (): Promise<RecordedResponse | null> => {
       for (; !this.isOver; await pause(PAUSE_MS)) {
         attempts++;
-        const answer = await send(random.pick(this.channels), operation.type, request);
-        if (REFUSED.includes(answer.code)) continue;
-        if (!UNDECIDED.includes(answer.code)) return answer;
+        const response = await send(random.pick(this.channels), operation.type, request);
+        if (REFUSED.includes(response.code)) continue;
+        if (!UNDECIDED.includes(response.code)) return response;
         if (!mayRepeat) return null;
       }
       return null;
     };
     const isTwice = mayRepeat && random.chance(CONCURRENT_ATTEMPT_PROBABILITY);
-    const answer = await (isTwice ? Promise.race([untilAnswered(), untilAnswered()]) : untilAnswered());
-    if (answer === null || this.hasEnded) return NEVER;
-    if (answer.code === ErrorCode.SESSIONEXPIRED) {
+    const firstResponse = await (isTwice ? Promise.race([retryUntilResponse(), retryUntilResponse()]) : retryUntilResponse());
+    if (firstResponse === null || this.hasEnded) return NEVER;
+    if (firstResponse.code === ErrorCode.SESSIONEXPIRED) {
       // Record the error only on the first attempt. On a retry the outcome is unknown, because an earlier attempt may have been applied.
-      if (attempts === 1) recorder.add({ type: 'answer', client, id, ...answer, atMs: performance.now() });
+      if (attempts === 1) recorder.add({ type: 'answer', client, id, ...firstResponse, atMs: performance.now() });
       this.end('EXPIRED');
-      return answer;
+      return firstResponse;
     }
-    recorder.add({ type: 'answer', client, id, ...answer, atMs: performance.now() });
-    this.seen = Math.max(this.seen, answer.zxid);
-    return answer;
+    recorder.add({ type: 'answer', client, id, ...firstResponse, atMs: performance.now() });
+    this.seen = Math.max(this.seen, firstResponse.zxid);
+    return firstResponse;
   }
 }
 
@@ -197,10 +197,10 @@ function send(channel: Client, kind: UnaryKind, request: Buffer): Promise<Record
         resolve({ code, zxid, outcome: {} });
         return;
       }
-      const answer = response === undefined ? null : decodeUnaryResponse(kind, response);
-      if (answer === null) throw new GroveError(ErrorCode.MARSHALLINGERROR, '', 'cannot decode the response');
-      const outcome: Outcome = asText(answer.result);
-      resolve({ code: 0, zxid: answer.zxid, outcome });
+      const decoded = response === undefined ? null : decodeUnaryResponse(kind, response);
+      if (decoded === null) throw new GroveError(ErrorCode.MARSHALLINGERROR, '', 'cannot decode the response');
+      const outcome: Outcome = asText(decoded.result);
+      resolve({ code: 0, zxid: decoded.zxid, outcome });
     });
   });
 }

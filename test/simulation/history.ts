@@ -121,16 +121,16 @@ export class History {
   readOnlyReads = 0;
   readOnlyRefusals = 0;
 
-  answered(record: RequestRecord, answer: ObservedResponse): void {
-    record.answer = answer;
+  answered(record: RequestRecord, response: ObservedResponse): void {
+    record.answer = response;
     if (record.previousPage !== null) this.pagesContinued++;
-    if (record.operation.type === 'removeWatches' && answer.code === 0) this.watchesRemoved++;
+    if (record.operation.type === 'removeWatches' && response.code === 0) this.watchesRemoved++;
     if (!record.isWrite) {
       this.readsAnswered++;
       return;
     }
     this.writesAnswered++;
-    this.answeredWriteZxidMax = Math.max(this.answeredWriteZxidMax, answer.zxid);
+    this.answeredWriteZxidMax = Math.max(this.answeredWriteZxidMax, response.zxid);
   }
 }
 

@@ -100,7 +100,7 @@ async function main(): Promise<number> {
   }
   if (options.trace) return traceSeed(options);
   const startedAt = performance.now();
-  let toldAt = startedAt;
+  let lastProgressAt = startedAt;
   const summary = await runSeeds({
     from: options.from,
     seeds: options.seeds,
@@ -113,8 +113,8 @@ async function main(): Promise<number> {
       for (const violation of soFar.violations.slice(-1))
         if (violation.seed === seed) console.log(describeViolation(violation, options.planted));
       const now = performance.now();
-      if (now - toldAt < PROGRESS_EVERY_MS) return;
-      toldAt = now;
+      if (now - lastProgressAt < PROGRESS_EVERY_MS) return;
+      lastProgressAt = now;
       const found = soFar.violations.length;
       console.log(`${soFar.seeds} seeds after ${((now - startedAt) / 1000).toFixed(0)} s, ${found} violations, now at seed ${seed}`);
     },

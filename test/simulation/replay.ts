@@ -94,36 +94,36 @@ export function replay(blocks: readonly DurableBlock[], reads: readonly RequestR
 
   const write = (entry: Entry): void => {
     const bytes = entry.buffer.subarray(entry.operationStart, entry.operationEnd);
-    const proved =
+    const authenticated =
       entry.kind === EntryKind.sessionAuth
         ? (decodeSessionAuthenticated(entry.buffer, entry.operationStart, entry.operationEnd)?.identities ?? [])
         : undefined;
     const requestId = entry.kind === EntryKind.command ? textOf(entry.requestId) : '';
     const operation = entry.kind === EntryKind.command ? decodeOperation(bytes) : null;
     const before = tree.sessions.get(entry.sessionId)?.lastSequence ?? 0;
-    const answer = tree.write(zxid, stampMs, {
+    const response = tree.write(zxid, stampMs, {
       sessionId: entry.sessionId,
       generation: entry.generation,
       sequence: entry.sequence,
       acknowledgedSequence: entry.acknowledgedSequence,
       operation,
       refusalCode: entry.kind === EntryKind.noop ? entry.refusalCode : 0,
-      ...(proved !== undefined && { proved }),
+      ...(authenticated !== undefined && { proved: authenticated }),
       requestId,
       caller: entry.caller,
     });
-    if (proved !== undefined) noteIdentities(entry.sessionId);
+    if (authenticated !== undefined) noteIdentities(entry.sessionId);
     noteEnd(entry.sessionId, false);
-    if (answer === null) return;
+    if (response === null) return;
     if (requestId !== '') {
       const known = identified.get(requestId);
-      if (known === undefined) identified.set(requestId, new Map([[answer.zxid, answer]]));
-      else known.set(answer.zxid, answer);
+      if (known === undefined) identified.set(requestId, new Map([[response.zxid, response]]));
+      else known.set(response.zxid, response);
     } else if (entry.sequence === 0) {
-      plain.set(zxid, { answer, sessionId: entry.sessionId, operation: textOf(bytes) });
-    } else if (entry.sequence === before + 1 && answer.zxid === zxid && secretOrEnd(entry.sessionId)) {
+      plain.set(zxid, { answer: response, sessionId: entry.sessionId, operation: textOf(bytes) });
+    } else if (entry.sequence === before + 1 && response.zxid === zxid && secretOrEnd(entry.sessionId)) {
       const key = writeKey(entry.sessionId, entry.sequence);
-      if (!numbered.has(key) && consumesSequence(answer.code)) numbered.set(key, answer);
+      if (!numbered.has(key) && consumesSequence(response.code)) numbered.set(key, response);
     }
   };
 

@@ -83,7 +83,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
   private readonly replicas: SimulatedReplica[] = [];
   private readonly users: Clients;
   private readonly membership: MembershipChanges;
-  private readonly membershipAsks: MembershipRequests;
+  private readonly membershipRequests: MembershipRequests;
   private readonly strays: Strays;
   private readonly upgrades: Upgrades;
   private readonly copies: ClonedReplicas;
@@ -101,7 +101,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
   };
   private readonly electionSafety = new ElectionSafety(this.report);
   private readonly logMatching = new LogMatching(this.report);
-  private readonly sessionLife = new SessionExpiry(
+  private readonly sessionExpiry = new SessionExpiry(
     this.report,
     () => this.queue.nowMs,
     (term) => this.electionSafety.leaderOf(term),
@@ -109,7 +109,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
   );
   private readonly clusterTime = new ClusterTime(this.report, () => WALL_START_MS + this.queue.nowMs);
   private readonly committed = new CommittedLog(this.report, (block) => {
-    this.sessionLife.onCommitted(block);
+    this.sessionExpiry.onCommitted(block);
     if (this.plan.wrongClock !== null) this.clusterTime.onCommitted(block);
   });
   private readonly leaderCompleteness = new LeaderCompleteness(this.report, this.committed);
@@ -117,7 +117,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
   private readonly membershipRules = new MembershipRules(this.report, this.logs);
   private readonly digests = new StateDigests(this.report);
   private readonly divergence = new SilentDivergence(this.report, () => this.queue.nowMs);
-  private readonly answers = new AnswerAfterCommit(this.report, this.logs, () => this.quorum());
+  private readonly answerAfterCommit = new AnswerAfterCommit(this.report, this.logs, () => this.quorum());
   private readonly bounds: MemoryBounds;
 
   constructor(
@@ -146,7 +146,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
       peerAddress: `r${at + 1}:7420`,
       clientAddress: `r${at + 1}:7410`,
     }));
-    const everybody: SimulatedReplica[] = [];
+    const allReplicas: SimulatedReplica[] = [];
     const replicaOf = (id: number, random: SeededRandom, options: EngineOptions): SimulatedReplica => {
       const log = new DurableLog(id, this);
       this.logs.set(id, log);
@@ -166,11 +166,11 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
       const optionsNow = (): EngineOptions => ({
         ...options,
         featureLevel: this.upgrades.levelAtStart(id),
-        initialMembers: options.initialMembers.map((member) => ({ ...member, peerAddress: everybody[member.id - 1]?.peerAddress ?? '' })),
+        initialMembers: options.initialMembers.map((member) => ({ ...member, peerAddress: allReplicas[member.id - 1]?.peerAddress ?? '' })),
       });
-      const made = new SimulatedReplica(id, disk, this.queue, network, random.fork(), clock, optionsNow, engineFactory(plan.planted), this);
-      everybody.push(made);
-      return made;
+      const created = new SimulatedReplica(id, disk, this.queue, network, random.fork(), clock, optionsNow, engineFactory(plan.planted), this);
+      allReplicas.push(created);
+      return created;
     };
     this.upgrades = new Upgrades(
       plan.upgradeEveryMs,
@@ -178,7 +178,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
       new SeededRandom(plan.seed, 7),
       this.replicas,
       this.trace,
-      (replica, untilMs) => this.sessionLife.onDisturbed(replica, untilMs),
+      (replica, untilMs) => this.sessionExpiry.onDisturbed(replica, untilMs),
     );
     for (const { id } of members) this.replicas.push(replicaOf(id, random, engineOptionsOf(plan, id, members)));
     this.bounds = new MemoryBounds(this.report, engineOptionsOf(plan, 1, members));
@@ -189,7 +189,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
       const known = [...members, { id, peerAddress: `r${id}:7420`, clientAddress: `r${id}:7410` }];
       return replicaOf(id, apart, { ...engineOptionsOf(plan, id, known), joinsOnly: apart.chance(0.5) });
     });
-    this.membershipAsks = new MembershipRequests(this.queue, this.trace, (replica, process, zxid) =>
+    this.membershipRequests = new MembershipRequests(this.queue, this.trace, (replica, process, zxid) =>
       this.onStateExposed(replica, process, zxid),
     );
     this.membership = new MembershipChanges(
@@ -197,12 +197,12 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
       apart,
       this.replicas,
       latecomers,
-      this.membershipAsks,
+      this.membershipRequests,
       this.trace,
-      (replica, untilMs) => this.sessionLife.onDisturbed(replica, untilMs),
+      (replica, untilMs) => this.sessionExpiry.onDisturbed(replica, untilMs),
     );
     this.strays = new Strays(plan, this.queue, apart.fork(), network, this.replicas, this.report, this.trace, (replica, untilMs) =>
-      this.sessionLife.onDisturbed(replica, untilMs),
+      this.sessionExpiry.onDisturbed(replica, untilMs),
     );
     this.copies = new ClonedReplicas(
       plan,
@@ -225,9 +225,9 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
       this.strays,
       this.copies,
       this.trace,
-      (replica) => this.isWhole(replica),
+      (replica) => this.hasRecovered(replica),
       (replica) => this.journals.get(replica)?.mark ?? null,
-      (replicas, untilMs) => replicas.forEach((replica) => this.sessionLife.onDisturbed(replica, untilMs)),
+      (replicas, untilMs) => replicas.forEach((replica) => this.sessionExpiry.onDisturbed(replica, untilMs)),
     );
   }
 
@@ -302,14 +302,14 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
     this.await(
       'liveness',
       RECOVERY_MS_MAX,
-      () => this.replicas.every(({ id }) => this.isWhole(id)),
+      () => this.replicas.every(({ id }) => this.hasRecovered(id)),
       () => `a replica has not caught up: ${this.describeReplicas()}`,
     );
     const replica = random.pick(this.replicas);
     if (this.violation !== null || replica.process === null) return;
     if (this.trace.enabled) this.trace.add(`r${replica.id}`, 'in-memory state corrupted');
     divergence.corrupt(replica.process);
-    this.sessionLife.onDisturbed(replica.id, this.queue.nowMs + DIVERGENCE_MS_MAX);
+    this.sessionExpiry.onDisturbed(replica.id, this.queue.nowMs + DIVERGENCE_MS_MAX);
     this.await(
       'P11',
       DIVERGENCE_MS_MAX,
@@ -333,13 +333,13 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
       this.trace.add(`r${replica.id}`, `starts (start ${replica.starts}) with ${inJournal} records only in the journal`);
     this.committed.forget(replica.id);
     this.commitRule.forget(replica.id);
-    this.sessionLife.onDisturbed(replica.id, this.queue.nowMs);
+    this.sessionExpiry.onDisturbed(replica.id, this.queue.nowMs);
   }
 
   onEnded(replica: SimulatedReplica, reason: string): void {
     this.crashes++;
     if (this.trace.enabled) this.trace.add(`r${replica.id}`, `exited: ${reason}`);
-    this.sessionLife.onDisturbed(replica.id, this.queue.nowMs);
+    this.sessionExpiry.onDisturbed(replica.id, this.queue.nowMs);
     this.users.onReplicaEnded();
     this.faults.onEnded(replica);
   }
@@ -359,7 +359,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
     this.commitRule.onState(replica.id, status.role, status.term, status.commitIndex, log);
     if (status.role === 'leader' && this.electionSafety.onLeader(replica.id, status.term)) {
       this.leaderCompleteness.onElected(replica.id, status.term, log);
-      this.sessionLife.onElected(status.term);
+      this.sessionExpiry.onElected(status.term);
       if (this.plan.meddleEveryMs !== null) this.membership.requestEarlyChanges(replica);
     }
     const raft = status.role === 'leader' ? internalsOf(replica)?.live?.consensus.raft : undefined;
@@ -407,17 +407,17 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
   onStateExposed(replica: SimulatedReplica, process: ReplicaProcess, zxid: number): void {
     this.divergence.onStateExposed(process);
     // Return early if the cached values show that the zxid is applied and durable. They usually do, and `status()` is expensive.
-    if (zxid <= process.appliedIndex && this.answers.isKnownDurable(zxid)) return;
+    if (zxid <= process.appliedIndex && this.answerAfterCommit.isKnownDurable(zxid)) return;
     const status = process.engine?.status();
     if (status === undefined) return;
     // Also consider `digestZxid`. A response can be sent partway through applying a log block, when the state is ahead of `appliedIndex`,
     // the end of the last fully applied block.
     process.appliedIndex = Math.max(status.appliedIndex, status.digestZxid);
-    this.answers.onAnswer({ id: replica.id, appliedIndex: process.appliedIndex, commitIndex: status.commitIndex }, zxid);
+    this.answerAfterCommit.onAnswer({ id: replica.id, appliedIndex: process.appliedIndex, commitIndex: status.commitIndex }, zxid);
   }
 
   onSessionActivity(replica: SimulatedReplica, sessionId: number): void {
-    this.sessionLife.onHeard(replica.id, sessionId);
+    this.sessionExpiry.onHeard(replica.id, sessionId);
   }
 
   onBacklog(replica: SimulatedReplica, backlogBytes: number, frameBytes: number): void {
@@ -473,7 +473,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
     return this.replicas.flatMap((replica) => replica.status ?? []);
   }
 
-  private isWhole(replica: number): boolean {
+  private hasRecovered(replica: number): boolean {
     const found = this.replicas[replica - 1];
     const status = found?.status ?? null;
     if (found === undefined || status === null || !status.ready || status.appliedIndex < this.committed.lastIndex - 50) return false;
@@ -540,7 +540,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
     checkWatchEvents(this.history, replayed, this.report);
     checkWatchRequests(this.history, this.report);
     checkWatchStreams(this.history, replayed, this.report);
-    checkMembershipAnswers(this.membershipAsks.all, this.committed.blocks, this.plan.replicas, this.report);
+    checkMembershipAnswers(this.membershipRequests.all, this.committed.blocks, this.plan.replicas, this.report);
     checkStrayVolumes(this.strays.volumes, this.committed.blocks, this.report);
     checkFinalState(finalState, replayed, this.report);
   }
@@ -572,7 +572,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
       unaryRepeated: this.history.unaryRepeated,
       sessions: this.history.sessionsOpened,
       sessionsMoved: this.history.moves,
-      sessionsExpired: this.sessionLife.expired,
+      sessionsExpired: this.sessionExpiry.expired,
       pagesContinued: this.history.pagesContinued,
       watchesRemoved: this.history.watchesRemoved,
       readOnlyStarts: this.history.readOnlyStarts,
@@ -586,8 +586,8 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
       straysStarted: this.strays.started,
       copiesStarted: this.copies.started,
       copiesEnded: this.copies.endedThemselves,
-      membershipDone: this.membershipAsks.done,
-      membershipRefused: this.membershipAsks.refused,
+      membershipDone: this.membershipRequests.done,
+      membershipRefused: this.membershipRequests.refused,
       divergencesNoticed: this.divergence.hasExited ? 1 : 0,
       versionsChanged: this.upgrades.changes,
       versionsRefused: this.upgrades.refused,

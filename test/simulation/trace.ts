@@ -8,7 +8,7 @@ export class Trace {
   ) {}
 
   /** Adds a line. `who` names the source, such as r1 for a replica or c2 for a client. Check `enabled` before building a long message. */
-  add(who: string, what: string): void {
-    if (this.enabled) this.lines.push(`${this.nowMs().toFixed(2).padStart(10)} ${who.padEnd(8)} ${what}`);
+  add(source: string, message: string): void {
+    if (this.enabled) this.lines.push(`${this.nowMs().toFixed(2).padStart(10)} ${source.padEnd(8)} ${message}`);
   }
 }

@@ -6,11 +6,11 @@ import { openLoad, type Load } from './run';
 const WARM_UP_MS = 2_000;
 
 /** Sends load to one destination at a time, in the order A B B A, so that changes in machine speed affect all destinations equally. */
-export function alternate(job: AlternateJob, report: (news: JobReport) => void): Promise<JobReport> {
+export function alternate(job: AlternateJob, report: (message: JobReport) => void): Promise<JobReport> {
   return new Promise((resolve, reject) => {
     const work = async (): Promise<JobReport> => {
       const loads: Load[] = [];
-      for (const place of [job, ...job.others]) loads.push(await openLoad(place, job.workload, reject));
+      for (const destination of [job, ...job.others]) loads.push(await openLoad(destination, job.workload, reject));
       const rounds = [];
       for (let round = -Math.ceil(WARM_UP_MS / (2 * job.turnMs)); round < job.rounds; round++) {
         if (round === 0) report({ type: 'measuring' });

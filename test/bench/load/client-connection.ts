@@ -8,20 +8,20 @@ export const connectGroveClient: Connect = async (endpoint, znodes, events) =>
   new ClientConnection(await connect({ endpoints: [endpoint], sessionTimeoutMs: SESSION_TIMEOUT_MS }), znodes, events);
 
 class ClientConnection implements LoadConnection {
-  private answers = 0;
+  private responses = 0;
   private failures = 0;
-  private readonly answered = (): void => {
+  private readonly onResponse = (): void => {
     // Report the whole batch of responses once, after the promise callbacks of all its responses have run.
-    if (this.answers === 0) queueMicrotask(this.tell);
-    this.answers += 1;
+    if (this.responses === 0) queueMicrotask(this.reportBatch);
+    this.responses += 1;
   };
   private readonly failed = (): void => {
     this.failures += 1;
-    this.answered();
+    this.onResponse();
   };
-  private readonly tell = (): void => {
-    const { answers, failures } = this;
-    this.answers = 0;
+  private readonly reportBatch = (): void => {
+    const { responses: answers, failures } = this;
+    this.responses = 0;
     this.failures = 0;
     this.events.onAnswers(answers, failures);
   };
@@ -33,19 +33,19 @@ class ClientConnection implements LoadConnection {
   ) {}
 
   create(path: string, data: Buffer): void {
-    this.client.create(path, data).then(this.answered, this.failed);
+    this.client.create(path, data).then(this.onResponse, this.failed);
   }
 
   read(znode: number): void {
-    this.client.getData(this.pathOf(znode)).then(this.answered, this.failed);
+    this.client.getData(this.pathOf(znode)).then(this.onResponse, this.failed);
   }
 
   write(znode: number): void {
-    this.client.setData(this.pathOf(znode), this.znodes.data).then(this.answered, this.failed);
+    this.client.setData(this.pathOf(znode), this.znodes.data).then(this.onResponse, this.failed);
   }
 
   list(path: string): void {
-    this.client.getChildren(path).then(this.answered, this.failed);
+    this.client.getChildren(path).then(this.onResponse, this.failed);
   }
 
   /** Does nothing, because the client flushes automatically. */

@@ -44,6 +44,6 @@ export type Connect = (endpoint: string, znodes: ZnodeSet, events: ConnectionEve
 
 export function dial(endpoint: string, { ca }: ConnectionAuth = {}): Socket {
   const colon = endpoint.lastIndexOf(':');
-  const place = { host: endpoint.slice(0, colon), port: Number(endpoint.slice(colon + 1)) };
-  return (ca === undefined ? connect(place) : connectTls({ ...place, ca })).setNoDelay();
+  const address = { host: endpoint.slice(0, colon), port: Number(endpoint.slice(colon + 1)) };
+  return (ca === undefined ? connect(address) : connectTls({ ...address, ca })).setNoDelay();
 }

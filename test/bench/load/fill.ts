@@ -37,14 +37,14 @@ async function createAll(
   const counters = new LoadCounters();
   const lanes = lanesOf(job.protocol, sessions, outstanding);
   const connections: LoadConnection[] = [];
-  let underWay = 0;
+  let inFlight = 0;
   await new Promise<void>((resolve, reject) => {
     const send = (connection: LoadConnection, count: number): void => {
       for (let n = 0; n < count; n++) {
         const next = left.next();
         if (next.done === true) break;
         connection.create(next.value, data);
-        underWay++;
+        inFlight++;
       }
       connection.flush();
     };
@@ -53,11 +53,11 @@ async function createAll(
         const events = {
           onAnswers: (count: number, failures: number): void => {
             const connection = connections[n];
-            underWay -= count;
+            inFlight -= count;
             counters.answers(count, failures, performance.now());
             if (failures > 0) reject(new Error('failed to create a znode'));
             else if (connection !== undefined) send(connection, count);
-            if (underWay === 0) resolve();
+            if (inFlight === 0) resolve();
           },
           onLost: reject,
         };
@@ -65,7 +65,7 @@ async function createAll(
       }
       counters.begin(performance.now());
       for (const connection of connections) send(connection, lanes.outstanding);
-      if (underWay === 0) resolve();
+      if (inFlight === 0) resolve();
     };
     open().catch(reject);
   });

@@ -17,12 +17,12 @@ process.once('message', (job: Job) => {
 process.once('disconnect', () => process.exit(1));
 process.on('SIGINT', () => undefined);
 
-function report(news: JobReport): void {
-  process.send?.(news);
+function report(message: JobReport): void {
+  process.send?.(message);
 }
 
-function finish(news: JobReport): void {
-  process.send?.(news, () => process.exit(0));
+function finish(message: JobReport): void {
+  process.send?.(message, () => process.exit(0));
 }
 
 function work(job: Job): Promise<JobReport> {
@@ -45,9 +45,9 @@ function work(job: Job): Promise<JobReport> {
 /** Waits for the parent's next command, which must be `word`. */
 function waitForCommand(word: GeneratorCommand): Promise<void> {
   return new Promise((resolve, reject) => {
-    process.once('message', (said: GeneratorCommand) => {
-      if (said === word) resolve();
-      else reject(new Error(`received command ${said}, expected ${word}`));
+    process.once('message', (command: GeneratorCommand) => {
+      if (command === word) resolve();
+      else reject(new Error(`received command ${command}, expected ${word}`));
     });
   });
 }

@@ -199,7 +199,7 @@ class GroveConnection implements LoadConnection {
   }
 
   private onFrame(frame: Buffer): void {
-    let answers = 0;
+    let responses = 0;
     let failures = 0;
     let watchEvents = 0;
     const reader = new FrameReader(frame);
@@ -210,7 +210,7 @@ class GroveConnection implements LoadConnection {
       reader.varint();
       if (kind === ITEM_ANSWER) {
         const code = reader.answerCode(itemEnd);
-        answers++;
+        responses++;
         if (code !== 0 && code !== NODEEXISTS && code !== NONODE) failures++;
         this.acknowledge();
       } else if (kind === ITEM_STARTED) {
@@ -223,7 +223,7 @@ class GroveConnection implements LoadConnection {
       reader.at = itemEnd;
     }
     if (watchEvents > 0) this.events.onWatchEvents?.(watchEvents);
-    if (answers > 0 && this.closing === null) this.events.onAnswers(answers, failures);
+    if (responses > 0 && this.closing === null) this.events.onAnswers(responses, failures);
   }
 
   private acknowledge(): void {
@@ -256,12 +256,12 @@ const requests = new WeakMap<ZnodeSet, Requests>();
 function requestsOf(znodes: ZnodeSet): Requests {
   const known = requests.get(znodes);
   if (known !== undefined) return known;
-  const made = {
+  const encoded = {
     reads: znodes.paths.map((path) => message(OPERATION_GET_DATA, text(1, path))),
     writes: znodes.paths.map((path) => message(OPERATION_SET_DATA, text(1, path), bytesField(2, znodes.data))),
   };
-  requests.set(znodes, made);
-  return made;
+  requests.set(znodes, encoded);
+  return encoded;
 }
 
 /** Decodes only the SessionResponse fields that the generator needs. */

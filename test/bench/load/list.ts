@@ -4,19 +4,19 @@ import { connectTo } from './protocols';
 /** Lists a znode's children, one request at a time. */
 export async function list(job: ListJob): Promise<JobReport> {
   const callsMs: number[] = [];
-  let answered: (failures: number) => void = () => undefined;
+  let onResponse: (failures: number) => void = () => undefined;
   let lost: (error: Error) => void = () => undefined;
   const connection = await connectTo(
     job,
     0,
     { paths: [], data: Buffer.alloc(0) },
-    { onAnswers: (_count, failures) => answered(failures), onLost: (error) => lost(error) },
+    { onAnswers: (_count, failures) => onResponse(failures), onLost: (error) => lost(error) },
   );
   for (let call = 0; call < job.calls; call++) {
     const sentMs = performance.now();
     await new Promise<void>((resolve, reject) => {
       lost = reject;
-      answered = (failures) => {
+      onResponse = (failures) => {
         if (failures === 0) resolve();
         else reject(new Error(`failed to list the children of ${job.path}`));
       };

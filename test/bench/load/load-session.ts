@@ -17,7 +17,7 @@ export class LoadSession implements ConnectionEvents {
   private readonly sentAtMs: Float64Array;
   private oldest = 0;
   private running = false;
-  private underWay = 0;
+  private inFlight = 0;
 
   constructor(
     private readonly mix: LoadMix,
@@ -40,7 +40,7 @@ export class LoadSession implements ConnectionEvents {
   }
 
   get idle(): boolean {
-    return this.underWay === 0;
+    return this.inFlight === 0;
   }
 
   onAnswers(count: number, failures: number): void {
@@ -49,7 +49,7 @@ export class LoadSession implements ConnectionEvents {
       this.counters.latency.count(nowMs - (this.sentAtMs[this.oldest] ?? nowMs));
       this.oldest = this.oldest + 1 === this.sentAtMs.length ? 0 : this.oldest + 1;
     }
-    this.underWay -= count;
+    this.inFlight -= count;
     this.counters.answers(count, failures, nowMs);
     if (this.running) this.fill(count, nowMs);
   }
@@ -63,8 +63,8 @@ export class LoadSession implements ConnectionEvents {
     if (connection === null) return;
     const { outstanding, znodes, readShare } = this.mix;
     for (let n = 0; n < count; n++) {
-      this.sentAtMs[(this.oldest + this.underWay) % outstanding] = nowMs;
-      this.underWay++;
+      this.sentAtMs[(this.oldest + this.inFlight) % outstanding] = nowMs;
+      this.inFlight++;
       const znode = Math.floor(this.random() * znodes);
       if (this.random() < readShare) connection.read(znode);
       else connection.write(znode);

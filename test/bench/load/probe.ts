@@ -12,8 +12,8 @@ const IN_FLIGHT_MAX = 20_000;
 /** Writes to every endpoint at a constant rate (open loop). Lost connections are reopened immediately. */
 export async function probe(
   job: ProbeJob,
-  report: (news: JobReport) => void,
-  heard: (word: GeneratorCommand) => Promise<void>,
+  report: (message: JobReport) => void,
+  waitForCommand: (word: GeneratorCommand) => Promise<void>,
 ): Promise<JobReport> {
   const accepted = new Accepted(report);
   const probes = job.endpoints.map((endpoint) => new EndpointProbe({ ...job, endpoints: [endpoint] }, accepted));
@@ -31,9 +31,9 @@ export async function probe(
     await new Promise((resolve) => setTimeout(resolve, TICK_MS));
   }
   report({ type: 'probing' });
-  await heard('next');
+  await waitForCommand('next');
   accepted.faultMs = nowOfMachineMs();
-  await heard('stop');
+  await waitForCommand('stop');
   clearInterval(timer);
   for (const one of probes) one.end();
   return { type: 'probed', accepted: accepted.writes };
@@ -45,7 +45,7 @@ class Accepted {
   faultMs = Infinity;
   private recovered = false;
 
-  constructor(private readonly report: (news: JobReport) => void) {}
+  constructor(private readonly report: (message: JobReport) => void) {}
 
   add(sentMs: number, answeredMs: number): void {
     this.writes.push({ sentMs, answeredMs });
@@ -117,9 +117,9 @@ class EndpointProbe {
       const events = {
         onAnswers: (count: number, failures: number): void => {
           const answeredMs = nowOfMachineMs();
-          const answered = sentMs.splice(0, count);
+          const completedSentMs = sentMs.splice(0, count);
           // The callback does not identify which writes failed, so discard the whole batch.
-          if (failures === 0) for (const sent of answered) this.accept(sent, answeredMs);
+          if (failures === 0) for (const sent of completedSentMs) this.accept(sent, answeredMs);
         },
         onLost: (error: Error): void => {
           if (lost) return;

@@ -16,15 +16,15 @@ export interface Load {
   readonly close: () => Promise<unknown>;
 }
 
-export async function openLoad(place: Destination, workload: Workload, fail: (error: Error) => void): Promise<Load> {
+export async function openLoad(destination: Destination, workload: Workload, fail: (error: Error) => void): Promise<Load> {
   const counters = new LoadCounters();
-  const lanes = lanesOf(place.protocol, workload.sessions, workload.outstanding);
+  const lanes = lanesOf(destination.protocol, workload.sessions, workload.outstanding);
   const znodes = { paths: znodePaths(workload.dataBytes).paths, data: Buffer.alloc(workload.dataBytes, 'y') };
   const mix = { readShare: workload.readShare, outstanding: lanes.outstanding, znodes: ZNODES };
   const all: { readonly session: LoadSession; readonly connection: LoadConnection }[] = [];
   for (let n = 0; n < lanes.count; n++) {
     const session = new LoadSession(mix, counters, 0x9e3779b9 ^ (n + 1), fail);
-    all.push({ session, connection: await connectTo(place, n, znodes, session) });
+    all.push({ session, connection: await connectTo(destination, n, znodes, session) });
   }
   return {
     counters,
@@ -38,7 +38,7 @@ export async function openLoad(place: Destination, workload: Workload, fail: (er
 }
 
 /** Runs a closed-loop workload and measures it after the warm-up. */
-export async function run(job: RunJob, report: (news: JobReport) => void): Promise<JobReport> {
+export async function run(job: RunJob, report: (message: JobReport) => void): Promise<JobReport> {
   let fail: (error: Error) => void = () => undefined;
   const broken = new Promise<never>((_, reject) => (fail = reject));
   const work = async (): Promise<JobReport> => {

@@ -21,7 +21,7 @@ export interface GeneratorOptions {
 export async function runJob(
   job: Job,
   options: GeneratorOptions,
-  onReport: (report: JobReport, say: (word: GeneratorCommand) => void) => void,
+  onReport: (report: JobReport, sendCommand: (word: GeneratorCommand) => void) => void,
 ): Promise<void> {
   const { signal } = options;
   const generator = await builtGenerator();

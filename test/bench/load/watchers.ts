@@ -13,7 +13,7 @@ const WATCHED = '/fan-out/n0000';
  * Runs sessions that only watch. After each step, it sends a report and waits for the next command, so that the parent process can measure
  * server memory.
  */
-export async function watchers(job: WatchersJob, report: (news: JobReport) => void, next: () => Promise<void>): Promise<JobReport> {
+export async function watchers(job: WatchersJob, report: (message: JobReport) => void, next: () => Promise<void>): Promise<JobReport> {
   const crowd = new Crowd(job);
   const pings = setInterval(() => crowd.ping(), PING_EVERY_MS);
   await crowd.open();
@@ -36,8 +36,8 @@ export async function watchers(job: WatchersJob, report: (news: JobReport) => vo
 class Crowd {
   private readonly connections: LoadConnection[] = [];
   private writer: LoadConnection | null = null;
-  private readonly writerAnswered: (() => void)[] = [];
-  private answersLeft = 0;
+  private readonly writeCallbacks: (() => void)[] = [];
+  private responsesLeft = 0;
   private eventsLeft = 0;
   private firstEventMs = 0;
   private settled: () => void = () => undefined;
@@ -50,15 +50,15 @@ class Crowd {
     const znodes = { paths: [WATCHED], data: Buffer.from('changed') };
     this.writer = await connectTo(this.job, 0, znodes, {
       onAnswers: (count) => {
-        for (const answered of this.writerAnswered.splice(0, count)) answered();
+        for (const callback of this.writeCallbacks.splice(0, count)) callback();
       },
       onLost: (error) => this.failed(error),
     });
     const events: ConnectionEvents = {
       onAnswers: (count, failures) => {
         if (failures > 0) this.failed(new Error('the server rejected a watch request'));
-        this.answersLeft -= count;
-        if (this.answersLeft === 0) this.settled();
+        this.responsesLeft -= count;
+        if (this.responsesLeft === 0) this.settled();
       },
       onWatchEvents: (count) => {
         if (this.firstEventMs === 0) this.firstEventMs = performance.now();
@@ -83,7 +83,7 @@ class Crowd {
       await this.settling(() => {
         const some = this.connections.slice(at, at + WATCHES_PER_FRAME);
         const paths = some.map((_, n) => pathsOf(at + n));
-        this.answersLeft = paths.reduce((sum, list) => sum + list.length, 0);
+        this.responsesLeft = paths.reduce((sum, list) => sum + list.length, 0);
         some.forEach((connection, n) => {
           for (const path of paths[n] ?? []) connection.watch?.(path);
           connection.flush();

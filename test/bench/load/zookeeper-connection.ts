@@ -121,7 +121,7 @@ class ZooKeeperConnection implements LoadConnection {
   private onData(piece: Buffer): void {
     const input = this.rest === null ? piece : Buffer.concat([this.rest, piece]);
     let at = 0;
-    let answers = 0;
+    let responses = 0;
     let failures = 0;
     let watchEvents = 0;
     while (at + 4 <= input.length) {
@@ -132,7 +132,7 @@ class ZooKeeperConnection implements LoadConnection {
         watchEvents++;
       } else if (this.started && xid !== XID_PING) {
         const error = input.readInt32BE(at + 4 + ERROR_OFFSET);
-        answers++;
+        responses++;
         if (error !== 0 && error !== NODEEXISTS && error !== NONODE) failures++;
       } else if (!this.started) {
         this.started = true;
@@ -142,7 +142,7 @@ class ZooKeeperConnection implements LoadConnection {
     }
     this.rest = at < input.length ? input.subarray(at) : null;
     if (watchEvents > 0) this.events.onWatchEvents?.(watchEvents);
-    if (answers > 0 && this.closing === null) this.events.onAnswers(answers, failures);
+    if (responses > 0 && this.closing === null) this.events.onAnswers(responses, failures);
   }
 }
 
@@ -157,7 +157,7 @@ const requests = new WeakMap<ZnodeSet, Requests>();
 function requestsOf(znodes: ZnodeSet): Requests {
   const known = requests.get(znodes);
   if (known !== undefined) return known;
-  const made = {
+  const encoded = {
     reads: znodes.paths.map((path) => withFlag(OP_GET_DATA, path, 0)),
     writes: znodes.paths.map((path) =>
       packetBody(OP_SET_DATA, (body) => {
@@ -167,8 +167,8 @@ function requestsOf(znodes: ZnodeSet): Requests {
       }),
     ),
   };
-  requests.set(znodes, made);
-  return made;
+  requests.set(znodes, encoded);
+  return encoded;
 }
 
 function connectRequest(): Buffer {

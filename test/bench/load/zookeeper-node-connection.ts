@@ -4,17 +4,17 @@ import type { Connect, ConnectionEvents, LoadConnection, ZnodeSet } from './conn
 /** A popular pure-JavaScript ZooKeeper client. It is not a dependency of this repository. */
 const PACKAGE = 'node-zookeeper-client';
 
-type Answered = (error: Error | null) => void;
+type Callback = (error: Error | null) => void;
 
 /** The subset of the client's API that the generator uses. */
 interface ZooKeeperClient {
   once(event: 'connected', listener: () => void): void;
   connect(): void;
   close(): void;
-  create(path: string, data: Buffer, answered: Answered): void;
-  getData(path: string, answered: Answered): void;
-  setData(path: string, data: Buffer, version: number, answered: Answered): void;
-  getChildren(path: string, answered: Answered): void;
+  create(path: string, data: Buffer, callback: Callback): void;
+  getData(path: string, callback: Callback): void;
+  setData(path: string, data: Buffer, version: number, callback: Callback): void;
+  getChildren(path: string, callback: Callback): void;
 }
 
 const load = createRequire(__filename);
@@ -39,30 +39,30 @@ export const connectZooKeeperNode: Connect = (endpoint, znodes, events) =>
   });
 
 class NodeClientConnection implements LoadConnection {
-  private readonly answered: Answered;
+  private readonly onResponse: Callback;
 
   constructor(
     private readonly client: ZooKeeperClient,
     private readonly znodes: ZnodeSet,
     events: ConnectionEvents,
   ) {
-    this.answered = (error) => events.onAnswers(1, error === null ? 0 : 1);
+    this.onResponse = (error) => events.onAnswers(1, error === null ? 0 : 1);
   }
 
   create(path: string, data: Buffer): void {
-    this.client.create(path, data, this.answered);
+    this.client.create(path, data, this.onResponse);
   }
 
   read(znode: number): void {
-    this.client.getData(this.znodes.paths[znode] ?? '', this.answered);
+    this.client.getData(this.znodes.paths[znode] ?? '', this.onResponse);
   }
 
   write(znode: number): void {
-    this.client.setData(this.znodes.paths[znode] ?? '', this.znodes.data, -1, this.answered);
+    this.client.setData(this.znodes.paths[znode] ?? '', this.znodes.data, -1, this.onResponse);
   }
 
   list(path: string): void {
-    this.client.getChildren(path, this.answered);
+    this.client.getChildren(path, this.onResponse);
   }
 
   /** The client flushes automatically. */

@@ -11,7 +11,7 @@ import { SERVERS, hostOf, type Target, type TlsFiles } from './target';
 
 const BINARY = process.env['GROVE_BENCH_ETCD'] ?? 'etcd';
 const START_MS = 30_000;
-const ASK_MS = 2_000;
+const REQUEST_TIMEOUT_MS = 2_000;
 /** Backend quota for etcd, raised because a long run would exceed the default of 2 GB. */
 const QUOTA_BYTES = 8 * 2 ** 30;
 
@@ -61,10 +61,10 @@ export const etcd: Target = {
     });
     const servers = new ServerSet(commands);
     const statusOf = async (server: number): Promise<EtcdStatus> =>
-      (await ask('POST', `${urlOf(server, 0)}/v3/maintenance/status`, tls)) as EtcdStatus;
+      (await requestJson('POST', `${urlOf(server, 0)}/v3/maintenance/status`, tls)) as EtcdStatus;
     const statuses = async (): Promise<(EtcdStatus | null)[]> => Promise.all(all.map((server) => statusOf(server).catch(() => null)));
     const serves = async (server: number): Promise<boolean> =>
-      ((await ask('GET', `${urlOf(server, 0)}/health`, tls)) as { health?: string }).health === 'true';
+      ((await requestJson('GET', `${urlOf(server, 0)}/health`, tls)) as { health?: string }).health === 'true';
     try {
       for (const server of all) await until(`etcd serves at ${urlOf(server, 0)}`, START_MS, () => serves(server));
     } catch (error) {
@@ -107,8 +107,8 @@ function tlsArguments({ cert, key }: TlsFiles): string[] {
   return ['--cert-file', cert, '--key-file', key, '--peer-cert-file', cert, '--peer-key-file', key, '--peer-trusted-ca-file', cert];
 }
 
-function ask(method: 'GET' | 'POST', url: string, tls: TlsFiles | undefined): Promise<unknown> {
-  const options = { method, agent: false, signal: AbortSignal.timeout(ASK_MS) };
+function requestJson(method: 'GET' | 'POST', url: string, tls: TlsFiles | undefined): Promise<unknown> {
+  const options = { method, agent: false, signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) };
   return new Promise((resolve, reject) => {
     (tls === undefined ? request(url, options) : secureRequest(url, { ...options, ca: readFileSync(tls.cert) }))
       .on('response', (response) => resolve(json(response)))

@@ -58,7 +58,7 @@ function groveBy(name: TargetName, program = REPLICA_PROGRAM): Target {
         ],
         flags: snapshotEvery === undefined ? flags : { ...flags, 'snapshot-every-entries': snapshotEvery },
         hostOf: (id) => hostOf(options, id - 1),
-        envOf: (dataFolder, id) => ({ ...shimOf(shim, dataFolder), ...portOf(id), BENCH_TURNS_FILE: turns }),
+        envOf: (dataDir, id) => ({ ...shimOf(shim, dataDir), ...portOf(id), BENCH_TURNS_FILE: turns }),
       });
       const metrics = async (name: string): Promise<number[]> => {
         const texts = await Promise.all(

@@ -63,9 +63,9 @@ export const zookeeper: Target = {
     });
     const servers = new ServerSet(commands);
     const endpoints = all.map((server) => `${addressOf(server)}:${portOf(server, tls === undefined ? 0 : 3)}`);
-    const answerOf = (server: number): Promise<string> => sendFourLetterWord(`${addressOf(server)}:${portOf(server, 0)}`, 'srvr');
-    const answers = async (): Promise<string[]> => Promise.all(all.map((server) => answerOf(server).catch(() => '')));
-    const serves = async (server: number): Promise<boolean> => /Mode: (leader|follower)/.test(await answerOf(server));
+    const statusOf = (server: number): Promise<string> => sendFourLetterWord(`${addressOf(server)}:${portOf(server, 0)}`, 'srvr');
+    const responses = async (): Promise<string[]> => Promise.all(all.map((server) => statusOf(server).catch(() => '')));
+    const serves = async (server: number): Promise<boolean> => /Mode: (leader|follower)/.test(await statusOf(server));
     try {
       for (const server of all) await until(`ZooKeeper serves at ${endpoints[server]}`, START_MS, () => serves(server));
     } catch (error) {
@@ -82,13 +82,13 @@ export const zookeeper: Target = {
       pidOf: (server) => servers.pidOf(server),
       leader: () =>
         until('ZooKeeper elects a leader', START_MS, async () => {
-          const leads = (await answers()).findIndex((answer) => answer.includes('Mode: leader'));
+          const leads = (await responses()).findIndex((response) => response.includes('Mode: leader'));
           return leads < 0 ? undefined : { leads };
         }).then(({ leads }) => leads),
       // The upper 32 bits of a zxid are the leader's epoch. Use the maximum over all servers, because a follower reports only the last zxid
       // that it saw.
       term: async () =>
-        Math.max(...(await answers()).map((answer) => Math.floor(Number(/Zxid: (0x[0-9a-f]+)/.exec(answer)?.[1] ?? 0) / ZXIDS_PER_EPOCH))),
+        Math.max(...(await responses()).map((response) => Math.floor(Number(/Zxid: (0x[0-9a-f]+)/.exec(response)?.[1] ?? 0) / ZXIDS_PER_EPOCH))),
       serves,
       snapshots: () =>
         Promise.resolve(

@@ -204,7 +204,7 @@ describe('a quota change without a response', () => {
   const limits = '/zookeeper/quota/r/zookeeper_limits';
   const quota = { countHard: 3, countSoft: -1, bytesHard: -1, bytesSoft: -1 };
   const text = 'count=-1,bytes=-1=;byteHardLimit=-1;countHardLimit=3';
-  const asked = (operation: Operation, set = false): Script => {
+  const withUnansweredCall = (operation: Operation, set = false): Script => {
     const script = new Script().withRoot();
     if (set) {
       script.done(1, { type: 'setQuota', path: '/r', quota }, 11).change(11, 'created', '/zookeeper/quota/r');
@@ -213,7 +213,7 @@ describe('a quota change without a response', () => {
     script.call(1, operation);
     return script.state(1, 'CLOSED');
   };
-  const made = (script: Script, data: string): Script =>
+  const withQuotaCreated = (script: Script, data: string): Script =>
     script
       .change(12, 'created', '/zookeeper/quota/r')
       .change(12, 'created', limits, data)
@@ -221,9 +221,9 @@ describe('a quota change without a response', () => {
 
   test('may have set the quota, but only as requested', () => {
     const set = { type: 'setQuota', path: '/r', quota } as const;
-    expect(made(asked(set), text).broken).toEqual([]);
-    expect(made(asked(set), text.replace('3', '4')).broken).toEqual(['changes']);
-    expect(made(new Script().withRoot(), text).broken).toEqual(['changes']);
+    expect(withQuotaCreated(withUnansweredCall(set), text).broken).toEqual([]);
+    expect(withQuotaCreated(withUnansweredCall(set), text.replace('3', '4')).broken).toEqual(['changes']);
+    expect(withQuotaCreated(new Script().withRoot(), text).broken).toEqual(['changes']);
   });
 
   test('may have removed the quota', () => {
@@ -232,7 +232,7 @@ describe('a quota change without a response', () => {
         .change(12, 'deleted', limits)
         .change(12, 'deleted', '/zookeeper/quota/r/zookeeper_stats')
         .change(12, 'deleted', '/zookeeper/quota/r');
-    expect(check(new History(gone(asked({ type: 'removeQuota', path: '/r' }, true)).lines))).toEqual([]);
+    expect(check(new History(gone(withUnansweredCall({ type: 'removeQuota', path: '/r' }, true)).lines))).toEqual([]);
   });
 });
 

@@ -43,10 +43,10 @@ describe('a write without a response', () => {
   function withUnknownWrite(): { readonly lines: Line[]; readonly zxid: number } {
     for (let seed = 1; seed < 100; seed++) {
       const lines = goodHistory(seed, 150);
-      const at = answers(lines, (operation, answer) => isWrite(operation) && isGood(answer)).find((n) => {
-        const answer = lines[n] as AnswerLine;
-        const { operation } = callOf(lines, answer);
-        return operation.type === 'setData' && operation.path === '/register/a' && !hasCallsAfter(lines, answer) && isShown(lines, n);
+      const at = answers(lines, (operation, response) => isWrite(operation) && isGood(response)).find((n) => {
+        const response = lines[n] as AnswerLine;
+        const { operation } = callOf(lines, response);
+        return operation.type === 'setData' && operation.path === '/register/a' && !hasCallsAfter(lines, response) && isShown(lines, n);
       });
       if (at === undefined) continue;
       const { client, zxid } = lines[at] as AnswerLine;
@@ -60,14 +60,14 @@ describe('a write without a response', () => {
   /** Whether this write's effect is visible in the version returned by another session's write. */
   function isShown(lines: readonly Line[], position: number): boolean {
     const { client } = lines[position] as AnswerLine;
-    return answers(lines, (operation, answer) => operation.type === 'setData' && answer.client !== client && isGood(answer)).some(
+    return answers(lines, (operation, response) => operation.type === 'setData' && response.client !== client && isGood(response)).some(
       (n) => n > position,
     );
   }
 
-  function hasCallsAfter(lines: readonly Line[], answer: AnswerLine): boolean {
+  function hasCallsAfter(lines: readonly Line[], response: AnswerLine): boolean {
     return lines.some(
-      (line) => line.type === 'call' && line.client === answer.client && line.id > answer.id && line.operation.type !== 'sync',
+      (line) => line.type === 'call' && line.client === response.client && line.id > response.id && line.operation.type !== 'sync',
     );
   }
 

@@ -8,7 +8,7 @@ export const defects: readonly Defect[] = [
     'an acknowledged write is lost',
     'exactly once',
     (lines) => {
-      const at = middle(answers(lines, (operation, answer) => operation.type === 'create' && isGood(answer)));
+      const at = middle(answers(lines, (operation, response) => operation.type === 'create' && isGood(response)));
       withoutZxid(lines, (lines[at] as AnswerLine).zxid);
     },
   ],
@@ -29,7 +29,7 @@ export const defects: readonly Defect[] = [
     'two writes have the same zxid',
     'total order',
     (lines) => {
-      const writes = answers(lines, (operation, answer) => operation.type === 'setData' && isGood(answer));
+      const writes = answers(lines, (operation, response) => operation.type === 'setData' && isGood(response));
       const other = (lines[middle(writes)] as AnswerLine).zxid;
       edit(lines, middle(writes) === writes[0] ? (writes[1] ?? 0) : (writes[0] ?? 0), 'answer', (line) => ({ ...line, zxid: other }));
     },
@@ -38,7 +38,7 @@ export const defects: readonly Defect[] = [
     'a write returns the wrong version',
     'total order',
     (lines) => {
-      const at = middle(answers(lines, (operation, answer) => operation.type === 'setData' && isGood(answer)));
+      const at = middle(answers(lines, (operation, response) => operation.type === 'setData' && isGood(response)));
       edit(lines, at, 'answer', (line) => ({
         ...line,
         outcome: { ...line.outcome, stat: line.outcome.stat ? { ...line.outcome.stat, version: line.outcome.stat.version + 1 } : null },
@@ -49,16 +49,16 @@ export const defects: readonly Defect[] = [
     'a failed write is reported as successful',
     'total order',
     (lines) =>
-      edit(lines, middle(answers(lines, (_, answer) => answer.code === ErrorCode.NODEEXISTS)), 'answer', (line) => ({ ...line, code: 0 })),
+      edit(lines, middle(answers(lines, (_, response) => response.code === ErrorCode.NODEEXISTS)), 'answer', (line) => ({ ...line, code: 0 })),
   ],
   [
     'a write is ordered before a write that completed before it was sent',
     'real-time order',
     (lines) => {
-      const at = middle(answers(lines, (operation, answer) => operation.type === 'setData' && isGood(answer)));
+      const at = middle(answers(lines, (operation, response) => operation.type === 'setData' && isGood(response)));
       const call = callOf(lines, lines[at] as AnswerLine);
       const before = Math.max(
-        ...answers(lines, (operation, answer) => operation.type === 'setData' && isGood(answer)).filter((n) => n < lines.indexOf(call)),
+        ...answers(lines, (operation, response) => operation.type === 'setData' && isGood(response)).filter((n) => n < lines.indexOf(call)),
       );
       const { zxid } = lines[before] as AnswerLine;
       edit(lines, at, 'answer', (line) => ({ ...line, zxid: zxid - 1 }));
@@ -88,9 +88,9 @@ export const defects: readonly Defect[] = [
       const at = middle(
         answers(
           lines,
-          (operation, answer) =>
+          (operation, response) =>
             operation.type === 'getChildren' &&
-            lines.some((line) => line.type === 'answer' && line.client === answer.client && line.zxid < answer.zxid),
+            lines.some((line) => line.type === 'answer' && line.client === response.client && line.zxid < response.zxid),
         ),
       );
       edit(lines, at, 'answer', (line) => ({ ...line, zxid: 1 }));
@@ -108,7 +108,7 @@ export const defects: readonly Defect[] = [
     'a read returns data that does not match its zxid',
     'reads',
     (lines) => {
-      const at = middle(answers(lines, (operation, answer) => operation.type === 'getData' && isGood(answer)));
+      const at = middle(answers(lines, (operation, response) => operation.type === 'getData' && isGood(response)));
       edit(lines, at, 'answer', (line) => ({ ...line, outcome: { ...line.outcome, data: 'never written' } }));
     },
   ],
@@ -119,8 +119,8 @@ export const defects: readonly Defect[] = [
       const at = middle(
         answers(
           lines,
-          (operation, answer) =>
-            operation.type === 'getChildren' && operation.pageSize === undefined && (answer.outcome.children?.length ?? 0) > 1,
+          (operation, response) =>
+            operation.type === 'getChildren' && operation.pageSize === undefined && (response.outcome.children?.length ?? 0) > 1,
         ),
       );
       edit(lines, at, 'answer', (line) => ({ ...line, outcome: { ...line.outcome, children: line.outcome.children?.slice(1) ?? [] } }));
@@ -130,7 +130,7 @@ export const defects: readonly Defect[] = [
     'a linearizable read returns data from a stale zxid',
     'fresh reads',
     (lines) => {
-      const at = middle(answers(lines, (_, answer, call) => call.linearizable && isGood(answer)));
+      const at = middle(answers(lines, (_, response, call) => call.linearizable && isGood(response)));
       const call = lines.indexOf(callOf(lines, lines[at] as AnswerLine));
       const known = Math.max(...lines.slice(0, call).map((line) => (line.type === 'answer' ? line.zxid : 0)));
       edit(lines, at, 'answer', (line) => ({ ...line, zxid: known - 1 }));
@@ -149,7 +149,7 @@ export const defects: readonly Defect[] = [
     'unknown outcomes',
     (lines) => {
       const clients = new Set(lines.flatMap((line) => (line.type === 'state' && line.state === 'CLOSED' ? [line.client] : [])));
-      const at = middle(answers(lines, (operation, answer) => operation.type === 'setData' && !clients.has(answer.client)));
+      const at = middle(answers(lines, (operation, response) => operation.type === 'setData' && !clients.has(response.client)));
       edit(lines, at, 'answer', (line) => ({ ...line, code: ErrorCode.OUTCOMEUNKNOWN }));
     },
   ],
@@ -225,12 +225,12 @@ export const defects: readonly Defect[] = [
       const at = middle(
         answers(
           lines,
-          (operation, answer) => operation.type === 'close' && lines.some((line) => line.type === 'change' && line.zxid === answer.zxid),
+          (operation, response) => operation.type === 'close' && lines.some((line) => line.type === 'change' && line.zxid === response.zxid),
         ),
       );
-      const answer = lines[at] as AnswerLine;
-      lines.splice(lines.indexOf(callOf(lines, answer)), 1);
-      lines.splice(lines.indexOf(answer), 1);
+      const closeResponse = lines[at] as AnswerLine;
+      lines.splice(lines.indexOf(callOf(lines, closeResponse)), 1);
+      lines.splice(lines.indexOf(closeResponse), 1);
     },
   ],
   [
@@ -238,9 +238,9 @@ export const defects: readonly Defect[] = [
     'locks',
     (lines) => {
       // Edit the history so that another client acquires the lock although the holder never released it.
-      const got = answers(lines, (operation, answer) => operation.type === 'create' && operation.path === '/lock/one' && isGood(answer));
-      const given = answers(lines, (operation, answer) => operation.type === 'delete' && operation.path === '/lock/one' && isGood(answer));
-      const at = given.find((n) => {
+      const got = answers(lines, (operation, response) => operation.type === 'create' && operation.path === '/lock/one' && isGood(response));
+      const releases = answers(lines, (operation, response) => operation.type === 'delete' && operation.path === '/lock/one' && isGood(response));
+      const at = releases.find((n) => {
         const { client } = lines[n] as AnswerLine;
         const next = lines[got.find((m) => m > n) ?? -1];
         const closed = lines.findIndex((line) => line.type === 'call' && line.client === client && line.operation.type === 'close');
@@ -254,9 +254,9 @@ export const defects: readonly Defect[] = [
     'two sequential znodes have the same number',
     'sequentials',
     (lines) => {
-      const made = answers(lines, (operation, answer) => operation.type === 'create' && operation.path === '/seq/n-' && isGood(answer));
-      const path = (lines[made[0] ?? 0] as AnswerLine).outcome.path ?? '';
-      edit(lines, made[1] ?? 0, 'answer', (line) => ({ ...line, outcome: { ...line.outcome, path } }));
+      const creates = answers(lines, (operation, response) => operation.type === 'create' && operation.path === '/seq/n-' && isGood(response));
+      const path = (lines[creates[0] ?? 0] as AnswerLine).outcome.path ?? '';
+      edit(lines, creates[1] ?? 0, 'answer', (line) => ({ ...line, outcome: { ...line.outcome, path } }));
     },
   ],
   [
@@ -264,7 +264,7 @@ export const defects: readonly Defect[] = [
     'total order',
     (lines) => {
       const at = middle(
-        answers(lines, (operation, answer) => operation.type === 'create' && operation.path === '/seq/n-' && isGood(answer)),
+        answers(lines, (operation, response) => operation.type === 'create' && operation.path === '/seq/n-' && isGood(response)),
       );
       edit(lines, at, 'answer', (line) => ({ ...line, outcome: { ...line.outcome, path: '/seq/n-0000009999' } }));
     },
@@ -273,13 +273,13 @@ export const defects: readonly Defect[] = [
     'a write succeeds without the required permission',
     'access',
     (lines) =>
-      edit(lines, middle(answers(lines, (_, answer) => answer.code === ErrorCode.NOAUTH)), 'answer', (line) => ({ ...line, code: 0 })),
+      edit(lines, middle(answers(lines, (_, response) => response.code === ErrorCode.NOAUTH)), 'answer', (line) => ({ ...line, code: 0 })),
   ],
   [
     'timestamps decrease from one write to the next',
     'stamps',
     (lines) => {
-      const at = middle(answers(lines, (operation, answer) => operation.type === 'setData' && isGood(answer)));
+      const at = middle(answers(lines, (operation, response) => operation.type === 'setData' && isGood(response)));
       edit(lines, at, 'answer', (line) => ({
         ...line,
         outcome: { ...line.outcome, stat: line.outcome.stat ? { ...line.outcome.stat, mtimeMs: 1 } : null },
@@ -297,7 +297,7 @@ export const defects: readonly Defect[] = [
     (lines) => {
       const reads = answers(
         lines,
-        (operation, answer, call) => operation.type === 'getData' && call.linearizable && (answer.outcome.stat?.version ?? 0) > 3,
+        (operation, response, call) => operation.type === 'getData' && call.linearizable && (response.outcome.stat?.version ?? 0) > 3,
       );
       const at = reads[reads.length - 1] ?? 0;
       const early = lines.find(

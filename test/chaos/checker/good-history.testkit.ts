@@ -38,7 +38,7 @@ export function goodHistory(seed: number, steps = 600): Line[] {
   let atMs = 0;
   let nextClient = 1;
   let unique = 0;
-  let told = 0;
+  let emittedChanges = 0;
   const clients: Client[] = [];
   /** Calls that have been sent but not yet executed. */
   const waiting: { readonly client: Client; readonly line: CallLine }[] = [];
@@ -76,9 +76,9 @@ export function goodHistory(seed: number, steps = 600): Line[] {
     for (const watch of [ON_SET, ON_QUOTA, ON_REGISTER]) call(client, watch);
   };
 
-  const tell = (): void => {
-    for (; told < model.changes.length; told++) {
-      const change = model.changes[told];
+  const emitChanges = (): void => {
+    for (; emittedChanges < model.changes.length; emittedChanges++) {
+      const change = model.changes[emittedChanges];
       if (change === undefined) return;
       const { kind, path, data } = change;
       lines.push({ type: 'change', zxid: change.zxid, event: kind, path, data: kind === 'deleted' ? null : data, atMs });
@@ -131,9 +131,9 @@ export function goodHistory(seed: number, steps = 600): Line[] {
       case 'checkWatches':
         return { code: remove(client, operation, operation.type === 'removeWatches'), outcome: {} };
       case 'getData': {
-        const answer = model.read(operation, caller);
-        if (operation.watch && answer.code === 0) client.watches.set(id, operation);
-        return answer;
+        const response = model.read(operation, caller);
+        if (operation.watch && response.code === 0) client.watches.set(id, operation);
+        return response;
       }
       case 'getChildren':
         return operation.pageSize === undefined ? model.read(operation, caller) : page(model, operation, caller.session);
@@ -143,21 +143,21 @@ export function goodHistory(seed: number, steps = 600): Line[] {
   };
 
   /** Executes the oldest call of a random client and records the response immediately. */
-  const answer = (): void => {
-    const asked = waiting.length === 0 ? undefined : random.pick(waiting);
-    const next = waiting.find(({ client }) => client === asked?.client);
+  const executeNextCall = (): void => {
+    const picked = waiting.length === 0 ? undefined : random.pick(waiting);
+    const next = waiting.find(({ client }) => client === picked?.client);
     if (next === undefined) return;
     waiting.splice(waiting.indexOf(next), 1);
     const { client, line } = next;
     const { operation, id, requestId } = line;
     const { code, outcome } = execute(next);
-    tell();
-    const answered = { type: 'answer', client: client.client, code, zxid, outcome: withTimestamps(outcome), atMs } as const;
-    lines.push({ ...answered, id });
+    emitChanges();
+    const responseLine = { type: 'answer', client: client.client, code, zxid, outcome: withTimestamps(outcome), atMs } as const;
+    lines.push({ ...responseLine, id });
     if (requestId !== undefined && random.chance(0.4)) {
       const again = client.nextId++;
       lines.push({ ...line, id: again });
-      lines.push({ ...answered, id: again });
+      lines.push({ ...responseLine, id: again });
     }
     const { nextPageToken } = outcome;
     if (operation.type === 'getChildren' && nextPageToken !== undefined) call(client, { ...operation, pageToken: nextPageToken });
@@ -165,10 +165,10 @@ export function goodHistory(seed: number, steps = 600): Line[] {
   };
 
   const settle = (): void => {
-    while (waiting.length > 0) answer();
+    while (waiting.length > 0) executeNextCall();
   };
 
-  const say = (client: Client, state: string): void => {
+  const recordState = (client: Client, state: string): void => {
     client.isReadOnly = state === 'CONNECTED_READ_ONLY';
     lines.push({ type: 'state', client: client.client, state, endpoint: 'one' });
   };
@@ -221,8 +221,8 @@ export function goodHistory(seed: number, steps = 600): Line[] {
           call(client, { type: 'sync', path: '/' });
           break;
         case 12: {
-          const rights = random.chance(0.8) ? Right.all : Right.all - Right.create;
-          call(client, { type: 'setAcl', path: '/set', acl: [{ rights, identity: anyone }], aversion: null });
+          const permissions = random.chance(0.8) ? Right.all : Right.all - Right.create;
+          call(client, { type: 'setAcl', path: '/set', acl: [{ rights: permissions, identity: anyone }], aversion: null });
           break;
         }
         case 13: {
@@ -274,8 +274,8 @@ export function goodHistory(seed: number, steps = 600): Line[] {
         }
         case 20:
           if (waiting.some((each) => each.client === client)) break;
-          if (client.isReadOnly) say(client, 'CONNECTED');
-          else say(client, 'CONNECTED_READ_ONLY');
+          if (client.isReadOnly) recordState(client, 'CONNECTED');
+          else recordState(client, 'CONNECTED_READ_ONLY');
           break;
         default:
           if (random.chance(0.3) && live.length > 2 && !client.isReadOnly) {
@@ -284,12 +284,12 @@ export function goodHistory(seed: number, steps = 600): Line[] {
           } else if (live.length < 5) begin(open());
       }
     }
-    if (random.chance(0.7)) answer();
+    if (random.chance(0.7)) executeNextCall();
   }
   settle();
   for (const client of clients) {
     if (!client.isOpen || client.session === 0) continue;
-    if (client.isReadOnly) say(client, 'CONNECTED');
+    if (client.isReadOnly) recordState(client, 'CONNECTED');
     call(client, { type: 'sync', path: '/' });
   }
   settle();

@@ -10,14 +10,14 @@ export type Defect = readonly [string, Rule, Change];
 export type AnswerLine = Extract<Line, { readonly type: 'answer' }>;
 export type CallLine = Extract<Line, { readonly type: 'call' }>;
 
-export function callOf(lines: readonly Line[], answer: AnswerLine): CallLine {
-  const call = lines.find((line): line is CallLine => line.type === 'call' && line.client === answer.client && line.id === answer.id);
+export function callOf(lines: readonly Line[], response: AnswerLine): CallLine {
+  const call = lines.find((line): line is CallLine => line.type === 'call' && line.client === response.client && line.id === response.id);
   if (call === undefined) throw new Error('response has no matching call');
   return call;
 }
 
 /** Returns the positions of the responses that match the predicate `fits`. */
-export function answers(lines: readonly Line[], fits: (operation: Operation, answer: AnswerLine, call: CallLine) => boolean): number[] {
+export function answers(lines: readonly Line[], fits: (operation: Operation, response: AnswerLine, call: CallLine) => boolean): number[] {
   const calls = new Map<string, CallLine>();
   return lines.flatMap((line, at) => {
     if (line.type === 'call') calls.set(`${line.client}/${line.id}`, line);
@@ -45,7 +45,7 @@ export function edit<Type extends Line['type']>(
   lines[at] = with_(line as Extract<Line, { type: Type }>);
 }
 
-export const isGood = (answer: AnswerLine): boolean => answer.code === 0;
+export const isGood = (response: AnswerLine): boolean => response.code === 0;
 
 export function withoutZxid(lines: Line[], zxid: number): void {
   for (let at = lines.length - 1; at >= 0; at--) {

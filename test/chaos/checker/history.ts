@@ -228,6 +228,6 @@ export function isWrite(operation: Operation): operation is Write {
 /** Formats a call for a violation message. */
 export function describe(call: Call): string {
   const where = 'path' in call.operation ? ` ${call.operation.path}` : '';
-  const answer = call.answer === null ? 'unanswered' : `code ${call.answer.code} at zxid ${call.answer.zxid}`;
-  return `client ${call.client} call ${call.id} ${call.operation.type}${where} (line ${call.position + 1}, ${answer})`;
+  const responseText = call.answer === null ? 'unanswered' : `code ${call.answer.code} at zxid ${call.answer.zxid}`;
+  return `client ${call.client} call ${call.id} ${call.operation.type}${where} (line ${call.position + 1}, ${responseText})`;
 }

@@ -36,7 +36,7 @@ export class Model {
   readonly changes: ModelChange[] = [];
   private readonly tree = new ReferenceTree(MAX_DATA_BYTES);
   private readonly opened = new Set<number>();
-  private looked = 0;
+  private processedChanges = 0;
   private timeMs = 0;
 
   /** @param address The IP address shared by all clients. */
@@ -58,7 +58,7 @@ export class Model {
   apply(operation: Exclude<Write, { readonly type: 'close' }>, zxid: number, { session, identities = [] }: Caller): ModelResponse {
     this.open(session);
     if (operation.type === 'addAuth' && !isValidCredential(operation)) return { code: ErrorCode.AUTHFAILED, outcome: {} };
-    const answer = this.tree.write(zxid, this.timeMs, {
+    const response = this.tree.write(zxid, this.timeMs, {
       sessionId: session,
       generation: 0,
       sequence: 0,
@@ -68,7 +68,7 @@ export class Model {
       ...(operation.type === 'addAuth' && { proved: [`digest:${digestOf(operation.credential.credential)}`] }),
     });
     this.follow();
-    return toModelResponse(answer);
+    return toModelResponse(response);
   }
 
   endSession(session: number, zxid: number): void {
@@ -110,8 +110,8 @@ export class Model {
   }
 
   private follow(): void {
-    for (; this.looked < this.tree.changes.length; this.looked++) {
-      const change = this.tree.changes[this.looked];
+    for (; this.processedChanges < this.tree.changes.length; this.processedChanges++) {
+      const change = this.tree.changes[this.processedChanges];
       if (change !== undefined && triggersWatches(change)) this.changes.push(change);
     }
   }
@@ -122,9 +122,9 @@ function triggersWatches(change: ReferenceChange): change is ReferenceChange & M
   return change.kind !== 'aclChanged';
 }
 
-function toModelResponse(answer: ReferenceAnswer | null): ModelResponse {
+function toModelResponse(response: ReferenceAnswer | null): ModelResponse {
   // The reference tree returns null only for a duplicate request. Duplicates cannot occur here, because the model uses no request sequence
   // numbers.
-  if (answer === null) return { code: ErrorCode.OUTCOMEUNKNOWN, outcome: {} };
-  return { code: answer.code, outcome: answer.result === null ? {} : asText(answer.result) };
+  if (response === null) return { code: ErrorCode.OUTCOMEUNKNOWN, outcome: {} };
+  return { code: response.code, outcome: response.result === null ? {} : asText(response.result) };
 }

@@ -13,7 +13,7 @@ export const operationDefects: readonly Defect[] = [
     'a password digest is returned to a caller without ADMIN',
     'reads',
     (lines) => {
-      const isMasked = (answer: AnswerLine): boolean => answer.outcome.acl?.some(({ identity }) => identity.id.endsWith(':x')) === true;
+      const isMasked = (response: AnswerLine): boolean => response.outcome.acl?.some(({ identity }) => identity.id.endsWith(':x')) === true;
       const at = lines.findIndex((line) => line.type === 'answer' && (isMasked(line) || line.outcome.acl !== undefined));
       edit(lines, at, 'answer', (line) => ({
         ...line,
@@ -37,7 +37,7 @@ export const operationDefects: readonly Defect[] = [
     'a write that exceeds a hard quota succeeds',
     'quotas',
     (lines) =>
-      edit(lines, middle(answers(lines, (_, answer) => answer.code === ErrorCode.QUOTAEXCEEDED)), 'answer', (line) => ({
+      edit(lines, middle(answers(lines, (_, response) => response.code === ErrorCode.QUOTAEXCEEDED)), 'answer', (line) => ({
         ...line,
         code: 0,
       })),
@@ -47,7 +47,7 @@ export const operationDefects: readonly Defect[] = [
     'quotas',
     (lines) => {
       const at = middle(
-        answers(lines, (operation, answer) => operation.type === 'create' && operation.path.startsWith('/quota/') && isGood(answer)),
+        answers(lines, (operation, response) => operation.type === 'create' && operation.path.startsWith('/quota/') && isGood(response)),
       );
       edit(lines, at, 'answer', (line) => ({ ...line, code: ErrorCode.QUOTAEXCEEDED, outcome: {} }));
     },
@@ -89,7 +89,7 @@ export const operationDefects: readonly Defect[] = [
     'a listing returns the wrong Stat for a child',
     'reads',
     (lines) => {
-      const at = middle(answers(lines, (_, answer) => answer.outcome.entries?.some(({ stat }) => stat !== null) === true));
+      const at = middle(answers(lines, (_, response) => response.outcome.entries?.some(({ stat }) => stat !== null) === true));
       edit(lines, at, 'answer', (line) => ({
         ...line,
         outcome: {
@@ -136,7 +136,7 @@ export const operationDefects: readonly Defect[] = [
     'a replica without a leader accepts a write',
     'read-only',
     (lines) => {
-      const at = middle(answers(lines, (operation, answer) => isWrite(operation) && answer.code === ErrorCode.NOTREADONLY));
+      const at = middle(answers(lines, (operation, response) => isWrite(operation) && response.code === ErrorCode.NOTREADONLY));
       edit(lines, at, 'answer', (line) => ({ ...line, code: ErrorCode.NONODE }));
     },
   ],
@@ -148,7 +148,7 @@ export const operationDefects: readonly Defect[] = [
         lines.flatMap((line) => (line.type === 'state' && line.state === 'CONNECTED_READ_ONLY' ? [line.client] : [])),
       );
       const at = middle(
-        answers(lines, (operation, answer, call) => operation.type === 'getData' && call.unary !== true && !readOnly.has(answer.client)),
+        answers(lines, (operation, response, call) => operation.type === 'getData' && call.unary !== true && !readOnly.has(response.client)),
       );
       edit(lines, at, 'answer', (line) => ({ ...line, code: ErrorCode.NOTREADONLY, outcome: {} }));
     },
@@ -171,7 +171,7 @@ export const operationDefects: readonly Defect[] = [
     (lines) =>
       edit(
         lines,
-        middle(answers(lines, (operation, answer) => operation.type === 'checkWatches' && answer.code === ErrorCode.NOWATCHER)),
+        middle(answers(lines, (operation, response) => operation.type === 'checkWatches' && response.code === ErrorCode.NOWATCHER)),
         'answer',
         (line) => ({ ...line, code: 0 }),
       ),
@@ -180,7 +180,7 @@ export const operationDefects: readonly Defect[] = [
     'checkWatches does not find an active watch',
     'held watches',
     (lines) =>
-      edit(lines, middle(answers(lines, (operation, answer) => operation.type === 'checkWatches' && isGood(answer))), 'answer', (line) => ({
+      edit(lines, middle(answers(lines, (operation, response) => operation.type === 'checkWatches' && isGood(response))), 'answer', (line) => ({
         ...line,
         code: ErrorCode.NOWATCHER,
       })),
@@ -189,7 +189,7 @@ export const operationDefects: readonly Defect[] = [
     'a watch fires after it was removed',
     'held watches',
     (lines) => {
-      const at = middle(answers(lines, (operation, answer) => operation.type === 'removeWatches' && isGood(answer)));
+      const at = middle(answers(lines, (operation, response) => operation.type === 'removeWatches' && isGood(response)));
       const { client } = lines[at] as AnswerLine;
       const [event] = lines
         .filter((line, n) => n < at && line.type === 'event' && line.client === client && line.path === '/register/a')

@@ -43,21 +43,21 @@ const TIMES: ReadonlySet<string> = new Set(['ctimeMs', 'mtimeMs']);
  */
 export function difference(expected: Outcome, recorded: Outcome): string | null {
   for (const [key, value] of Object.entries(recorded)) {
-    const wanted = (expected as Readonly<Record<string, unknown>>)[key];
-    const problem = differenceOf(key, wanted, value);
+    const expectedValue = (expected as Readonly<Record<string, unknown>>)[key];
+    const problem = differenceOf(key, expectedValue, value);
     if (problem !== null) return problem;
   }
   return null;
 }
 
-function differenceOf(key: string, wanted: unknown, value: unknown): string | null {
+function differenceOf(key: string, expectedValue: unknown, value: unknown): string | null {
   if (TIMES.has(key.slice(key.lastIndexOf('.') + 1)) || value === undefined) return null;
   if (Array.isArray(value)) {
-    if (!Array.isArray(wanted) || wanted.length !== value.length)
-      return `${key}: got ${JSON.stringify(value)}, expected ${JSON.stringify(wanted)}`;
+    if (!Array.isArray(expectedValue) || expectedValue.length !== value.length)
+      return `${key}: got ${JSON.stringify(value)}, expected ${JSON.stringify(expectedValue)}`;
     const isOrdered = ORDERED.has(key.slice(key.lastIndexOf('.') + 1));
     const left = isOrdered ? (value as unknown[]) : sorted(value);
-    const right = isOrdered ? (wanted as unknown[]) : sorted(wanted);
+    const right = isOrdered ? (expectedValue as unknown[]) : sorted(expectedValue);
     for (const [at, each] of left.entries()) {
       const problem = differenceOf(`${key}[${at}]`, right[at], each);
       if (problem !== null) return problem;
@@ -65,14 +65,14 @@ function differenceOf(key: string, wanted: unknown, value: unknown): string | nu
     return null;
   }
   if (typeof value === 'object' && value !== null) {
-    if (typeof wanted !== 'object' || wanted === null) return `${key}: got ${JSON.stringify(value)}, expected ${JSON.stringify(wanted)}`;
+    if (typeof expectedValue !== 'object' || expectedValue === null) return `${key}: got ${JSON.stringify(value)}, expected ${JSON.stringify(expectedValue)}`;
     for (const [inner, each] of Object.entries(value)) {
-      const problem = differenceOf(`${key}.${inner}`, (wanted as Readonly<Record<string, unknown>>)[inner], each);
+      const problem = differenceOf(`${key}.${inner}`, (expectedValue as Readonly<Record<string, unknown>>)[inner], each);
       if (problem !== null) return problem;
     }
     return null;
   }
-  return wanted === value ? null : `${key}: got ${JSON.stringify(value)}, expected ${JSON.stringify(wanted)}`;
+  return expectedValue === value ? null : `${key}: got ${JSON.stringify(value)}, expected ${JSON.stringify(expectedValue)}`;
 }
 
 function sorted(list: readonly unknown[]): unknown[] {

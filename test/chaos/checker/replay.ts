@@ -180,10 +180,10 @@ class Replay {
 }
 
 function changesDiffer(expected: readonly ModelChange[], observed: readonly ObservedChange[]): string | null {
-  const wanted = expected.map(({ kind, path }) => `${kind} ${path}`);
+  const expectedChanges = expected.map(({ kind, path }) => `${kind} ${path}`);
   const found = observed.map(({ event, path }) => `${event} ${path}`);
-  if (wanted.length === found.length && wanted.every((each, at) => each === found[at])) return null;
-  return `[${found.join(', ')}], expected [${wanted.join(', ')}]`;
+  if (expectedChanges.length === found.length && expectedChanges.every((each, at) => each === found[at])) return null;
+  return `[${found.join(', ')}], expected [${expectedChanges.join(', ')}]`;
 }
 
 function show({ event, path }: ObservedChange): string {

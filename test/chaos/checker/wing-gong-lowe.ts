@@ -70,14 +70,14 @@ function nextChoice<State, Input, Output>(
 ): { readonly operation: number; readonly state: State } | null {
   // Find the earliest response among the operations not yet linearized. An operation that started after that response cannot be linearized
   // next.
-  let firstAnswer = Infinity;
+  let firstResponse = Infinity;
   for (const [at, { answer, call }] of operations.entries()) {
-    if (call > firstAnswer) break;
-    if (!done.has(at)) firstAnswer = Math.min(firstAnswer, answer);
+    if (call > firstResponse) break;
+    if (!done.has(at)) firstResponse = Math.min(firstResponse, answer);
   }
   for (let at = from; at < operations.length; at++) {
     const operation = operations[at];
-    if (operation === undefined || operation.call > firstAnswer) return null;
+    if (operation === undefined || operation.call > firstResponse) return null;
     if (done.has(at)) continue;
     const after = model.step(state, operation.input, operation.output);
     if (after === null) continue;

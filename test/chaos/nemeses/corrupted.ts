@@ -7,10 +7,10 @@ import { follower, waitVoting, type Nemesis } from '../nemesis';
 const IS_DATA = /\.sst$|\.log$|^MANIFEST|^CURRENT$|^witness|^journal$/;
 
 /** Returns the non-empty data files, sorted so that the order is independent of the file system. */
-function filesIn(folder: string): string[] {
-  return readdirSync(folder, { withFileTypes: true })
+function filesIn(dataDir: string): string[] {
+  return readdirSync(dataDir, { withFileTypes: true })
     .flatMap((entry) => {
-      const path = join(folder, entry.name);
+      const path = join(dataDir, entry.name);
       return entry.isDirectory() ? filesIn(path) : entry.isFile() && IS_DATA.test(entry.name) && statSync(path).size > 0 ? [path] : [];
     })
     .sort();
@@ -27,8 +27,8 @@ function usedBytes(file: string): number {
 }
 
 /** Flips at least one bit of a random byte in a data file, and returns a description of that byte's location. */
-export function flip(folder: string, random: SeededRandom): string {
-  const file = random.pick(filesIn(folder));
+export function flip(dataDir: string, random: SeededRandom): string {
+  const file = random.pick(filesIn(dataDir));
   const offset = random.below(usedBytes(file));
   const descriptor = openSync(file, 'r+');
   const byte = Buffer.alloc(1);
@@ -36,7 +36,7 @@ export function flip(folder: string, random: SeededRandom): string {
   byte[0] = (byte[0] ?? 0) ^ (1 + random.below(255));
   writeSync(descriptor, byte, 0, 1, offset);
   closeSync(descriptor);
-  return `byte ${offset} of ${relative(folder, file)}`;
+  return `byte ${offset} of ${relative(dataDir, file)}`;
 }
 
 export const corrupted: Nemesis = {

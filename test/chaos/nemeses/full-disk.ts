@@ -14,10 +14,10 @@ const CHUNK = Buffer.alloc(64 * 1024);
 const DETECTION_TIMEOUT_MS = 30_000;
 
 /** Fills the file system until only `leftBytes` remain free, or completely if `leftBytes` is 0. */
-function fill(folder: string, file: string, leftBytes: number): void {
+function fill(directory: string, file: string, leftBytes: number): void {
   const descriptor = openSync(file, 'w');
   const free = (): number => {
-    const { bavail, bsize } = statfsSync(folder);
+    const { bavail, bsize } = statfsSync(directory);
     return bavail * bsize;
   };
   for (let size = CHUNK.length; size > 0 && (leftBytes === 0 || free() > leftBytes);) {
@@ -50,10 +50,10 @@ export const fullDisk: Nemesis = {
   unavailableReason: ({ smallDisk }) => (smallDisk === null ? 'could not mount a small file system' : null),
   inject({ cluster, smallDisk, random }) {
     const id = smallDisk ?? 0;
-    const folder = cluster.dataFolder(id);
-    const filler = join(folder, 'filler');
+    const dataDir = cluster.dataFolder(id);
+    const filler = join(dataDir, 'filler');
     const leftBytes = random.chance(0.5) ? 0 : DISK_RESERVE_BYTES / 2;
-    fill(folder, filler, leftBytes);
+    fill(dataDir, filler, leftBytes);
     return Promise.resolve({
       what: `filled the disk of replica ${id}, leaving ${leftBytes} bytes free`,
       heal: async () => {

@@ -5,9 +5,9 @@ import { follower, waitVoting, type Nemesis, type NemesisContext } from '../neme
 
 /** Deletes the contents of a data directory but not the directory itself, which may be a mount point. */
 export function wipeDataDirectory({ cluster, hasShim }: NemesisContext, id: number): void {
-  const folder = cluster.dataFolder(id);
-  for (const name of readdirSync(folder)) rmSync(join(folder, name), { recursive: true, force: true });
-  if (hasShim) forgetSynced(shimFiles(folder));
+  const dataDir = cluster.dataFolder(id);
+  for (const name of readdirSync(dataDir)) rmSync(join(dataDir, name), { recursive: true, force: true });
+  if (hasShim) forgetSynced(shimFiles(dataDir));
 }
 
 export const wiped: Nemesis = {

@@ -6,11 +6,11 @@ const { WatchTable } = require(join(__dirname, '..', '..', '..', 'packages', 'tr
 
 const ONE_IN = 20;
 const { onChange } = WatchTable.prototype;
-let told = 0;
+let eventCount = 0;
 
 WatchTable.prototype.onChange = function (change, emit) {
   onChange.call(this, change, (...event) => {
-    told += 1;
-    if (told % ONE_IN !== 0) emit(...event);
+    eventCount += 1;
+    if (eventCount % ONE_IN !== 0) emit(...event);
   });
 };

@@ -80,8 +80,8 @@ export const access: Workload = {
     switch (random.below(6)) {
       case 0: {
         // Always keep READ, so that all clients see the same data, and ADMIN, so that the ACL can be changed again.
-        const rights = random.pick([0, Right.write, Right.create, Right.write + Right.create]);
-        const acl = [{ rights: Right.read + Right.admin + rights, identity: anyone }];
+        const permissions = random.pick([0, Right.write, Right.create, Right.write + Right.create]);
+        const acl = [{ rights: Right.read + Right.admin + permissions, identity: anyone }];
         await user.call({ type: 'setAcl', path: own, acl, aversion: null });
         break;
       }

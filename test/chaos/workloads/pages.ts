@@ -5,11 +5,11 @@ import { plain, type Workload } from '../workload';
 /** Reads all pages of a znode's children while other clients modify them. */
 export async function readPages(user: WorkloadClient, path: string, random: SeededRandom): Promise<void> {
   const pageSize = 2 + random.below(6);
-  const asked = { ...(random.chance(0.5) && { withData: true }), ...(random.chance(0.5) && { withStat: true }) };
+  const listOptions = { ...(random.chance(0.5) && { withData: true }), ...(random.chance(0.5) && { withStat: true }) };
   let pageToken: string | undefined;
   do {
     const more = pageToken !== undefined && { pageToken };
-    const { code, outcome } = await user.call({ type: 'getChildren', path, watch: false, pageSize, ...asked, ...more });
+    const { code, outcome } = await user.call({ type: 'getChildren', path, watch: false, pageSize, ...listOptions, ...more });
     if (code !== 0) return;
     pageToken = outcome.nextPageToken;
   } while (pageToken !== undefined);

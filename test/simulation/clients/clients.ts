@@ -53,7 +53,7 @@ export class Clients {
     trace: Trace,
   ) {
     const { delayMsMax } = plan.network;
-    const onAnswer = (replica: SimulatedReplica, process: ReplicaProcess, zxid: number): void =>
+    const onResponse = (replica: SimulatedReplica, process: ReplicaProcess, zxid: number): void =>
       listener.onStateExposed(replica, process, zxid);
     for (let number = 1; number <= plan.clients; number++) {
       const linkRandom = random.fork();
@@ -67,7 +67,7 @@ export class Clients {
       const workload = new Workload(random.fork(), `u${number}`);
       const onSessionActivity = (replica: SimulatedReplica, sessionId: number): void => listener.onSessionActivity(replica, sessionId);
       this.callers.push(
-        new UnaryCaller(number, queue, random.fork(), callerPlan, workload, history, replicas, onAnswer, onSessionActivity, trace),
+        new UnaryCaller(number, queue, random.fork(), callerPlan, workload, history, replicas, onResponse, onSessionActivity, trace),
       );
     }
     for (let number = 1; number <= plan.watchers; number++) {
@@ -83,7 +83,7 @@ export class Clients {
         delayMsMax,
         stayMs: own.between(1_500, 10_000),
       };
-      this.watchers.push(new StreamWatcher(number, queue, own, watcherPlan, history, replicas, onAnswer, report, trace));
+      this.watchers.push(new StreamWatcher(number, queue, own, watcherPlan, history, replicas, onResponse, report, trace));
     }
   }
 
@@ -126,8 +126,8 @@ export class Clients {
       { onFrame, onClosed: (reason) => events.onClosed(reason) },
       {
         onServerSends: (server, process, frame) => {
-          const told = highestZxid(frame);
-          if (told > 0) listener.onStateExposed(server, process, told);
+          const exposedZxid = highestZxid(frame);
+          if (exposedZxid > 0) listener.onStateExposed(server, process, exposedZxid);
         },
         // Two cases do not count as session activity: frames received by a replica without a leader, which cannot report them, and late
         // frames on a connection that the client has already closed.

@@ -16,7 +16,7 @@ export interface CoordinationDeps {
   nowMs(): number;
   /** Sleeps for a random time of up to `msMax`. Does not resolve while the process is paused. */
   pause(process: string, msMax: number): Promise<void>;
-  fail(what: string): void;
+  fail(message: string): void;
 }
 
 /**

@@ -48,7 +48,7 @@ interface ClientSession {
 export class SimulatedClient implements EventOwner {
   readonly alive = true;
   pausedUntilMs = 0;
-  private life: ClientSession;
+  private clientSession: ClientSession;
   private link: ClientLink | null = null;
   private finishing = false;
   readonly name: string;
@@ -70,7 +70,7 @@ export class SimulatedClient implements EventOwner {
     this.name = `c${number}`;
     this.address = `ip:10.0.0.${number}`;
     this.allowsReadOnly = random.chance(plan.readOnlyChance);
-    this.life = this.newLife();
+    this.clientSession = this.newSession();
   }
 
   run(action: () => void): void {
@@ -79,26 +79,26 @@ export class SimulatedClient implements EventOwner {
 
   /** Whether the client has stopped sending and has received all responses. */
   get finished(): boolean {
-    return this.finishing && this.life.unanswered === 0 && this.life.core.state === 'CONNECTED';
+    return this.finishing && this.clientSession.unanswered === 0 && this.clientSession.core.state === 'CONNECTED';
   }
 
   get sessionId(): number {
-    return this.life.core.id;
+    return this.clientSession.core.id;
   }
 
   get unanswered(): number {
-    return this.life.unanswered;
+    return this.clientSession.unanswered;
   }
 
   /** ID of the session that the application may currently rely on, for example to hold a lock, or 0 if there is no such session. */
   get trustedSession(): number {
-    const { state } = this.life.core;
-    if (this.pausedUntilMs > this.queue.nowMs || this.life.left) return 0;
-    return state === 'CONNECTED' || state === 'CONNECTING' ? this.life.core.id : 0;
+    const { state } = this.clientSession.core;
+    if (this.pausedUntilMs > this.queue.nowMs || this.clientSession.left) return 0;
+    return state === 'CONNECTED' || state === 'CONNECTING' ? this.clientSession.core.id : 0;
   }
 
   start(): void {
-    this.life.core.start();
+    this.clientSession.core.start();
     this.thinkLater();
   }
 
@@ -123,7 +123,7 @@ export class SimulatedClient implements EventOwner {
 
   /** Simulates a client crash: abandons the session without closing it and opens a new one. */
   leave(): void {
-    const { life, link } = this;
+    const { clientSession: life, link } = this;
     life.left = true;
     // Open the new session before abandoning the old one. Otherwise a pending close would complete and open a second new session.
     this.begin();
@@ -135,44 +135,44 @@ export class SimulatedClient implements EventOwner {
    * Closes the session and opens a new one. Earlier requests must complete first, and requests sent after the close must have no effect.
    */
   closeSession(sendsAfterClose: boolean): void {
-    const { life } = this;
+    const { clientSession: life } = this;
     const { core } = life;
     if (core.id === 0 || life.left) return;
     const sessionId = core.id;
-    if (sendsAfterClose) this.askSeveral(life);
+    if (sendsAfterClose) this.sendSeveral(life);
     life.left = true;
     core.close((code) => {
       this.history.closes.push({ client: this.name, sessionId, code, zxid: 0 });
-      if (this.life === life) this.begin();
+      if (this.clientSession === life) this.begin();
     });
-    if (sendsAfterClose) this.askSeveral(life);
+    if (sendsAfterClose) this.sendSeveral(life);
   }
 
   /** Closes the session from another connection, using its secret, while this client keeps using it. */
   closeElsewhere(replica: SimulatedReplica): void {
-    const { credentials } = this.life.core;
+    const { credentials } = this.clientSession.core;
     const { process } = replica;
     if (credentials.sessionId === 0 || process === null) return;
     this.queue.after(this.random.between(0.05, 5), process, Phase.io, () => {
       process.engine?.closeSession(credentials, (result) => {
         process.effect();
         const { sessionId } = credentials;
-        const told = result.ok ? { code: 0, zxid: result.value.zxid } : { code: result.code, zxid: 0 };
-        this.history.closes.push({ client: this.name, sessionId, ...told });
+        const outcome = result.ok ? { code: 0, zxid: result.value.zxid } : { code: result.code, zxid: 0 };
+        this.history.closes.push({ client: this.name, sessionId, ...outcome });
       });
     });
   }
 
-  private askSeveral(life: ClientSession): void {
-    for (let n = this.random.below(4); n >= 0; n--) this.ask(life, n % 2 === 0 ? this.workload.ephemeral() : this.workload.next());
+  private sendSeveral(clientSession: ClientSession): void {
+    for (let n = this.random.below(4); n >= 0; n--) this.sendRequest(clientSession, n % 2 === 0 ? this.workload.ephemeral() : this.workload.next());
   }
 
   private begin(): void {
-    this.life = this.newLife();
-    this.life.core.start();
+    this.clientSession = this.newSession();
+    this.clientSession.core.start();
   }
 
-  private newLife(): ClientSession {
+  private newSession(): ClientSession {
     const core = new SessionCore(
       {
         ...defaultSessionOptions,
@@ -183,25 +183,25 @@ export class SimulatedClient implements EventOwner {
       this.ports(),
     );
     const watches = new SessionWatches(core, this.random.fork(), {
-      ask: (operation, succeeded) => this.ask(life, operation, null, succeeded),
+      ask: (operation, succeeded) => this.sendRequest(clientSession, operation, null, succeeded),
       onEvent: (watch, event) => {
         this.history.eventsReceived++;
         const { type, path, zxid } = event;
         if (this.trace.enabled) this.trace.add(this.name, `${watch} watch: ${type} ${path} at ${zxid}`);
-        life.record?.entries.push({ type: 'event', watch, eventType: type, path, zxid, ...valuesOf(event) });
+        clientSession.record?.entries.push({ type: 'event', watch, eventType: type, path, zxid, ...valuesOf(event) });
       },
       onLost: (watch) => {
         this.history.watchesLost++;
-        life.record?.entries.push({ type: 'lost', watch });
+        clientSession.record?.entries.push({ type: 'lost', watch });
       },
       later: (delayMs, action) => {
         this.queue.after(delayMs, this, Phase.check, () => {
-          if (this.life === life && !life.left && core.ending === null) action();
+          if (this.clientSession === clientSession && !clientSession.left && core.ending === null) action();
         });
       },
       report: (message) => this.report('watch events', message),
     });
-    const life: ClientSession = {
+    const clientSession: ClientSession = {
       core,
       watches,
       record: null,
@@ -214,13 +214,13 @@ export class SimulatedClient implements EventOwner {
     };
     core.onState((state) => {
       if (this.trace.enabled) this.trace.add(this.name, `session ${core.id} is ${state}`);
-      if (this.life !== life || (state !== 'EXPIRED' && state !== 'CLOSED' && state !== 'AUTH_FAILED')) return;
-      if (life.left) return;
+      if (this.clientSession !== clientSession || (state !== 'EXPIRED' && state !== 'CLOSED' && state !== 'AUTH_FAILED')) return;
+      if (clientSession.left) return;
       if (state !== 'EXPIRED') this.report('session', `${this.name}: session ${core.id} is ${state}: ${core.ending?.message ?? ''}`);
       this.history.sessionsLost++;
       this.begin();
     });
-    return life;
+    return clientSession;
   }
 
   private ports(): SessionPorts {
@@ -251,7 +251,7 @@ export class SimulatedClient implements EventOwner {
 
   /** Called by the link when the session has started on a connection, before the session core processes the frame. */
   onStarted(started: Pick<SessionStarted, 'sessionId' | 'timeoutMs' | 'generation' | 'zxid' | 'replica' | 'readOnly'>): void {
-    const { life } = this;
+    const { clientSession: life } = this;
     const { sessionId, timeoutMs, generation, zxid, replica, readOnly } = started;
     let { record } = life;
     if (record === null) {
@@ -285,44 +285,44 @@ export class SimulatedClient implements EventOwner {
     this.queue.after(0, this, Phase.check, () => this.prepare(life));
   }
 
-  private prepare(life: ClientSession): void {
-    if (this.life !== life || life.core.ending !== null) return;
+  private prepare(clientSession: ClientSession): void {
+    if (this.clientSession !== clientSession || clientSession.core.ending !== null) return;
     const { random } = this;
     if (random.chance(0.6)) {
       const name = random.pick(USERS);
-      this.ask(life, { type: 'addAuth', credential: { scheme: 'digest', credential: bytesOf(`${name}:secret`) } });
+      this.sendRequest(clientSession, { type: 'addAuth', credential: { scheme: 'digest', credential: bytesOf(`${name}:secret`) } });
     }
-    for (const operation of this.workload.preparation()) this.ask(life, operation);
-    if (random.chance(0.6)) life.watches.add('recursive');
-    if (random.chance(0.4)) life.watches.add('persistent');
+    for (const operation of this.workload.preparation()) this.sendRequest(clientSession, operation);
+    if (random.chance(0.6)) clientSession.watches.add('recursive');
+    if (random.chance(0.4)) clientSession.watches.add('persistent');
   }
 
   private thinkLater(): void {
     this.queue.after(this.random.exponential(this.plan.thinkMs), this, Phase.io, () => {
       if (this.finishing) return;
-      const { life } = this;
+      const { clientSession: life } = this;
       if (life.record !== null && !life.left && life.unanswered < REQUESTS_WAITING_MAX) {
         const count = 1 + this.random.below(this.plan.pipelineMax);
-        for (let n = 0; n < count; n++) this.ask(life, this.workload.next());
+        for (let n = 0; n < count; n++) this.sendRequest(life, this.workload.next());
       }
       this.thinkLater();
     });
   }
 
-  private ask(life: ClientSession, operation: Operation, previousPage: RequestRecord | null = null, succeeded?: () => void): void {
+  private sendRequest(clientSession: ClientSession, operation: Operation, previousPage: RequestRecord | null = null, succeeded?: () => void): void {
     const write = isWrite(operation.type);
     const fresh = this.random.next();
     const mayBeFresh = !write && !operation.type.endsWith('Watch') && !operation.type.endsWith('Watches') && operation.type !== 'sync';
     const record: RequestRecord = {
       client: this.name,
-      sessionId: life.core.id,
+      sessionId: clientSession.core.id,
       sequence: 0,
       requestId: '',
       isWrite: write,
       operation,
       identities: [this.address],
       linearizable: mayBeFresh && fresh < 0.15,
-      minZxid: !write && fresh > 0.95 ? life.core.lastZxidSeen : 0,
+      minZxid: !write && fresh > 0.95 ? clientSession.core.lastZxidSeen : 0,
       sentMs: this.queue.nowMs,
       floorZxid: this.history.answeredWriteZxidMax,
       previousPage,
@@ -331,21 +331,21 @@ export class SimulatedClient implements EventOwner {
       abandoned: false,
     };
     this.history.requests.push(record);
-    life.unanswered++;
+    clientSession.unanswered++;
     const { type } = operation;
-    life.core.submit(type, write, encodeOperation(operation), record.linearizable ? 2 : 0, record.minZxid, (answer) => {
-      life.unanswered--;
-      this.onAnswer(life, record, answer);
-      if (answer.code === 0) succeeded?.();
+    clientSession.core.submit(type, write, encodeOperation(operation), record.linearizable ? 2 : 0, record.minZxid, (response) => {
+      clientSession.unanswered--;
+      this.onResponse(clientSession, record, response);
+      if (response.code === 0) succeeded?.();
     });
   }
 
-  private onAnswer(life: ClientSession, record: RequestRecord, answer: Answer): void {
-    const { code, zxid } = answer;
+  private onResponse(clientSession: ClientSession, record: RequestRecord, response: Answer): void {
+    const { code, zxid } = response;
     const { operation } = record;
     if (this.trace.enabled) this.trace.add(this.name, `${operation.type} sent at ${record.sentMs} ms: code ${code} at zxid ${zxid}`);
     // If the session has ended, the request's outcome is unknown. Either the client detected the end, or this response reports it.
-    if (life.core.ending !== null || code === ErrorCode.SESSIONEXPIRED) {
+    if (clientSession.core.ending !== null || code === ErrorCode.SESSIONEXPIRED) {
       record.abandoned = true;
       return;
     }
@@ -353,23 +353,23 @@ export class SimulatedClient implements EventOwner {
       this.report('exactly once', `${this.name}: a ${operation.type} in session ${record.sessionId} returned code ${code}`);
       return;
     }
-    const flaw = checkReadOnlyResponse(life.isReadOnly, record, code);
-    if (flaw !== null) this.report('read-only', `${this.name}: ${flaw}`);
+    const problem = checkReadOnlyResponse(clientSession.isReadOnly, record, code);
+    if (problem !== null) this.report('read-only', `${this.name}: ${problem}`);
     if (code === ErrorCode.NOTREADONLY) {
       this.history.readOnlyRefusals++;
       record.abandoned = true;
       return;
     }
-    if (life.isReadOnly) this.history.readOnlyReads++;
-    record.sessionId = life.core.id;
-    if (record.isWrite) record.sequence = ++life.writesAnswered;
-    const seen = { zxid, code, result: answer.result(), atMs: this.queue.nowMs };
+    if (clientSession.isReadOnly) this.history.readOnlyReads++;
+    record.sessionId = clientSession.core.id;
+    if (record.isWrite) record.sequence = ++clientSession.writesAnswered;
+    const seen = { zxid, code, result: response.result(), atMs: this.queue.nowMs };
     this.history.answered(record, seen);
-    life.record?.entries.push({ type: 'answer', request: record, answer: seen });
-    life.watches.onAnswer(operation, code);
+    clientSession.record?.entries.push({ type: 'answer', request: record, answer: seen });
+    clientSession.watches.onAnswer(operation, code);
     if (seen.result !== null && 'stat' in seen.result && 'path' in operation)
       this.workload.sawVersion(operation.path, seen.result.stat.version);
     const next = nextPageOf(record);
-    if (next !== null && !life.left && this.random.chance(0.9)) this.ask(life, next, record);
+    if (next !== null && !clientSession.left && this.random.chance(0.9)) this.sendRequest(clientSession, next, record);
   }
 }

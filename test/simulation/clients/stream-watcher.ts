@@ -33,8 +33,8 @@ export class StreamWatcher {
   private stream = 0;
   private isOpen = false;
   private cancel: (() => void) | null = null;
-  private lastHeardMs = 0;
-  private bytesOnTheWay = 0;
+  private lastReceivedMs = 0;
+  private bytesInFlight = 0;
 
   constructor(
     number: number,
@@ -43,7 +43,7 @@ export class StreamWatcher {
     private readonly plan: WatcherPlan,
     private readonly history: History,
     private readonly replicas: readonly SimulatedReplica[],
-    private readonly onAnswer: (replica: SimulatedReplica, process: ReplicaProcess, zxid: number) => void,
+    private readonly onStateExposed: (replica: SimulatedReplica, process: ReplicaProcess, zxid: number) => void,
     private readonly report: Report,
     private readonly trace: Trace,
   ) {
@@ -75,7 +75,7 @@ export class StreamWatcher {
   private check(): void {
     this.queue.after(CHECK_EVERY_MS, null, Phase.timer, () => {
       this.check();
-      if (this.queue.nowMs - this.lastHeardMs > SILENCE_MS_MAX) this.leave();
+      if (this.queue.nowMs - this.lastReceivedMs > SILENCE_MS_MAX) this.leave();
     });
   }
 
@@ -89,7 +89,7 @@ export class StreamWatcher {
     const number = ++this.stream;
     this.isOpen = false;
     this.cancel = null;
-    this.lastHeardMs = queue.nowMs;
+    this.lastReceivedMs = queue.nowMs;
     const replica = this.random.pick(this.replicas);
     const { process } = replica;
     if (process === null) return;
@@ -100,7 +100,7 @@ export class StreamWatcher {
         if (this.stream === number) action();
       });
     };
-    this.bytesOnTheWay = 0;
+    this.bytesInFlight = 0;
     const { cursor } = this;
     if (cursor.length > 0) this.history.streamsResumed++;
     queue.after(this.delayMs(), process, Phase.io, () => {
@@ -118,15 +118,15 @@ export class StreamWatcher {
         {
           send: (response) => {
             process.effect();
-            this.bytesOnTheWay += response.length;
-            const told = decodeWatchResponse(response);
-            if (told !== null) this.onAnswer(replica, process, Math.max(told.zxid, ...told.events.map(({ zxid }) => zxid)));
+            this.bytesInFlight += response.length;
+            const decoded = decodeWatchResponse(response);
+            if (decoded !== null) this.onStateExposed(replica, process, Math.max(decoded.zxid, ...decoded.events.map(({ zxid }) => zxid)));
             toClient(() => {
-              this.bytesOnTheWay -= response.length;
+              this.bytesInFlight -= response.length;
               this.onResponse(response, cursor.length === 0);
             });
           },
-          backlogBytes: () => this.bytesOnTheWay,
+          backlogBytes: () => this.bytesInFlight,
           end: (code, message) => {
             process.effect();
             toClient(() => this.onEnd(code, message));
@@ -138,7 +138,7 @@ export class StreamWatcher {
   }
 
   private onResponse(bytes: Uint8Array, isStart: boolean): void {
-    this.lastHeardMs = this.queue.nowMs;
+    this.lastReceivedMs = this.queue.nowMs;
     const response = decodeWatchResponse(bytes);
     if (response === null) {
       this.report('watch streams', `${this.name} received a response that cannot be decoded`);

@@ -53,7 +53,7 @@ export class UnaryCaller {
     private readonly history: History,
     private readonly replicas: readonly SimulatedReplica[],
     /** Called when a replica sends a response. */
-    private readonly onAnswer: (replica: SimulatedReplica, process: ReplicaProcess, zxid: number) => void,
+    private readonly onResponse: (replica: SimulatedReplica, process: ReplicaProcess, zxid: number) => void,
     private readonly onSessionActivity: (replica: SimulatedReplica, sessionId: number) => void,
     private readonly trace: Trace,
   ) {
@@ -82,12 +82,12 @@ export class UnaryCaller {
   private thinkLater(): void {
     this.queue.after(this.random.exponential(this.plan.callMs), null, Phase.io, () => {
       if (this.finishing) return;
-      this.ask();
+      this.sendRandomCall();
       this.thinkLater();
     });
   }
 
-  private ask(): void {
+  private sendRandomCall(): void {
     const { random } = this;
     const session = random.chance(0.4) ? this.session : null;
     this.send(random.chance(0.6) ? this.writeFor(session) : this.workload.plainRead(), session);
@@ -101,9 +101,9 @@ export class UnaryCaller {
     this.reach(this.random.pick(this.replicas), sessionId, (process) => {
       process.engine?.closeSession(session, (result) => {
         process.effect();
-        const told = result.ok ? { code: 0, zxid: result.value.zxid } : { code: result.code, zxid: 0 };
+        const outcome = result.ok ? { code: 0, zxid: result.value.zxid } : { code: result.code, zxid: 0 };
         this.queue.after(this.delayMs(), null, Phase.io, () => {
-          this.history.closes.push({ client: this.name, sessionId, ...told });
+          this.history.closes.push({ client: this.name, sessionId, ...outcome });
           if (!result.ok) return;
           if (!this.finishing) this.send(this.workload.ephemeral(), session);
           this.lost(sessionId);
@@ -176,18 +176,18 @@ export class UnaryCaller {
     this.reach(replica, record.sessionId, (process) => {
       process.engine?.call(call, (bytes) => {
         process.effect();
-        const answer = decodeAnswer(bytes);
-        if (!UNDECIDED.includes(answer.code)) this.onAnswer(replica, process, answer.zxid);
+        const response = decodeAnswer(bytes);
+        if (!UNDECIDED.includes(response.code)) this.onResponse(replica, process, response.zxid);
         queue.after(this.delayMs(), null, Phase.io, () => {
           if (random.chance(0.03)) return;
-          settle(UNDECIDED.includes(answer.code) ? answer.code : 0, () => this.answered(record, replica, answer));
+          settle(UNDECIDED.includes(response.code) ? response.code : 0, () => this.recordResponse(record, replica, response));
         });
       });
     });
   }
 
-  private answered(record: RequestRecord, replica: SimulatedReplica, answer: ReturnType<typeof decodeAnswer>): void {
-    const { zxid, code, result } = answer;
+  private recordResponse(record: RequestRecord, replica: SimulatedReplica, response: ReturnType<typeof decodeAnswer>): void {
+    const { zxid, code, result } = response;
     if (this.trace.enabled) this.trace.add(this.name, `← r${replica.id} ${record.operation.type}: ${code} at ${zxid}`);
     const known = record.answer;
     if (record.abandoned) return;
@@ -244,7 +244,7 @@ export class UnaryCaller {
         this.plan.sessionTimeoutMs,
         (result) => {
           process.effect();
-          if (result.ok) this.onAnswer(replica, process, result.value.zxid);
+          if (result.ok) this.onResponse(replica, process, result.value.zxid);
           this.queue.after(this.delayMs(), null, Phase.io, () => {
             // Ignore a response that arrives after the caller has given up. The session that it opened is orphaned and will expire.
             if (settled) return;

@@ -5,12 +5,12 @@ import type { OperationResult } from '@grove/wire';
 export function decodeAnswer(bytes: Uint8Array): { readonly zxid: number; readonly code: number; readonly result: OperationResult | null } {
   const builder = new SessionResponseBuilder();
   builder.answer(1, bytes);
-  let answer: { zxid: number; code: number; result: OperationResult | null } | null = null;
+  let decoded: { zxid: number; code: number; result: OperationResult | null } | null = null;
   const nothing = (): void => {};
   const read = visitSessionResponse(builder.take(), {
     onAnswer: (frame, { zxid, code, resultField, resultStart, resultEnd }) => {
       const type = operationTypeOf(resultField);
-      answer = { zxid, code, result: type === undefined ? null : decodeResult(type, frame, resultStart, resultEnd) };
+      decoded = { zxid, code, result: type === undefined ? null : decodeResult(type, frame, resultStart, resultEnd) };
     },
     onStarted: nothing,
     onEvent: nothing,
@@ -18,6 +18,6 @@ export function decodeAnswer(bytes: Uint8Array): { readonly zxid: number; readon
     onBookmark: nothing,
     onEnded: nothing,
   });
-  if (!read || answer === null) throw new Error('cannot decode the response');
-  return answer;
+  if (!read || decoded === null) throw new Error('cannot decode the response');
+  return decoded;
 }

@@ -27,9 +27,9 @@ export function digestOf(user: string): string {
   return `digest:${user}:${HASHES[user] ?? ''}`;
 }
 
-const world = (rights: number): Acl => ({ rights, identity: { scheme: 'world', id: 'anyone' } });
-const user = (rights: number, name: string): Acl => ({ rights, identity: { scheme: 'digest', id: digestOf(name).slice(7) } });
-const address = (rights: number, block: string): Acl => ({ rights, identity: { scheme: 'ip', id: block } });
+const world = (permissions: number): Acl => ({ rights: permissions, identity: { scheme: 'world', id: 'anyone' } });
+const user = (permissions: number, name: string): Acl => ({ rights: permissions, identity: { scheme: 'digest', id: digestOf(name).slice(7) } });
+const address = (permissions: number, block: string): Acl => ({ rights: permissions, identity: { scheme: 'ip', id: block } });
 const whoever: Acl = { rights: 31, identity: { scheme: 'auth', id: '' } };
 
 /** Chooses a client's next operation. All data is unique, so that a duplicated or lost write is detectable. */

@@ -19,7 +19,7 @@ export class ClientLink implements ClientConnection {
   private closed = false;
   private lastToServerMs = 0;
   private lastToClientMs = 0;
-  private bytesOnTheWay = 0;
+  private bytesInFlight = 0;
   /** Frames that the client sends before this time are held back until this time. */
   private toServerHeldUntilMs = 0;
   private toClientHeldUntilMs = 0;
@@ -113,14 +113,14 @@ export class ClientLink implements ClientConnection {
       send: (frame) => {
         process.effect();
         this.observer.onServerSends(this.replica, process, frame);
-        this.bytesOnTheWay += frame.length;
-        this.observer.onBacklog(this.replica, this.bytesOnTheWay, frame.length);
+        this.bytesInFlight += frame.length;
+        this.observer.onBacklog(this.replica, this.bytesInFlight, frame.length);
         this.toClient(() => {
-          this.bytesOnTheWay -= frame.length;
+          this.bytesInFlight -= frame.length;
           if (!this.closed) this.events.onFrame(frame);
         });
       },
-      backlogBytes: () => this.bytesOnTheWay,
+      backlogBytes: () => this.bytesInFlight,
       end: () => {
         process.effect();
         this.toClient(() => this.closeAtClient('closed by the replica'));

@@ -60,7 +60,7 @@ export class JournalOverlay implements DurableObserver {
   onDurableBatch(store: StoreName): void {
     if (store !== 'log') return this.next.onDurableBatch(store);
     if (this.changed.has(MARK_KEY)) this.readAgain();
-    this.tell();
+    this.reportChanges();
   }
 
   /**
@@ -69,7 +69,7 @@ export class JournalOverlay implements DurableObserver {
   onDurableJournal(content: Uint8Array, change?: PagesWrite): void {
     this.journal = content;
     if (change === undefined || !this.append(change)) this.readAgain();
-    this.tell();
+    this.reportChanges();
   }
 
   onWiped(): void {
@@ -122,7 +122,7 @@ export class JournalOverlay implements DurableObserver {
     }
   }
 
-  private tell(): void {
+  private reportChanges(): void {
     for (const key of this.changed) {
       const above = this.above.get(key);
       const value = above === undefined ? (this.stored.get(key) ?? null) : above;

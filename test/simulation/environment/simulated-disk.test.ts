@@ -13,7 +13,7 @@ const plan: DiskPlan = {
   journalIsSkipped: false,
   journalPages: null,
 };
-const nobody: DurableObserver = {
+const noopObserver: DurableObserver = {
   onDurablePut: () => {},
   onDurableDelete: () => {},
   onDurableBatch: () => {},
@@ -26,7 +26,7 @@ const text = (content: Uint8Array): string => new TextDecoder().decode(content);
 
 function setUp(seed: number, overrides: Partial<DiskPlan> = {}) {
   const queue = new EventQueue();
-  const disk = new SimulatedDisk(queue, new SeededRandom(seed), { ...plan, ...overrides }, nobody);
+  const disk = new SimulatedDisk(queue, new SeededRandom(seed), { ...plan, ...overrides }, noopObserver);
   const store = new StorePort(disk.log, process, () => {});
   const drain = (): void => {
     while (queue.step(Infinity));
@@ -151,12 +151,12 @@ describe('the simulated disk', () => {
 
   it('replaces the tail marker file atomically', () => {
     const { queue, disk } = setUp(1);
-    const witness = new WitnessPort(disk.witness, process, () => {});
-    witness.write(bytes('one'), false, () => {});
-    witness.write(bytes('two'), true, () => {});
+    const tailMarker = new WitnessPort(disk.witness, process, () => {});
+    tailMarker.write(bytes('one'), false, () => {});
+    tailMarker.write(bytes('two'), true, () => {});
     while (queue.step(Infinity));
     let content = '';
-    witness.read((_error, read) => (content = read === null ? '' : text(read)));
+    tailMarker.read((_error, read) => (content = read === null ? '' : text(read)));
     while (queue.step(Infinity));
     expect(content).toBe('two');
   });

@@ -118,10 +118,10 @@ export class SimulatedDisk {
   }
 
   /** Calls `finish` at `atMs`, or later if the disk hangs. Does nothing if the requesting process has exited by then. */
-  finishAt(atMs: number, isWanted: () => boolean, finish: () => void): void {
+  finishAt(atMs: number, isStillNeeded: () => boolean, finish: () => void): void {
     this.queue.at(atMs, null, Phase.io, () => {
-      if (!isWanted()) return;
-      if (this.hangsUntilMs > this.queue.nowMs) this.finishAt(this.hangsUntilMs, isWanted, finish);
+      if (!isStillNeeded()) return;
+      if (this.hangsUntilMs > this.queue.nowMs) this.finishAt(this.hangsUntilMs, isStillNeeded, finish);
       else finish();
     });
   }
@@ -138,7 +138,7 @@ export function bytesOfKey(key: string): Uint8Array {
   return bytes;
 }
 
-const WITNESS_KEY = 'witness';
+const TAIL_MARKER_KEY = 'witness';
 
 /**
  * One key-value store on a simulated disk. The file `witness`, which records the end of the log, is modelled as a store with a single key.
@@ -191,10 +191,10 @@ export class SimulatedStore {
     this.finishAt(this.lastFinishMs, () => this.finishers.shift()?.());
   }
 
-  read<T>(owner: EventOwner, look: () => T, done: (error: null, result: T) => void): void {
+  read<T>(owner: EventOwner, readValue: () => T, done: (error: null, result: T) => void): void {
     const { disk } = this;
     this.finishAt(disk.queue.nowMs + disk.latencyMs(disk.plan.readMs), () => {
-      const result = look();
+      const result = readValue();
       disk.queue.after(0, owner, Phase.io, () => done(null, result));
     });
   }
@@ -366,8 +366,8 @@ export class StorePort implements KeyValueStore {
 
   get(key: Uint8Array, done: (error: Error | null, value: Uint8Array | null) => void): void {
     this.effect();
-    const wanted = keyOf(key);
-    this.store.read(this.owner, () => this.store.row(wanted), done);
+    const requestedKey = keyOf(key);
+    this.store.read(this.owner, () => this.store.row(requestedKey), done);
   }
 
   scan(range: ScanRange, done: (error: Error | null, rows: readonly KeyValueRow[]) => void): void {
@@ -399,12 +399,12 @@ export class WitnessPort implements TailMarkerFile {
 
   read(done: (error: Error | null, content: Uint8Array | null) => void): void {
     this.effect();
-    this.store.read(this.owner, () => this.store.row(WITNESS_KEY), done);
+    this.store.read(this.owner, () => this.store.row(TAIL_MARKER_KEY), done);
   }
 
   write(content: Uint8Array, sync: boolean, done: (error: Error | null) => void): void {
     this.effect();
-    this.store.write(this.owner, () => [{ key: WITNESS_KEY, value: content.slice(), before: null }], sync, done);
+    this.store.write(this.owner, () => [{ key: TAIL_MARKER_KEY, value: content.slice(), before: null }], sync, done);
   }
 
   close(done: (error: Error | null) => void): void {

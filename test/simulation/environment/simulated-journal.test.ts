@@ -65,7 +65,7 @@ function setUp(seed: number, overrides: Partial<DiskPlan> = {}) {
       onFailure: () => {},
     };
     let opened: { store: JournaledStore; lost: string | null } | null = null;
-    JournaledStore.open(new StorePort(disk.log, owner, () => {}), port, options, (_error, made) => (opened = made));
+    JournaledStore.open(new StorePort(disk.log, owner, () => {}), port, options, (_error, result) => (opened = result));
     drain();
     if (opened === null) throw new Error('not opened');
     return opened;
@@ -90,19 +90,19 @@ function setUp(seed: number, overrides: Partial<DiskPlan> = {}) {
 
 /** Sets up a store with a journal, and writes two batches that have reached the journal but not yet the store. */
 function inUse(seed: number, overrides: Partial<DiskPlan> = {}) {
-  const made = setUp(seed, overrides);
-  const { store } = made.open();
-  for (const key of ['a', 'b', 'c']) made.put(store, key, '0');
-  made.drain();
+  const fixture = setUp(seed, overrides);
+  const { store } = fixture.open();
+  for (const key of ['a', 'b', 'c']) fixture.put(store, key, '0');
+  fixture.drain();
   const untilDurable = (key: string, value: string): void => {
     let isDone = false;
-    made.put(store, key, value, () => (isDone = true));
-    while (!isDone) made.queue.step(Infinity);
+    fixture.put(store, key, value, () => (isDone = true));
+    while (!isDone) fixture.queue.step(Infinity);
   };
   untilDurable('a', '1');
   untilDurable('d', '1');
   untilDurable('b', '1');
-  return { ...made, store, untilDurable };
+  return { ...fixture, store, untilDurable };
 }
 
 describe('the simulated journal', () => {
@@ -129,14 +129,14 @@ describe('the simulated journal', () => {
 
   it('can fail a write, waits while the disk hangs, and is empty after a wipe', () => {
     const { queue, disk, port, drain, content } = setUp(1);
-    const said: string[] = [];
+    const messages: string[] = [];
     disk.failNextWrite = true;
-    port.write(pagesOf(1), 0, (error) => said.push(error?.message ?? 'done'));
+    port.write(pagesOf(1), 0, (error) => messages.push(error?.message ?? 'done'));
     drain();
     disk.hangsUntilMs = 500;
-    port.write(pagesOf(2), 0, (error) => said.push(`${error?.message ?? 'done'} ${queue.nowMs}`));
+    port.write(pagesOf(2), 0, (error) => messages.push(`${error?.message ?? 'done'} ${queue.nowMs}`));
     drain();
-    expect(said).toEqual(['EIO: input/output error (simulated)', 'done 500']);
+    expect(messages).toEqual(['EIO: input/output error (simulated)', 'done 500']);
     expect(content()[0]).toBe(2);
     disk.wipe();
     expect(content()).toEqual(new Array(PAGES).fill(0));

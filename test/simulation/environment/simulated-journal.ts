@@ -80,7 +80,7 @@ export class SimulatedJournal {
         this.content.set(before.pages, before.offset);
       }
     }
-    if (this.undoLog.length > 0 || inFlight !== null) this.tellDurable();
+    if (this.undoLog.length > 0 || inFlight !== null) this.reportDurable();
     this.undoLog.length = 0;
   }
 
@@ -99,7 +99,7 @@ export class SimulatedJournal {
   lose(): boolean {
     this.wipe();
     this.disk.damaged = true;
-    this.tellDurable();
+    this.reportDurable();
     return true;
   }
 
@@ -120,7 +120,7 @@ export class SimulatedJournal {
     const at = from + random.below(bytes);
     this.content[at] = (this.content[at] ?? 0) ^ (1 << random.below(8));
     this.disk.damaged = true;
-    this.tellDurable();
+    this.reportDurable();
     return true;
   }
 
@@ -149,10 +149,10 @@ export class SimulatedJournal {
     }
     this.content.set(pages.subarray(0, bytes), offset);
     if (this.undoLog.length === 0 && bytes === pages.length) this.onDurable(this.content, { pages, offset });
-    else this.tellDurable();
+    else this.reportDurable();
   }
 
-  private tellDurable(): void {
+  private reportDurable(): void {
     const content = this.content.slice();
     for (const before of [...this.undoLog].reverse()) content.set(before.pages, before.offset);
     this.onDurable(content);

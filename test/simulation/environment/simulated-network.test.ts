@@ -24,7 +24,7 @@ function setUp(seed: number) {
       pausedUntilMs: 0,
       run: (action: () => void) => action(),
       peerEvents: {
-        onPeerHello: (_from: number, _dialler: PeerIdentity, judged: (standing: PeerStatus) => void) => judged('counts'),
+        onPeerHello: (_from: number, _dialler: PeerIdentity, onVerified: (peerStatus: PeerStatus) => void) => onVerified('counts'),
         onPeerMessage: (_from: number, _channel: PeerChannel, bytes: Uint8Array) => void messages.push(bytes[0] ?? 0),
         onPeerConnected: (peer: number, channel: PeerChannel) => void news.push(`connected ${peer} ${channel}`),
         onPeerReset: (peer: number) => void news.push(`reset ${peer}`),

@@ -228,29 +228,29 @@ export class SimulatedNetwork {
     };
   }
 
-  private identify(asker: NetworkProcess, id: number, done: (there: PeerIdentity | null) => void): void {
+  private identify(requester: NetworkProcess, id: number, done: (there: PeerIdentity | null) => void): void {
     let isDone = false;
     const finishAfter = (delayMs: number, there: PeerIdentity | null): void => {
-      this.queue.after(delayMs, asker, Phase.io, () => {
+      this.queue.after(delayMs, requester, Phase.io, () => {
         if (isDone) return;
         isDone = true;
         done(there);
       });
     };
-    const address = this.connections.get(connectionKey(asker, id, 'control'))?.address;
+    const address = this.connections.get(connectionKey(requester, id, 'control'))?.address;
     if (address === undefined) {
       finishAfter(0, null);
       return;
     }
     finishAfter(IDENTIFY_MS, null);
-    if (this.isCut(asker, id) || this.isCut(asker, id, true)) return;
-    const ask = (leftMs: number): void => {
+    if (this.isCut(requester, id) || this.isCut(requester, id, true)) return;
+    const tryIdentify = (leftMs: number): void => {
       const there = this.listeningAt(id, address);
       if (there !== undefined) this.queue.after(0, there, Phase.io, () => finishAfter(this.delayMs(), there.identity ?? UNNAMED));
-      else if (leftMs > 0) this.queue.after(leftMs, null, Phase.io, () => ask(0));
+      else if (leftMs > 0) this.queue.after(leftMs, null, Phase.io, () => tryIdentify(0));
       else finishAfter(this.delayMs(), null);
     };
-    this.queue.after(3 * this.delayMs(), null, Phase.io, () => ask(REFUSED_MS));
+    this.queue.after(3 * this.delayMs(), null, Phase.io, () => tryIdentify(REFUSED_MS));
   }
 
   /** Closes the connection from the listener's side and redials, without reporting a reset to either process. */
@@ -323,17 +323,17 @@ export class SimulatedNetwork {
         for (const back of this.connections.values()) {
           if (back.from === peer && back.to === from.id && back.state !== 'open' && back.peer === null) this.dialLater(back, 0);
         }
-        peer.peerEvents?.onPeerHello(from.id, from.identity ?? UNNAMED, (standing) => {
-          if (connection.dials === dials && connection.peer === peer && from.alive) this.judged(connection, peer, standing);
+        peer.peerEvents?.onPeerHello(from.id, from.identity ?? UNNAMED, (peerStatus) => {
+          if (connection.dials === dials && connection.peer === peer && from.alive) this.onVerified(connection, peer, peerStatus);
         });
       });
     });
   }
 
-  private judged(connection: Connection, peer: NetworkProcess, standing: PeerStatus): void {
+  private onVerified(connection: Connection, peer: NetworkProcess, peerStatus: PeerStatus): void {
     const { from, to, channel, dials } = connection;
-    connection.standing = standing;
-    if (standing === 'counts') {
+    connection.standing = peerStatus;
+    if (peerStatus === 'counts') {
       for (const other of this.connections.values()) {
         if (other.from.id === from.id && other.from !== from && other.peer === peer && other.state === 'open') this.hangUp(other);
       }
@@ -352,7 +352,7 @@ export class SimulatedNetwork {
       for (const other of this.connections.values()) {
         if (other.from === peer && other.peer === from && other.standing === 'unreached') this.hangUp(other);
       }
-      from.peerEvents?.onPeerConnected(to, channel, standing);
+      from.peerEvents?.onPeerConnected(to, channel, peerStatus);
     });
   }
 

@@ -49,7 +49,7 @@ export class ClonedReplicas implements ReplicaListener {
     const times = random.chance(0.3) ? 2 : 1;
     const laterMs = random.chance(0.5) ? 0 : random.between(300, 10_000);
     for (let n = 0; n < times; n++) {
-      const copy = this.made(original);
+      const copy = this.createClone(original);
       queue.after(laterMs + n * random.between(0, 1_000), null, Phase.io, () => this.run(copy));
     }
     return true;
@@ -106,17 +106,17 @@ export class ClonedReplicas implements ReplicaListener {
     copy.start();
   }
 
-  private made({ id, disk }: SimulatedReplica): SimulatedReplica {
+  private createClone({ id, disk }: SimulatedReplica): SimulatedReplica {
     const { plan, queue, random, network } = this;
     const copied = new SimulatedDisk(queue, random.fork(), plan.disk, UNOBSERVED);
     copied.copyFrom(disk);
     const clock = { rate: 1, wallOffsetMs: 0 };
     const options = (): EngineOptions => this.optionsOf(id);
-    const made = new SimulatedReplica(id, copied, queue, network, random.fork(), clock, options, engineFactory(plan.planted), this);
-    made.peerAddress = `copy${id}:${FIRST_PORT + this.copies}`;
-    made.isOnSeparateMachine = true;
+    const clone = new SimulatedReplica(id, copied, queue, network, random.fork(), clock, options, engineFactory(plan.planted), this);
+    clone.peerAddress = `copy${id}:${FIRST_PORT + this.copies}`;
+    clone.isOnSeparateMachine = true;
     this.copies++;
-    return made;
+    return clone;
   }
 }
 

@@ -94,15 +94,15 @@ export class FaultSchedule {
   start(firstAfterMs: number): void {
     this.later(firstAfterMs + this.random.exponential(this.plan.faultEveryMs));
     if (this.plan.meddleEveryMs === null) return;
-    this.meddleLater(firstAfterMs, this.plan.meddleEveryMs);
+    this.scheduleConcurrentRequest(firstAfterMs, this.plan.meddleEveryMs);
     this.membership.watchAddresses();
   }
 
-  private meddleLater(delayMs: number, everyMs: number): void {
+  private scheduleConcurrentRequest(delayMs: number, everyMs: number): void {
     this.queue.after(delayMs, null, Phase.io, () => {
       if (this.stopped) return;
       this.membership.sendConcurrentRequest();
-      this.meddleLater(this.random.exponential(everyMs), everyMs);
+      this.scheduleConcurrentRequest(this.random.exponential(everyMs), everyMs);
     });
   }
 
@@ -286,8 +286,8 @@ export class FaultSchedule {
         random.pick(this.clients).pause(random.between(1_000, 9_000));
         return true;
       case 'clientBlackHole': {
-        const way = random.below(3);
-        random.pick(this.clients).blackHole(way !== 0, way !== 1, random.between(500, 8_000));
+        const variant = random.below(3);
+        random.pick(this.clients).blackHole(variant !== 0, variant !== 1, random.between(500, 8_000));
         return true;
       }
       case 'clientLeaves':
@@ -377,10 +377,10 @@ export class FaultSchedule {
     return pairs;
   }
 
-  private block(pairs: readonly (readonly [number, number])[], what: string): boolean {
+  private block(pairs: readonly (readonly [number, number])[], description: string): boolean {
     const durationMs = this.random.chance(0.3) ? this.random.between(2_000, 7_000) : this.random.between(50, 2_000);
     if (this.trace.enabled)
-      this.trace.add('network', `${what} for ${durationMs.toFixed(0)} ms (${pairs.map(([a, b]) => `${a}>${b}`).join(' ')})`);
+      this.trace.add('network', `${description} for ${durationMs.toFixed(0)} ms (${pairs.map(([a, b]) => `${a}>${b}`).join(' ')})`);
     this.disturbed(pairs.flat(), this.queue.nowMs + durationMs);
     for (const [from, to] of pairs) this.network.block(from, to);
     const heal = (): void => {
@@ -410,7 +410,7 @@ export class FaultSchedule {
     return true;
   }
 
-  private note(replica: SimulatedReplica, what: string): void {
-    if (this.trace.enabled) this.trace.add(`r${replica.id}`, what);
+  private note(replica: SimulatedReplica, message: string): void {
+    if (this.trace.enabled) this.trace.add(`r${replica.id}`, message);
   }
 }

@@ -60,7 +60,7 @@ export class MembershipChanges {
   /** The replica to remove once the newly added replica is a voter. */
   private replaced: SimulatedReplica | null = null;
   /** The time until which the operator's last membership request may still be in flight. */
-  private askedUntilMs = -Infinity;
+  private requestInFlightUntilMs = -Infinity;
   /** The last membership returned to the second operator (see `sendConcurrentRequest`). */
   private seen: Membership | null = null;
 
@@ -91,7 +91,7 @@ export class MembershipChanges {
 
   remove(replica: SimulatedReplica, awayMs: number, wipes: boolean): boolean {
     const leaving = this.pickForRemoval(replica);
-    if (this.isBusy || !this.ask({ leaving: leaving.map(({ id }) => id) }, null)) return false;
+    if (this.isBusy || !this.sendRequest({ leaving: leaving.map(({ id }) => id) }, null)) return false;
     this.votersMin = Math.min(this.votersMin, this.replicas.length - leaving.length);
     const backAtMs = this.queue.nowMs + awayMs;
     for (const each of leaving.slice(1))
@@ -187,10 +187,10 @@ export class MembershipChanges {
    */
   sendConcurrentRequest(): boolean {
     const { random, seen } = this;
-    const asked = random.pick(this.replicas);
+    const recipient = random.pick(this.replicas);
     const isQuestion = seen === null || random.chance(0.3);
     if (isQuestion) {
-      return this.requests.send(asked, null, null, (result) => {
+      return this.requests.send(recipient, null, null, (result) => {
         if (result.ok) this.seen = result.value;
       });
     }
@@ -201,7 +201,7 @@ export class MembershipChanges {
     const named = random.chance(0.6) ? { version: seen.version } : {};
     const of = random.chance(0.3) ? { version: seen.version, members } : { ...named, joining };
     this.changes++;
-    return this.requests.send(asked, changeOf(of), mark, (result) => {
+    return this.requests.send(recipient, changeOf(of), mark, (result) => {
       if (result.ok) this.seen = result.value;
     });
   }
@@ -219,10 +219,10 @@ export class MembershipChanges {
 
   private begin(task: OperatorTask): void {
     this.task = task;
-    this.look();
+    this.pollTask();
   }
 
-  private look(): void {
+  private pollTask(): void {
     const { task: undertaking, queue } = this;
     if (undertaking === null) return;
     const { replica, address } = undertaking;
@@ -234,20 +234,20 @@ export class MembershipChanges {
       const isThere = inForce !== undefined && inForce.incarnation !== '' && committed?.incarnation === inForce.incarnation;
       const isAt = inForce?.peerAddress === address && committed?.peerAddress === address;
       const isFound = isThere && isAt && inForce.replaced !== true && live.consensus.raft.config.joint === undefined;
-      const isIdle = queue.nowMs >= Math.max(undertaking.backAtMs, this.askedUntilMs);
+      const isIdle = queue.nowMs >= Math.max(undertaking.backAtMs, this.requestInFlightUntilMs);
       if (undertaking.movesFirst || isFound) this.moveReplica(undertaking);
       if (isFound && isIdle) {
         // The task is complete: the replica was readmitted, was found at its new address, or was never removed because the request was
         // rejected.
         this.task = this.next.shift() ?? null;
         this.replaced = null;
-        if (this.task !== null) queue.after(POLL_INTERVAL_MS, null, Phase.io, () => this.look());
+        if (this.task !== null) queue.after(POLL_INTERVAL_MS, null, Phase.io, () => this.pollTask());
         return;
       }
       if (inForce === undefined && committed === undefined) this.goOn(undertaking);
       else if (isIdle && inForce !== undefined && inForce.peerAddress !== address) this.join(undertaking);
     }
-    queue.after(POLL_INTERVAL_MS, null, Phase.io, () => this.look());
+    queue.after(POLL_INTERVAL_MS, null, Phase.io, () => this.pollTask());
   }
 
   /** Moves the replica to its new address, keeping its data directory. */
@@ -267,29 +267,29 @@ export class MembershipChanges {
       replica.disk.wipe();
       return;
     }
-    if (this.queue.nowMs >= Math.max(task.backAtMs, this.askedUntilMs)) this.join(task, this.replaced);
+    if (this.queue.nowMs >= Math.max(task.backAtMs, this.requestInFlightUntilMs)) this.join(task, this.replaced);
   }
 
   private join({ replica, address }: OperatorTask, replaced: SimulatedReplica | null = null): void {
     const mark = this.requests.mark(replica.id);
     const replacing = replaced === null || !this.hasJoint ? {} : { replacing: [replaced.id] };
-    this.ask({ joining: [{ replica: replica.id, peerAddress: address, clientAddress: mark }], ...replacing }, mark);
+    this.sendRequest({ joining: [{ replica: replica.id, peerAddress: address, clientAddress: mark }], ...replacing }, mark);
   }
 
   /** Sends a membership request to a random replica, which may be the leader or the replica that the change affects. */
-  private ask(of: Partial<MembershipChange>, mark: string | null): boolean {
+  private sendRequest(of: Partial<MembershipChange>, mark: string | null): boolean {
     const { queue } = this;
-    const asked = this.random.pick(this.replicas);
-    const { process } = asked;
-    const isAsked = this.requests.send(asked, changeOf(of), mark, () => {
-      this.askedUntilMs = queue.nowMs;
+    const recipient = this.random.pick(this.replicas);
+    const { process } = recipient;
+    const isSent = this.requests.send(recipient, changeOf(of), mark, () => {
+      this.requestInFlightUntilMs = queue.nowMs;
     });
-    if (!isAsked) return false;
+    if (!isSent) return false;
     this.changes++;
-    this.askedUntilMs = Infinity;
+    this.requestInFlightUntilMs = Infinity;
     const watch = (): void => {
-      if (this.askedUntilMs !== Infinity) return;
-      if (asked.process !== process) this.askedUntilMs = queue.nowMs + LATE_MS;
+      if (this.requestInFlightUntilMs !== Infinity) return;
+      if (recipient.process !== process) this.requestInFlightUntilMs = queue.nowMs + LATE_MS;
       else queue.after(POLL_INTERVAL_MS, null, Phase.io, watch);
     };
     watch();

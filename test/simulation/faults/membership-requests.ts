@@ -66,11 +66,11 @@ export class MembershipRequests {
     const { process } = replica;
     if (process === null) return false;
     const { versionTold } = this;
-    const asked: MembershipRequestRecord = { by: replica.id, change, mark, versionTold, result: null };
-    this.all.push(asked);
+    const request: MembershipRequestRecord = { by: replica.id, change, mark, versionTold, result: null };
+    this.all.push(request);
     this.queue.after(0, process, Phase.io, () => {
-      const answered = (result: SessionResult<Membership>): void => {
-        asked.result = result;
+      const onResponse = (result: SessionResult<Membership>): void => {
+        request.result = result;
         if (result.ok) {
           const { members, version } = result.value;
           this.versionTold = Math.max(this.versionTold, version);
@@ -86,8 +86,8 @@ export class MembershipRequests {
         done(result);
       };
       if (this.trace.enabled) this.trace.add('operator', `replica ${replica.id} receives ${JSON.stringify(change ?? 'list members')}`);
-      if (change === null) process.engine?.listMembers(AS_SUPERUSER, answered);
-      else process.engine?.changeMembers(AS_SUPERUSER, change, answered);
+      if (change === null) process.engine?.listMembers(AS_SUPERUSER, onResponse);
+      else process.engine?.changeMembers(AS_SUPERUSER, change, onResponse);
     });
     return true;
   }

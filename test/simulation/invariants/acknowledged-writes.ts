@@ -12,39 +12,39 @@ import { sameValue, show } from './same-value';
 export function checkAcknowledgedWrites(history: History, replayed: ReplayResult, report: Report): void {
   for (const request of history.requests) {
     if (request.answer === null || !request.isWrite) continue;
-    if (![request.answer, ...request.repeats].every((answer) => checkWrite(request, answer, replayed, report))) return;
+    if (![request.answer, ...request.repeats].every((response) => checkWrite(request, response, replayed, report))) return;
   }
 }
 
-function checkWrite(request: RequestRecord, answer: ObservedResponse, replayed: ReplayResult, report: Report): boolean {
+function checkWrite(request: RequestRecord, response: ObservedResponse, replayed: ReplayResult, report: Report): boolean {
   const name = `the write of ${request.client} in session ${request.sessionId} (${describe(request)}), sent at ${request.sentMs} ms,`;
-  const applied = effectOf(request, answer, replayed);
+  const applied = effectOf(request, response, replayed);
   if (applied === undefined) {
-    report('acknowledged writes', `${name} returned code ${answer.code} at zxid ${answer.zxid} but is not in the committed log`);
-  } else if (applied.zxid !== answer.zxid) {
-    report('acknowledged writes', `${name} returned zxid ${answer.zxid} but was applied at zxid ${applied.zxid}`);
-  } else if (applied.code !== answer.code || !sameValue(applied.result, answer.result)) {
+    report('acknowledged writes', `${name} returned code ${response.code} at zxid ${response.zxid} but is not in the committed log`);
+  } else if (applied.zxid !== response.zxid) {
+    report('acknowledged writes', `${name} returned zxid ${response.zxid} but was applied at zxid ${applied.zxid}`);
+  } else if (applied.code !== response.code || !sameValue(applied.result, response.result)) {
     report(
       'acknowledged writes',
-      `${name} returned ${answer.code} ${show(answer.result)} at zxid ${answer.zxid}; expected ${applied.code} ${show(applied.result)}`,
+      `${name} returned ${response.code} ${show(response.result)} at zxid ${response.zxid}; expected ${applied.code} ${show(applied.result)}`,
     );
-  } else if (answer.zxid <= request.floorZxid) {
+  } else if (response.zxid <= request.floorZxid) {
     report(
       'linearizable writes',
-      `${name} was applied at zxid ${answer.zxid}, although zxid ${request.floorZxid} was acknowledged before it was sent`,
+      `${name} was applied at zxid ${response.zxid}, although zxid ${request.floorZxid} was acknowledged before it was sent`,
     );
   } else return true;
   return false;
 }
 
 /** Returns the reference tree's result for this write, which may differ from the response that the client received. */
-function effectOf(request: RequestRecord, answer: ObservedResponse, replayed: ReplayResult): ReferenceAnswer | undefined {
+function effectOf(request: RequestRecord, response: ObservedResponse, replayed: ReplayResult): ReferenceAnswer | undefined {
   if (request.sequence > 0) return replayed.numbered.get(writeKey(request.sessionId, request.sequence));
   if (request.requestId !== '') {
     const effects = replayed.identified.get(request.requestId);
-    return effects?.get(answer.zxid) ?? [...(effects?.values() ?? [])][0];
+    return effects?.get(response.zxid) ?? [...(effects?.values() ?? [])][0];
   }
-  const entry = replayed.plain.get(answer.zxid);
+  const entry = replayed.plain.get(response.zxid);
   const isIt = entry?.sessionId === request.sessionId && entry.operation === textOf(encodeOperation(request.operation));
   return isIt ? entry.answer : undefined;
 }

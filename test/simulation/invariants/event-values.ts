@@ -9,23 +9,23 @@ export interface RequestedValues {
  * Checks that a watch event carries exactly the requested values as of the change, or marks them as absent. Returns a description of the
  * problem, or null if the event is correct.
  */
-export function checkEventValues(received: ObservedEvent, wanted: RequestedValues, expected: ObservedEvent): string | null {
+export function checkEventValues(received: ObservedEvent, requested: RequestedValues, expected: ObservedEvent): string | null {
   const { eventType } = received;
   const hasData = eventType === 'created' || eventType === 'dataChanged';
   const hadData = eventType === 'deleted' || eventType === 'dataChanged';
   return (
-    checkValue('data', received.data, wanted.withData === true && hasData, expected.data) ??
-    checkValue('previous data', received.previousData, wanted.withPreviousData === true && hadData, expected.previousData)
+    checkValue('data', received.data, requested.withData === true && hasData, expected.data) ??
+    checkValue('previous data', received.previousData, requested.withPreviousData === true && hadData, expected.previousData)
   );
 }
 
 function checkValue(
-  what: string,
+  label: string,
   received: string | null | undefined,
   isExpected: boolean,
   expected: string | null | undefined,
 ): string | null {
-  if (!isExpected) return received === undefined ? null : `includes ${what} that was not requested`;
-  if (received === undefined) return `neither includes its ${what} nor marks it as absent`;
-  return received === null || received === expected ? null : `has ${what} ${received.slice(0, 40)}, expected ${expected?.slice(0, 40)}`;
+  if (!isExpected) return received === undefined ? null : `includes ${label} that was not requested`;
+  if (received === undefined) return `neither includes its ${label} nor marks it as absent`;
+  return received === null || received === expected ? null : `has ${label} ${received.slice(0, 40)}, expected ${expected?.slice(0, 40)}`;
 }

@@ -12,21 +12,21 @@ import type { Report } from '../violation';
  */
 export function checkExactlyOnce(history: History, { identified }: Pick<ReplayResult, 'identified'>, report: Report): void {
   const wasForgotten = (before: number, zxid: number): boolean =>
-    [...identified.values()].some((answers) => answers.has(before) && answers.has(zxid));
-  const told = new Map<string, number>();
+    [...identified.values()].some((responses) => responses.has(before) && responses.has(zxid));
+  const zxidByWrite = new Map<string, number>();
   for (const watcher of history.watchers) {
     if (!watcher.withData) continue;
-    told.clear();
+    zxidByWrite.clear();
     for (const { events } of watcher.runs) {
       for (const { eventType, path, zxid, data } of events) {
         if (data === null || data === undefined || data === '' || data === NO_DATA || eventType === 'deleted') continue;
         const key = `${path} ${data}`;
-        const before = told.get(key);
+        const before = zxidByWrite.get(key);
         if (before !== undefined && before !== zxid && !wasForgotten(before, zxid)) {
           report('exactly once', `${path} was set to ${data.slice(0, 40)} at zxid ${before} and again at zxid ${zxid}`);
           return;
         }
-        told.set(key, zxid);
+        zxidByWrite.set(key, zxid);
       }
     }
   }

@@ -20,7 +20,7 @@ export const SUPERUSER = 'x509:CN=simulation';
 export function readFinalState(engine: EngineApi, wait: (ms: number) => void): FinalState {
   const znodes = new Map<string, OperationResult | null>();
   let zxid = 0;
-  const ask = (operation: Operation): OperationResult | null => {
+  const execute = (operation: Operation): OperationResult | null => {
     let result: OperationResult | null = null;
     engine.call(
       {
@@ -32,17 +32,17 @@ export function readFinalState(engine: EngineApi, wait: (ms: number) => void): F
         caller: { identities: [SUPERUSER] },
       },
       (bytes) => {
-        const answer = decodeAnswer(bytes);
-        zxid = answer.zxid;
-        result = answer.result;
+        const response = decodeAnswer(bytes);
+        zxid = response.zxid;
+        result = response.result;
       },
     );
     return result;
   };
   wait(0);
   const visit = (path: string): void => {
-    znodes.set(path, ask({ type: 'getData', path, watch: false }));
-    const list = ask({ type: 'getChildren', path, watch: false });
+    znodes.set(path, execute({ type: 'getData', path, watch: false }));
+    const list = execute({ type: 'getChildren', path, watch: false });
     if (list?.type !== 'getChildren') return;
     for (const name of list.children) visit(path === '/' ? `/${name}` : `${path}/${name}`);
   };

@@ -25,9 +25,9 @@ export function checkMembershipAnswers(
   report: Report,
 ): void {
   const versions = versionsIn(blocks);
-  for (const asked of requests) {
-    const text = `replica ${asked.by} received ${JSON.stringify(asked.change ?? 'a member list request')} and returned ${JSON.stringify(asked.result)}`;
-    const { result, change } = asked;
+  for (const request of requests) {
+    const text = `replica ${request.by} received ${JSON.stringify(request.change ?? 'a member list request')} and returned ${JSON.stringify(request.result)}`;
+    const { result, change } = request;
     if (result?.ok === true) {
       const { version, members } = result.value;
       const found = versions.find((known) => known.version === version);
@@ -35,7 +35,7 @@ export function checkMembershipAnswers(
       if (version > 0 && (found === undefined || !isSame(found.config, members))) {
         report(INVARIANT, `${text}: the log has ${JSON.stringify(found?.config ?? null)} for that version`);
       }
-      if (version < asked.versionTold) report(INVARIANT, `${text}: the newer version ${asked.versionTold} had already been returned`);
+      if (version < request.versionTold) report(INVARIANT, `${text}: the newer version ${request.versionTold} had already been returned`);
       if (change !== null && !reflectsChange(members, change))
         report(INVARIANT, `${text}: the members do not reflect the requested change`);
       if (change !== null && change.version !== null && change.version !== version) {
@@ -44,8 +44,8 @@ export function checkMembershipAnswers(
           report(INVARIANT, `${text}: the change was not based on the requested version`);
       }
     }
-    if (asked.mark === null) continue;
-    const times = countTransitions(versions, ({ members }) => members.some(({ clientAddress }) => clientAddress === asked.mark), false);
+    if (request.mark === null) continue;
+    const times = countTransitions(versions, ({ members }) => members.some(({ clientAddress }) => clientAddress === request.mark), false);
     const isRefused = result !== null && !result.ok && result.code !== ErrorCode.OUTCOMEUNKNOWN;
     if (times > (isRefused ? 0 : 1)) report(INVARIANT, `${text}: the change was applied ${times} times`);
   }
@@ -113,11 +113,11 @@ function isSame(config: ClusterConfig, reported: readonly ClusterMember[]): bool
 }
 
 function reflectsChange(members: readonly ClusterMember[], change: MembershipChange): boolean {
-  const wanted = change.members ?? change.joining;
-  const has = wanted.every(({ replica, peerAddress, clientAddress }) =>
+  const requested = change.members ?? change.joining;
+  const has = requested.every(({ replica, peerAddress, clientAddress }) =>
     members.some((member) => member.replica === replica && member.peerAddress === peerAddress && member.clientAddress === clientAddress),
   );
-  if (change.members !== null) return has && members.length === wanted.length;
+  if (change.members !== null) return has && members.length === requested.length;
   const areReplaced = (change.replacing ?? []).every((id) => members.every(({ replica, replaced }) => replica !== id || replaced === true));
   return has && areReplaced && change.leaving.every((id) => members.every(({ replica }) => replica !== id));
 }

@@ -45,11 +45,11 @@ export class MembershipRules {
       if (block.lastIndex > commitIndex || this.logs.get(replica)?.blockAt(block.lastIndex)?.chain !== chain) continue;
       this.joint.delete(chain);
       this.committed++;
-      this.judge(replica, block, config);
+      this.checkJointCommit(replica, block, config);
     }
   }
 
-  private judge(replica: number, block: DurableBlock, { members, joint }: ClusterConfig): void {
+  private checkJointCommit(replica: number, block: DurableBlock, { members, joint }: ClusterConfig): void {
     const has = (id: number): boolean => {
       const log = this.logs.get(id);
       return log !== undefined && (log.startIndex >= block.lastIndex || log.blockAt(block.lastIndex)?.chain === block.chain);

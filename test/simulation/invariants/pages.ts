@@ -12,14 +12,14 @@ import { sameValue, show } from './same-value';
 export function checkListing(
   request: RequestRecord,
   operation: GetChildrenOperation,
-  answer: ObservedResponse,
+  response: ObservedResponse,
   replayed: ReplayResult,
 ): string | null {
   const listing = replayed.listings.get(request);
   if (listing === undefined) return 'has no replayed listing to compare with';
-  if (answer.code !== listing.code) return `has code ${answer.code}; expected ${listing.code}`;
-  if (answer.code !== 0) return null;
-  const { result } = answer;
+  if (response.code !== listing.code) return `has code ${response.code}; expected ${listing.code}`;
+  if (response.code !== 0) return null;
+  const { result } = response;
   if (result?.type !== 'getChildren') return `has the unexpected result ${show(result)}`;
   const { pageSize, pageToken, withData = false, withStat = false } = operation;
   const createdBefore = request.previousPage === null ? Infinity : lastCreationOrderOf(request.previousPage, replayed);
@@ -40,11 +40,11 @@ export function checkListing(
   if (!sameValue(result.stat, listing.stat)) return `has Stat ${show(result.stat)}; expected ${show(listing.stat)}`;
   for (const [at, { name, stat, data, noData }] of (result.entries ?? []).entries()) {
     const child = page[at];
-    const wantedStat = withStat ? (child?.stat ?? null) : null;
-    const wantedData = withData ? (child?.data ?? '') : '';
-    if (!sameValue(stat, wantedStat)) return `has Stat ${show(stat)} for ${name}; expected ${show(wantedStat)}`;
+    const expectedStat = withStat ? (child?.stat ?? null) : null;
+    const expectedData = withData ? (child?.data ?? '') : '';
+    if (!sameValue(stat, expectedStat)) return `has Stat ${show(stat)} for ${name}; expected ${show(expectedStat)}`;
     const text = textOrNone(data, noData);
-    if (text !== wantedData) return `has data ${text.slice(0, 40)} for ${name}; expected ${wantedData.slice(0, 40)}`;
+    if (text !== expectedData) return `has data ${text.slice(0, 40)} for ${name}; expected ${expectedData.slice(0, 40)}`;
   }
   if ((result.entries !== undefined) !== ((withData || withStat) && page.length > 0))
     return 'does not have the requested fields for each child';

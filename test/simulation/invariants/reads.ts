@@ -36,11 +36,11 @@ export function checkReads(history: History, replayed: ReplayResult, report: Rep
   }
 }
 
-function checkResponse(request: RequestRecord, answer: ObservedResponse, replayed: ReplayResult): string | null {
+function checkResponse(request: RequestRecord, response: ObservedResponse, replayed: ReplayResult): string | null {
   const { operation } = request;
   if (WATCH_OPERATIONS.includes(operation.type)) return null;
-  if (isListing(operation)) return checkListing(request, operation, answer, replayed);
+  if (isListing(operation)) return checkListing(request, operation, response, replayed);
   const expected = replayed.reads.get(request);
-  if (expected !== undefined && expected.code === answer.code && sameValue(expected.result, answer.result)) return null;
-  return `contains ${answer.code} ${show(answer.result)}; expected ${expected?.code} ${show(expected?.result ?? null)}`;
+  if (expected !== undefined && expected.code === response.code && sameValue(expected.result, response.result)) return null;
+  return `contains ${response.code} ${show(response.result)}; expected ${expected?.code} ${show(expected?.result ?? null)}`;
 }

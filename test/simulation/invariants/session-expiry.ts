@@ -93,13 +93,13 @@ export class SessionExpiry {
       return;
     }
     for (const [replica, times] of this.activity.get(sessionId) ?? []) {
-      const soundSinceMs = Math.max(
+      const healthySinceMs = Math.max(
         this.disturbedUntilMs.get(replica) ?? 0,
         this.disturbedUntilMs.get(leader) ?? 0,
         this.electedAtMs.get(term) ?? Infinity,
       );
       const activeMs = times.find(
-        (atMs) => nowMs - atMs < timeoutMs - SLACK_MS && nowMs - atMs > REPORTED_WITHIN_MS && atMs > soundSinceMs + SETTLE_MS,
+        (atMs) => nowMs - atMs < timeoutMs - SLACK_MS && nowMs - atMs > REPORTED_WITHIN_MS && atMs > healthySinceMs + SETTLE_MS,
       );
       if (activeMs === undefined) continue;
       this.report(

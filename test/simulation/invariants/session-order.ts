@@ -53,11 +53,11 @@ export function checkUnaryOrder(history: History, report: Report): void {
     else known.push(request);
   }
   for (const [id, requests] of bySession) {
-    const answers = requests.flatMap(({ answer }) => (answer === null ? [] : [answer])).sort((a, b) => a.atMs - b.atMs);
+    const responses = requests.flatMap(({ answer }) => (answer === null ? [] : [answer])).sort((a, b) => a.atMs - b.atMs);
     let next = 0;
     let seenZxid = 0;
     for (const { answer, isWrite, sentMs, minZxid } of requests.sort((a, b) => a.sentMs - b.sentMs)) {
-      for (let seen = answers[next]; seen !== undefined && seen.atMs < sentMs; seen = answers[next]) {
+      for (let seen = responses[next]; seen !== undefined && seen.atMs < sentMs; seen = responses[next]) {
         seenZxid = Math.max(seenZxid, seen.zxid);
         next += 1;
       }

@@ -37,18 +37,18 @@ export function eventsOf(
   types: readonly WatchEventType[] = [],
 ): ObservedEvent[] {
   const events: ObservedEvent[] = [];
-  const isWanted = (type: WatchEventType): boolean => types.length === 0 || types.includes(type);
+  const matchesFilter = (type: WatchEventType): boolean => types.length === 0 || types.includes(type);
   const mayRead = (acl: ReferenceChange['acl']): boolean => grants(acl, READ, { session: identities, call: [] });
   for (const change of changes) {
     if (change.zxid <= afterZxid || change.kind === 'aclChanged') continue;
     const { zxid } = change;
-    const isHit = (recursive ? isWithin(change.path, path) : change.path === path) && isWanted(change.kind);
+    const isHit = (recursive ? isWithin(change.path, path) : change.path === path) && matchesFilter(change.kind);
     if (isHit && mayRead(change.acl)) {
       const { kind, data, previousData } = change;
       events.push({ eventType: kind, path: change.path, zxid, data, previousData });
     }
     const isBelow = !recursive && change.kind !== 'dataChanged' && parentOf(change.path) === path;
-    if (isBelow && isWanted('childrenChanged') && mayRead(change.parentAcl)) events.push({ eventType: 'childrenChanged', path, zxid });
+    if (isBelow && matchesFilter('childrenChanged') && mayRead(change.parentAcl)) events.push({ eventType: 'childrenChanged', path, zxid });
   }
   return events;
 }
@@ -57,7 +57,7 @@ function checkPersistent(session: SessionRecord, watch: 'recursive' | 'persisten
   const root = watch === 'recursive' ? RECURSIVE_WATCH_ROOT : PERSISTENT_WATCH_ROOT;
   const identities = [...(replayed.identities.get(session.id) ?? []), ...session.identities];
   let expected: ObservedEvent[] | null = null;
-  let wanted: RequestedValues = {};
+  let requested: RequestedValues = {};
   let at = 0;
   let moved = false;
   for (const entry of session.entries) {
@@ -72,13 +72,13 @@ function checkPersistent(session: SessionRecord, watch: 'recursive' | 'persisten
       if (next === undefined || !isSame(next, entry)) {
         return `the ${watch} watch reported ${show(entry)}, but the next change was ${next === undefined ? 'none' : show(next)}`;
       }
-      const problem = checkEventValues(entry, wanted, next);
+      const problem = checkEventValues(entry, requested, next);
       if (problem !== null) return `the ${watch} watch reported ${show(entry)}, which ${problem}`;
       at++;
     } else {
       const { operation } = entry.request;
       if (operation.type === 'addWatch' && operation.path === root && entry.answer.code === 0 && expected === null) {
-        wanted = operation;
+        requested = operation;
         expected = eventsOf(replayed.changes, root, watch === 'recursive', entry.answer.zxid, identities, operation.types);
         at = 0;
         moved = false;

@@ -111,7 +111,7 @@ class EarlyAckEngine extends Engine {
     return {
       disconnected: () => stream.disconnected(),
       receive: (frame) => {
-        const answers = new SessionResponseBuilder();
+        const responses = new SessionResponseBuilder();
         const zxid = (this as EngineApi).status().appliedIndex + 1;
         visitSessionRequest(frame, {
           onOpen: () => {},
@@ -119,10 +119,10 @@ class EarlyAckEngine extends Engine {
           onAcknowledged: () => {},
           onPing: () => {},
           onRequest: (_frame, request) => {
-            if (request.operationField === OperationField.setData) answers.failure(request.id, zxid, 0, '', 0);
+            if (request.operationField === OperationField.setData) responses.failure(request.id, zxid, 0, '', 0);
           },
         });
-        if (answers.byteLength > 0) sink.send(answers.take());
+        if (responses.byteLength > 0) sink.send(responses.take());
         stream.receive(frame);
       },
     };

@@ -16,10 +16,10 @@ const DROPPED_ONE_IN = 25;
 
 export function dropWatchEvents(): void {
   const { onChange } = WatchTable.prototype;
-  let told = 0;
+  let eventCount = 0;
   WatchTable.prototype.onChange = function (change, emit, isSpent): boolean {
     const most = (...[watcher, type, path, wanted]: Parameters<typeof emit>): void => {
-      if (++told % DROPPED_ONE_IN !== 0) emit(watcher, type, path, wanted);
+      if (++eventCount % DROPPED_ONE_IN !== 0) emit(watcher, type, path, wanted);
     };
     return onChange.call(this, change, most, isSpent);
   };

@@ -114,7 +114,7 @@ export function ackMembershipEarly(): void {
 
 /** Deliberate bug: the newest process that connects with a member's ID is accepted without verification. */
 export function acceptClones(): void {
-  PeerProcesses.prototype.verify = (_peer, _dialler, judged): void => judged('counts');
+  PeerProcesses.prototype.verify = (_peer, _dialler, onVerified): void => onVerified('counts');
   PeerProcesses.prototype.isAccepted = (): boolean => true;
 }
 

@@ -63,7 +63,7 @@ export class HoldRun implements ReplicaListener, LockChecker {
   }
 
   run(): HoldRunStats {
-    for (const id of IDS) this.replicas.push(this.made(id));
+    for (const id of IDS) this.replicas.push(this.createReplica(id));
     for (const replica of this.replicas) replica.start();
     this.advance(FORMATION_MS);
     for (let number = 1; number <= 6; number += 1) this.add(number);
@@ -100,30 +100,30 @@ export class HoldRun implements ReplicaListener, LockChecker {
     };
   }
 
-  onHeld(belief: LockClaim): void {
-    const { caller, token } = belief;
-    if (!this.beliefs.has(belief)) {
-      this.beliefs.add(belief);
+  onHeld(claim: LockClaim): void {
+    const { caller, token } = claim;
+    if (!this.beliefs.has(claim)) {
+      this.beliefs.add(claim);
       if (caller.spec.kind === 'exclusive') {
         if (token <= this.newestToken)
           this.fail(`fencing token ${token} of ${caller.name} is not greater than the previous token ${this.newestToken}`);
         this.newestToken = token;
       }
     }
-    this.judge(belief);
+    this.checkExclusion(claim);
   }
 
-  onStep(belief: LockClaim): void {
+  onStep(claim: LockClaim): void {
     this.steps += 1;
-    this.judge(belief);
+    this.checkExclusion(claim);
   }
 
-  private judge(belief: LockClaim): void {
+  private checkExclusion(claim: LockClaim): void {
     const { nowMs } = this.queue;
     const holding = [...this.beliefs].filter(({ isOver, untilMs }) => !isOver && untilMs > nowMs);
-    for (const each of this.beliefs) if (!holding.includes(each) && each !== belief) this.beliefs.delete(each);
-    if (belief.untilMs <= nowMs) return;
-    const { kind, permits } = belief.caller.spec;
+    for (const each of this.beliefs) if (!holding.includes(each) && each !== claim) this.beliefs.delete(each);
+    if (claim.untilMs <= nowMs) return;
+    const { kind, permits } = claim.caller.spec;
     const isFine =
       kind === 'semaphore' ? holding.length <= permits : holding.length === 1 || holding.every(({ caller }) => caller.spec.kind === 'read');
     if (isFine) return;
@@ -160,9 +160,9 @@ export class HoldRun implements ReplicaListener, LockChecker {
       const victim = random.pick(this.replicas);
       const others = IDS.filter((id) => id !== victim.id);
       const forMs = random.between(10, 3_000);
-      const what = random.below(4);
-      if (what === 0) victim.pause(forMs);
-      else if (what === 1) {
+      const variant = random.below(4);
+      if (variant === 0) victim.pause(forMs);
+      else if (variant === 1) {
         for (const other of others)
           for (const [from, to] of [
             [victim.id, other],
@@ -213,7 +213,7 @@ export class HoldRun implements ReplicaListener, LockChecker {
     return children ?? [];
   }
 
-  private made(id: number): SimulatedReplica {
+  private createReplica(id: number): SimulatedReplica {
     const { plan, queue, random, network } = this;
     const disk = new SimulatedDisk(queue, random.fork(), plan.disk, UNOBSERVED);
     const clock = plan.clocks[id - 1] ?? { rate: 1, wallOffsetMs: 0 };
@@ -236,17 +236,17 @@ export class HoldRun implements ReplicaListener, LockChecker {
     this.queue.nowMs = untilMs;
   }
 
-  private await(what: string, isSo: () => boolean): void {
+  private await(description: string, isSo: () => boolean): void {
     const untilMs = this.queue.nowMs + SETTLED_MS_MAX;
     while (!isSo()) {
       if (this.queue.nowMs >= untilMs)
-        this.fail(`timed out waiting until ${what}; ${this.replicas.map(({ status }) => JSON.stringify(status)).join(' ')}`);
+        this.fail(`timed out waiting until ${description}; ${this.replicas.map(({ status }) => JSON.stringify(status)).join(' ')}`);
       this.advance(20);
     }
   }
 
-  private fail(what: string): never {
-    throw new Error(`seed ${this.seed} at ${Math.round(this.queue.nowMs)} ms: ${what}`);
+  private fail(message: string): never {
+    throw new Error(`seed ${this.seed} at ${Math.round(this.queue.nowMs)} ms: ${message}`);
   }
 
   onStarted(): void {}

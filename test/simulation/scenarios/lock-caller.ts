@@ -129,7 +129,7 @@ export class LockCaller implements EventOwner {
       isSettled = true;
       // Cancel the call on the server shortly afterwards, as happens when the caller disconnects or its connection is reset.
       this.queue.after(random.between(0, 5), null, Phase.io, () => cancels.forEach((cancel) => cancel()));
-      if (response !== null) this.onAnswer(request, response, sentMs);
+      if (response !== null) this.onResponse(request, response, sentMs);
       this.later(response?.state === 'held' ? RENEW_MS : AGAIN_MS, () => {
         if (number === this.calls) this.continueOrEnd();
       });
@@ -150,23 +150,23 @@ export class LockCaller implements EventOwner {
   ): void {
     const { queue, random } = this;
     const process = this.replicas[at]?.process ?? null;
-    const answer = (response: HoldResponse | null): void => {
+    const respond = (response: HoldResponse | null): void => {
       if (!random.chance(0.05)) queue.after(random.between(0.1, 5), this, Phase.io, () => settle(response));
     };
     if (process === null) {
-      answer(null);
+      respond(null);
       return;
     }
     queue.after(delayMs, process, Phase.io, () => {
       const call = this.holdingOf(process)?.hold(request, { credentials: [], caller: { identities: ['ip:10.0.0.1'] } }, (result) => {
         process.effect();
-        answer(result.ok ? result.value : null);
+        respond(result.ok ? result.value : null);
       });
       cancels.push(() => queue.after(0, process, Phase.io, () => call?.cancel()));
     });
   }
 
-  private onAnswer(request: HoldRequest, response: HoldResponse, sentMs: number): void {
+  private onResponse(request: HoldRequest, response: HoldResponse, sentMs: number): void {
     if (request.id !== this.id) return;
     if (response.state === 'lost') {
       this.onLost();

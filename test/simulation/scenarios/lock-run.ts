@@ -176,9 +176,9 @@ export class LockRun {
     return promise;
   }
 
-  private async advanceUntil(what: string, isDone: () => boolean): Promise<void> {
+  private async advanceUntil(description: string, isDone: () => boolean): Promise<void> {
     for (const endMs = this.cluster.clock.nowMs + STEP_TIMEOUT_MS; !isDone(); await this.host.advance(50)) {
-      if (this.cluster.clock.nowMs > endMs) throw new Error(`timed out waiting for ${what}`);
+      if (this.cluster.clock.nowMs > endMs) throw new Error(`timed out waiting for ${description}`);
     }
   }
 }

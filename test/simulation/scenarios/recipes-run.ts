@@ -45,7 +45,7 @@ export class RecipesRun {
   private readonly teamwork = new CoordinationWorkload({
     nowMs: () => this.cluster.clock.nowMs,
     pause: (name, msMax) => this.pauseOf(this.processOf(name), msMax),
-    fail: (what) => this.fail(what),
+    fail: (message) => this.fail(message),
   });
   private readonly recipes: Recipes[] = [];
 
@@ -72,7 +72,7 @@ export class RecipesRun {
     if (this.holds < before + 20) this.fail(`only ${this.holds - before} lock acquisitions in ${FAULT_FREE_MS} ms without faults`);
     this.isOver = true;
     await this.advance(3_000);
-    await this.judgeTeamwork();
+    await this.checkCoordination();
     for (const { name, cache } of processes) {
       if (cache?.get()?.text !== `${this.written}`) this.fail(`the cache of ${name} shows ${cache?.get()?.text}, not ${this.written}`);
     }
@@ -115,16 +115,16 @@ export class RecipesRun {
     ]);
   }
 
-  private async judgeTeamwork(): Promise<void> {
+  private async checkCoordination(): Promise<void> {
     const [recipes] = this.recipes;
     if (recipes === undefined) return;
-    const judged = this.teamwork.checkFinalState(
+    const finalCheck = this.teamwork.checkFinalState(
       recipes,
       this.processes.map(({ name }) => name),
     );
-    judged.catch((error: unknown) => this.fail(String(error)));
+    finalCheck.catch((error: unknown) => this.fail(String(error)));
     await this.advance(2_000);
-    await judged;
+    await finalCheck;
   }
 
   private processOf(name: string): RecipesProcess {
@@ -205,7 +205,7 @@ export class RecipesRun {
     this.teamwork.checkWorkers((name) => this.processOf(name).isPaused);
   }
 
-  private fail(what: string): void {
-    this.failures.push(`${this.cluster.clock.nowMs.toFixed(1)} ms: ${what}`);
+  private fail(message: string): void {
+    this.failures.push(`${this.cluster.clock.nowMs.toFixed(1)} ms: ${message}`);
   }
 }

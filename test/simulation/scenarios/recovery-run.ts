@@ -13,7 +13,7 @@ import { UNOBSERVED } from '../faults/strays';
 
 const IDS = [1, 2, 3] as const;
 const FORMATION_MS = 1_500;
-const LIFE_MS = 6_000;
+const OLD_CLUSTER_RUN_MS = 6_000;
 const CALL_EVERY_MS = 15;
 const REQUEST_ID_BYTES = 16;
 const SETTLED_MS_MAX = 30_000;
@@ -57,8 +57,8 @@ export class RecoveryRun implements ReplicaListener {
     for (const replica of this.replicas.values()) replica.start();
     this.advance(FORMATION_MS);
     this.write();
-    this.disturb(this.queue.nowMs + LIFE_MS);
-    this.advance(LIFE_MS);
+    this.disturb(this.queue.nowMs + OLD_CLUSTER_RUN_MS);
+    this.advance(OLD_CLUSTER_RUN_MS);
 
     this.isWriting = false;
     for (const replica of this.replicas.values()) replica.crash('total cluster failure', this.random.chance(0.5));
@@ -150,10 +150,10 @@ export class RecoveryRun implements ReplicaListener {
           process.engine?.call(
             { operation, sessionId: 0, sessionSecret: new Uint8Array(0), linearizable: false, minZxid: 0, requestId },
             (bytes) => {
-              const answer = decodeAnswer(bytes);
-              if (answer.code !== ErrorCode.OK) return;
+              const response = decodeAnswer(bytes);
+              if (response.code !== ErrorCode.OK) return;
               if (replica !== undefined && this.old.has(replica)) this.fail('a replica with pre-recovery data acknowledged a write');
-              this.acknowledged.set(path, answer.zxid);
+              this.acknowledged.set(path, response.zxid);
             },
           );
         });
@@ -230,17 +230,17 @@ export class RecoveryRun implements ReplicaListener {
     this.queue.nowMs = untilMs;
   }
 
-  private await(what: string, isSo: () => boolean): void {
+  private await(description: string, isSo: () => boolean): void {
     const untilMs = this.queue.nowMs + SETTLED_MS_MAX;
     while (!isSo()) {
       if (this.queue.nowMs >= untilMs)
-        this.fail(`timed out waiting until ${what}; ${IDS.map((id) => JSON.stringify(this.statusOf(id))).join(' ')}`);
+        this.fail(`timed out waiting until ${description}; ${IDS.map((id) => JSON.stringify(this.statusOf(id))).join(' ')}`);
       this.advance(20);
     }
   }
 
-  private fail(what: string): never {
-    throw new Error(`seed ${this.seed} at ${Math.round(this.queue.nowMs)} ms: ${what}`);
+  private fail(message: string): never {
+    throw new Error(`seed ${this.seed} at ${Math.round(this.queue.nowMs)} ms: ${message}`);
   }
 
   onStarted(): void {}

@@ -15,12 +15,12 @@ export function checkExpiries(history: History, replayed: ReplayResult, report: 
     const seen = history.changes.find(({ zxid }) => zxid === end.zxid);
     // Find a lower bound on the leader's last contact with the session: the send time of the latest applied write. The leader cannot have
     // received that write any earlier.
-    const heardMs = calls.reduce(
+    const lastContactMs = calls.reduce(
       (latest, call) => (isWrite(call.operation) && writeStatusOf(call) === 'applied' ? Math.max(latest, call.atMs) : latest),
       0,
     );
-    if (seen === undefined || heardMs === 0) continue;
-    const silenceMs = seen.atMs - heardMs;
+    if (seen === undefined || lastContactMs === 0) continue;
+    const silenceMs = seen.atMs - lastContactMs;
     if (silenceMs < timeoutMs)
       report(
         'ephemerals',

@@ -33,11 +33,11 @@ export function checkHeldWatches(history: History, report: Report): void {
 type Step = { readonly position: number; readonly call: Call; readonly what: 'answer' | 'event' | 'lost' };
 
 function inOrder({ calls, events, lost }: ClientHistory, byId: ReadonlyMap<number, Call>): Step[] {
-  const ofWatches = (lines: readonly { readonly watch: number; readonly position: number }[], what: Step['what']): Step[] =>
+  const ofWatches = (lines: readonly { readonly watch: number; readonly position: number }[], kind: Step['what']): Step[] =>
     lines.flatMap(({ watch, position }) => {
       const call = byId.get(watch);
-      return call === undefined ? [] : [{ position, call, what }];
+      return call === undefined ? [] : [{ position, call, what: kind }];
     });
-  const answers = calls.flatMap((call): Step[] => (call.answer === null ? [] : [{ position: call.answer.position, call, what: 'answer' }]));
-  return [...answers, ...ofWatches(events, 'event'), ...ofWatches(lost, 'lost')].sort((a, b) => a.position - b.position);
+  const responseSteps = calls.flatMap((call): Step[] => (call.answer === null ? [] : [{ position: call.answer.position, call, what: 'answer' }]));
+  return [...responseSteps, ...ofWatches(events, 'event'), ...ofWatches(lost, 'lost')].sort((a, b) => a.position - b.position);
 }

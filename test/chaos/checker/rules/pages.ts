@@ -20,14 +20,14 @@ export function checkPages(history: History, replayed: ReplayResult, report: Rep
     if (first === undefined || last?.answer?.outcome.nextPageToken !== undefined) continue;
     const zxids = pages.map(({ answer }) => answer?.zxid ?? 0);
     for (const { name, from, to } of childLifetimes((first.operation as OperationOf<'getChildren'>).path, replayed)) {
-      const given = pages.filter(
+      const pagesWithChild = pages.filter(
         ({ answer }, at) => answer !== null && namesOf(answer.outcome).includes(name) && isWithin(zxids[at] ?? 0, from, to),
       );
-      if (given.length > 1) report('pages', `'${name}' appeared on two pages: ${given.map(describe).join(', ')}`);
+      if (pagesWithChild.length > 1) report('pages', `'${name}' appeared on two pages: ${pagesWithChild.map(describe).join(', ')}`);
       // Check that the child existed at the zxid of every page. The zxids need not increase, because a unary call may reach a replica that
       // is behind the replica that served the previous page.
       const stays = zxids.every((zxid) => isWithin(zxid, from, to));
-      if (stays && given.length === 0)
+      if (stays && pagesWithChild.length === 0)
         report('pages', `'${name}' existed but is missing from all ${pages.length} pages starting at ${describe(first)}`);
     }
   }
@@ -56,22 +56,22 @@ function listingsOf(history: History): readonly (readonly Call[])[] {
 }
 
 function childLifetimes(path: string, { changes }: ReplayResult): readonly ChildLifetime[] {
-  const lives: ChildLifetime[] = [];
+  const lifetimes: ChildLifetime[] = [];
   const alive = new Map<string, ChildLifetime>();
   for (const { kind, path: changed, zxid } of changes) {
     const slash = changed.lastIndexOf('/');
     if ((changed.slice(0, slash) || '/') !== path || kind === 'dataChanged') continue;
     const name = changed.slice(slash + 1);
     if (kind === 'created') {
-      const life = { name, from: zxid, to: Infinity };
-      lives.push(life);
-      alive.set(name, life);
+      const lifetime = { name, from: zxid, to: Infinity };
+      lifetimes.push(lifetime);
+      alive.set(name, lifetime);
     } else {
-      const life = alive.get(name);
-      if (life !== undefined) life.to = zxid;
+      const lifetime = alive.get(name);
+      if (lifetime !== undefined) lifetime.to = zxid;
     }
   }
-  return lives;
+  return lifetimes;
 }
 
 /** Whether `zxid` is in [from, to). The range excludes `to`, which is the zxid of the child's deletion. */

@@ -5,7 +5,7 @@ const DIGITS = 10;
 
 /** Rule "sequentials": sequence numbers under one parent are unique and increase in zxid order. */
 export function checkSequentials(history: History, report: Report): void {
-  const made = history.calls
+  const creates = history.calls
     .flatMap(({ operation, answer }) =>
       operation.type === 'create' && operation.sequential && answer?.code === 0 && typeof answer.outcome.path === 'string'
         ? [{ path: answer.outcome.path, zxid: answer.zxid }]
@@ -13,7 +13,7 @@ export function checkSequentials(history: History, report: Report): void {
     )
     .sort((a, b) => a.zxid - b.zxid);
   const last = new Map<string, { readonly number: number; readonly path: string }>();
-  for (const { path, zxid } of made) {
+  for (const { path, zxid } of creates) {
     // Recreating a parent would reset its sequence counter. This rule can ignore that case, because the workloads never recreate the parent
     // of sequential znodes.
     const parent = path.slice(0, path.lastIndexOf('/'));

@@ -12,7 +12,7 @@ import type { Report } from '../report';
  */
 export function checkSessionOrder(history: History, report: Report): void {
   for (const { calls, states } of history.clients.values()) {
-    const answered: Call[] = [];
+    const completed: Call[] = [];
     let lastWriteZxid = 0;
     let unanswered: Call | null = null;
     for (const call of calls) {
@@ -25,14 +25,14 @@ export function checkSessionOrder(history: History, report: Report): void {
         continue;
       }
       if (unanswered !== null) report('session order', `${describe(call)} got a response, but the earlier ${describe(unanswered)} did not`);
-      const before = answered[answered.length - 1];
+      const before = completed[completed.length - 1];
       if (before !== undefined && before.answer !== null && answer.position < before.answer.position) {
         report('session order', `${describe(call)} completed before the earlier ${describe(before)}`);
       }
       const { zxid } = answer;
       if (writeStatusOf(call) !== 'applied' || zxid === 0) continue;
       const isAgain = isWrite(call.operation) && states.some(({ position }) => position > call.position && position < answer.position);
-      const shown = isAgain ? answered.filter((other) => (other.answer?.position ?? 0) < call.position) : answered;
+      const shown = isAgain ? completed.filter((other) => (other.answer?.position ?? 0) < call.position) : completed;
       const newer = shown.find((other) => (other.answer?.zxid ?? 0) > zxid);
       if (newer !== undefined) report('session order', `zxid decreased: ${describe(call)} followed ${describe(newer)}`);
       if (isWrite(call.operation)) {
@@ -40,7 +40,7 @@ export function checkSessionOrder(history: History, report: Report): void {
           report('session order', `${describe(call)}: zxid is not greater than that of the previous write, ${lastWriteZxid}`);
         lastWriteZxid = zxid;
       }
-      answered.push(call);
+      completed.push(call);
     }
   }
 }
