@@ -20,10 +20,10 @@ class ClientConnection implements LoadConnection {
     this.onResponse();
   };
   private readonly reportBatch = (): void => {
-    const { responses: answers, failures } = this;
+    const { responses, failures } = this;
     this.responses = 0;
     this.failures = 0;
-    this.events.onAnswers(answers, failures);
+    this.events.onAnswers(responses, failures);
   };
 
   constructor(

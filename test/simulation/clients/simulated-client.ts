@@ -123,11 +123,11 @@ export class SimulatedClient implements EventOwner {
 
   /** Simulates a client crash: abandons the session without closing it and opens a new one. */
   leave(): void {
-    const { clientSession: life, link } = this;
-    life.left = true;
+    const { clientSession, link } = this;
+    clientSession.left = true;
     // Open the new session before abandoning the old one. Otherwise a pending close would complete and open a second new session.
     this.begin();
-    life.core.abandon();
+    clientSession.core.abandon();
     link?.cut();
   }
 
@@ -135,17 +135,17 @@ export class SimulatedClient implements EventOwner {
    * Closes the session and opens a new one. Earlier requests must complete first, and requests sent after the close must have no effect.
    */
   closeSession(sendsAfterClose: boolean): void {
-    const { clientSession: life } = this;
-    const { core } = life;
-    if (core.id === 0 || life.left) return;
+    const { clientSession } = this;
+    const { core } = clientSession;
+    if (core.id === 0 || clientSession.left) return;
     const sessionId = core.id;
-    if (sendsAfterClose) this.sendSeveral(life);
-    life.left = true;
+    if (sendsAfterClose) this.sendSeveral(clientSession);
+    clientSession.left = true;
     core.close((code) => {
       this.history.closes.push({ client: this.name, sessionId, code, zxid: 0 });
-      if (this.clientSession === life) this.begin();
+      if (this.clientSession === clientSession) this.begin();
     });
-    if (sendsAfterClose) this.sendSeveral(life);
+    if (sendsAfterClose) this.sendSeveral(clientSession);
   }
 
   /** Closes the session from another connection, using its secret, while this client keeps using it. */
@@ -251,38 +251,38 @@ export class SimulatedClient implements EventOwner {
 
   /** Called by the link when the session has started on a connection, before the session core processes the frame. */
   onStarted(started: Pick<SessionStarted, 'sessionId' | 'timeoutMs' | 'generation' | 'zxid' | 'replica' | 'readOnly'>): void {
-    const { clientSession: life } = this;
+    const { clientSession } = this;
     const { sessionId, timeoutMs, generation, zxid, replica, readOnly } = started;
-    let { record } = life;
+    let { record } = clientSession;
     if (record === null) {
       record = { client: this.name, id: 0, timeoutMs, identities: [this.address], entries: [] };
-      life.record = record;
+      clientSession.record = record;
       this.history.sessions.push(record);
     } else if (!readOnly) this.history.moves++;
     if (record.id === 0) record.id = sessionId;
     if (sessionId !== record.id) this.report('session', `${this.name} attached to session ${record.id} but got session ${sessionId}`);
     // The session's generation must increase on every attach, except on a read-only attach, which writes no log entry.
-    if (readOnly ? generation < life.generation : generation <= life.generation) {
-      this.report('session', `session ${record.id} went from generation ${life.generation} to ${generation}`);
+    if (readOnly ? generation < clientSession.generation : generation <= clientSession.generation) {
+      this.report('session', `session ${record.id} went from generation ${clientSession.generation} to ${generation}`);
     }
     // Skip this check if the connection has no session, because the replica then does not know the client's last zxid. The zxids of the
     // responses are still checked elsewhere.
-    if (sessionId !== 0 && zxid < life.core.lastZxidSeen) {
-      this.report('single system image', `session ${record.id} had seen zxid ${life.core.lastZxidSeen} but was resumed at zxid ${zxid}`);
+    if (sessionId !== 0 && zxid < clientSession.core.lastZxidSeen) {
+      this.report('single system image', `session ${record.id} had seen zxid ${clientSession.core.lastZxidSeen} but was resumed at zxid ${zxid}`);
     }
-    life.isReadOnly = readOnly;
+    clientSession.isReadOnly = readOnly;
     record.entries.push({ type: 'started', replica, generation, zxid });
     if (readOnly) {
       this.history.readOnlyStarts++;
       if (!this.allowsReadOnly) this.report('read-only', `${this.name} was connected in read-only mode without allowing it`);
       return;
     }
-    life.generation = generation;
-    if (life.prepared) return;
-    life.prepared = true;
+    clientSession.generation = generation;
+    if (clientSession.prepared) return;
+    clientSession.prepared = true;
     this.history.sessionsOpened++;
     // Send the setup requests as soon as the session exists, before any other request.
-    this.queue.after(0, this, Phase.check, () => this.prepare(life));
+    this.queue.after(0, this, Phase.check, () => this.prepare(clientSession));
   }
 
   private prepare(clientSession: ClientSession): void {
@@ -300,10 +300,10 @@ export class SimulatedClient implements EventOwner {
   private thinkLater(): void {
     this.queue.after(this.random.exponential(this.plan.thinkMs), this, Phase.io, () => {
       if (this.finishing) return;
-      const { clientSession: life } = this;
-      if (life.record !== null && !life.left && life.unanswered < REQUESTS_WAITING_MAX) {
+      const { clientSession } = this;
+      if (clientSession.record !== null && !clientSession.left && clientSession.unanswered < REQUESTS_WAITING_MAX) {
         const count = 1 + this.random.below(this.plan.pipelineMax);
-        for (let n = 0; n < count; n++) this.sendRequest(life, this.workload.next());
+        for (let n = 0; n < count; n++) this.sendRequest(clientSession, this.workload.next());
       }
       this.thinkLater();
     });

@@ -159,8 +159,8 @@ export class SimulatedJournal {
   }
 
   private finishAt(atMs: number, finish: () => void): void {
-    const { generation: life, disk } = this;
-    disk.finishAt(atMs, () => life === this.generation, finish);
+    const { generation, disk } = this;
+    disk.finishAt(atMs, () => generation === this.generation, finish);
   }
 }
 
