@@ -76,12 +76,12 @@ function probeIn(folder, modulePath) {
   const child = spawnSync(command, commandArgs, { encoding: 'utf8', timeout: PROBE_TIMEOUT_MS, stdio: ['ignore', 'ignore', 'pipe'] });
   if (child.error) return child.error.code === 'ETIMEDOUT' ? `timed out after ${PROBE_TIMEOUT_MS / 1000} s` : child.error.message;
   if (child.status === 0) return null;
-  if (child.signal !== null) return `the process that loaded it was terminated by ${child.signal}`;
+  if (child.signal !== null) return `the process that loaded the binding was terminated by ${child.signal}`;
   const lines = (child.stderr || '').trim().split('\n').filter(Boolean);
   const said = lines.find((line) => /^(\w*Error|Corruption|IO error)/.test(line)) || lines[0];
   // A shell reports a signal as exit code 128 plus the signal number.
   const died =
-    child.status > 128 ? `the process that loaded it was terminated by signal ${child.status - 128}` : `exit code ${child.status}`;
+    child.status > 128 ? `the process that loaded the binding was terminated by signal ${child.status - 128}` : `exit code ${child.status}`;
   return said ? `${died}: ${said}` : died;
 }
 
@@ -112,7 +112,7 @@ function checkBinding() {
   try {
     modulePath = moduleToLoad();
   } catch {
-    return 'the package rocksdb is not installed: run npm ci';
+    return 'the rocksdb package is not installed; run npm ci';
   }
   const marker = cacheFile(modulePath);
   if (fs.existsSync(marker)) return null;

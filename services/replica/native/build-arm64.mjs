@@ -30,7 +30,7 @@ const libraries = positionals.length > 0 ? positionals : Object.keys(TARGETS);
 const unknown = libraries.find((name) => !Object.hasOwn(TARGETS, name));
 const jobs = Number(options.jobs ?? availableParallelism());
 if (unknown !== undefined || !Number.isInteger(jobs) || jobs < 1) {
-  console.error(unknown === undefined ? '--jobs must be a positive integer' : `"${unknown}" is neither glibc nor musl`);
+  console.error(unknown === undefined ? '--jobs must be a positive integer' : `unknown C library "${unknown}"; expected glibc or musl`);
   process.exit(2);
 }
 const work = resolve(options.work ?? join(import.meta.dirname, '..', '..', '..', '.grove', 'build-arm64'));

@@ -67,7 +67,7 @@ export class JsonThread {
     if (this.inFlight < IN_FLIGHT_MAX) this.inFlight += 1;
     else await new Promise<void>((resolve) => (task === 'request' ? this.requests : this.responses).push(resolve));
     try {
-      if (!isWanted()) return { code: GrpcStatus.UNAVAILABLE, details: 'the call has ended' };
+      if (!isWanted()) return { code: GrpcStatus.UNAVAILABLE, details: 'the call ended before its message was converted' };
       const answer = await this.thread.request({ task, path }, 'bytes', bytes);
       const converted = answer.bytes;
       if (converted !== null) return { bytes: Buffer.from(converted.buffer, converted.byteOffset, converted.byteLength) };

@@ -52,7 +52,7 @@ export function runReplica(deps: Omit<ReplicaDeps, 'exit'>): void {
     configuration.dataDir,
     (error) => fail('fatal: disk failure', error),
     configuration.engine.snapshotEveryBytes,
-    { onSetAside: (event) => logger.log('error', 'a corrupted store was set aside', event) },
+    { onSetAside: (event) => logger.log('error', 'moved a corrupted store aside and replaced it with an empty store', event) },
   );
   // Attach an empty handler so that Node.js does not report an unhandled rejection. `replica.start` awaits this promise later and handles
   // the error.
@@ -60,7 +60,7 @@ export function runReplica(deps: Omit<ReplicaDeps, 'exit'>): void {
   const replica = new Replica(configuration, { ...deps, openStores: () => stores, exit: exitNow, onReady }, logger);
   stopOnSignals(replica, configuration.shutdownTimeoutMs, logger, fail);
 
-  replica.start().catch((error: unknown) => fail('could not start', error));
+  replica.start().catch((error: unknown) => fail('failed to start the replica', error));
   openFiles.logger = logger;
   logConnectionCap(configuration.client, logger);
 }
@@ -81,13 +81,13 @@ function stopOnSignals(replica: Replica, timeoutMs: number, logger: Logger, fail
     }
     stopping = true;
     logger.log('info', `${why} received`);
-    setTimeout(() => fail('could not stop', new Error(`graceful shutdown timed out after ${timeoutMs} ms`)), timeoutMs).unref();
+    setTimeout(() => fail('failed to shut down gracefully', new Error(`graceful shutdown timed out after ${timeoutMs} ms`)), timeoutMs).unref();
     replica.stop().then(
       () => {
         logger.flush();
         process.exit(0);
       },
-      (error: unknown) => fail('could not stop', error),
+      (error: unknown) => fail('failed to shut down gracefully', error),
     );
   };
   process.on('SIGTERM', () => stop('SIGTERM'));

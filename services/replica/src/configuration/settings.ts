@@ -54,17 +54,17 @@ export const settingGroups = {
     replica: text(
       '',
       'N',
-      'ID of this replica, from 1 to 9, or "hostname" to use the number at the end of the hostname plus one (grove-0 is replica 1). Required unless --kubernetes-service is set.',
+      'ID of this replica, from 1 to 9, or "hostname" to derive the ID by adding 1 to the number at the end of the hostname (grove-0 is replica 1). Required unless --kubernetes-service is set.',
     ),
     members: text(
       '',
       'LIST',
-      'Initial members of the cluster, including this replica, as a comma-separated list of N=HOST:PEERPORT[/HOST:CLIENTPORT]. The client address defaults to the same host and the peer port minus 10. To join an existing cluster, list its members and this replica. After bootstrap, change membership with `grove member`. Required unless --kubernetes-service is set.',
+      'Initial members of the cluster, including this replica, as a comma-separated list of N=HOST:PEERPORT[/HOST:CLIENTPORT], where N is the replica ID. If the client address is omitted, it has the same host, and its port is the peer port minus 10. To join an existing cluster, list its members and this replica. After bootstrap, change membership with `grove member`. Required unless --kubernetes-service is set.',
     ),
     join: {
       kind: 'switch',
       initial: false,
-      help: 'Join an existing cluster; never bootstrap a new one. With an empty data directory, the replica waits until the cluster admits it. Set this on all replicas after bootstrap, so that replicas that lose their data cannot create a second cluster.',
+      help: 'Join an existing cluster; never bootstrap a new one. Requires more than one member in --members, so it cannot be used for a single-replica cluster. With an empty data directory, the replica waits until the cluster admits it. In a cluster of several replicas, set this flag on all of them after bootstrap, so that replicas that lose their data cannot create a second cluster.',
     },
     form: {
       kind: 'switch',
@@ -246,7 +246,7 @@ export const settingGroups = {
       engine.maxWatchBytes,
       0,
       64 * gibibyte,
-      'Memory limit for all watches and Watch streams on this replica, in bytes. If 0, the limit is a quarter of the data memory limit (--memory-max-bytes), clamped to between 16 MiB and 1 GiB.',
+      'Memory limit for all watches and Watch streams on this replica, in bytes. If 0, the limit is a quarter of the data memory limit (--memory-max-bytes), but at least 16 MiB and at most 1 GiB.',
     ),
     'pending-max-bytes': number(
       engine.maxPendingBytes,
@@ -413,7 +413,7 @@ export const settingGroups = {
       engine.diskReserveBytes,
       0,
       Number.MAX_SAFE_INTEGER,
-      'Free disk space to reserve in addition to the space for the next snapshot, in bytes. Unless a majority of replicas has this much free space, the cluster rejects writes that add data. 0 disables the check.',
+      'Free disk space to reserve in addition to the space for the next snapshot, in bytes. If fewer than a majority of replicas have this much free space, the cluster rejects writes that add data. 0 disables the check.',
     ),
     'memory-max-bytes': number(
       0,
@@ -439,7 +439,7 @@ export const settingGroups = {
       10_000,
       100,
       day,
-      'Time limit for a graceful shutdown after SIGTERM, in milliseconds. It covers the pause, draining calls, transferring leadership and closing storage.',
+      'Time limit for a graceful shutdown after SIGTERM, in milliseconds. It includes --shutdown-pause-ms and the time to drain calls, transfer leadership and close storage.',
     ),
   },
 } as const satisfies Readonly<Record<string, Readonly<Record<string, Setting>>>>;

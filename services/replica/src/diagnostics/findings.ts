@@ -79,7 +79,7 @@ export function evaluateFindings(facts: HealthInputs): readonly Finding[] {
 }
 
 /**
- * Yields the findings about whether this replica can serve clients. A missing leader is not reported: `grove check` detects that by querying
+ * Yields findings about whether this replica can serve clients. A missing leader is not reported: `grove check` detects that by querying
  * all replicas.
  */
 function* serving({ status, readiness }: HealthInputs): Iterable<ReplicaFinding> {
@@ -88,7 +88,7 @@ function* serving({ status, readiness }: HealthInputs): Iterable<ReplicaFinding>
       severity: 'problem',
       name: 'state-differs',
       problem: "this replica's state differs from the majority's; it serves no clients until it is rebuilt",
-      remedy: "restart the replica so that it is rebuilt from the others; keep its logs, and test the machine's memory",
+      remedy: "restart the replica so that its state is rebuilt from the other replicas; keep its logs, and test the machine's memory",
     };
     return;
   }
@@ -99,7 +99,7 @@ function* serving({ status, readiness }: HealthInputs): Iterable<ReplicaFinding>
       name: 'catching-up',
       problem: `this replica is not serving clients yet: ${behind.problem}`,
       remedy:
-        "wait while APPLIED increases in `grove status`; if it does not increase, check the replica's log and the network between replicas",
+        "wait for the replica to catch up, and watch the APPLIED column of `grove status`; if the value does not increase, check the replica's log and the network between replicas",
     };
   }
 }
@@ -112,7 +112,7 @@ function* state({ differences, status }: HealthInputs): Iterable<ReplicaFinding>
     problem:
       'since startup, this replica has seen a peer with different data at the same zxid, so either this replica or the peer is corrupted',
     remedy:
-      'compare the digests in `grove status`. A replica that differs from the majority exits and is rebuilt at its next start. If neither replica exits, keep the logs of both for investigation',
+      'compare the state checksums (digests) in `grove status`. A replica whose state differs from the majority exits and is rebuilt at its next start. If neither replica exits, keep the logs of both replicas for investigation',
   };
 }
 
@@ -129,7 +129,7 @@ function* elections({ recent: { leaderChanges } }: HealthInputs): Iterable<Repli
 function* clusterTime({ status: { clusterTimeOffsetMs: offsetMs = 0, featureLevel } }: HealthInputs): Iterable<ReplicaFinding> {
   if (Math.abs(offsetMs) <= clusterTimeOffsetMsMax) return;
   const canCorrect = featureLevel >= Feature.clockOffset;
-  const effect = canCorrect ? '' : offsetMs > 0 ? ', and TTL znodes do not expire' : ', and TTLs run up to 10 % fast';
+  const effect = canCorrect ? '' : offsetMs > 0 ? ', and TTL znodes do not expire' : ', and TTL znodes expire up to 10% early';
   yield {
     severity: 'warning',
     name: 'cluster-time-offset',
@@ -267,7 +267,7 @@ function* sessions({ status, maxSessions, recent: { sessionsExpired } }: HealthI
       name: 'sessions-expired',
       problem: `${sessionsExpired} sessions expired in the last five minutes, releasing their locks and ephemeral znodes`,
       remedy:
-        'check whether the clients of these sessions exited or could not reach any replica; `grove sessions` shows which clients are currently unresponsive',
+        'check whether the clients of the expired sessions exited or could not reach any replica; `grove sessions` shows which clients are currently unresponsive',
     };
   }
   if (status.sessions <= warningThreshold * maxSessions) return;
@@ -311,7 +311,7 @@ function quotaWarnings(
   soft: number,
 ): { path: string; share: number; problem: string }[] {
   if (hard >= 0 && used > warningThreshold * hard) {
-    const full = used >= hard ? '; writes that exceed it are rejected' : '';
+    const full = used >= hard ? '; writes that exceed the quota are rejected' : '';
     return [{ path, share: used / hard, problem: `${path} has ${used} ${unit}; its hard quota is ${hard}${full}` }];
   }
   return soft >= 0 && used > soft

@@ -110,7 +110,7 @@ export class MembershipReconciler {
       }
       await pause(LEAVE_RETRY_MS);
     }
-    logger.log('warn', 'timed out leaving the cluster; the leader will remove this replica after its pod is gone');
+    logger.log('warn', 'timed out while leaving the cluster; the leader will remove this replica after its pod is gone');
   }
 
   private hasLeft(): void {

@@ -59,11 +59,11 @@ export class ReplicaCounter {
     const answer = fieldsOf(parsed(body.toString()));
     const { kind, reason, message } = answer;
     if (code === 401 || code === 403) {
-      return unknown(`the pod is not permitted to read its StatefulSet (${code}); apply deploy/kubernetes/access.yaml`);
+      return unknown(`the pod is not permitted to read its StatefulSet (HTTP status ${code}); apply deploy/kubernetes/access.yaml`);
     }
     if (code === 404 && kind === 'Status' && reason === 'NotFound') return { type: 'deleted' };
     if (code !== 200)
-      return unknown(`the Kubernetes API returned ${code}${typeof message === 'string' ? `: ${message.slice(0, 200)}` : ''}`);
+      return unknown(`the Kubernetes API returned HTTP status ${code}${typeof message === 'string' ? `: ${message.slice(0, 200)}` : ''}`);
     const metadata = fieldsOf(answer['metadata']);
     const spec = fieldsOf(answer['spec']);
     const { replicas } = spec;
@@ -75,7 +75,7 @@ export class ReplicaCounter {
       return unknown('the StatefulSet sets ordinals.start, which is not supported; change membership manually with `grove member`');
     }
     const { uid, generation, deletionTimestamp } = metadata;
-    if (typeof uid !== 'string' || typeof generation !== 'number') return unknown('the StatefulSet has no uid or generation');
+    if (typeof uid !== 'string' || typeof generation !== 'number') return unknown('the StatefulSet returned by the Kubernetes API has no metadata.uid or metadata.generation');
     if (this.newest?.uid === uid && generation < this.newest.generation)
       return unknown('the Kubernetes API returned an outdated version of the StatefulSet');
     this.newest = { uid, generation };

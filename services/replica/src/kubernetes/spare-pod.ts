@@ -26,7 +26,7 @@ export function runSparePod({ statefulSet, listenHost, httpPort }: Configuration
   usableHost(listenHost)
     .then((host) => http.listen(host, httpPort))
     .catch((error: unknown) => {
-      logger.failure('could not start', error instanceof Error ? error : new Error(String(error)));
+      logger.failure('failed to start the spare pod', error instanceof Error ? error : new Error(String(error)));
       process.exitCode = 1;
     });
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.once(signal, () => http.close());

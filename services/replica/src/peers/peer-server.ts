@@ -175,8 +175,8 @@ export class PeerServer {
     if (hello === null) return 'the first message is not a valid handshake (hello) message';
     const { cluster, replica } = this.self();
     if (hello.cluster !== cluster)
-      return `cluster name mismatch: the dialer has '${hello.cluster.slice(0, DETAILS_LETTERS_MAX)}', but this replica has '${cluster}'`;
-    if (hello.replica === replica) return `the dialer has the same replica ID (${hello.replica}) as this replica`;
+      return `cluster name mismatch: the connecting peer has '${hello.cluster.slice(0, DETAILS_LETTERS_MAX)}', but this replica has '${cluster}'`;
+    if (hello.replica === replica) return `the connecting peer has the same replica ID (${hello.replica}) as this replica`;
     return null;
   }
 }

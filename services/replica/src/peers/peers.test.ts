@@ -311,8 +311,8 @@ describe('peers', () => {
     expect(b.engine.peerMessages).toEqual([]);
     expect(b.logger.lines.map(({ fields }) => fields['reason'])).toEqual(
       expect.arrayContaining([
-        "cluster name mismatch: the dialer has 'other', but this replica has 'grove'",
-        'the dialer has the same replica ID (2) as this replica',
+        "cluster name mismatch: the connecting peer has 'other', but this replica has 'grove'",
+        'the connecting peer has the same replica ID (2) as this replica',
       ]),
     );
   });
@@ -404,13 +404,13 @@ describe('peers', () => {
     expect(b.engine.peerMessages[0]?.bytes.length).toBe(3_000_000);
     expect(await dial('other').failure).toMatchObject({
       code: status.FAILED_PRECONDITION,
-      details: "cluster name mismatch: the dialer has 'other', but this replica has 'grove'",
+      details: "cluster name mismatch: the connecting peer has 'other', but this replica has 'grove'",
     });
     // The error message truncates this name in the middle of a UTF-16 surrogate pair.
     const strange = await dial(`${'a'.repeat(63)}\u{1f600}`).failure;
     expect(strange).toMatchObject({
       code: status.FAILED_PRECONDITION,
-      details: `cluster name mismatch: the dialer has '${'a'.repeat(63)}\ufffd', but this replica has 'grove'`,
+      details: `cluster name mismatch: the connecting peer has '${'a'.repeat(63)}\ufffd', but this replica has 'grove'`,
     });
     good.stream.cancel();
     await b.engine.until(() => b.engine.resets.length === 1);

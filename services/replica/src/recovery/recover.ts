@@ -79,7 +79,7 @@ export async function recoverCluster(
   output.out(
     others.length === 0
       ? `Now start replica ${replica}.`
-      : `Now start replica ${replica}, then ${others.join(' and ')} with empty data directories. They join and become voters automatically.`,
+      : `Now start replica ${replica}. Then start each remaining replica (${others.join(' and ')}) with an empty data directory; it joins and becomes a voter automatically.`,
   );
 }
 
@@ -121,7 +121,7 @@ async function readDataDirectory({ engine }: Configuration, folder: string, outp
     const progress = (applied: number, all: number): void => {
       if (Date.now() - reportedMs < 1_000) return;
       reportedMs = Date.now();
-      output.progress(`replaying the log: ${applied} of ${all} entries so far …`);
+      output.progress(`replaying the log: ${applied} of ${all} entries applied …`);
     };
     readDataDir(engine, ports, progress, done);
   });
@@ -191,7 +191,7 @@ async function withStores<T>(
     const result = new Promise<T>((done, fail) =>
       work(ports, (error, value) => {
         if (error === null && value !== null) done(value);
-        else fail(error ?? new Error('the operation returned no result'));
+        else fail(error ?? new Error('a recovery step completed with neither a result nor an error'));
       }),
     );
     return await Promise.race([result, failure]);

@@ -422,7 +422,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
   onAnswer(answer: AnswerHead): void {
     if (this.isOver) return;
     const { pending } = this;
-    if (pending.length === 0 || pending.headId() !== answer.id) throw new Error(`received a response to request ${answer.id} out of order`);
+    if (pending.length === 0 || pending.headId() !== answer.id) throw new Error(`received a response to request ${answer.id} out of order; expected a response to the oldest pending request`);
     this.lastZxid = answer.zxid;
     const xid = pending.headXid();
     const type = pending.headType();
