@@ -32,7 +32,7 @@ test('accepts indexes and terms up to 2^53 - 1 and rejects larger ones', () => {
 test('rejects an entry count that the body cannot hold, when encoding and when decoding', () => {
   expect(() => blockCodec.seal(LOG_ORIGIN, 1, 'entries', 51, body)).toThrow('51 entries in 100 bytes');
   expect(() => blockCodec.seal(LOG_ORIGIN, 1, 'noop', 2, body)).toThrow('2 entries');
-  // Forge an invalid count with a valid checksum.
+  // Forge a block that has an invalid entry count but a valid checksum.
   const { bytes } = blockCodec.seal(LOG_ORIGIN, 1, 'entries', 2, body);
   const view = new DataView(bytes.buffer);
   view.setUint32(24, 0xffffffff, true);

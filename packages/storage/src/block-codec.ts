@@ -83,7 +83,7 @@ function seal(prev: LogPosition, term: number, type: BlockType, count: number, b
   return { ...block, config };
 }
 
-/** Encodes the body of a block that raises the feature level: 4 bytes, little-endian. */
+/** Encodes the body of a log block that raises the cluster's feature level. The body is the level as 4 bytes, little-endian. */
 export function encodeLevel(level: number): Uint8Array {
   const body = new Uint8Array(4);
   viewOf(body).setUint32(0, level, true);
@@ -94,7 +94,7 @@ function decodeLevel(body: Uint8Array): number | null {
   return body.length === 4 ? viewOf(body).getUint32(0, true) : null;
 }
 
-/** Returns the previous block's chain value from the header of `block`, without verifying it. */
+/** Returns the previous block's chained checksum, as recorded in the header of `block`. Does not verify the block. */
 export function previousChainOf(block: Block): number {
   return viewOf(block.bytes).getUint32(32, true);
 }
@@ -120,7 +120,7 @@ export function openBlock(bytes: Uint8Array, prev: LogPosition | null): OpenedBl
   const firstIndex = readUint64(view, 16);
   const count = view.getUint32(24, true);
   const lastIndex = firstIndex + count - 1;
-  // The checksum matches, so an invalid field below indicates an incompatible writer, not corruption.
+  // The checksum matched, so an invalid field below means that an incompatible version wrote the block, not that it is corrupted.
   if (type === null || view.getUint16(6, true) !== 0) return invalidBlock(`unknown block type ${String(bytes[5])}`);
   if (term < 0 || firstIndex < 1 || count < 1 || !Number.isSafeInteger(lastIndex))
     return invalidBlock('block term, index or entry count is out of range');

@@ -1,6 +1,6 @@
 import type { Block, LogPosition } from '@grove/raft';
 
-/** Metadata of a stored block. */
+/** Metadata of a block (a batch of log entries) that is stored in the log. */
 export interface IndexedBlock {
   readonly firstIndex: number;
   readonly lastIndex: number;
@@ -86,7 +86,7 @@ export class BlockIndex {
     return this.from;
   }
 
-  /** Removes and returns the blocks that begin at or after `index`. */
+  /** Removes and returns the blocks that begin at or after log index `index`. */
   cut(index: number): readonly IndexedBlock[] {
     const removed = this.blocks.splice(this.dropped + this.countBefore(index));
     for (const block of removed) this.bytes -= block.byteLength;
@@ -100,7 +100,8 @@ export class BlockIndex {
     for (const block of removed) this.bytes -= block.byteLength;
     this.dropped += count;
     this.from = position;
-    // Copy the array only occasionally, to keep the amortized cost per block constant.
+    // Remove the dropped blocks from the array only occasionally, because that copies the array. This keeps the amortized cost per block
+    // constant.
     if (this.dropped > 1024 && this.dropped > this.blocks.length / 2) {
       this.blocks = this.blocks.slice(this.dropped);
       this.dropped = 0;

@@ -6,8 +6,8 @@ import type { SegmentList } from './segment-list';
 type Done = (error: Error | null) => void;
 
 /**
- * Segment number of the log's root store. The root store stays open to hold the database lock. It also keeps its metadata records, so that
- * older Grove versions refuse the data directory.
+ * Segment number of the log's root key-value store. The root store stays open to hold the database lock. It also keeps its metadata records
+ * after later segments are created, so that older Grove versions can read the format version there and refuse the data directory.
  */
 export const FIRST_SEGMENT = 0;
 
@@ -28,7 +28,7 @@ export class ClosedSegments {
     if (number !== FIRST_SEGMENT) this.inBackground((done) => store.close(done));
   }
 
-  /** Scans a segment. A deleted segment yields no rows. */
+  /** Scans a key range of segment `number`. Returns no key-value pairs if the segment has been deleted. */
   scan(number: number, range: ScanRange, done: (error: Error | null, rows: readonly KeyValueRow[]) => void): void {
     if (number === FIRST_SEGMENT) return this.first.scan(range, done);
     this.jobs.run((end) => {

@@ -7,7 +7,7 @@
 
 const REVERSED_POLYNOMIAL = 0x82f63b78;
 
-/** Table n holds the CRC of a byte that is followed by n zero bytes. */
+/** Builds the next CRC lookup table. Table n holds the CRC of each byte value followed by n zero bytes. */
 function table(previous: Int32Array | null, first: Int32Array | null): Int32Array {
   const result = new Int32Array(256);
   for (let byte = 0; byte < 256; byte++) {
@@ -23,7 +23,7 @@ function table(previous: Int32Array | null, first: Int32Array | null): Int32Arra
   return result;
 }
 
-// Separate constants instead of a nested array, so that V8 treats each as a known typed array.
+// The lookup tables are separate constants instead of a nested array, so that V8 treats each table as a known typed array.
 const T0 = table(null, null);
 const T1 = table(T0, T0);
 const T2 = table(T1, T0);
@@ -89,7 +89,8 @@ function fold(words: number): void {
 function byFolding(crc: number, data: Uint8Array, start: number, end: number): number {
   const rest = start + ((end - start - SPAN_BYTES) & ~7);
   BYTES.fill(0, 0, SPAN_BYTES);
-  // Word 0 is XORed only into the first data word, which is where the seed must be applied.
+  // Put the CRC seed in word 0 of the scratch buffer. Folding XORs that word only into the first data word, which is where the seed must be
+  // applied.
   for (let n = 0; n < 4; n++) BYTES[n] = crc >>> (8 * n);
   for (let at = start; at < rest; at += PIECE_BYTES) {
     const length = Math.min(PIECE_BYTES, rest - at);

@@ -4,13 +4,13 @@ import { JOURNAL_PAGE_BYTES, type KeyValueOp } from './ports';
 import { openRecord, sealRecord } from './record-codec';
 
 /**
- * Journal format, little-endian. The first page is the header: magic "GRVJ" (4), format version (4), generation (8), CRC32C
- * of these (4). Records follow, each starting on a page boundary:
+ * Format of the journal (a small write-ahead file in front of the log's key-value store), little-endian. The first page is the header:
+ * magic "GRVJ" (4), format version (4), generation (8), CRC32C of these fields (4). Records follow, each starting on a page boundary:
  *
  *  0 magic "GRVR" (4)   4 CRC32C (4) over bytes [8, 40) and the body   8 generation (8)
  * 16 sequence number (8)   24 body length (4)   28 number of operations (4)   32 boot ID (4)   36 zero (4)   40 body
  *
- * An operation in the body: key length (2 bytes), value length (4; 2^32 − 1: a deletion), key, value.
+ * Each operation in the body is: key length (2 bytes), value length (4; 2^32 − 1 marks a deletion), key, value.
  */
 const HEADER_MAGIC = 0x4a565247;
 const RECORD_MAGIC = 0x52565247;
@@ -19,18 +19,21 @@ const RECORD_HEADER_BYTES = 40;
 const OPERATION_HEADER_BYTES = 6;
 const DELETION = 0xffffffff;
 
-/** An 8-byte ID for one period of use of the journal. Records left over from other generations are ignored. */
+/**
+ * A random 8-byte ID that is assigned each time an empty journal is put into use. Leftover records that carry a different generation are
+ * ignored.
+ */
 export type JournalGeneration = Uint8Array;
 export const GENERATION_BYTES = 8;
-/** The generation of an empty journal. */
+/** The all-zero generation ID, which marks the journal as empty. */
 export const NO_GENERATION: JournalGeneration = new Uint8Array(GENERATION_BYTES);
 
 export interface JournalRecord {
-  /** Increases by one with each record. */
+  /** Sequence number of the record. Increases by one with each record. */
   readonly sequence: number;
-  /** Identifies the process start that wrote the record: a checksum of the store's boot counter record. */
+  /** Identifies the process run that wrote the record. The value is a checksum of the store's boot counter record. */
   readonly bootId: number;
-  /** Keys and values are views into the buffer that was read. */
+  /** The record's operations. Their keys and values are views into the buffer that was read from the journal. */
   readonly ops: readonly KeyValueOp[];
 }
 
@@ -47,7 +50,6 @@ export function sameGeneration(a: JournalGeneration, b: JournalGeneration): bool
   return a.every((byte, i) => byte === b[i]);
 }
 
-/** Encodes the header page. */
 export function encodeJournalHeader(generation: JournalGeneration): Uint8Array {
   const page = new Uint8Array(JOURNAL_PAGE_BYTES);
   const payload = new Uint8Array(8 + GENERATION_BYTES);
@@ -98,7 +100,7 @@ export function readJournalHeader(content: Uint8Array): JournalGeneration | null
   return payload.slice(8);
 }
 
-/** Reads the records of the mark's generation, verifying the checksum of each. */
+/** Reads the journal records that have the same generation as the checkpoint `mark`, and verifies each record's checksum. */
 export function readJournalRecords(content: Uint8Array, mark: JournalMark): JournalRecords {
   const records: JournalRecord[] = [];
   let sequence = mark.sequence;
@@ -117,8 +119,8 @@ export function readJournalRecords(content: Uint8Array, mark: JournalMark): Jour
 }
 
 /**
- * Returns true if a record newer than `sequence` exists at or after offset `from`. This indicates corruption, because each record is
- * durable before the next is written.
+ * Returns true if a record newer than `sequence` exists at or after offset `from`. Each record is durable before the next is written, so a
+ * valid record after an unreadable one indicates corruption rather than a torn write.
  */
 function hasLaterRecord(content: Uint8Array, from: number, generation: JournalGeneration, sequence: number): boolean {
   for (let at = from; at < content.length; at += JOURNAL_PAGE_BYTES) {
@@ -155,7 +157,7 @@ function readOperations(body: Uint8Array, count: number): readonly KeyValueOp[] 
   return at === body.length && ops.length === count ? ops : null;
 }
 
-/** Checkpoint kept in the store: the store contains all records of this generation up to this sequence number. */
+/** A journal checkpoint, kept in the key-value store. The store contains all journal records of `generation` up to `sequence`. */
 export interface JournalMark {
   readonly generation: JournalGeneration;
   readonly sequence: number;

@@ -29,7 +29,7 @@ test('records recovered from a corrupted journal do not reappear after a clear',
   for (let n = 1; n <= 6; n += 1) write(store, n);
   disk.crash('none');
   journal.crash();
-  // Corrupt the second record. The first stays readable, and the later ones reveal the gap.
+  // Corrupt the second journal record. The first record stays readable, and the later records show that a record is missing.
   journal.content[2 * JOURNAL_PAGE_BYTES + 20] = 0xff;
   const again = open();
   expect(again.lost).toBe('a journal record is corrupted');

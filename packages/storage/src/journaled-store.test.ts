@@ -39,7 +39,7 @@ interface Disk {
 interface Opened extends Disk {
   readonly kv: JournaledStore;
   readonly lost: string | null;
-  /** Callbacks passed to `later`. */
+  /** Callbacks that the store scheduled through its `later` option and that the test has not run yet. */
   readonly due: (() => void)[];
   readonly failures: string[];
 }
@@ -88,7 +88,7 @@ function withActiveJournal(disk = newDisk()): Opened {
   return opened;
 }
 
-/** Maps each key to the first byte of its value, excluding the journal mark. */
+/** Reads the store and maps each key to the first byte of its value. Skips the journal's checkpoint record. */
 function readAll({ kv, queue }: Opened): Record<string, number> {
   const found: Record<string, number> = {};
   kv.scan({ gte: ALL_START, lt: ALL_END, limit: 100 }, (error, rows) => {
@@ -250,7 +250,7 @@ test('journaled records never reappear in a cleared store, regardless of when po
     crash(opened, turn % 2 === 0 ? 'none' : 'all');
     const again = open(opened);
     expect({ turn, lost: again.lost }).toEqual({ turn, lost: null });
-    // A clear alone is not synced.
+    // `clear` does not sync, so the key may survive the crash even if the call completed.
     if (!cleared) continue;
     expect([{}, { 1: 1 }]).toContainEqual(readAll(again));
     if (turn % 2 === 1) {
@@ -296,7 +296,7 @@ function volume(): Opened {
 
 test('S23 corrupting any journal byte is harmless or reported as data loss, except in the newest record, which is treated as never acknowledged', () => {
   const verdicts = new Map<string, number>();
-  // Cover the used bytes of the header and the three records, plus some padding.
+  // Test each byte offset that the header and the three records use, plus some of the padding.
   for (const at of [0, 1, 2, 3].flatMap((page) => Array.from({ length: 64 }, (_, n) => page * JOURNAL_PAGE_BYTES + n))) {
     const disk = volume();
     const { content } = disk.journal;
@@ -397,7 +397,7 @@ test('a record replayed from a corrupted journal is not replayed again over newe
   crash(disk, 'none', 'none');
   const again = open(disk);
   expect(readAll(again)).toEqual({ 1: 1, 2: 77 });
-  // Once the journal has been reset, records after the corruption no longer cause a loss report.
+  // After the journal has been reset, the old records that followed the corrupted one are no longer reported as data loss.
   for (const n of [5, 6]) write(again, [put(n)]);
   crash(disk, 'none');
   const healed = open(disk);

@@ -30,11 +30,13 @@ export interface JournaledStoreOptions {
 
 export interface OpenedJournal {
   readonly store: JournaledStore;
-  /** The reason why acknowledged batches may be missing from the store, or null if none are. */
+  /** Describes why acknowledged batches may be missing from the store, or null if no batches are missing. */
   readonly lost: string | null;
 }
 
-/** Larger batches bypass the journal, because writing them twice would cost more than syncing the store. */
+/**
+ * Maximum size of a journal record. Larger batches bypass the journal, because writing them twice would cost more than syncing the store.
+ */
 const RECORD_BYTES_MAX = 4 * JOURNAL_PAGE_BYTES;
 
 type JournalState =
@@ -55,9 +57,12 @@ export class JournaledStore implements KeyValueStore {
   private sequence: number;
   /** Sequence number of the newest checkpoint (`JournalMark`) written to the store, including writes in flight. */
   private markedSequence: number;
-  /** See `JournalRecord.bootId`. */
+  /** Identifies the current process run in journal records (see `JournalRecord.bootId`). */
   private bootId: number;
-  /** Offset of the next record. If it is the end of the file, the journal cannot be used until the store has been synced. */
+  /**
+   * File offset at which the next journal record is written. If the offset is at the end of the file, the journal cannot be used until the
+   * store has been synced.
+   */
   private position: number;
   /** True if the store has unsynced writes that are not in the journal. The next synced batch must make them durable too. */
   private hasUnsynced = false;
@@ -89,7 +94,7 @@ export class JournaledStore implements KeyValueStore {
     this.unflushed = held;
   }
 
-  /** Reads the journal records that the store lacks. Writes nothing. */
+  /** Opens the journaled store and loads the journal records that the underlying store does not have yet. Writes nothing to disk. */
   static open(
     store: KeyValueStore,
     journal: JournalFile,
@@ -121,7 +126,7 @@ export class JournaledStore implements KeyValueStore {
     }, done);
   }
 
-  /** Durably empties the journal first, so that its records are never replayed into a cleared store. */
+  /** Deletes a key range. Durably empties the journal first, so that its records are never replayed into a cleared store. */
   clear(gte: Uint8Array, lt: Uint8Array, done: Done): void {
     this.enqueue((end) => {
       const clearNow = (error: Error | null): void => {
@@ -195,13 +200,13 @@ export class JournaledStore implements KeyValueStore {
     });
   }
 
-  /** Atomically writes the unflushed journal operations, then `ops`, then the updated mark. */
+  /** Writes one atomic batch to the store: the unflushed journal operations, then `ops`, then the updated journal checkpoint. */
   private writeToStore(ops: readonly KeyValueOp[], sync: boolean, end: Done): void {
     const { state, unflushed: held } = this;
     this.unflushed = [];
     for (const op of ops) if (op.type === 'put' && sameKey(op.key, LogKey.boots)) this.bootId = bootIdOf(op.value);
     const whole = held.length === 0 ? [...ops] : held.concat(ops);
-    // A synced batch activates a blank journal by starting a new generation.
+    // If the journal is empty, a synced batch puts it into use by assigning a new generation ID.
     const generation = state.kind !== 'blank' ? state.generation : sync ? this.options.newGeneration() : null;
     if (generation !== null && (state.kind === 'blank' || this.sequence !== this.markedSequence)) {
       whole.push(markOf({ generation, sequence: this.sequence }));
@@ -216,7 +221,8 @@ export class JournaledStore implements KeyValueStore {
         this.position = JOURNAL_PAGE_BYTES;
         return end(null);
       }
-      // The caller has recorded any data loss in the store by now, so it is safe to erase the evidence in the journal.
+      // Rewrite the journal header. This erases any evidence of data loss in the journal, which is safe because the caller has already
+      // recorded the loss in the store.
       this.writeHeader(state.kind === 'blank' && generation !== null ? generation : NO_GENERATION, end);
     });
   }
@@ -231,7 +237,9 @@ export class JournaledStore implements KeyValueStore {
     });
   }
 
-  /** Calls back once the store contains every completed write. Reads need this because they do not consult the journal. */
+  /**
+   * Calls back once the underlying store contains every completed write. Reads must wait for this, because they do not consult the journal.
+   */
   private whole(then: Done): void {
     if (this.failure !== null) return this.failAsync(this.failure, then);
     if (this.unflushed.length === 0 && this.batchesInFlight === 0) return then(null);
@@ -257,7 +265,7 @@ export class JournaledStore implements KeyValueStore {
     this.writes.run((next) => {
       const end: Done = (error) => {
         this.failure ??= error;
-        // Start the next write first, so that the disk does not wait for the callback.
+        // Start the next write before calling `done`, so that the disk is not idle while the callback runs.
         next();
         done(error);
       };
@@ -287,7 +295,7 @@ interface JournalInspection {
   readonly lost: string | null;
 }
 
-/** Compares the journal with the store's mark to find unflushed records and detect data loss. */
+/** Compares the journal with the checkpoint in the store, to find unflushed records and detect data loss. */
 function inspectJournal(content: Uint8Array, stored: Uint8Array | null, bootId: number, storeIsEmpty: boolean): JournalInspection {
   const stale: JournalInspection = { state: { kind: 'stale', generation: null }, bootId, sequence: 0, unflushed: [], lost: null };
   const generation = readJournalHeader(content);
@@ -304,7 +312,8 @@ function inspectJournal(content: Uint8Array, stored: Uint8Array | null, bootId: 
   const { records, hasGap, isBroken } = readJournalRecords(content, mark);
   if (hasGap) return { ...stale, lost: 'records are missing between the end of the log and the start of the journal' };
   const fresh = records.filter(({ sequence }) => sequence > mark.sequence);
-  // The boot ID changed, so a version without a journal has written to the store since these records.
+  // If a record has a different boot ID than the store, a Grove version without journal support has written to the store since that record
+  // was written.
   if (fresh.some((record) => record.bootId !== bootId)) return { ...stale, lost: 'the log was modified without its journal' };
   return {
     bootId,

@@ -7,8 +7,8 @@ const PAGE_BYTES = 16;
 
 const FIRST = blocksAfter(LOG_ORIGIN, 1, 6);
 /**
- * Blocks from an intermediate leader: they overwrote the end of `FIRST` and were then truncated by the next leader. They have the same
- * lengths as the final blocks.
+ * Log blocks from the leader of term 2. They overwrote the end of `FIRST` and were then truncated by the next leader. They have the same
+ * lengths as the final blocks in `BLOCKS`.
  */
 const BETWEEN = blocksAfter(endOf(FIRST[1] ?? never()), 2, 5, 70);
 const BLOCKS = blocksAfter(endOf(FIRST[1] ?? never()), 3, 5, 40);
@@ -32,7 +32,7 @@ const INTACT = written();
 const ROWS = INTACT.kv.dump();
 const WITNESS = INTACT.witness.content() ?? never();
 
-/** Returns a fresh copy of that data directory without replaying its history. */
+/** Returns a fresh copy of the data directory that `written()` builds, without repeating the writes. */
 function volume(): Machine {
   const machine = makeMachine();
   finish(machine, (done) =>
@@ -66,7 +66,8 @@ function classify(machine: Machine, at: string): 'whole' | 'damaged' | 'refused'
   });
   const chains = opened.blocks.map((block) => block.chain);
   if (opened.damaged) {
-    // A block from an earlier history may reappear. The leader's blocks replace it before this replica votes.
+    // A corrupted log may contain a block that was truncated earlier. This is safe, because the leader's blocks replace that block before
+    // this replica votes.
     const histories = [BLOCKS, BETWEEN, FIRST.slice(2)].map((blocks) => blocks.slice(0, chains.length).map((block) => block.chain));
     expect(histories).toContainEqual(chains);
     expect(opened.damage).not.toBe('');
@@ -105,7 +106,7 @@ test('S23 corrupting any byte, length or page of any row yields the original sta
       const machine = volume();
       put(machine, row.key, value);
       const verdict = classify(machine, `row ${Buffer.from(row.key).toString('latin1')}, ${name}`);
-      // Blocks have no second copy, so any corruption of a block is reported.
+      // Log blocks are stored only once, so any corruption of a block must be reported as damage.
       if (isBlock(row.key)) expect(verdict).toBe('damaged');
       seen.set(verdict, (seen.get(verdict) ?? 0) + 1);
     }
@@ -126,7 +127,7 @@ test('S23 detects a misdirected write between any two rows', () => {
     for (const other of ROWS) {
       if (one === other) continue;
       const machine = volume();
-      // First overwrite one row with the other, then swap them.
+      // First overwrite one key's value with the other key's value, then swap the two values.
       put(machine, one.key, other.value);
       const over = classify(machine, `${Buffer.from(one.key).toString('latin1')} over`);
       const swapped = volume();

@@ -48,7 +48,7 @@ function never(): never {
   throw new Error('no such block');
 }
 
-/** Every kind of write, in an order that is possible on a follower. */
+/** Returns steps that perform every kind of log write, in an order that is possible on a follower. */
 const stepsWith = (last: readonly Block[], compactedTo: number): readonly Step[] => [
   {
     name: 'first configuration',
@@ -132,7 +132,7 @@ function script(steps: readonly Step[]): Script {
   };
 }
 
-/** A script whose last compaction needs more than one deletion batch. */
+/** A sequence of test steps whose last compaction needs more than one deletion batch. */
 const LONG = script(stepsWith(AFTER_SNAPSHOT, 515));
 const SHORT = script(stepsWith(AFTER_SNAPSHOT.slice(0, 5), 2));
 
@@ -164,10 +164,13 @@ function runFor(
 
 const KEEPS = ['none', 'all', 1] as const;
 const WITNESS_KEEPS = ['none', 'all'] as const;
-/** Crash outcomes for the tail marker and the journal. */
+/** Every combination of unsynced writes surviving a crash, or not, in the tail marker file and in the journal. */
 const OTHER_KEEPS = WITNESS_KEEPS.flatMap((witness) => WITNESS_KEEPS.map((journal) => [witness, journal] as const));
 
-/** The journaled cases use the short script, because batched deletion does not involve the journal. */
+/**
+ * The cases with a journal use the short sequence of steps. The long sequence only adds batched deletion, which does not involve the
+ * journal.
+ */
 test.each([
   ['run sequentially', false, false],
   ['pipelined', true, false],
@@ -256,7 +259,7 @@ function expectOneOf(opened: Formed, candidates: readonly Content[], at: string)
     known: true,
     damage: null,
   });
-  // The tail marker may be ahead of the log by a vote that was not acknowledged yet.
+  // The tail marker file, which keeps a second copy of the vote, may contain an unacknowledged vote that the log does not have yet.
   expect(candidates.map((content) => content.hardState)).toContainEqual(opened.hardState);
   expect(candidates.map((content) => content.hasInitialConfig)).toContain(opened.initialConfig !== null);
   expect({ at, hasStartConfig: opened.startConfig !== null }).toEqual({ at, hasStartConfig: found?.hasStartConfig });
@@ -303,8 +306,8 @@ test.each([
       const again = open(machine);
       expectOneOf(again, SHORT.contents.slice(answered, answered + 2), `write ${nth}`);
     }
-    // Check that each kind of write failed. The initial configuration and compactions do not write the tail marker, and some batches are
-    // too large for the journal.
+    // Check that a failure was injected into each kind of write. A few steps are exempt: the initial configuration and compactions do not
+    // write the tail marker file, and some batches are too large for the journal.
     expect(stoppedAt.size).toBeGreaterThanOrEqual(SHORT.steps.length - (journaled ? 6 : 3));
   },
 );

@@ -223,7 +223,7 @@ test('S54 reports a failed background write', () => {
   const heard: string[] = [];
   const { store } = open(machine, (error) => heard.push(error.message));
   machine.queue.runAll();
-  // The append succeeds; only the unsynced background write of the tail marker fails.
+  // The append succeeds. Only the unsynced background write of the tail marker (the file that records the end of the log) fails.
   machine.witness.failWrite(1, new Error('EIO'));
   store.persist(null, null, blocksAfter(LOG_ORIGIN, 1, 1), (error) => heard.push(error?.message ?? 'ok'));
   machine.queue.runAll();
@@ -335,7 +335,7 @@ describe('data loss detection', () => {
     const opened = tryOpen(other);
     expect(opened).toMatchObject({ kind: 'termLost', reason: expect.stringContaining('log is missing') as string });
 
-    // Even without the tail marker, a log that still has any records or blocks is not reported as empty.
+    // Even if the tail marker file is missing, a log that still has any records or blocks is not reported as empty.
     const unwritten = formattedMachine();
     unwritten.witness.lose();
     unwritten.kv.dropRange(LogKey.identity, Uint8Array.of(...LogKey.identity, 0));

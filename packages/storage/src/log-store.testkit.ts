@@ -21,11 +21,11 @@ export interface Machine {
   readonly queue: CallbackQueue;
   readonly kv: MemoryKeyValueStore;
   readonly witness: MemoryTailMarkerFile;
-  /** Null if the log writes directly to its store. */
+  /** The simulated journal file, or null if the log writes directly to its key-value store. */
   readonly journal: MemoryJournalFile | null;
 }
 
-/** Small enough that the journal wraps around every few batches. */
+/** Size of the test journal, in pages. It is small enough that the journal wraps around every few batches. */
 const JOURNAL_PAGES = 6;
 
 export function makeMachine(random = (): number => 0.5, journaled = false): Machine {

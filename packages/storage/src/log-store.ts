@@ -21,13 +21,16 @@ import { TailMarkerWriter } from './tail-marker-writer';
 import { WriteQueue } from './write-queue';
 
 export interface LogStoreOptions {
-  /** A data directory that belongs to a different cluster is refused. */
+  /** Name of this replica's cluster. A data directory that belongs to a different cluster is refused. */
   readonly clusterName: string;
-  /** Called if a background write fails, such as an unsynced tail marker update. The process must exit. */
+  /** Called if a background write fails, such as an unsynced update of the tail marker file. The process must then exit. */
   readonly onFailure?: (error: Error) => void;
-  /** Runs a callback after a short delay. Used to batch tail marker updates. By default, they are written immediately. */
+  /**
+   * Runs a callback after a short delay. Used to batch updates of the tail marker (the file that records the end of the log). By default,
+   * each update is written immediately.
+   */
   readonly later?: (run: () => void) => void;
-  /** Data loss reported by the underlying store. If set, the log is treated as corrupted. */
+  /** Description of any data loss that the underlying store reported. If set, the log is treated as corrupted. */
   readonly lost?: string | null;
   /** Highest feature level that this version supports (default 1). A data directory at a higher level is refused. */
   readonly levelMax?: number;
@@ -35,19 +38,20 @@ export interface LogStoreOptions {
 
 /** The state of a data directory when it was opened. */
 export type OpenedLog =
-  /** Never formatted. */
+  /** The data directory has never been formatted. */
   | { readonly kind: 'empty'; readonly store: LogStore }
   /**
    * The data directory was in use, but its identity, term or vote is lost. Unless `resume` is set, the replica can continue only as a new
-   * member: call `format` with a new incarnation, which also sets `replaced`.
+   * member. To do so, call `format` with a new incarnation (data directory ID), which also sets `replaced`.
    */
   | {
       readonly kind: 'termLost';
       readonly reason: string;
       readonly store: LogStore;
       /**
-       * Present if the log's key-value store is lost but the tail marker is intact. Resumes as the same member, with the term and vote from
-       * the tail marker and an empty log that is marked as corrupted. Nothing is written until this function is called.
+       * Present if the log's key-value store is lost but the tail marker (a separate file with a copy of the term and vote) is intact.
+       * Resumes as the same member, with that term and vote and an empty log that is marked as corrupted. Nothing is written until this
+       * function is called.
        */
       readonly resume?: (done: (error: Error | null, opened: OpenedLog | null) => void) => void;
     }
@@ -72,11 +76,13 @@ export type OpenedLog =
       readonly startConfig: ClusterConfig | null;
       /** The commit index last recorded by the previous process, or 0 if unknown. */
       readonly committed: number;
-      /** Number of times the log has been opened, including this time. Never repeats. */
+      /** Number of times the log has been opened, including this time. The same value is never returned twice. */
       readonly boots: number;
     };
 
-/** Blocks deleted per unsynced compaction batch. Limits how long a synced write can wait behind a compaction. */
+/**
+ * Maximum number of log blocks that compaction deletes in one unsynced batch. Limits how long a synced write can wait behind a compaction.
+ */
 const COMPACTION_SLICE = 512;
 
 /**
@@ -98,7 +104,7 @@ export class LogStore {
   private isSoleVoter: boolean | undefined;
   private currentLineage = BOOTSTRAP_LINEAGE;
   private lastWrittenCommitIndex = 0;
-  /** Commit position to write with the next blocks. */
+  /** The commit position that will be persisted together with the next appended blocks. */
   private committed: LogPosition | null = null;
   private committedBefore: LogPosition | null = null;
 
@@ -110,7 +116,10 @@ export class LogStore {
     this.queue = new WriteQueue(kv, (error) => options.onFailure?.(error));
   }
 
-  /** Verifies the log. If it is formatted, also increments the boot counter and deletes unverifiable blocks, in one synced batch. */
+  /**
+   * Opens and verifies the log. If the log is formatted, also increments the boot counter and deletes the blocks that fail verification, in
+   * one synced batch.
+   */
   static open(
     kv: KeyValueStore,
     tailMarker: TailMarkerFile,
@@ -151,7 +160,7 @@ export class LogStore {
     return this.bootCount;
   }
 
-  /** Lineage of the cluster that this data directory belongs to. */
+  /** The current and earlier IDs of the cluster that this data directory belongs to. */
   get lineage(): Lineage {
     return this.currentLineage;
   }
@@ -174,7 +183,8 @@ export class LogStore {
   }
 
   /**
-   * Records whether this replica is the only voter. If the replica later starts without its log, this shows whether a peer can repair it.
+   * Records whether this replica is the only voter. If the replica later starts without its log, the recorded value shows whether there is
+   * a peer to recover the log from.
    */
   noteSoleVoter(soleVoter: boolean): void {
     if (soleVoter === this.isSoleVoter) return;
@@ -188,8 +198,8 @@ export class LogStore {
   }
 
   /**
-   * Deletes the store's contents and creates an empty log. The tail marker is written first and marked `formed` last, so that an
-   * interrupted format is not mistaken for data loss.
+   * Deletes the store's contents and creates an empty log. The tail marker file is written first, but its `formed` flag is set only at the
+   * end, so that an interrupted format is not mistaken for data loss.
    */
   format(incarnation: string, clusterName: string, done: (error: Error | null) => void): void {
     const replaced = this.replacing || this.identity !== null;
@@ -233,7 +243,7 @@ export class LogStore {
 
   /**
    * Implements the Raft core's persist effect as one synced batch: removes the blocks with firstIndex ≥ truncateFrom, appends `blocks` and
-   * saves the hard state. `done` runs once the batch and any required tail marker update are durable.
+   * saves the hard state. `done` runs once the batch and any required update of the tail marker file are durable.
    */
   persist(hardState: HardState | null, truncateFrom: number | null, blocks: readonly Block[], done: (error: Error | null) => void): void {
     this.checkHardState(hardState);
@@ -266,7 +276,8 @@ export class LogStore {
       true,
       () => {
         for (const block of appended) block.synced = true;
-        // Truncation invalidates the recorded tail, so sync the new tail marker before acknowledging.
+        // After a truncation, the end of the log that is recorded in the tail marker file is no longer valid, so sync the file before
+        // acknowledging the write.
         if (cut) {
           this.queue.wait(job);
           this.updateTailMarker({ lastIndex: end.index, lastChain: end.chain, cuts }, () => this.queue.complete(job));
@@ -281,8 +292,8 @@ export class LogStore {
   }
 
   /**
-   * Reads and verifies blocks, starting with the one that begins at `fromIndex`, up to `maxBytes` but at least one block. The result is
-   * empty if no block begins there, or the block is not durable yet or has since been removed.
+   * Reads and verifies blocks, starting with the block that begins at `fromIndex`. Reads up to `maxBytes`, but at least one block. The
+   * result is empty if no block begins at `fromIndex`, or if that block is not durable yet or has since been removed.
    */
   loadBlocks(fromIndex: number, maxBytes: number, done: (error: Error | null, blocks: readonly Block[]) => void): void {
     const first = this.index.countBefore(fromIndex);
@@ -303,7 +314,7 @@ export class LogStore {
       if (error !== null) return done(error, []);
       const blocks: Block[] = [];
       for (const [n, expected] of wanted.entries()) {
-        // The block was truncated or compacted during the scan. The blocks read so far are still valid.
+        // Stop if this block was truncated or compacted away during the scan. The blocks read so far are still valid.
         const held = this.index.at(this.index.countBefore(expected.firstIndex));
         if (held === undefined || held.firstIndex !== expected.firstIndex || held.chain !== expected.chain) break;
         const row = rows[n];
@@ -329,7 +340,7 @@ export class LogStore {
   }
 
   /**
-   * Writes the pending commit index on its own, unsynced, if no blocks were written since the previous call. Called less often than
+   * Writes the pending commit index in a separate unsynced batch, if no blocks were written since the previous call. Called less often than
    * `noteCommitted`.
    */
   writeCommittedIfIdle(): void {
@@ -366,7 +377,7 @@ export class LogStore {
     });
   }
 
-  /** Records the state's feature level, which may have come from a snapshot instead of a block in this log. */
+  /** Records the feature level of the replicated state. The level may have come from a snapshot instead of an entry in this log. */
   noteLevel(level: number): void {
     const ops: KeyValueOp[] = [];
     this.raiseLevel(level, ops);
@@ -426,7 +437,7 @@ export class LogStore {
     );
   }
 
-  /** Syncs pending tail marker updates. Called during graceful shutdown. */
+  /** Syncs pending updates of the tail marker (the file that records the end of the log). Called during graceful shutdown. */
   syncTailMarker(done: () => void): void {
     if (this.writer === null) done();
     else this.writer.update({}, done);
@@ -459,7 +470,8 @@ export class LogStore {
     this.currentLineage = verified.lineage;
     const index = new BlockIndex(base.start, blocks);
     const boots = verified.boots + 1;
-    // Deleting corrupted blocks counts as a truncation, which invalidates the previously recorded tail.
+    // Deleting corrupted blocks counts as a truncation. Incrementing the truncation count invalidates the previously recorded end of the
+    // log.
     const cuts = base.cuts + (verified.damagedNow ? 1 : 0);
     this.initializeState(
       identity,

@@ -24,7 +24,10 @@ export type VerifiedLog =
   | {
       readonly kind: 'termLost';
       readonly reason: string;
-      /** Set if the entire store is gone but the tail marker still has the identity, the term and the vote. */
+      /**
+       * The contents of the tail marker file. Set if the entire key-value store is gone but that file still has the identity, the term and
+       * the vote.
+       */
       readonly survivor?: TailMarker;
     }
   /** The data directory is incompatible and must not be modified. */
@@ -41,7 +44,7 @@ export type VerifiedLog =
       readonly boots: number;
       /** Describes the corruption, or null if there is none. Persists across restarts until the log is marked as repaired. */
       readonly damage: string | null;
-      /** True if this verification found the corruption, so the log may be shorter than before. */
+      /** True if the corruption was found by this verification, not by an earlier one. In that case, the log may have become shorter. */
       readonly damagedNow: boolean;
       readonly initialConfig: ClusterConfig | null;
       readonly startConfig: ClusterConfig | null;
@@ -56,13 +59,13 @@ const PAGE_ROWS = 64;
 interface BlockWalk {
   readonly blocks: Block[];
   readonly strayKeys: Uint8Array[];
-  /** The reason why verification stopped before the last row, or null. */
+  /** The reason why verification stopped before the last stored block, or null if it did not stop early. */
   broken: string | null;
 }
 
 /**
- * Reads and verifies the entire log (see DESIGN.md): each block's checksum, the checksum chain, and the end of the log against the tail
- * marker.
+ * Reads and verifies the entire log (see DESIGN.md). Checks each block's checksum, that each block links to the previous block's checksum,
+ * and that the log reaches the end recorded in the tail marker file.
  * `lost` is any data loss that the store itself reported. `levelMax` is the highest supported feature level. `done` receives an error only
  * for I/O failures; corruption is reported in the result.
  */
@@ -102,7 +105,7 @@ export function verifyLog(
       const base = find(records, LogKey.base);
       const knownBase = base === null ? null : decodeLogBase(base);
       const walk: BlockWalk = { blocks: [], strayKeys: [], broken: null };
-      // No block can be verified without the start position. The rows are still scanned so that they can be deleted.
+      // No block can be verified without the log's start position. The blocks are still scanned, to collect their keys for deletion.
       if (knownBase === null) walk.broken = "the log's start position is missing or corrupted";
       walkBlocks(kv, knownBase?.start ?? LOG_ORIGIN, walk, BLOCKS_START, (walkError) => {
         if (walkError !== null) return done(walkError, null);
@@ -141,7 +144,10 @@ function verifyEmpty(
   });
 }
 
-/** Describes an empty log, marked as corrupted, that keeps the identity in the tail marker. The configuration must come from a peer. */
+/**
+ * Returns the verification result for an empty log that is marked as corrupted and takes its identity from the tail marker file. The
+ * replica must get the cluster configuration from a peer.
+ */
 export function emptyLogOf(tailMarker: TailMarker, clusterName: string): VerifiedLog {
   return {
     kind: 'formed',
@@ -174,7 +180,8 @@ function walkBlocks(kv: KeyValueStore, start: LogPosition, walk: BlockWalk, gte:
 
 function visitBlock(start: LogPosition, walk: BlockWalk, row: KeyValueRow): void {
   const firstIndex = firstIndexOf(row.key);
-  // Compaction persists the new start before deleting, so blocks before the start are leftovers.
+  // Compaction persists the log's new start before it deletes blocks, so any block before the start is left over from an interrupted
+  // compaction.
   const stray = walk.broken !== null || (firstIndex !== null && firstIndex <= start.index);
   if (stray) {
     walk.strayKeys.push(row.key);
@@ -209,7 +216,8 @@ function evaluateLog(
   const hardState =
     recorded === null ? tailMarker?.hardState : tailMarker === null ? recorded : newerHardState(recorded, tailMarker.hardState);
   const lastTerm = walk.blocks[walk.blocks.length - 1]?.term ?? 0;
-  // A term is always persisted before its blocks, so the record of a later term, and possibly a vote, has been lost.
+  // A term is always persisted before any block of that term. If the log has a block from a later term than the stored one, the record of
+  // that term, and possibly a vote, has been lost.
   if (hardState === undefined || lastTerm > hardState.term) {
     return {
       kind: 'termLost',
@@ -232,8 +240,8 @@ function evaluateLog(
     kind: 'formed',
     identity,
     hardState,
-    // The truncation count never decreases, so a tail marker that describes lost entries is never compared with the entries that replace
-    // them.
+    // Use the higher of the two truncation counts, so that the count never decreases. Otherwise, a tail marker file that describes lost
+    // entries could be compared with the entries that replace them.
     base: { start: base.start, cuts: Math.max(base.cuts, tailMarker?.cuts ?? 0) },
     blocks: walk.blocks,
     strayKeys: walk.strayKeys,
@@ -242,13 +250,14 @@ function evaluateLog(
     damagedNow: found !== null,
     initialConfig: read(LogKey.initialConfig, decodeConfigRecord),
     startConfig: read(LogKey.startConfig, decodeConfigRecord),
-    // If the lineage record is lost, assume that the cluster was never recovered or restored. If it was, the peers report the mismatch.
+    // If the record of the cluster's IDs (the lineage) is lost, assume that the cluster was never recovered or restored. If that assumption
+    // is wrong, the peers report the mismatch.
     lineage: read(LogKey.lineage, decodeLineage) ?? BOOTSTRAP_LINEAGE,
     committed: found === null && remembered === null ? committedIn(walk.blocks, read(LogKey.committed, decodeLogBase)) : 0,
   };
 }
 
-/** Returns the recorded commit index if the log has a block with that end index and chain value, otherwise 0. */
+/** Returns the recorded commit index if the log has a block that ends at that index with the recorded checksum. Otherwise returns 0. */
 function committedIn(blocks: readonly Block[], record: LogBase | null): number {
   if (record === null) return 0;
   const { index, chain } = record.start;
@@ -256,8 +265,8 @@ function committedIn(blocks: readonly Block[], record: LogBase | null): number {
 }
 
 /**
- * Describes the synced entries that the tail marker recorded but the log lacks, or returns null. A tail marker with a lower truncation
- * count predates the last truncation and is ignored.
+ * Checks that the log reaches the end position recorded in the tail marker file. Returns a description of the missing entries, or null if
+ * none are missing. A tail marker with a lower truncation count than the log predates the last truncation and is ignored.
  */
 function missingTail(tailMarker: TailMarker, base: LogBase, blocks: readonly Block[]): string | null {
   if (tailMarker.cuts > base.cuts) return `the log records ${base.cuts} truncations, but the tail marker records ${tailMarker.cuts}`;

@@ -18,7 +18,7 @@ export interface ScanRange {
   readonly gte: Uint8Array;
   /** Upper bound, exclusive. */
   readonly lt: Uint8Array;
-  /** Maximum number of rows. */
+  /** Maximum number of key-value pairs to return. */
   readonly limit: number;
   readonly reverse?: boolean;
 }
@@ -28,7 +28,7 @@ export interface KeyValueStore {
   /** Applies the operations atomically. With `sync`, the callback runs after this batch and all earlier ones are durable. */
   batch(ops: readonly KeyValueOp[], sync: boolean, done: (error: Error | null) => void): void;
   get(key: Uint8Array, done: (error: Error | null, value: Uint8Array | null) => void): void;
-  /** Returns up to `limit` rows in key order. */
+  /** Returns up to `limit` key-value pairs in key order. */
   scan(range: ScanRange, done: (error: Error | null, rows: readonly KeyValueRow[]) => void): void;
   /** Deletes every key in [gte, lt), without syncing. */
   clear(gte: Uint8Array, lt: Uint8Array, done: (error: Error | null) => void): void;
@@ -53,7 +53,7 @@ export const JOURNAL_PAGE_BYTES = 4096;
 
 /** A fixed-size file that is overwritten in place. A new file is filled with zeros. */
 export interface JournalFile {
-  /** A multiple of `JOURNAL_PAGE_BYTES`. */
+  /** Size of the file, in bytes. Always a multiple of `JOURNAL_PAGE_BYTES`. */
   readonly byteLength: number;
   /** Reads the entire file. */
   read(done: (error: Error | null, content: Uint8Array) => void): void;
@@ -64,7 +64,7 @@ export interface JournalFile {
 
 /** The directory of log segments. Each segment is a key-value store, numbered from 1. */
 export interface SegmentDirectory {
-  /** Segments that existed at startup. */
+  /** Numbers of the segments that existed at startup. */
   readonly numbers: readonly number[];
   /** Opens a segment for writing, creating it durably if needed. Yields null if there is no space for a new segment. */
   open(number: number, done: (error: Error | null, store: KeyValueStore | null) => void): void;

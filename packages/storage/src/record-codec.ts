@@ -47,12 +47,15 @@ export interface DataDirectoryIdentity {
 }
 
 /**
- * The format version equals the feature level, so a release that does not support the level refuses the data directory before reading any
- * block.
+ * A data directory's format version equals its feature level, so a release that does not support that level refuses the directory before
+ * reading any log block.
  */
 const FORMAT_VERSION_MIN = 1;
 
-/** Format version (4 bytes), replaced (1), length of the incarnation (1), incarnation, cluster name. */
+/**
+ * Encodes the identity as: format version (4 bytes), `replaced` flag (1), length of the incarnation (1), incarnation (the ID of the data
+ * directory), cluster name.
+ */
 export function encodeIdentity(identity: DataDirectoryIdentity): Uint8Array {
   const incarnation = encodeUtf8(identity.incarnation);
   const clusterName = encodeUtf8(identity.clusterName);
@@ -66,7 +69,10 @@ export function encodeIdentity(identity: DataDirectoryIdentity): Uint8Array {
   return sealRecord(bytes);
 }
 
-/** Distinguishes an unsupported version from corruption (null), because a data directory of another version must not be reformatted. */
+/**
+ * Decodes an identity record. Returns null if the record is corrupted, and `foreignVersion` if its format version is unsupported. The two
+ * cases are distinct because a data directory of another version must not be reformatted.
+ */
 export function decodeIdentity(bytes: Uint8Array, levelMax: number): DataDirectoryIdentity | { readonly foreignVersion: number } | null {
   const payload = openRecord(bytes);
   if (payload === null || payload.length < 6) return null;
@@ -92,7 +98,10 @@ export function decodeHardState(bytes: Uint8Array): HardState | null {
   return { term: readUint64(view, 0), votedFor: votedFor === 0 ? null : votedFor };
 }
 
-/** The log's start position and its truncation count (`cuts`). A tail marker applies only to a log with the same count. */
+/**
+ * The log's start position and the number of times the log has been truncated (`cuts`). The end of the log recorded in the tail marker file
+ * is valid only if the file has the same truncation count.
+ */
 export interface LogBase {
   readonly start: LogPosition;
   readonly cuts: number;
@@ -131,7 +140,10 @@ export function decodeConfigRecord(bytes: Uint8Array): ClusterConfig | null {
   return payload === null ? null : decodeConfig(payload);
 }
 
-/** Cluster IDs never contain commas or newlines. */
+/**
+ * Encodes the current and earlier cluster IDs as delimited text. No escaping is needed, because cluster IDs never contain commas or
+ * newlines.
+ */
 export function encodeLineage({ clusterId, earlierClusterIds }: Lineage): Uint8Array {
   return encodeText(`${clusterId}\n${earlierClusterIds.join(',')}`);
 }

@@ -3,21 +3,21 @@ import { firstIndexOf, LogKey, sameKey } from './log-keys';
 import type { KeyValueOp } from './ports';
 import { decodeLogBase, openRecord, sealRecord } from './record-codec';
 
-/** A log segment that is no longer written. Only its blocks with a first index in [from, to) are live. */
+/** A log segment that is no longer written to. Only the blocks whose first index is in [from, to) are still part of the log. */
 export interface ClosedSegment {
   readonly number: number;
   readonly from: number;
   readonly to: number;
 }
 
-/** Closed segments in log order. Each has a non-empty range. */
+/** Closed segments in log order. Each segment has a non-empty range of log indexes. */
 export type SegmentList = readonly ClosedSegment[];
 
 const ENTRY_BYTES = 24;
 
 /**
- * Returns the live ranges after a batch, or the same object if nothing changes. A log loses blocks only at its ends: a new start removes a
- * prefix, and deleting or replacing a block removes a suffix.
+ * Returns the segment list with its index ranges updated for the batch `ops`, or `before` itself if nothing changes. Blocks are removed
+ * only at the ends of a log: a new start position removes a prefix, and deleting or replacing a block removes a suffix.
  */
 export function listAfter(before: SegmentList, ops: readonly KeyValueOp[]): SegmentList {
   let list = before;
@@ -43,7 +43,10 @@ export function clampSegments(list: SegmentList, from: number, to: number): Segm
     .filter((segment) => segment.from < segment.to);
 }
 
-/** Returns the operation that stores the list. Each entry is number, from and to, as 8-byte little-endian integers. */
+/**
+ * Returns the put operation that stores the segment list. Each segment is encoded as its `number`, `from` and `to`, in 8-byte little-endian
+ * integers.
+ */
 export function putList(list: SegmentList): KeyValueOp {
   const bytes = new Uint8Array(list.length * ENTRY_BYTES);
   const view = viewOf(bytes);
@@ -51,7 +54,9 @@ export function putList(list: SegmentList): KeyValueOp {
   return { type: 'put', key: LogKey.stretches, value: sealRecord(bytes) };
 }
 
-/** Returns an empty list if the record is missing or corrupted. Log verification then detects the gap. */
+/**
+ * Decodes the segment list. Returns an empty list if the record is missing or corrupted; log verification then detects the missing blocks.
+ */
 export function decodeList(record: Uint8Array | null): SegmentList {
   const bytes = record === null ? null : openRecord(record);
   if (bytes === null) return [];

@@ -75,7 +75,7 @@ class SegmentedLogFixture {
     const { segments: stretches, later, random } = this;
     const read: SegmentDirectory['read'] = (number, done) =>
       later(() => {
-        // Closing RocksDB does not sync.
+        // The simulated close does not sync the segment, because closing RocksDB does not sync either.
         const segment = stretches.get(number);
         if (segment !== undefined) segment.close = (closed) => later(() => closed(null));
         done(null, segment ?? null);

@@ -17,7 +17,7 @@ export interface SegmentOptions {
   readonly onFailure: (error: Error) => void;
 }
 
-/** Estimated storage overhead per row, in bytes. */
+/** Estimated storage overhead per key-value pair, in bytes. */
 const ROW_BYTES = 32;
 const RECORDS_MAX = 100;
 
@@ -52,8 +52,8 @@ export class SegmentedStore implements KeyValueStore {
   }
 
   /**
-   * Opens the newest segment that contains the metadata records. If they are corrupted in that segment, an older segment is used, and the
-   * tail marker check then detects the missing end of the log.
+   * Opens the newest segment that contains the log's metadata records. If the records are corrupted in that segment, an older segment is
+   * used instead. Log verification then detects, from the tail marker file, that the end of the log is missing.
    */
   static open(
     first: KeyValueStore,
@@ -83,12 +83,13 @@ export class SegmentedStore implements KeyValueStore {
     this.enqueue(done, (end) => {
       const list = listAfter(this.list, ops);
       const fullBatch = list === this.list ? ops : [...ops, putList(list)];
-      // Sync now to free the dropped segment's space: if the disk is full, there may be no later batch.
+      // If this batch drops a segment, sync it now so that the segment can be deleted. Do not wait for a later synced batch: if the disk is
+      // full, there may never be one.
       const dropsSegment = list.length < this.list.length;
       this.list = list;
-      // A store may skip the sync for an empty batch.
+      // Pass an empty batch straight through. It cannot count as synced, because a store may skip the sync for an empty batch.
       if (ops.length === 0) return this.newest.batch(ops, sync, end);
-      // Sync the last batch of a segment, because the next segment records all of its blocks as live.
+      // Sync the last batch of a segment, because the next segment will record that all of this segment's blocks are part of the log.
       const { next } = this;
       const isSynced = sync || dropsSegment || next !== null;
       this.newest.batch(fullBatch, isSynced, (error) => {
@@ -149,8 +150,8 @@ export class SegmentedStore implements KeyValueStore {
   }
 
   /**
-   * Counts written bytes and opens the next segment at the size limit. If that is not possible, the current segment keeps growing and the
-   * attempt is repeated after the same number of bytes.
+   * Counts written bytes and opens the next segment at the size limit. If the next segment cannot be opened, the current segment keeps
+   * growing, and the attempt is repeated after another `segmentBytes` bytes.
    */
   private countWritten(ops: readonly KeyValueOp[]): void {
     for (const op of ops) this.writtenBytes += ROW_BYTES + (op.type === 'put' ? op.value.length : 0);
@@ -171,7 +172,7 @@ export class SegmentedStore implements KeyValueStore {
       const identity = record === null ? null : decodeIdentity(record, Infinity);
       if (identity === null || !('level' in identity) || identity.level < this.options.level) return done(error, null);
       const number = this.number + 1;
-      // A leftover segment without metadata records may already have this number.
+      // Delete any existing segment with this number first, because an unused segment without metadata records may have been left behind.
       this.directory.remove(number, (removeError) => (removeError === null ? this.directory.open(number, done) : done(removeError, null)));
     });
   }

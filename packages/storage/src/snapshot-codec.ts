@@ -8,7 +8,7 @@ import { CHECKSUM_BYTES, openRecord, sealRecord } from './record-codec';
 /** A snapshot that is complete on disk. */
 export interface SnapshotInfo {
   readonly meta: SnapshotMeta;
-  /** Digest of the state at `meta.index`, verified when the snapshot is loaded. */
+  /** Checksum of the replicated state at `meta.index`, verified when the snapshot is loaded. */
   readonly digest: string;
   readonly chunks: number;
   /** Total stored size of the chunks, in bytes. */
@@ -16,9 +16,9 @@ export interface SnapshotInfo {
 }
 
 /**
- * Encodes a chunk for storage and transfer: last index (8), chunk number (4), digest length (1), digest, payload, CRC32C of all preceding
- * bytes (4). The header prevents mixing chunks of different snapshots. Every chunk includes the digest because no other part of a transfer
- * carries it.
+ * Encodes a snapshot chunk for storage and transfer: last index (8), chunk number (4), digest length (1), digest, payload, CRC32C of all
+ * preceding bytes (4). The header prevents mixing chunks of different snapshots. Every chunk includes the digest (the checksum of the whole
+ * state), because no other part of a transfer carries it.
  */
 export function sealChunk(lastIndex: number, chunk: number, digest: string, payload: Uint8Array): Uint8Array {
   const sealer = new ChunkSealer(lastIndex, digest, payload.length);
@@ -82,7 +82,7 @@ export class ChunkSealer {
 }
 
 export type OpenedChunk =
-  | { readonly ok: true; /** A view into the stored bytes. */ readonly payload: Uint8Array; readonly digest: string }
+  | { readonly ok: true; /** A view into the stored bytes, not a copy. */ readonly payload: Uint8Array; readonly digest: string }
   | { readonly ok: false; readonly reason: string };
 
 /** Verifies the checksum and checks that the bytes are the given chunk of the given snapshot. */
@@ -102,7 +102,10 @@ export function openChunk(stored: Uint8Array, lastIndex: number, chunk: number):
   return digest === null ? { ok: false, reason: `chunk ${chunk} has no digest` } : { ok: true, payload: record.subarray(end), digest };
 }
 
-/** Layout: index (8), term (8), chain (4), chunks (4), bytes (8), digest length (1), digest, configuration, checksum (4). */
+/**
+ * Encodes a snapshot's metadata as: index (8 bytes), term (8), chained log checksum (4), chunk count (4), total size (8), digest length
+ * (1), state digest, configuration, record checksum (4).
+ */
 export function encodeSnapshotInfo(info: SnapshotInfo): Uint8Array {
   const digest = encodeUtf8(info.digest);
   const config = encodeConfig(info.meta.config);

@@ -75,11 +75,11 @@ interface Step {
   readonly gone?: number;
 }
 
-/** Every kind of operation, in an order that is possible on a replica. */
+/** Steps that perform every kind of snapshot store operation, in an order that is possible on a replica. */
 const STEPS: readonly Step[] = [
   { newest: 10, run: (store, done) => take(store, 10, done) },
   { newest: 20, run: (store, done) => take(store, 20, done) },
-  // From here on, pruning removes the oldest snapshot.
+  // From this step on, each new snapshot causes the oldest snapshot to be pruned.
   { newest: 30, run: (store, done) => receive(store, 30, done) },
   { newest: 40, run: (store, done) => take(store, 40, done) },
   { newest: 50, run: (store, done) => receive(store, 50, done) },
@@ -119,7 +119,7 @@ const STEPS: readonly Step[] = [
   { newest: 50, gone: 70, run: (store, done) => store.discard(70, done) },
 ];
 
-/** The steps that leave exactly two complete snapshots. */
+/** The first five steps, which leave exactly two complete snapshots in the store. */
 const TAKEN = STEPS.slice(0, 5);
 
 /** Runs the steps until `turns` callbacks have run. */
@@ -194,7 +194,7 @@ test('power loss at any callback of crash recovery keeps intact snapshots and ex
   for (let turn = 0; turn <= turns; turn++) {
     for (let openTurn = 0; ; openTurn++) {
       const { machine, acknowledged } = runFor(turn);
-      // Keep all writes; keeping fewer is equivalent to an earlier crash point.
+      // Let all unsynced writes survive the crash. Losing some of them would be equivalent to crashing at an earlier point.
       machine.kv.crash('all');
       SnapshotStore.open(machine.kv, { kept: 2, onError: () => undefined }, () => undefined);
       let ran = 0;
@@ -267,7 +267,7 @@ test('S08 any failed write is reported to the caller, stops acknowledgements and
         step.run(store, (error) => (answer = error));
         machine.queue.runAll();
       } catch (error) {
-        // The steps throw any error passed to a chunk callback.
+        // If a chunk callback receives an error, the step throws that error instead of passing it to its own callback.
         answer = error as Error;
       }
       if (answer !== undefined && !tell(answer)) acknowledged += 1;

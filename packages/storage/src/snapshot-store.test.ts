@@ -216,13 +216,13 @@ test('S05 S19 a newer transfer replaces an older one, and a corrupted chunk rest
   expect(receive(machine, store, 200, 1, bad)).toBe(false);
   expect(store.partial).toBeNull();
   expect(machine.kv.size).toBe(0);
-  // A later snapshot can have the same digest, but its chunks still belong to a different transfer.
+  // A later snapshot can have the same state checksum (digest), but its chunks still belong to a different transfer.
   const equal = sealChunk(200, 2, 'digest-100', payload(200, 2));
   receive(machine, store, 100, 0, older[0] ?? never());
   receive(machine, store, 100, 1, older[1] ?? never());
   expect(receive(machine, store, 200, 2, equal)).toBe(false);
   expect(store.partial).toMatchObject({ meta: { index: 100 }, nextChunk: 2 });
-  // A chunk of one snapshot, sent as part of another.
+  // Send a chunk of the older snapshot as if it belonged to the newer snapshot. The store must reject it.
   expect(receive(machine, store, 200, 0, older[0] ?? never())).toBe(false);
   for (let n = 0; n < 3; n++) expect(receive(machine, store, 200, n, newer[n] ?? never())).toBe(true);
   expect(finishReceive(machine, store, 200)).toBe(200);

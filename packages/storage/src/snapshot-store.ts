@@ -29,7 +29,7 @@ export interface SnapshotStoreOptions {
 export interface PartialSnapshot {
   readonly meta: SnapshotMeta;
   readonly chunks: number;
-  /** Chunks [0, nextChunk) are stored. */
+  /** Number of the next chunk to receive. Chunks [0, nextChunk) are already stored. */
   readonly nextChunk: number;
 }
 
@@ -113,7 +113,10 @@ export class SnapshotStore {
     );
   }
 
-  /** Reads a stored chunk, including its checksum, or null if it does not exist. Verify it with `openChunk`. */
+  /**
+   * Reads a stored chunk, including its checksum. Yields null if the chunk does not exist. The caller must verify the chunk with
+   * `openChunk`.
+   */
   readChunk(lastIndex: number, chunk: number, done: (error: Error | null, stored: Uint8Array | null) => void): void {
     const snapshot = this.snapshots.find((candidate) => candidate.info.meta.index === lastIndex);
     // Read even if the snapshot is unknown, so that the callback is never synchronous.
@@ -237,7 +240,7 @@ export class SnapshotStore {
     });
   }
 
-  /** Durably replaces the metadata with a garbage marker, then deletes the chunks. */
+  /** Deletes a snapshot. Durably replaces its metadata with a marker that flags the chunks as garbage, then deletes the chunks. */
   private removeChunks(name: SnapshotName, done: Done, alsoFirst: readonly KeyValueOp[] = []): void {
     const ops: KeyValueOp[] = [
       ...alsoFirst,
@@ -337,7 +340,8 @@ export class SnapshotStore {
     if (snapshot.verified) return this.pruneFrom(position + 1, valid + 1, done);
     this.verifyFrom(snapshot, 0, (error, isValid) => {
       if (error !== null) return done(error);
-      // The list may have changed during verification, so start over. Verification results are cached.
+      // The list of snapshots may have changed during verification, so restart pruning from the beginning. No snapshot is verified twice,
+      // because the results are cached.
       if (isValid || !this.snapshots.includes(snapshot)) return this.pruneFrom(0, 0, done);
       this.removeSnapshot(snapshot, (removeError) => (removeError === null ? this.pruneFrom(0, 0, done) : done(removeError)));
     });

@@ -4,8 +4,8 @@ import { ChunkSealer, encodeSnapshotInfo, type SnapshotInfo } from './snapshot-c
 import { chunkKey, garbageKey, metaKey, type SnapshotName } from './snapshot-keys';
 
 /**
- * Target chunk size, in bytes. The buffer has `LAST_PIECE_BYTES` of extra space, so that the last piece of a chunk can exceed the target
- * without a reallocation.
+ * Target chunk size, in bytes. The chunk buffer has `LAST_PIECE_BYTES` of extra space, so that the last data added to a chunk can exceed
+ * the target without a reallocation.
  */
 const CHUNK_BYTES = 256 * 1024;
 const LAST_PIECE_BYTES = 128 * 1024;
@@ -18,7 +18,7 @@ export class SnapshotWriter {
   private chunks = 0;
   private bytes = 0;
   private state: 'writing' | 'ended' = 'writing';
-  /** Reused for all chunks, because allocating a buffer per chunk costs more than filling it. */
+  /** The chunk encoder. It is reused for all chunks, because allocating a buffer per chunk costs more than filling it. */
   private readonly sealer: ChunkSealer;
   private isBegun = false;
 
@@ -61,7 +61,8 @@ export class SnapshotWriter {
     this.isBegun = false;
     const stored = this.sealer.seal();
     const put = { type: 'put', key: chunkKey(this.name, this.chunks), value: stored } as const;
-    // The chunks count as garbage until the metadata is written.
+    // Write a garbage marker with the first chunk, so that the chunks are deleted if a crash occurs before the snapshot's metadata is
+    // written.
     const first = { type: 'put', key: garbageKey(this.name), value: new Uint8Array(0) } as const;
     this.kv.batch(this.chunks === 0 ? [first, put] : [put], false, done);
     this.chunks += 1;

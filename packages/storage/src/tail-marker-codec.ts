@@ -7,7 +7,7 @@ import { openRecord, sealRecord } from './record-codec';
 export interface TailMarker {
   readonly incarnation: string;
   readonly hardState: HardState;
-  /** Last index of a synced block. It applies only while the log's truncation count equals `cuts`. */
+  /** Last log index of a synced block. The value is valid only while the log's truncation count equals `cuts`. */
   readonly lastIndex: number;
   readonly lastChain: number;
   readonly cuts: number;
@@ -19,13 +19,13 @@ export interface TailMarker {
   readonly replaced: boolean;
   /** True if the log was found to be corrupted and has not been repaired yet. */
   readonly damaged: boolean;
-  /** Whether this replica was its cluster's only voter. Absent if unknown: older releases neither read nor write it. */
+  /** Whether this replica was its cluster's only voter. Absent if unknown, because older releases neither read nor write this field. */
   readonly soleVoter?: boolean;
 }
 
 /**
- * Layout: magic "GRVW" (4), format version (2), flags (2), term (8), vote (4), last chain (4), last index (8), cuts (8), boots (8),
- * incarnation, checksum (4).
+ * Layout of the tail marker file: magic "GRVW" (4 bytes), format version (2), flags (2), term (8), vote (4), chained checksum of the last
+ * block (4), last index (8), truncation count (8), boot count (8), incarnation (the ID of the data directory), checksum (4).
  */
 const MAGIC = 0x57565247;
 export const TAIL_MARKER_FORMAT_VERSION = 1;

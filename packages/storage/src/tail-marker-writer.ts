@@ -2,8 +2,9 @@ import type { TailMarkerFile } from './ports';
 import { encodeTailMarker, type TailMarker } from './tail-marker-codec';
 
 /**
- * Writes the tail marker, one write at a time. Changes made during a write go into the next one. Unsynced updates are delayed and
- * coalesced, because a thread pool write for every block would add about 5% to the CPU cost of an unbatched client write.
+ * Writes the tail marker (the file that records the term, the vote and the end of the log), one write at a time. Changes made during a
+ * write go into the next write. Unsynced updates are delayed and coalesced, because a thread pool write for every log block would add about
+ * 5% to the CPU cost of an unbatched client write.
  */
 export class TailMarkerWriter {
   private readonly current: TailMarker;
@@ -28,7 +29,10 @@ export class TailMarkerWriter {
     return { ...this.current };
   }
 
-  /** Updates fields and schedules a write. If `synced` is given, the write is synced and `synced` runs once it is durable. */
+  /**
+   * Updates fields of the tail marker and schedules a write. If the `synced` callback is given, the write is synced to disk, and the
+   * callback runs once the write is durable.
+   */
   update(change: Partial<TailMarker>, synced: (() => void) | null): void {
     Object.assign(this.current, change);
     this.dirty = true;

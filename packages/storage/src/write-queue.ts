@@ -87,7 +87,8 @@ export class WriteQueue {
     const waiting = this.incomplete;
     this.incomplete = [];
     this.pending = [];
-    // If no caller is waiting, report the error as a background failure. Otherwise the process would keep running but be unresponsive.
+    // If no caller is waiting, report the error as a background failure. If the error went unreported, the process would keep running but
+    // never complete another write.
     if (!waiting.some((job) => job.done !== null)) this.onBackgroundFailure(error);
     for (const job of waiting) job.done?.(error);
     this.finishIfDrained();
@@ -113,7 +114,7 @@ export class WriteQueue {
       if (error !== null) return this.fail(error);
       if (this.failed) return;
       for (const job of jobs) job.written?.();
-      // Start the next batch first, so that the disk does not wait for the callbacks.
+      // Start the next batch before running the callbacks, so that the disk is not idle while they run.
       if (this.inFlight.length === 0) this.writeNext();
       for (const job of jobs) this.complete(job);
       this.finishIfDrained();

@@ -53,7 +53,7 @@ export function createLogger(level: LogLevelName, base: LogFields, fd = 1): Logg
       try {
         destination.flushSync();
       } catch {
-        // The destination is not open yet or has been closed, so the error cannot be reported.
+        // Ignore the error. The log destination is not open yet or has been closed, so there is nowhere to report it.
       }
     },
   };

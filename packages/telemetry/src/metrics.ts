@@ -17,12 +17,12 @@ export interface ReplicaGauges {
   readonly historyBytes: number;
   readonly znodes: number;
   readonly quotasExceeded: number;
-  /** Null if unknown. */
+  /** Free disk space in bytes, or null if unknown. */
   readonly diskFreeBytes: number | null;
   readonly diskReserveBytes: number;
   readonly diskLow: boolean;
   readonly memoryBytes: number;
-  /** 0 if there is no limit. */
+  /** Memory limit in bytes, or 0 if there is no limit. */
   readonly memoryMaxBytes: number;
   readonly watchLimitReached?: boolean;
   readonly refusedForMemory: boolean;
@@ -37,9 +37,9 @@ export interface ReplicaGauges {
 
 /** Latency buckets for requests, from 0.5 ms to 10 s. */
 const requestSeconds = [0.0005, 0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10];
-/** An fsync takes about 0.25 ms on a healthy disk and seconds on a failing one. */
+/** Histogram buckets for fsync latency. An fsync takes about 0.25 ms on a healthy disk and seconds on a failing disk. */
 const fsyncSeconds = [0.0001, 0.00025, 0.0005, 0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.25, 0.5, 1, 2.5];
-/** Applying entries blocks the event loop, so one run should take well under 50 ms. */
+/** Histogram buckets for the time spent applying log entries. Applying blocks the event loop, so one run should take well under 50 ms. */
 const applySeconds = [0.00005, 0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.5];
 const snapshotSeconds = [0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 120, 300];
 
@@ -56,7 +56,10 @@ const excludedDefaultMetrics: readonly (string | RegExp)[] = [
 
 const UNUSED_MONITOR_MS = 60_000;
 
-/** Exposes only `observeMany`, because observations made through prom-client's inherited methods are not exported. */
+/**
+ * A histogram type that exposes only `observeMany`, because observations made through the methods inherited from prom-client would not
+ * appear in the metrics output.
+ */
 type BatchObserver = Pick<WeightedHistogram, 'observeMany'>;
 
 export type Metrics = ReturnType<typeof createMetrics>;
@@ -72,8 +75,8 @@ export function createMetrics(gauges: () => ReplicaGauges | null) {
     shown = gauges();
   });
   const registers = [registry];
-  // prom-client's event loop metrics are removed below. At its default precision, its monitor would still wake an idle process 100 times
-  // per second.
+  // Set a long sampling interval for prom-client's event loop monitor. Its metrics are removed below, but at the default interval the
+  // monitor would still wake an idle process 100 times per second.
   collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: UNUSED_MONITOR_MS });
   for (const metric of registry.getMetricsAsArray()) {
     if (excludedDefaultMetrics.some((left) => (typeof left === 'string' ? left === metric.name : left.test(metric.name)))) {
@@ -209,7 +212,7 @@ function refusals(registers: Registry[]): { add(reason: ZooKeeperRefusal): void 
   const name = 'grove_zookeeper_connections_refused_total';
   const help = 'Number of ZooKeeper client connections refused, by `reason` (too_many, too_many_of_address, tls_handshake or auth_failed).';
   const counter = new TallyCounter({ name, help, registers }, 'reason');
-  // Export every series from startup, because Prometheus does not count a series' first sample as an increase.
+  // Initialize the series of every reason to 0 at startup, because Prometheus does not count the first sample of a series as an increase.
   const reasons: readonly ZooKeeperRefusal[] = ['too_many', 'too_many_of_address', 'tls_handshake', 'auth_failed'];
   for (const reason of reasons) counter.add(reason, 0);
   return counter;

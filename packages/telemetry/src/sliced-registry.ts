@@ -12,7 +12,9 @@ export class SlicedRegistry extends Registry {
   /** The queued scrape, which has not started yet. Concurrent callers share it, so no backlog builds up. */
   private next: Promise<string> | null = null;
 
-  /** Scrapes never overlap, so the values that `beforeScrape` reads stay valid for the entire scrape. */
+  /**
+   * `beforeScrape` runs at the start of each scrape. Scrapes never overlap, so the values that it reads stay valid for the entire scrape.
+   */
   constructor(private readonly beforeScrape: () => void) {
     super();
   }

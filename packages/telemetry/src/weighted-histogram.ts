@@ -50,7 +50,7 @@ export class WeightedHistogram extends Histogram {
     });
   }
 
-  /** prom-client's registry calls this instead of `get` if it is defined. */
+  /** If a metric defines this method, prom-client's registry calls it instead of `get`. */
   getForPromString(): Promise<MetricObjectWithValues<MetricValueWithName<string>>> {
     return this.get();
   }

@@ -11,13 +11,16 @@ import type { ReapableZnode, SnapshotCursor } from './types';
 const SEEDS = 30;
 const STEPS = 250;
 const NAMES = ['a', 'b', 'cc', 'é', '/', '..', 's-'];
-/** Seeds rotate between staying at the first feature level, starting at the newest, and raising it during the run. */
+/**
+ * Each seed uses one of three feature level modes in rotation: stay at the first level, start at the newest level, or raise the level
+ * during the run.
+ */
 const LEVELS = ['first', 'newest', 'raised'] as const;
 const levelOf = (seed: number): (typeof LEVELS)[number] => LEVELS[seed % LEVELS.length] ?? 'first';
 
 const EVERYBODY: Acl = { rights: 31, identity: { scheme: 'world', id: 'anyone' } };
 
-/** Coverage across all seeds, so that the test fails if the generator stops producing some cases. */
+/** Records the cases seen across all seeds, so that the test fails if the random generator stops producing some of them. */
 const codesSeen = new Set<number>();
 let reaped = 0;
 let withoutData = 0;
@@ -73,7 +76,7 @@ class Comparison {
       expect(this.seenReapable.map(({ path }) => path).sort()).toEqual(reference.reapable(driver.timeMs).sort());
     } else if (dice < 15) {
       const ids = [random.pick(this.sessions), random.pick(this.sessions)];
-      // Simulate sessions that attached after the expiry decision.
+      // Sometimes use an outdated generation, to simulate a session that reconnected after the leader decided to expire it.
       const generations = ids.map((id) => (reference.sessions.get(id)?.generation ?? 1) - (random.below(3) === 0 ? 1 : 0));
       driver.expireAsOf(ids, generations);
       reference.expire(driver.zxid, driver.timeMs, ids, generations);
@@ -162,7 +165,7 @@ class Comparison {
       const kind = random.pick(['ephemeral', 'persistent', 'persistent', 'container', 'ttl'] as const);
       const parents = random.below(4) === 0;
       const path = this.path(false) + (parents ? random.pick(['', '/a', '/cc/b/é']) : '');
-      // Occasionally use a TTL that does not match the kind.
+      // Occasionally use a TTL that is invalid for the kind of znode being created.
       const ttlMs = (kind === 'ttl') !== (random.below(40) === 0) ? random.pick([1, 30, 500, 2 ** 40 - 1]) : random.pick([0, 0, 2 ** 40]);
       const acl = random.below(20) === 0 ? { acl: [{ ...EVERYBODY, rights: 0 }, EVERYBODY] } : {};
       return { type: 'create', path, ...this.data(), kind, sequential: random.below(4) === 0, ttlMs, parents, ...acl };
@@ -174,7 +177,9 @@ class Comparison {
     return { type: random.pick(['exists', 'getData', 'getChildren'] as const), path: this.path(true) };
   }
 
-  /** Returns random data. Sometimes requests null data, and rarely both null data and bytes. */
+  /**
+   * Returns random znode data. Sometimes sets `noData` to request null data, and in rare cases sets `noData` together with non-empty bytes.
+   */
   private data(): { readonly data: Uint8Array; readonly noData?: true } {
     const { random } = this;
     const length = random.pick([0, 1, 3, 4, 15, 16, 17, 100, 600, 999, 1000, 1001]);
@@ -232,7 +237,7 @@ describe('the tree compared with the reference model', () => {
       expect(tree.history.firstZxid).toBe(frozen.firstZxid);
       expect(describeSessions(tree)).toEqual(frozen.sessions);
 
-      // The loaded tree and the original give the same responses to all later entries.
+      // Check that the tree loaded from the snapshot and the original tree return the same responses for all later entries.
       const replica = new TreeDriver(tree);
       for (const replay of frozen.replay) replay(replica);
       expect(tree.digest()).toBe(driver.tree.digest());
@@ -266,7 +271,10 @@ function describeSessions(tree: Tree): unknown[] {
   return found;
 }
 
-/** Keeps applying entries while reading chunks, and records each entry for replay on the loaded tree. */
+/**
+ * Keeps applying log entries while reading snapshot chunks, and records each entry so that it can be replayed on the tree loaded from the
+ * snapshot.
+ */
 function writeDuringSnapshot(
   tree: Tree,
   cursor: SnapshotCursor,

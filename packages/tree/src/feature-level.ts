@@ -13,11 +13,14 @@ export const Feature = {
   attachInOrder: 2,
   /** Several voters can change in one step through a joint configuration, and a member may be an observer. */
   jointMembership: 2,
-  /** The access policy, logins and their ACL schemes. */
+  /** Enables the access policy, logins, and the ACL schemes that they use. */
   accessPolicy: 3,
   /** The log is split into log segments, each in its own store. */
   logStretches: 3,
-  /** A block may set an offset between log time and timestamps. This lets timestamps follow a clock correction without affecting TTLs. */
+  /**
+   * A log block may set an offset between the log's internal clock and znode timestamps. This lets timestamps follow a correction of the
+   * system clock without affecting TTLs.
+   */
   clockOffset: 4,
 } as const;
 

@@ -1,6 +1,6 @@
 /**
  * Limits enforced by the state machine. They are constants because all replicas must reject the same entries. Configurable limits are
- * checked at admission instead.
+ * checked before an entry is appended to the log instead.
  */
 
 /** Maximum TTL in milliseconds, as in ZooKeeper. The minimum is 1. */
@@ -9,7 +9,9 @@ export const TTL_MS_MAX = 2 ** 40 - 1;
 export const CREATED_PARENTS_MAX = 100;
 /** Maximum number of znodes that the subtree deletions of one entry may remove in total. */
 export const SUBTREE_DELETIONS_MAX = 10_000;
-/** Maximum total size of the read results in one multi. They are stored until the client acknowledges them. */
+/**
+ * Maximum total size of the read results in one multi. The limit exists because the results are stored until the client acknowledges them.
+ */
 export const MULTI_READ_BYTES_MAX = 1024 * 1024;
 /**
  * A session's writes are rejected while its unacknowledged responses exceed this many bytes. A session is stored as a single snapshot
@@ -23,7 +25,7 @@ export const STORED_ANSWER_BYTES_MAX = 8 * 1024 * 1024;
 export const ALL_STORED_ANSWER_BYTES_MAX = 512 * 1024 * 1024;
 /** Maximum size of a page of children. A page with a single child may be larger. */
 export const PAGE_BYTES_MAX = 512 * 1024;
-/** Maximum number of children per page, whatever the request asks for. A full page takes a few milliseconds. */
+/** Maximum number of children per page, even if the request asks for more. Encoding a full page takes a few milliseconds. */
 export const PAGE_CHILDREN_MAX = 10_000;
 /** Maximum size of a list result. Leaves room for the response and frame fields within the 3 MiB limit on client messages. */
 export const LIST_BYTES_MAX = 3 * 1024 * 1024 - 1024;

@@ -55,11 +55,11 @@ const ZXID_MAX = Number.MAX_SAFE_INTEGER;
 const INT32_MAX = 0x7fffffff;
 
 /**
- * The replicated state machine: znodes, sessions, stored responses, origins and history. The same entries in the same order produce the
- * same state, responses and digest on every replica.
+ * The replicated state machine: znodes, sessions, stored responses, the last entry applied from each replica, and the change history. The
+ * same entries in the same order produce the same state, responses and state checksum on every replica.
  *
- * An entry is checked in this order, stopping at the first failure: origin (exactly once and in order), session existence, generation,
- * sequence number, then the operation's own checks.
+ * An entry is checked in this order, stopping at the first failure: its number from the originating replica (entries apply exactly once and
+ * in order), session existence, session generation, sequence number, then the operation's own checks.
  */
 export class Tree implements TreeApi {
   readonly callers: CallerViews;
@@ -276,7 +276,7 @@ export class Tree implements TreeApi {
     return estimateMemory(this.state, this.commands.values?.ring.heldBytes ?? 0);
   }
 
-  /** Returns the row of a path, or 0 if it is missing or invalid. */
+  /** Returns the row number of the znode at `path`, or 0 if the znode does not exist or the path is invalid. */
   private rowOf(path: string): number {
     const length = this.encodePath(path);
     if (!this.commands.isValidPath(this.pathBytes, 0, length, false)) {
@@ -286,7 +286,7 @@ export class Tree implements TreeApi {
   }
 
   isValidPath(path: string): boolean {
-    // Encode first, because that may reallocate `pathBytes`.
+    // Encode the path before reading `this.pathBytes`, because encoding may reallocate that buffer.
     const length = this.encodePath(path);
     return this.commands.isValidPath(this.pathBytes, 0, length, false);
   }
@@ -295,7 +295,10 @@ export class Tree implements TreeApi {
     return this.state.digest();
   }
 
-  /** Recomputes the digest from scratch, and throws if links or cached hashes are inconsistent. Slow, and intended for tests. */
+  /**
+   * Recomputes the state checksum from scratch, and throws if links or cached hashes are inconsistent. This method is slow and is intended
+   * for tests.
+   */
   recomputeDigest(): string {
     return recomputeDigest(this.state);
   }
@@ -367,7 +370,10 @@ export class Tree implements TreeApi {
     this.state.appliedZxid = zxid;
   }
 
-  /** Returns the timestamp of an entry. Log time never decreases, whatever a leader sends. */
+  /**
+   * Advances the state's clock to the time in a log entry and returns the entry's timestamp. The clock never moves backwards, even if a
+   * leader sends an earlier time.
+   */
   private advanceTime(logTimeMs: number): number {
     const timeMs = logTimeMs + this.clockOffsetMs;
     if (timeMs > this.state.timeMs) {
@@ -389,7 +395,8 @@ export class Tree implements TreeApi {
           this.applyWrite(zxid, entry, outcome);
         }
         if (outcome.repeated && outcome.code === ErrorCode.OK && this.callers.readsHidden(entry)) {
-          // Return OUTCOMEUNKNOWN rather than NOAUTH, which would wrongly imply that the write was not applied.
+          // The policy no longer lets the caller see the stored response of this retried write. Return OUTCOMEUNKNOWN, because NOAUTH would
+          // wrongly imply that the write was not applied.
           this.reject(zxid, ErrorCode.OUTCOMEUNKNOWN, outcome, 'it was done, but its answer holds what the caller may no longer read');
         }
         return;
@@ -432,7 +439,8 @@ export class Tree implements TreeApi {
     requestIds.hashOperation(entry.sessionId, entry.caller, buffer, entry.operationStart, entry.operationEnd, hash);
     if (!requestIds.find(requestId)) {
       this.applyWrite(zxid, entry, outcome);
-      // Skip a write that was a duplicate by sequence number: its response is stored in the session, not in the encoder.
+      // Store the response under the request ID, unless the write's sequence number showed it to be a duplicate. A duplicate's response is
+      // stored in the session and is not in the encoder.
       if (!outcome.repeated) {
         requestIds.append(this.state.timeMs - this.clockOffsetMs, requestId, hash, outcome.code, this.encoder.words, outcome.answer.length);
       }

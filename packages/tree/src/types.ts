@@ -1,14 +1,14 @@
 import type { AccessUser, EntryView, Origin } from '@grove/wire';
 
 /**
- * The interface of the replicated state machine. It is pure and synchronous: the same entries in the same order produce the same state,
- * responses and digest on every replica.
+ * The interface of the replicated state machine. It is deterministic and synchronous, and does no I/O: the same entries in the same order
+ * produce the same state, responses and state checksum (digest) on every replica.
  */
 
 export type { EntryView, Origin };
 
 /**
- * The result of checking an entry against its origin's sequence.
+ * The result of checking the number that an entry's origin (the replica that received it from a client) assigned to it.
  * - `applied`: the entry was the next one expected.
  * - `duplicate`: the entry was already applied.
  * - `gap`: earlier entries are missing. The origin must resend everything after the last applied entry.
@@ -32,7 +32,7 @@ export interface Outcome {
 
 /** The caller of a read. The read is authorized with both the session's identities and those in `identities`. */
 export interface ReadCaller {
-  /** 0 for a caller without a session. */
+  /** The caller's session ID, or 0 if the caller has no session. */
   readonly sessionId: number;
   /** The `scheme:id` identities of the connection and the call. */
   readonly identities: readonly string[];
@@ -44,12 +44,15 @@ export interface ReadCaller {
 export interface Principal {
   /** All `scheme:id` identities used for authorization, including groups and roles. */
   readonly identities: readonly string[];
-  /** The identities that name the caller itself. */
+  /** The identities that name the caller itself, as opposed to its groups, roles or IP address. */
   readonly names: readonly string[];
   /** The caller's IP address, or empty if unknown. */
   readonly address: string;
   readonly isSuperuser: boolean;
-  /** False if the caller is revoked, or is anonymous under a policy that rejects anonymous callers. It then has no permissions. */
+  /**
+   * False if the caller's user has been removed, or if the caller is anonymous and the policy rejects anonymous callers. Such a caller has
+   * no permissions.
+   */
   readonly isAdmitted: boolean;
   /** True if the caller logged in as a user that has since been removed. */
   readonly isRevoked: boolean;
@@ -62,7 +65,7 @@ export interface Principal {
   readonly expiresAtMs: number;
 }
 
-/** How much of a znode the policy reveals: nothing, only its name, everything except some children, or everything. */
+/** How much of a znode the access policy reveals to a caller: nothing, only its name, everything except some children, or everything. */
 export const Visibility = { none: 0, name: 1, someChildren: 2, whole: 3 } as const;
 
 export interface PolicyView {
@@ -75,7 +78,7 @@ export interface PolicyView {
 export interface CallersApi {
   readonly policy: PolicyView | null;
   principalOf(caller: ReadCaller): Principal;
-  /** Returns a `Visibility` value. */
+  /** Returns how much of the znode at `path` the caller may see, as a `Visibility` value. */
   visibilityOf(path: string, caller: ReadCaller): number;
 }
 
@@ -108,7 +111,10 @@ export interface ReapableZnode {
 /** A quota limit that is exceeded. */
 export interface QuotaOverrun {
   readonly path: string;
-  /** A hard limit can be exceeded if it was set below the current usage, or by writes in warn-only mode. */
+  /**
+   * True for a hard limit, false for a soft limit. A hard limit can be exceeded if it was set below the current usage, or by writes in
+   * warn-only mode.
+   */
   readonly isHard: boolean;
   readonly of: 'count' | 'bytes';
   readonly used: number;
@@ -125,7 +131,7 @@ export interface SessionView {
   readonly lastSequence: number;
   /** Number of ephemeral znodes that the session owns. */
   readonly ephemeralCount: number;
-  /** Responses stored until the client acknowledges them. Admission control keeps them within limits. */
+  /** Number of responses that are stored until the client acknowledges them. Admission control limits the stored responses. */
   readonly storedAnswerCount: number;
   readonly storedAnswerBytes: number;
 }
@@ -133,7 +139,7 @@ export interface SessionView {
 /** The ephemeral znodes of one session. */
 export interface OwnedEphemerals {
   readonly count: number;
-  /** Paths of the oldest of these znodes, in creation order. The list may have fewer than `count` entries. */
+  /** Paths of the oldest matching ephemeral znodes, in creation order. The list may have fewer than `count` entries. */
   readonly paths: readonly string[];
 }
 
@@ -143,7 +149,10 @@ export type SessionChange =
   | { readonly type: 'attached'; readonly sessionId: number; readonly generation: number }
   | { readonly type: 'ended'; readonly sessionId: number; readonly expired: boolean };
 
-/** Kinds of change records. A change to a znode's children has no record, because it follows from a creation or deletion. */
+/**
+ * Kinds of change records. There is no kind for a change to a znode's child list, because that change is implied by the child's creation or
+ * deletion.
+ */
 export type ChangeKind = 'created' | 'deleted' | 'dataChanged' | 'aclChanged';
 
 /** One change to the tree. Changes are totally ordered by (zxid, ordinal). */
@@ -160,7 +169,10 @@ export interface ChangeRecord {
   readonly parentAcl: number;
 }
 
-/** The values of a change. The encoded Stat and the data are null for a deletion, and the previous data is null for a creation. */
+/**
+ * A znode's Stat and data after a change, and its data before the change. The encoded Stat and the data are null for a deletion, and the
+ * previous data is null for a creation.
+ */
 export interface ChangeValues {
   readonly stat: Uint8Array | null;
   readonly data: Uint8Array | null;
@@ -188,7 +200,7 @@ export type WatchKind = 'data' | 'exists' | 'child' | 'persistent' | 'persistent
 
 /** Memory used by the state. It is computed from counters, because the resident set size does not shrink when the state does. */
 export interface TreeMemory {
-  /** Size of the live data. */
+  /** Bytes in use by the current state, excluding fragmented free space. */
   readonly liveBytes: number;
   /** `liveBytes` plus the fragmented space left by deletions, which only values of a similar length can reuse. */
   readonly heldBytes: number;
@@ -210,8 +222,8 @@ export interface CacheLimits {
 
 export interface TreeOptions {
   /**
-   * `maxDataBytes` and `maxMultiParts` must be equal on all replicas, so they are not operator settings. Configurable limits are checked at
-   * admission.
+   * Maximum size of a znode's data, in bytes. This limit and `maxMultiParts` must be equal on all replicas, so operators cannot set them.
+   * Configurable limits are checked before an entry is appended to the log.
    */
   readonly maxDataBytes: number;
   readonly maxMultiParts: number;
@@ -222,22 +234,25 @@ export interface TreeOptions {
   readonly valueHistoryMaxBytes?: number;
 }
 
-/** Implemented by `Tree`. */
+/** The API of the replicated state machine, implemented by `Tree`. */
 export interface TreeApi {
   /**
-   * Applies one entry. Malformed input yields MARSHALLINGERROR and never throws. `zxid` is the entry's log index and must be greater than
-   * all earlier ones.
+   * Applies one log entry. Never throws on malformed input, which yields MARSHALLINGERROR instead. `zxid` is the entry's log index and must
+   * be greater than all earlier zxids.
    */
   apply(zxid: number, timeMs: number, origin: Origin, entry: EntryView, outcome: Outcome): void;
-  /** Sets the clock offset for the entries that follow. Ignored below feature level 4. */
+  /** Sets the offset that is added to the times of later log entries to get their timestamps. Ignored below feature level 4. */
   setClockOffset(offsetMs: number): void;
   /** Applies a Raft no-op, which only advances the zxid. */
   applyNoop(zxid: number): void;
-  /** Raises the feature level to `level` if it is lower. */
+  /** Raises the feature level to `level` if the current level is lower. */
   applyLevel(zxid: number, level: number): void;
   /** Applies a cluster configuration by storing it as the data of /zookeeper/config. */
   applyConfig(zxid: number, timeMs: number, text: Uint8Array): void;
-  /** Turns the state into the initial state of a new cluster, without sessions or history. This is not a log entry. */
+  /**
+   * Turns the state into the initial state of a new cluster, without sessions or history. Unlike the `apply` methods, this method does not
+   * correspond to a log entry.
+   */
   beginNewCluster(zxid: number): void;
 
   /**
@@ -247,7 +262,7 @@ export interface TreeApi {
    */
   read(buffer: Uint8Array, operationStart: number, operationEnd: number, out: ReadOutcome, caller?: ReadCaller): void;
 
-  /** Returns true if an ACL from a change record grants READ to the caller. The open ACL, 0, costs one comparison. */
+  /** Returns true if an ACL from a change record grants READ to the caller. Checking the open ACL (ID 0) takes only one comparison. */
   mayRead(acl: number, caller: ReadCaller): boolean;
 
   readonly callers: CallersApi;
@@ -261,7 +276,7 @@ export interface TreeApi {
   lookup(path: string): { readonly czxid: number; readonly mzxid: number; readonly pzxid: number; readonly acl: number } | null;
   /** Returns a znode's current value, or null if it does not exist. */
   currentValue(path: string): ZnodeValue | null;
-  /** Estimates memory usage. The cost grows with each MiB of paths and data, so avoid calling it on the hot path. */
+  /** Estimates memory usage. The call takes time proportional to the total size of paths and data, so avoid it on the hot path. */
   memory(): TreeMemory;
   /**
    * Drops the oldest cache entries to meet `limits`. Call it periodically. Changes made since the previous call are never dropped from the
@@ -278,15 +293,15 @@ export interface TreeApi {
   readonly appliedZxid: number;
   readonly znodeCount: number;
   readonly sessionCount: number;
-  /** Timestamp of the last applied entry, in milliseconds since the Unix epoch: its log time plus `clockOffsetMs`. */
+  /** Timestamp of the last applied entry, in milliseconds since the Unix epoch: the time recorded in the log plus `clockOffsetMs`. */
   readonly lastTimeMs: number;
-  /** Offset in milliseconds that converts the log time passed to `apply` into a timestamp. 0 until the clock is corrected. */
+  /** Offset in milliseconds that is added to the time passed to `apply` to get a timestamp. It is 0 until the clock is first corrected. */
   readonly clockOffsetMs: number;
-  /** The cluster's current feature level. Every member supports it. 0 until it is first raised. */
+  /** The cluster's current feature level, which every member supports. The value is 0 until the level is first raised. */
   readonly featureLevel: number;
-  /** Returns the digest of the replicated state at `appliedZxid`, as 16 hexadecimal digits. */
+  /** Returns the checksum (digest) of the replicated state at `appliedZxid`, as 16 hexadecimal digits. */
   digest(): string;
-  /** Returns the last 64 digests recorded at applied zxids divisible by 1,024, oldest first. */
+  /** Returns the last 64 state checksums, oldest first. A checksum is recorded at each applied zxid that is divisible by 1,024. */
   checkpoints(): readonly { readonly zxid: number; readonly digest: string }[];
 
   session(id: number): SessionView | undefined;
@@ -301,24 +316,26 @@ export interface TreeApi {
   /** Returns and clears the session changes since the last call. If there are none, returns a shared empty array. */
   takeSessionChanges(): readonly SessionChange[];
 
-  /** Returns the number of the origin's last applied entry in this epoch, or 0. */
+  /**
+   * Returns the number of the last applied entry that `replica` originated in the given epoch (process lifetime), or 0 if there is none.
+   */
   lastOriginNumber(replica: number, epoch: number): number;
-  /** Returns the epoch of the origin's last applied entry, or 0. */
+  /** Returns the epoch (process lifetime) of the last applied entry that `replica` originated, or 0 if there is none. */
   lastOriginEpoch(replica: number): number;
 
   /**
    * Returns up to `max` container and TTL znodes that have expired at `nowMs`. `nowMs` must not be ahead of the clock that timestamps
-   * entries, because expiry is checked again when the entry is applied.
+   * entries, because expiry is checked again when the entry that deletes the znodes is applied.
    *
-   * Each call scans a bounded number of znodes and the next call resumes from there. `reapPassPending` is false once the scan is complete.
-   * Only childless znodes expire: a TTL znode once it has been unmodified for its TTL, and a container once it has had a child or after a
-   * grace period.
+   * Each call scans a bounded number of znodes, and the next call resumes from there. `reapPassPending` is false once the scan is complete.
+   * Only a znode without children can expire. A TTL znode expires once it has been unmodified for its TTL. An empty container expires
+   * immediately if it has ever had a child, and otherwise after a grace period.
    */
   reapable(nowMs: number, max: number): readonly ReapableZnode[];
   readonly reapPassPending: boolean;
 
   readonly history: HistoryApi;
-  /** Starts caching the values of changes, up to the smaller of `valueHistoryMaxBytes` and `maxBytes`. */
+  /** Starts caching the Stat and data of each change. The cache size is limited to the smaller of `valueHistoryMaxBytes` and `maxBytes`. */
   keepValues(maxBytes?: number): void;
   /** Stops caching the values of changes and discards the cache. */
   dropValues(): void;
@@ -332,7 +349,7 @@ export interface TreeApi {
 export interface ReadOutcome {
   code: number;
   answer: Uint8Array;
-  /** Approximate number of rows examined, which measures the read's cost beyond its response size. */
+  /** Approximate number of znodes that the read examined. It measures the cost of the read that the response size does not reflect. */
   rows: number;
   /** The watch to set, or null. An `exists` watch is set even if the result is NONODE. */
   watch: { kind: 'data' | 'exists' | 'child'; path: string } | null;
@@ -344,7 +361,10 @@ export interface HistoryApi {
   readonly firstZxid: number;
   /** Size of the retained records, as counted against the limit. */
   readonly heldBytes: number;
-  /** The retained positions are [oldestPosition, nextPosition). `nextPosition` is also the number of changes ever recorded. */
+  /**
+   * Position of the oldest retained record. The retained records are at positions [oldestPosition, nextPosition), and `nextPosition` is
+   * also the number of changes ever recorded.
+   */
   readonly oldestPosition: number;
   readonly nextPosition: number;
   /** Returns the record at a position. This allocates strings, so call it only if there are watchers. */
@@ -392,7 +412,7 @@ export interface WatchTableApi<W> {
   countOf(watcher: W): number;
   /** Visits each (path, watcher) pair until `visit` returns false. `ofZnode` is false if only the children are watched. */
   forEach(visit: (path: string, watcher: W, ofZnode: boolean) => boolean): void;
-  /** The number of watches as a ZooKeeper server counts them. */
+  /** The number of watches, counted in the same way as a ZooKeeper server counts them. */
   readonly sizeInZooKeeper: number;
   /** Number of watchers with at least one watch. */
   readonly watchers: number;

@@ -14,7 +14,8 @@ function events(table: WatchTable<string>, kind: ChangeKind, path: string): stri
 }
 
 describe('each combination of change and watch kind', () => {
-  // [change to /p/n, watch kind, watch path, expected event or null, whether the watch remains]
+  // Test cases. The columns are: the change made to /p/n, the watch kind, the watch path, the expected event or null, and whether the watch
+  // remains afterwards.
   const CELLS: readonly [ChangeKind, WatchKind, string, string | null, boolean][] = [
     ['created', 'exists', '/p/n', 'created /p/n', false],
     ['created', 'data', '/p/n', null, true],

@@ -31,19 +31,19 @@ const RECURSIVE_OPTIONS = OPTION_MASK << Shift.persistentRecursive;
 const ALL_TYPES = 15;
 
 /**
- * Heap bytes per watched path (excluding its characters) and per watcher on a path. The engine's watch-budget.test.ts checks these against
- * the actual heap.
+ * Heap bytes used per watched path (excluding its characters) and per watcher on a path. The engine's watch-budget.test.ts checks these
+ * estimates against actual heap usage.
  */
 const PATH_BYTES = 260;
 const WATCHER_ON_PATH_BYTES = 90;
 const NON_ASCII = /[\u0080-\uffff]/;
 
-/** Returns the heap bytes of the characters of a flat string. */
+/** Returns the number of heap bytes that V8 uses for the characters of a flat (non-rope) string. */
 export function textBytes(text: string): number {
   return NON_ASCII.test(text) ? 2 * text.length : text.length;
 }
 
-/** The watchers of one path. All of them share this copy of the path. */
+/** The watchers of one path. The path string is stored once here and shared by all of its watchers. */
 class PathWatchers<W> extends Map<W, number> {
   constructor(readonly path: string) {
     super();
@@ -73,7 +73,7 @@ export class WatchTable<W> implements WatchTableApi<W> {
   private readonly recipients = new Map<W, number>();
   /** Recipients of the corresponding child event on the parent. */
   private readonly childRecipients = new Map<W, number>();
-  /** Delivery position for the current change, or null if delivery is complete. */
+  /** Iterator over the watchers that have not yet been notified of the current change, or null if delivery is complete. */
   private delivery: MapIterator<[W, number]> | null = null;
   private childDelivery: MapIterator<[W, number]> | null = null;
   private type: EventTypeNumber = EventType.created;
@@ -95,8 +95,8 @@ export class WatchTable<W> implements WatchTableApi<W> {
   }
 
   /**
-   * ZooKeeper keeps separate lists of data watches and child watches. A watcher counts once per path in each list, and a persistent watch
-   * is in both.
+   * The number of watches as ZooKeeper would count them. ZooKeeper keeps separate lists of data watches and child watches. A watcher counts
+   * once per path in each list, and a persistent watch is in both lists.
    */
   get sizeInZooKeeper(): number {
     return this.watchesInZooKeeper;
@@ -179,7 +179,7 @@ export class WatchTable<W> implements WatchTableApi<W> {
     return this.byWatcher.keys();
   }
 
-  /** Returns the watchers of the path and the recursive watchers of its ancestors. A watcher may repeat. */
+  /** Returns the watchers of the path and the recursive watchers of its ancestors. The same watcher may be returned more than once. */
   *watchersOf(path: string): Iterable<W> {
     yield* this.byPath.get(path)?.keys() ?? [];
     for (let at = path; this.recursiveWatches > 0 && at !== '/';) {
@@ -284,7 +284,7 @@ export class WatchTable<W> implements WatchTableApi<W> {
     this.fireAt(this.parent, KindBit.child, KindBit.persistent, EventType.childrenChanged, this.childRecipients);
   }
 
-  /** Collects the watchers on `at` that have any of the given kinds, and removes their triggered one-shot watches. */
+  /** Collects the watchers that have a watch of any of the given kinds on the path `at`, and removes their triggered one-shot watches. */
   private fireAt(at: string, oneShot: number, persistentKinds: number, type: EventTypeNumber, recipients: Map<W, number>): void {
     const watchers = this.byPath.get(at);
     if (watchers === undefined) {
@@ -357,7 +357,7 @@ function reports(options: number, type: EventTypeNumber): boolean {
   return types === 0 || ((types >> (type - 1)) & 1) !== 0;
 }
 
-/** Returns how many of ZooKeeper's two watch lists would contain these watches. */
+/** Returns how many of ZooKeeper's two watch lists (data watches and child watches) would contain the watches in `bits`. */
 function listsOf(bits: number): number {
   return ((bits & OF_ZNODE) === 0 ? 0 : 1) + ((bits & OF_CHILDREN) === 0 ? 0 : 1);
 }

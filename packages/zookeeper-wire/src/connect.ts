@@ -1,26 +1,26 @@
 import type { JuteReader } from './jute-reader';
 import type { JuteWriter } from './jute-writer';
 
-/** The first packet of a connection. Neither it nor its response has a header. */
+/** The first packet that a client sends on a connection. Neither this request nor its response has a header. */
 
 export interface ConnectRequest {
   readonly protocolVersion: number;
   readonly lastZxidSeen: number;
   readonly timeoutMs: number;
-  /** 0 requests a new session. ZooKeeper's session IDs use all 64 bits. */
+  /** ID of the session to resume, or 0 to request a new session. It is a bigint because ZooKeeper's session IDs use all 64 bits. */
   readonly sessionId: bigint;
   readonly password: Uint8Array;
-  /** Null for clients older than 3.4, which omit this field. */
+  /** Whether the client accepts a read-only server. Null for clients older than ZooKeeper 3.4, which omit this field. */
   readonly readOnly: boolean | null;
 }
 
 export interface ConnectResponse {
   readonly protocolVersion: number;
-  /** 0 means that the session has expired. */
+  /** The negotiated session timeout in milliseconds, or 0 if the session has expired. */
   readonly timeoutMs: number;
   readonly sessionId: bigint;
   readonly password: Uint8Array;
-  /** Null if the server or the client is older than 3.4. */
+  /** Whether the server is in read-only mode. Null if the server or the client is older than ZooKeeper 3.4. */
   readonly readOnly: boolean | null;
 }
 

@@ -1,7 +1,7 @@
 import { decodeUtf8 } from '@grove/wire';
 
 const TWO_POW_32 = 0x100000000;
-/** Bound on the high 32 bits of an int64 that fits a safe integer: 2^53 / 2^32. */
+/** An int64 fits in a JavaScript safe integer only if its high 32 bits are within this bound, which is 2^53 / 2^32. */
 const HIGH_LIMIT = 0x200000;
 
 /**

@@ -6,7 +6,10 @@ const COPY_LOOP_MAX = 32;
 const NULL_LENGTH = -1;
 const EMPTY = new Uint8Array(0);
 
-/** Encodes Jute into a buffer that grows by doubling. `take` normally returns that buffer without copying it. */
+/**
+ * Encodes Jute, ZooKeeper's serialization format, into a buffer that grows by doubling. `take` normally returns that buffer without copying
+ * it.
+ */
 export class JuteWriter {
   private buffer: Uint8Array;
   position = 0;
@@ -22,8 +25,8 @@ export class JuteWriter {
 
   /** Returns the bytes written and resets the writer. */
   take(): Uint8Array {
-    // Memory accounting counts only the length of queued output. If the buffer is mostly empty, return a copy, so that the unused space is
-    // not retained.
+    // If the buffer is mostly empty, return a copy, so that the unused space is not retained. Memory accounting would miss that space,
+    // because it counts only the length of queued output.
     const isMostlyEmpty = this.position * 2 < this.buffer.length && this.buffer.length > this.capacity;
     const bytes = isMostlyEmpty ? this.buffer.slice(0, this.position) : this.buffer.subarray(0, this.position);
     this.buffer = EMPTY;

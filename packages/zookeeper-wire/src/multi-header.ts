@@ -29,7 +29,10 @@ export function writeMultiEnd(writer: JuteWriter): void {
   writer.int32(NOTHING);
 }
 
-/** Writes the result of an operation that failed, or was skipped because another failed. The protocol repeats the error code. */
+/**
+ * Writes the result of an operation in a multi that failed, or that was skipped because another operation failed. The protocol sends the
+ * error code twice: in the header and in the body.
+ */
 export function writeMultiError(writer: JuteWriter, error: number): void {
   writeMultiHeader(writer, OpCode.error, error);
   writer.int32(error);

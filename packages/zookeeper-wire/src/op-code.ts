@@ -67,5 +67,5 @@ export const WatcherType = { children: 1, data: 2, any: 3, persistent: 4, persis
 /** Values of ZooKeeper's Watcher.Event.EventType. `none` reports connection state inside a client and is never sent by a server. */
 export const EventType = { none: -1, created: 1, deleted: 2, dataChanged: 3, childrenChanged: 4 } as const;
 
-/** The Watcher.Event.KeeperState in every event that a server sends. */
+/** The connection state (ZooKeeper's Watcher.Event.KeeperState) that a server sends in every watch event. */
 export const SYNC_CONNECTED = 3;

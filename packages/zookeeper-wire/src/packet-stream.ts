@@ -3,8 +3,8 @@ import { JuteReader } from './jute-reader';
 const LENGTH_BYTES = 4;
 const NOTHING = new Uint8Array(0);
 /**
- * Initial buffer size for a partial packet. The declared length is not trusted, because a client could otherwise force a large allocation
- * with four bytes.
+ * Initial buffer size for a partially received packet. The buffer is not sized from the packet's length prefix, because a client could then
+ * force a large allocation by sending only four bytes.
  */
 const INITIAL_BUFFER_BYTES = 16 * 1024;
 
@@ -37,7 +37,10 @@ export class PacketStream {
     return this.piece.length - this.position;
   }
 
-  /** The invalid length that set `failed`. At the start of a connection, it may be a four-letter-word command. */
+  /**
+   * The invalid length prefix that caused `failed` to be set. At the start of a connection, these four bytes may be a ZooKeeper
+   * four-letter-word command instead of a length.
+   */
   refusedLength = 0;
 
   /** Number of bytes buffered for a partial packet. */

@@ -13,9 +13,9 @@ import type { ZooKeeperStat } from './stat';
 
 export interface ReplyHeader {
   readonly xid: number;
-  /** The zxid of the write or, for a read, of the state that was read. */
+  /** For a write, the zxid of that write. For a read, the zxid of the state that was read. */
   readonly zxid: number;
-  /** 0 on success. */
+  /** The error code, or 0 on success. */
   readonly error: number;
 }
 
@@ -39,12 +39,15 @@ export function writeBareReply(writer: JuteWriter, xid: number, zxid: number, er
 }
 
 export interface ZooKeeperEvent {
-  /** An `EventType` value. */
+  /** The kind of event, as an `EventType` value. */
   readonly type: number;
   readonly path: string;
 }
 
-/** Writes a watch event packet. `zxid` is that of the change, as in ZooKeeper 3.9 and later; earlier versions send −1. */
+/**
+ * Writes a watch event packet. `zxid` is the zxid of the change that triggered the event, as in ZooKeeper 3.9 and later; earlier ZooKeeper
+ * versions send −1.
+ */
 export function writeEvent(writer: JuteWriter, type: number, path: string, zxid: number): void {
   const at = writer.beginPacket();
   writeReplyHeader(writer, Xid.notification, zxid, 0);

@@ -22,18 +22,21 @@ function emptyRange(): ByteRange {
 export class RequestView {
   xid = 0;
   type = 0;
-  /** The path. For `getEphemerals` it is the prefix, and for `auth` the scheme. */
+  /** The znode path. For `getEphemerals`, this field holds the path prefix, and for `auth` it holds the scheme. */
   readonly path: ByteRange = emptyRange();
-  /** The data. For `auth` it is the credential, and for `sasl` the token. */
+  /** The znode data. For `auth`, this field holds the credential, and for `sasl` it holds the token. */
   readonly data: ByteRange = emptyRange();
   watch = false;
   /** The expected version, or −1 for any. */
   version = 0;
-  /** A `CreateFlag`. For `addWatch` it is the mode, and for `removeWatches` and `checkWatches` the watcher type. */
+  /**
+   * For a create request, a `CreateFlag` value. For `addWatch`, this field holds the watch mode, and for `removeWatches` and `checkWatches`
+   * it holds the watcher type.
+   */
   flags = 0;
   /**
-   * The TTL of a `createTtl` request, or −1 for other create requests. A negative TTL from the client is stored as 0, which is also
-   * invalid.
+   * The TTL of a `createTtl` request in milliseconds, or −1 for other create requests. A negative TTL from the client is stored as 0, so
+   * that it is still invalid but cannot be mistaken for −1.
    */
   ttlMs = -1;
   /** Offset and number of the ACL entries. Read them with `readAcl`. */
@@ -43,7 +46,7 @@ export class RequestView {
   readonly body: ByteRange = emptyRange();
 }
 
-/** Reads xid and type. */
+/** Reads the request header (the xid and the request type) into `view`. */
 export function readRequestHeader(reader: JuteReader, view: RequestView): void {
   view.xid = reader.int32();
   view.type = reader.int32();

@@ -6,16 +6,19 @@ import { readMultiHeader, writeMultiEnd, writeMultiHeader } from './multi-header
 import type { MultiHeader } from './multi-header';
 import { OpCode, opCodeName } from './op-code';
 
-/** Requests as typed objects, for clients, tools and tests. The server uses the faster `RequestView`; tests check that both agree. */
+/**
+ * Requests as typed objects, for clients, tools and tests. The server uses the faster `RequestView` instead; tests check that the two
+ * decoders agree.
+ */
 
 export interface CreateRequest {
   readonly type: 'create' | 'create2' | 'createContainer' | 'createTtl';
   readonly path: string;
   readonly data: Uint8Array | null;
   readonly acl: readonly ZooKeeperAcl[];
-  /** A `CreateFlag` value. */
+  /** The create mode, as a `CreateFlag` value. */
   readonly flags: number;
-  /** Only for `createTtl`. */
+  /** The znode's TTL in milliseconds. Present only in a `createTtl` request. */
   readonly ttlMs?: number;
 }
 
@@ -25,7 +28,7 @@ export interface SetWatchesRequest {
   readonly data: readonly string[];
   readonly exists: readonly string[];
   readonly child: readonly string[];
-  /** Only for `setWatches2`. */
+  /** Paths of the persistent watches to restore. Present only in a `setWatches2` request. */
   readonly persistent?: readonly string[];
   readonly persistentRecursive?: readonly string[];
 }

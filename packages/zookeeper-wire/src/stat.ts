@@ -11,8 +11,8 @@ export interface ZooKeeperStat {
   cversion: number;
   aversion: number;
   /**
-   * The session that owns an ephemeral znode, otherwise 0. It is a bigint if it does not fit a safe integer, as with ZooKeeper's 64-bit
-   * session IDs.
+   * ID of the session that owns the znode, or 0 if the znode is not ephemeral. The value is a bigint if it does not fit in a safe integer,
+   * as can happen with ZooKeeper's 64-bit session IDs.
    */
   ephemeralOwner: number | bigint;
   dataLength: number;

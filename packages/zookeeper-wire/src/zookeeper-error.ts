@@ -27,21 +27,23 @@ const zooKeeperCodes: Readonly<Record<ErrorName, number>> = {
   AUTHFAILED: ErrorCode.AUTHFAILED,
   SESSIONMOVED: ErrorCode.SESSIONMOVED,
   NOTREADONLY: ErrorCode.NOTREADONLY,
-  // Returned only for removeWatches, checkWatches and reconfig, as in ZooKeeper. Any client that sends those requests knows these codes.
+  // These codes are returned only for removeWatches, checkWatches and reconfig, as in ZooKeeper. Any client that sends those requests knows
+  // the codes.
   NOWATCHER: ErrorCode.NOWATCHER,
   NEWCONFIGNOQUORUM: ErrorCode.NEWCONFIGNOQUORUM,
   RECONFIGINPROGRESS: ErrorCode.RECONFIGINPROGRESS,
   RECONFIGDISABLED: ErrorCode.RECONFIGDISABLED,
-  // Never returned for requests on this protocol.
+  // Grove never returns these errors for requests that arrive over the ZooKeeper protocol.
   EPHEMERALONLOCALSESSION: SYSTEM_ERROR,
   REQUESTTIMEOUT: ErrorCode.OPERATIONTIMEOUT,
   SESSIONCLOSEDREQUIRESASLAUTH: ErrorCode.AUTHFAILED,
-  // This mapping applies only if quotas are not enforced. A write can then still fail with this error on a member whose version is too old
-  // to skip the quota check.
+  // This mapping applies only if quotas are not enforced for ZooKeeper clients. Even then, a write can fail with QUOTAEXCEEDED if a cluster
+  // member runs a version that is too old to skip the quota check.
   QUOTAEXCEEDED: SYSTEM_ERROR,
-  // Returned only for reads, which can be retried. A throttled write waits instead, or its connection is closed.
+  // THROTTLEDOP is returned only for reads, which are safe to retry after a timeout. A throttled write waits instead, or its connection is
+  // closed.
   THROTTLEDOP: ErrorCode.OPERATIONTIMEOUT,
-  // The closest match to ZooKeeper's behavior for a packet that exceeds the buffer limit.
+  // MARSHALLINGERROR is the closest match to what ZooKeeper does when a packet exceeds its buffer limit.
   LISTTOOLONG: ErrorCode.MARSHALLINGERROR,
   DATATOOLARGE: ErrorCode.MARSHALLINGERROR,
   // To ZooKeeper clients, CONNECTIONLOSS means that the operation may or may not have been applied.

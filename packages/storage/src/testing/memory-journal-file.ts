@@ -46,7 +46,7 @@ export class MemoryJournalFile implements JournalFile {
     this.schedule('close', false, 0, () => done(null));
   }
 
-  // Fault injection
+  // The members below inject faults.
 
   /**
    * Simulates a power loss and reopens the file. Pending callbacks are dropped. The first `keep` pages of the write in flight survive; the

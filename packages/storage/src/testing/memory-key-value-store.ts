@@ -16,16 +16,16 @@ interface QueuedWrite {
 
 export interface MemoryDiskOptions {
   readonly schedule: DiskScheduler;
-  /** Uniform in [0, 1). */
+  /** Returns a uniformly distributed random number in [0, 1). */
   readonly random: () => number;
   /** Number of durable batches that `dropBatches` and `loseTail` can undo. Defaults to 64. */
   readonly journalLength?: number;
 }
 
 /**
- * An in-memory model of a log-structured store on disk. Batches apply atomically and in order, and a synced batch makes all earlier ones
- * durable. A crash keeps the durable batches and a prefix of the rest, including the write in flight. After a crash, the same object
- * represents the reopened store.
+ * An in-memory model of a log-structured store on disk. Batches apply atomically and in order, and a synced batch makes all earlier batches
+ * durable. A crash keeps the durable batches and a prefix of the unsynced batches, which may include the write in flight. After a crash,
+ * the same object represents the reopened store.
  */
 export class MemoryKeyValueStore implements KeyValueStore {
   private readonly rows = new OrderedBytesMap();
@@ -91,11 +91,11 @@ export class MemoryKeyValueStore implements KeyValueStore {
     });
   }
 
-  // Fault injection
+  // The members below inject faults.
 
   /**
-   * Simulates a power loss and reopens the store. Pending callbacks are dropped. The first `keep` unsynced batches survive, counting the
-   * write in flight as the last; the default is random.
+   * Simulates a power loss and reopens the store. Pending callbacks are dropped. The first `keep` unsynced batches survive, where the write
+   * in flight counts as the last unsynced batch. By default, a random number of batches survives.
    */
   crash(keep?: number | 'all' | 'none'): void {
     const head = this.writing ? this.queue[0] : undefined;
@@ -148,7 +148,7 @@ export class MemoryKeyValueStore implements KeyValueStore {
     return true;
   }
 
-  /** Silently deletes the rows in a range and returns their number. */
+  /** Silently deletes the keys in [gte, lt) and returns how many were deleted. */
   dropRange(gte: Uint8Array, lt: Uint8Array): number {
     const keys = this.rows.keysIn(keyText(gte), keyText(lt));
     for (const key of keys) this.rows.set(key, null);
@@ -156,8 +156,8 @@ export class MemoryKeyValueStore implements KeyValueStore {
   }
 
   /**
-   * Undoes the `count` batches that precede the last `after` batches, as recovery from a corrupted write-ahead log can. Returns the number
-   * undone.
+   * Undoes the `count` batches that precede the last `after` batches. This simulates the gap that recovery from a corrupted write-ahead log
+   * can leave. Returns the number of batches undone.
    */
   dropBatches(after: number, count: number): number {
     const end = Math.max(0, this.journal.length - after);
@@ -174,7 +174,7 @@ export class MemoryKeyValueStore implements KeyValueStore {
     return this.dropBatches(0, count);
   }
 
-  /** Returns all current rows synchronously. */
+  /** Returns all current key-value pairs synchronously. */
   dump(): readonly KeyValueRow[] {
     return this.rows.scan({ gte: new Uint8Array(0), lt: new Uint8Array(64).fill(0xff), limit: Number.MAX_SAFE_INTEGER });
   }
@@ -231,7 +231,7 @@ export class MemoryKeyValueStore implements KeyValueStore {
     }
     if (write.operation.kind === 'close') this.durable = this.journal.length;
     const excess = Math.min(this.durable, this.journal.length - (this.options.journalLength ?? 64));
-    // Trim in bulk to keep the cost per write low.
+    // Discard old undo records in bulk, to keep the cost per write low.
     if (excess >= 32) {
       this.journal.splice(0, excess);
       this.durable -= excess;

@@ -7,7 +7,10 @@ interface QueuedWrite {
   readonly done: (error: Error | null) => void;
 }
 
-/** An in-memory tail marker file. A crash keeps the last synced content or any later one. */
+/**
+ * An in-memory version of the tail marker file, which records the end of the log. After a crash, the file has the last synced content or
+ * any content written later.
+ */
 export class MemoryTailMarkerFile implements TailMarkerFile {
   /** The content that `read` returns. */
   private current: Uint8Array | null = null;
@@ -44,7 +47,7 @@ export class MemoryTailMarkerFile implements TailMarkerFile {
     });
   }
 
-  // Fault injection
+  // The members below inject faults.
 
   /** Simulates a power loss. 'all' keeps the newest content and 'none' the last synced content; the default is random. */
   crash(keep?: 'all' | 'none'): void {
@@ -83,7 +86,7 @@ export class MemoryTailMarkerFile implements TailMarkerFile {
     for (const run of held) run();
   }
 
-  /** Simulates losing the file: both of its slots become unreadable. */
+  /** Simulates losing the file: both of the copies that it stores become unreadable. */
   lose(): void {
     this.current = null;
     this.makeDurable();
@@ -102,7 +105,7 @@ export class MemoryTailMarkerFile implements TailMarkerFile {
   private accept(content: Uint8Array): void {
     this.current = content;
     this.unsynced.push(content);
-    // A crash keeps only one version, so a bounded set of candidates is enough.
+    // Limit the number of unsynced versions. A crash keeps only one version, so a bounded set of candidates is enough.
     if (this.unsynced.length > 16) this.unsynced.shift();
   }
 

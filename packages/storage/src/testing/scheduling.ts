@@ -2,7 +2,7 @@
 export interface DiskOperation {
   readonly kind: 'batch' | 'clear' | 'get' | 'scan' | 'close' | 'witnessRead' | 'witnessWrite' | 'journalRead' | 'journalWrite';
   readonly sync: boolean;
-  /** Bytes written, or 0. */
+  /** Number of bytes that the operation writes, or 0 if it writes nothing. */
   readonly bytes: number;
 }
 

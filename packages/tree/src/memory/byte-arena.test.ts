@@ -6,7 +6,7 @@ test('stores values of any length and source offset without corrupting other val
   const arena = new ByteArena();
   const stored: { readonly reference: number; readonly start: number; readonly length: number }[] = [];
   for (let length = 0; length <= 600; length += 1) {
-    // Copy from inside the source and from its very end.
+    // Copy one range from the middle of the source buffer, and another range that ends at the buffer's last byte.
     for (const start of [length % 5, bytes.length - length]) {
       stored.push({ reference: arena.store(bytes, start, start + length), start, length });
     }

@@ -20,11 +20,14 @@ const SMALL_CLASSES = SMALL_BYTES_MAX >>> UNIT_BITS;
 const CLASS_COUNT = SMALL_CLASSES + 8 * 4 + 1;
 const SLABS_MAX = 65_535;
 /**
- * Maximum number of empty slabs kept for reuse. The garbage collector frees slabs late, so without a pool, refilling the tree would
- * temporarily need twice the memory.
+ * Maximum number of empty slabs (1 MiB buffers) kept for reuse. The garbage collector is slow to free slabs, so without a pool, deleting
+ * znodes and then creating new ones would temporarily need twice the memory.
  */
 const POOLED_SLABS_MAX = 128;
-/** Compaction evacuates a slab if at most this fraction of it is in use and its size class has at least EVACUATE_SLABS_MIN such slabs. */
+/**
+ * Compaction evacuates a slab (moves its values to other slabs) if at most this fraction of the slab is in use and its size class has at
+ * least EVACUATE_SLABS_MIN such slabs.
+ */
 const EVACUATE_USAGE_MAX = 3 / 4;
 const EVACUATE_SLABS_MIN = 4;
 /** Maximum number of slabs evacuated per compaction pass. Moved data takes twice the space until its old slab is empty. */
@@ -44,7 +47,7 @@ class Slab {
   next: Slab | null = null;
   previous: Slab | null = null;
   listed = false;
-  /** True while compaction moves blocks out of this slab. It accepts no new blocks. */
+  /** True while compaction moves blocks out of this slab. No new blocks are allocated in the slab during that time. */
   isEvacuating = false;
   readonly words: Int32Array;
 
@@ -95,7 +98,10 @@ export class ByteArena {
   private readonly pool: Slab[] = [];
   /** For each size class, a list of the slabs that have free blocks. */
   private readonly slabsWithSpace: (Slab | null)[] = new Array<Slab | null>(CLASS_COUNT).fill(null);
-  /** The most recent copy source. Its view is cached because a log block or snapshot chunk contains many values. */
+  /**
+   * The buffer that was most recently copied from. Its DataView is cached, because many values are copied from the same log block or
+   * snapshot chunk.
+   */
   private source: Uint8Array | null = null;
   private sourceView: DataView = new DataView(new ArrayBuffer(0));
   /** Total size of all slabs, including unused space. */
@@ -118,7 +124,8 @@ export class ByteArena {
   }
 
   /**
-   * Selects the slabs to evacuate, and returns false if there are none. Until `endCompaction`, `relocate` moves blocks out of these slabs.
+   * Starts a compaction pass by selecting the sparsely used slabs to empty. Returns false if there are none. Until `endCompaction`,
+   * `relocate` moves blocks out of these slabs.
    */
   beginCompaction(): boolean {
     const sparse = new Map<number, Slab[]>();
@@ -139,7 +146,10 @@ export class ByteArena {
     return chosen.length > 0;
   }
 
-  /** Moves a block if its slab is being evacuated. Returns the block's current reference. */
+  /**
+   * Moves an allocated block to another slab if compaction is emptying its current slab. Returns the block's reference, which changes if
+   * the block was moved.
+   */
   relocate(reference: number, length: number): number {
     if (reference === 0 || length > CLASSED_BYTES_MAX || !this.slabOf(reference).isEvacuating) return reference;
     const from = this.offsetOf(reference);
@@ -158,7 +168,7 @@ export class ByteArena {
     }
   }
 
-  /** Number of slab numbers still available. Each value above 128 KiB uses one. */
+  /** Number of slabs that can still be allocated. Each value above 128 KiB needs a slab of its own. */
   get slabsLeft(): number {
     return SLABS_MAX + 1 - this.slabs.length + this.freeNumbers.length;
   }
@@ -174,7 +184,7 @@ export class ByteArena {
     return reference;
   }
 
-  /** Copies by unaligned words, which is three times as fast as a byte loop. */
+  /** Copies bytes into the block at `reference`. Uses unaligned 32-bit reads, which is three times as fast as copying byte by byte. */
   private copyIn(reference: number, source: Uint8Array, start: number, end: number): void {
     const { bytes, words } = this.slabOf(reference);
     const offset = this.offsetOf(reference);
@@ -186,7 +196,8 @@ export class ByteArena {
       this.source = source;
       this.sourceView = new DataView(source.buffer, source.byteOffset, source.length);
     }
-    // This may copy up to 15 extra bytes from the source. They stay within the block and are never read.
+    // The loop below may copy up to 15 extra bytes from the source. This is harmless, because the extra bytes fit in the allocated block
+    // and are never read.
     const view = this.sourceView;
     for (let from = start, to = offset >>> 2; from < end; from += 16, to += 4) {
       const a = view.getInt32(from, true);
@@ -222,7 +233,7 @@ export class ByteArena {
     return this.slabOf(reference).bytes;
   }
 
-  /** Like `bytesOf`, as 32-bit words. The block starts at word `offsetOf(reference) >>> 2`. */
+  /** Like `bytesOf`, but returns the slab as 32-bit words. The block starts at word `offsetOf(reference) >>> 2`. */
   wordsOf(reference: number): Int32Array {
     return this.slabOf(reference).words;
   }

@@ -1,4 +1,4 @@
-// Cached because global lookups are slow in Jest's sandbox.
+// Cache the function in a local constant, because global lookups are slow in Jest's sandbox.
 const { imul } = Math;
 
 /** The MurmurHash3 finalizer: every output bit depends on every input bit. */

@@ -3,9 +3,9 @@ import { invalidReference } from './invalid-reference';
 import { Field, type ZnodeColumns } from './znode-columns';
 
 /**
- * Maps paths to rows with linear hashing (Litwin 1980). Buckets are chains linked through `nextInBucket`, and their heads are stored in
- * chunks. When rows outnumber buckets, one bucket is split. Growth therefore costs a small constant per insertion, the table is never
- * copied, and deletions leave no tombstones.
+ * Maps znode paths to their rows in the znode table, using linear hashing (Litwin 1980). Each bucket is a list linked through
+ * `nextInBucket`, and the list heads are stored in chunks. When rows outnumber buckets, one bucket is split. Growth therefore costs a small
+ * constant per insertion, the table is never copied, and deletions leave no tombstones.
  */
 
 const CHUNK_BITS = 14;
@@ -13,7 +13,10 @@ const CHUNK_MASK = (1 << CHUNK_BITS) - 1;
 
 export class PathIndex {
   private readonly heads: Int32Array[] = [new Int32Array(1 << CHUNK_BITS)];
-  /** There are 2^level + split buckets. Buckets below `split` already use one more hash bit. */
+  /**
+   * Hash mask for the current round of linear hashing: 2^level - 1. There are 2^level + split buckets, where `split` is the number of
+   * buckets already split in this round. Those buckets use one more hash bit.
+   */
   private levelMask = 1023;
   private buckets = 1024;
   private count = 0;
@@ -27,7 +30,7 @@ export class PathIndex {
     return this.heads.length * (4 << CHUNK_BITS);
   }
 
-  /** Returns the row for the path bytes[start, end) with the given hash, or 0 if there is none. */
+  /** Returns the row number of the znode whose path is bytes[start, end) and has the given hash, or 0 if there is no such znode. */
   find(bytes: Uint8Array, start: number, end: number, hash: number): number {
     const bucket = this.bucketOf(hash);
     let row = this.headsOf(bucket)[bucket & CHUNK_MASK] ?? 0;
@@ -45,12 +48,12 @@ export class PathIndex {
     return 0;
   }
 
-  /** Inserts a row whose path and hash are set. The path must not be in the index already. */
+  /** Adds a znode's row to the index. The row's path and hash must be set, and the path must not be in the index already. */
   insert(row: number): void {
     this.insertAll(row, row + 1);
   }
 
-  /** Inserts the rows [start, end). */
+  /** Adds the znode rows [start, end) to the index. */
   insertAll(start: number, end: number): void {
     for (let row = start; row < end; row += 1) {
       const words = this.columns.words(row);

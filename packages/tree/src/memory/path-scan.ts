@@ -7,7 +7,7 @@ import { finalMix } from './final-mix';
  * Characters above U+FFFF are rejected, because ZooKeeper sees them as surrogate pairs, which it forbids.
  */
 
-// Cached because global lookups are slow in Jest's sandbox.
+// Cache the function in a local constant, because global lookups are slow in Jest's sandbox.
 const { imul } = Math;
 
 const SLASH = 0x2f;
@@ -20,9 +20,9 @@ const SECOND_FACTOR = 0x27d4eb2f;
 export class PathScan {
   /** Hash used by the path index. */
   hash = 0;
-  /** A second, independent hash. The two hashes together represent the path in the digest. */
+  /** A second, independent hash of the path. The two hashes together represent the path in the state checksum (digest). */
   hashSecond = 0;
-  /** Index hash of the parent path. Meaningless if the parent is the root. */
+  /** Hash of the parent path, as used by the path index. Meaningless if the parent is the root. */
   parentHash = 0;
   /** Position of the last slash. The parent path is [start, parentEnd), which is empty if the parent is the root. */
   parentEnd = 0;
@@ -83,7 +83,7 @@ export class PathScan {
         if (next < 0) {
           return false;
         }
-        // Hash all bytes of the character except the last.
+        // Hash all bytes of the multi-byte character except its last byte, which is hashed after the loop.
         for (; i < next - 1; i += 1) {
           const part = bytes[i] ?? 0;
           first = imul(first ^ part, FIRST_FACTOR);

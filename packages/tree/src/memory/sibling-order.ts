@@ -1,14 +1,18 @@
 import { Field, NumberField, type ZnodeColumns } from './znode-columns';
 
-// Cached because global lookups are slow in Jest's sandbox.
+// Cache the function in a local constant, because global lookups are slow in Jest's sandbox.
 const { floor } = Math;
 
 /**
- * Siblings are ordered newest first by (czxid, creation ordinal). The order is visible in stored responses, in the ordinals of a subtree
- * deletion and in page tokens, so it must be the same on every replica, whether its state came from the log or from a snapshot.
+ * Sibling znodes are ordered newest first, by czxid and then by creation order within that zxid. The order is visible in stored responses,
+ * in the order of the changes from a subtree deletion, and in page tokens. It must therefore be the same on every replica, whether the
+ * replica's state came from the log or from a snapshot.
  */
 
-/** Returns a negative number if `row` was created before `other`. Never returns 0 for two different znodes. */
+/**
+ * Compares two znodes by creation order. Returns a negative number if the znode in `row` was created before the znode in `other`. Never
+ * returns 0 for two different znodes.
+ */
 export function compareCreation(columns: ZnodeColumns, row: number, other: number): number {
   return (
     columns.getNumber(row, NumberField.czxid) - columns.getNumber(other, NumberField.czxid) ||
@@ -16,7 +20,7 @@ export function compareCreation(columns: ZnodeColumns, row: number, other: numbe
   );
 }
 
-/** Relinks the children of `parent` in sibling order. */
+/** Sorts the linked list of the children of `parent`, newest first. */
 export function sortSiblings(columns: ZnodeColumns, parent: number): void {
   const rows: number[] = [];
   for (let child = columns.get(parent, Field.firstChild); child !== 0; child = columns.get(child, Field.nextSibling)) {
@@ -76,7 +80,7 @@ function oldestFirst(columns: ZnodeColumns, rows: number[]): number[] {
   return sorted;
 }
 
-/** Sorts the rows from `start` to the end. */
+/** Sorts the elements of `rows` from position `start` onwards by znode creation order, in place. */
 function sortRun(columns: ZnodeColumns, rows: number[], start: number): void {
   if (rows.length - start > 1) {
     rows

@@ -5,7 +5,7 @@ import { decodeUtf8 } from '@grove/wire';
  * which path validation rejects. Replacing it with U+FFFD would produce a different, valid path.
  */
 
-// Cached because global lookups are slow in Jest's sandbox.
+// Cache the functions in local constants, because global lookups are slow in Jest's sandbox.
 const { fromCharCode, fromCodePoint } = String;
 
 /** Writes the string at `position` and returns the end position. The target needs 3 bytes per UTF-16 code unit. */
@@ -63,7 +63,7 @@ function readLeniently(source: Uint8Array, start: number, end: number): string {
       const first = (source[position++] ?? 0) & 0x3f;
       const second = (source[position++] ?? 0) & 0x3f;
       const code = ((lead & 0x07) << 18) | (first << 12) | (second << 6) | ((source[position++] ?? 0) & 0x3f);
-      // Only a corrupted or crafted snapshot can reach this.
+      // An out-of-range code point can come only from a corrupted or crafted snapshot.
       if (code > 0x10ffff) throw new Error(`invalid UTF-8: code point ${code.toString(16)} is out of range`);
       text += fromCodePoint(code);
     }

@@ -2,11 +2,12 @@ import type { ChangeValues } from '../types';
 
 const SEGMENT_WORDS = 64 * 1024;
 /**
- * A record header holds the byte lengths of the Stat, the data and the previous data. The last two are `NONE` if the znode did not exist.
+ * Size of a record header, in 32-bit words. The header holds the byte lengths of the Stat, the data and the previous data. A data length is
+ * `NONE` if the znode did not exist at that point.
  */
 const HEADER_WORDS = 3;
 const NONE = -1;
-/** Length marker for null data. */
+/** Special length value which means that the znode's data is null. */
 export const NO_DATA = -2;
 const NO_WORDS = new Int32Array(0);
 /** Above this many words, copying with `subarray` and `set` is faster than a loop. */
@@ -41,7 +42,7 @@ function copyWords(source: Int32Array, start: number, count: number, target: Int
  * Evicted segments are reused, because repeatedly allocating buffers of this size makes V8 mark its entire heap.
  */
 export class ValueRing {
-  /** History position of the next record. */
+  /** Position in the change history that the next record will have. */
   nextPosition = 0;
   heldBytes = 0;
   private segments: Segment[] = [];
@@ -50,7 +51,10 @@ export class ValueRing {
   private readonly segmentWords: number;
   private previous = new Int32Array(256);
   private previousLength = NONE;
-  /** The size that the memory limit allows for the ring, and the value of `nextPosition` when it was set. */
+  /**
+   * `allowedBytes` is the size that the memory limit allows for the ring buffer. `shrunkAt` is the value of `nextPosition` when that size
+   * was set.
+   */
   private allowedBytes = Infinity;
   private shrunkAt = 0;
 
@@ -63,8 +67,8 @@ export class ValueRing {
   }
 
   /**
-   * Aligns the ring with the history. Discards records from `position` on (left by a failed multi), or restarts the ring if earlier records
-   * are missing.
+   * Makes `position` in the change history the position of the next record. Discards any records from `position` on (left by a failed
+   * multi), or empties the ring buffer if records before `position` are missing.
    */
   alignTo(position: number): void {
     if (this.nextPosition === position) return;
@@ -83,7 +87,10 @@ export class ValueRing {
     this.heldBytes = this.segments.reduce((sum, { words }) => sum + words.byteLength, 0);
   }
 
-  /** Saves data that is about to be replaced, for the next record. `start` is a word offset, and `byteLength` may be `NO_DATA`. */
+  /**
+   * Saves znode data that is about to be replaced, so that the next record can include it as the previous data. `start` is a word offset,
+   * and `byteLength` may be `NO_DATA`.
+   */
   keepPrevious(words: Int32Array, start: number, byteLength: number): void {
     const count = wordsFor(byteLength);
     if (count > this.previous.length) this.previous = new Int32Array(count * 2);

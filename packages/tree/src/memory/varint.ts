@@ -1,6 +1,6 @@
 /** Protobuf varint encoding. */
 
-// Cached because global lookups are slow in Jest's sandbox.
+// Cache the function in a local constant, because global lookups are slow in Jest's sandbox.
 const { floor } = Math;
 
 /** Returns the encoded size of a safe integer. */
@@ -21,7 +21,7 @@ export function varintBytes(value: number): number {
 export function writeVarint(bytes: Uint8Array, position: number, value: number): number {
   let rest = value | 0;
   if (value > 0x7fffffff) {
-    // Every timestamp takes this path, so keep it fast: divide once, then use only 32-bit arithmetic.
+    // Every timestamp is large enough to take this branch, so keep it fast: divide once, then use only 32-bit arithmetic.
     bytes[position++] = rest | 0x80;
     bytes[position++] = (rest >> 7) | 0x80;
     bytes[position++] = (rest >> 14) | 0x80;

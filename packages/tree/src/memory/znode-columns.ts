@@ -7,7 +7,7 @@ import { invalidReference } from './invalid-reference';
  * Words from `HASHED_START` on are replicated content. Earlier words are links, references and caches local to this process.
  */
 
-/** 32-bit fields. A row number or reference of 0 means none. */
+/** Word offsets of the 32-bit fields in a znode's row. In a field that holds a row number or a reference, 0 means none. */
 export const Field = {
   pathRef: 0,
   dataRef: 1,
@@ -24,12 +24,12 @@ export const Field = {
    * the row was created.
    */
   snapshotMark: 9,
-  /** This znode's contribution to the two 32-bit lanes of the digest. */
+  /** `itemLow` and `itemHigh` are the two 32-bit halves of this znode's contribution to the state checksum (digest). */
   itemLow: 10,
   itemHigh: 11,
-  /** Number of descendants. Derived from the links, so it is not hashed. */
+  /** Number of descendants of the znode. It is derived from the parent and child links, so it is not part of the state checksum. */
   descendants: 12,
-  /** ID of the znode's ACL (see acl-table.ts), or 0 for the open ACL. The digest uses the ACL's hash instead of this ID. */
+  /** ID of the znode's ACL (see acl-table.ts), or 0 for the open ACL. The state checksum uses the ACL's hash instead of this ID. */
   acl: 13,
   kind: 16,
   pathLength: 17,
@@ -43,13 +43,17 @@ export const Field = {
   creations: 24,
   aversion: 25,
   childCount: 26,
-  /** Position of the creation among the changes of its zxid. Together with czxid, it orders siblings and a session's ephemeral znodes. */
+  /**
+   * Position of this znode's creation among all the changes made at the same zxid. Together with czxid, it orders siblings and a session's
+   * ephemeral znodes.
+   */
   createOrdinal: 27,
 } as const;
 
 /**
- * Float64 fields, which hold safe integers. `owner` is the session ID of an ephemeral znode, or the TTL in ms of a TTL znode. `dataBelow`
- * is the total data size of all descendants. It is derived, so it is stored in the unhashed words 14 and 15.
+ * Offsets of the Float64 fields in a znode's row. The fields hold safe integers. `owner` is the session ID of an ephemeral znode, or the
+ * TTL in ms of a TTL znode. `dataBelow` is the total data size of all descendants. Because `dataBelow` is derived, it is stored in words 14
+ * and 15, which are not hashed.
  */
 export const NumberField = { dataBelow: -7, czxid: 0, mzxid: 1, pzxid: 2, ctimeMs: 3, mtimeMs: 4, owner: 5 } as const;
 
@@ -57,8 +61,8 @@ export const NumberField = { dataBelow: -7, czxid: 0, mzxid: 1, pzxid: 2, ctimeM
 export const RowKind = { free: 0, persistent: 1, ephemeral: 2, container: 3, ttl: 4, placeholder: 255 } as const;
 
 /**
- * The value of `Field.dataLow` that marks null data (empty data has 0). Storing this distinction in the data hash saves a field and makes
- * it part of the digest.
+ * The value of `Field.dataLow` (the low half of the data hash) that marks null data; empty data has 0. Storing this distinction in the data
+ * hash saves a field and includes it in the state checksum.
  */
 export const NO_DATA_LOW = 1;
 
@@ -79,7 +83,7 @@ export class ZnodeColumns {
    * Incremented whenever a row is allocated, changed or released. Values cached from a row stay valid as long as this counter is unchanged.
    */
   revision = 0;
-  /** One more than the highest row ever allocated. Row 0 is never used. */
+  /** One more than the highest row number ever allocated. Row 0 is never used. */
   rowLimit = 1;
 
   /** Total size of all chunks, including unused rows. */
@@ -128,14 +132,14 @@ export class ZnodeColumns {
     this.numbers(row)[(row & ROW_MASK) * NUMBER_STRIDE + NUMBERS_START + field] = value;
   }
 
-  /** Returns true if the row has null data, as opposed to empty data. */
+  /** Returns true if the znode in `row` has null data, as opposed to empty data. */
   hasNoData(row: number): boolean {
     const words = this.words(row);
     const base = this.base(row);
     return words[base + Field.dataLength] === 0 && words[base + Field.dataLow] === NO_DATA_LOW;
   }
 
-  /** Allocates a zeroed row. */
+  /** Allocates a zeroed row for a new znode and returns the row number. */
   allocate(): number {
     this.revision += 1;
     const reused = this.freeRow;

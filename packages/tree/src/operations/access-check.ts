@@ -24,7 +24,10 @@ const RIGHT_BITS = 5;
  * are cached for the duration of the operation.
  */
 export class AccessCheck {
-  /** The `scheme:id` identities of the caller's session (`session`), and of its connection and call (`caller`). */
+  /**
+   * The caller's `scheme:id` identities. `session` holds the identities of the caller's session, and `caller` holds those of the connection
+   * and the individual call.
+   */
   session: readonly string[] = NO_IDENTITIES;
   caller: readonly string[] = NO_IDENTITIES;
   /** The most recent `grants` query and its result. Znodes in a subtree usually share an ACL. */
@@ -62,7 +65,10 @@ export class AccessCheck {
     }
   }
 
-  /** True once the ACL evaluation limit is exceeded, after which further checks fail. Deterministic across replicas. */
+  /**
+   * True once the operation has evaluated more ACL bytes than the limit allows, after which further checks fail. The value is the same on
+   * every replica.
+   */
   get isExhausted(): boolean {
     return this.bytesEvaluated > ACL_EVALUATED_BYTES_MAX;
   }
@@ -74,7 +80,7 @@ export class AccessCheck {
     return acl === 0 || ((row !== CONFIG_ROW || (right & Permission.read) !== 0) && this.grants(acl, right));
   }
 
-  /** Like `allows`, for an ACL ID instead of a row. */
+  /** Returns true if the ACL with ID `acl` grants the caller any of the permissions in `right`. */
   grants(acl: number, right: number): boolean {
     if (acl === 0) {
       return true;

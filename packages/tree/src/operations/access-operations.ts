@@ -17,7 +17,7 @@ const TAG_RIGHTS = 0x08;
 const TAG_FIRST = 0x0a;
 const TAG_SECOND = 0x12;
 const TAG_NO_RIGHTS = 0x18;
-/** Replaces the password hash of a digest identity. */
+/** Placeholder that is shown instead of the password hash of a `digest` identity. */
 const MASK = 'x';
 
 /** Implements setACL, getACL and whoAmI, with the same order of checks as ZooKeeper 3.9.5. */
@@ -35,7 +35,9 @@ export class AccessOperations {
     this.request = new AclRequest(store.acls, access, commands);
   }
 
-  /** Returns an error code. On success, `commands.row` is the znode. Not allowed in a multi. */
+  /**
+   * Executes setACL and returns an error code. On success, `commands.row` identifies the changed znode. setACL is not allowed in a multi.
+   */
   setAcl(buffer: Uint8Array, operation: Operation): number {
     const { store, commands } = this;
     const { columns } = store;
@@ -78,7 +80,7 @@ export class AccessOperations {
     return ErrorCode.OK;
   }
 
-  /** Writes the result to the encoder, or returns a nonzero error code. */
+  /** Executes getACL. Writes the result to the encoder, or returns a nonzero error code. */
   getAcl(buffer: Uint8Array, operation: Operation): number {
     const { encoder, commands } = this;
     if (!commands.isValidPath(buffer, operation.pathStart, operation.pathEnd, false)) {
@@ -109,7 +111,7 @@ export class AccessOperations {
   }
 
   /**
-   * Encodes the caller's distinct identities, starting with those of the session. A digest identity shows only the user name, as in
+   * Encodes the caller's distinct identities, starting with the session's identities. A `digest` identity shows only the user name, as in
    * ZooKeeper.
    */
   whoAmI(): void {
@@ -123,12 +125,12 @@ export class AccessOperations {
     this.encoder.rawResult(OperationField.whoAmI, this.out.bytes, this.out.length);
   }
 
-  /** Writes one Acl of a GetAclResponse. */
+  /** Encodes one ACL entry of a GetAclResponse. */
   private putEntry(rights: number, identity: string): void {
     this.putIdentity(identity);
     const { part, out } = this;
     out.byte(TAG_FIRST);
-    // The length covers `rights`, the identity and, if needed, `no_rights`.
+    // Write the length of the Acl message, which covers `rights`, the identity and, if no permission is granted, the `no_rights` flag.
     out.varint(3 + varintBytes(part.length) + part.length + (rights === 0 ? 2 : 0));
     out.byte(TAG_RIGHTS);
     out.byte(rights);
@@ -141,7 +143,7 @@ export class AccessOperations {
     }
   }
 
-  /** Encodes an Identity into `part`. */
+  /** Encodes an Identity message into the scratch buffer `part`. */
   private putIdentity(identity: string): void {
     const colon = identity.indexOf(':');
     this.part.length = 0;

@@ -71,7 +71,7 @@ describe('permissions', () => {
     ['exists in a multiRead', READ, (driver, who) => multiRead(driver, who, 'exists')],
   ];
 
-  /** Returns the code of the part for /p, and checks that the other part still succeeds. */
+  /** Runs a multiRead of `/` and `/p`. Checks that the read of `/` succeeds, and returns the result code of the read of `/p`. */
   function multiRead(driver: TreeDriver, who: string[], type: 'getData' | 'getChildren' | 'exists'): number {
     const parts = [{ type: 'exists', path: '/' } as const, { type, path: '/p' }];
     const { result } = driver.read({ type: 'multiRead', parts }, as(...who));
@@ -83,7 +83,7 @@ describe('permissions', () => {
   function multi(driver: TreeDriver, who: string[], part: unknown): number {
     const parts = [create('/side'), part] as Extract<Operation, { type: 'multi' }>['parts'];
     const { code } = driver.write({ type: 'multi', parts }, by(...who));
-    // S47: a denied part rolls back the parts before it.
+    // If one operation of a multi is denied, the operations before it are rolled back (S47).
     expect(driver.tree.lookup('/side') !== null).toBe(code === 0);
     return code;
   }
@@ -105,13 +105,13 @@ describe('permissions', () => {
       expect(aclOf(driver, '/p')).toEqual([`0 ${BOB}`, '1 world:anyone']);
       expect(loadSnapshot(driver.tree.beginSnapshot()).digest()).toBe(driver.tree.digest());
     }
-    // Omitted permissions differ from explicitly empty ones, which set `no_rights`.
+    // An ACL entry that omits its permissions is invalid. An entry that deliberately grants none must set `no_rights`.
     const forgotten = encodeOperation(create('/forgotten', grant(0, 'world:anyone')));
     const flag = forgotten.lastIndexOf(1);
     expect(flag).toBeGreaterThan(0);
     forgotten[flag] = 0;
     expect(driver.entry(EntryKind.command, forgotten).code).toBe(ErrorCode.INVALIDACL);
-    // Permission bits out of range are invalid at every level.
+    // Permission bits that are out of range are invalid at every feature level.
     expect(driver.write(create('/more', grant(32, 'world:anyone'))).code).toBe(ErrorCode.INVALIDACL);
     audit(driver);
   });
@@ -134,7 +134,7 @@ describe('permissions', () => {
           return driver;
         };
         const driver = fresh();
-        // /p/c exists even without CREATE, because a superuser created it.
+        // /p/c exists even if the ACL under test does not grant CREATE, because a superuser created it.
         expect(attempt(driver, ['x509:CN=other', EVE, ...who])).toBe((right & needed) !== 0 ? 0 : ErrorCode.NOAUTH);
         if (granted !== 'world:anyone') {
           expect(attempt(fresh(), ['ip:11.0.0.1', 'ip:2001:db9::1', EVE, 'x509:CN=other'])).toBe(ErrorCode.NOAUTH);
@@ -304,7 +304,7 @@ describe('the limit on ACL evaluation per operation', () => {
     ...Array.from({ length: 31 }, (_, k) => grant(31, `x509:CN=${n}-${k}-${'x'.repeat(990)}`)),
     grant(31, CERTIFICATE),
   ];
-  /** More ACLs than one operation may evaluate. */
+  /** A number of maximum-size ACLs that exceeds what one operation may evaluate. */
   const LISTS = Math.ceil(ACL_EVALUATED_BYTES_MAX / (31 * 1000)) + 2;
   const driver = new TreeDriver(new Tree({ ...TEST_LIMITS, maxMultiParts: 10_000 }));
   driver.create('/deep');
@@ -388,7 +388,7 @@ describe('S48 ACL memory', () => {
       driver.write(set('/p', grant(31, `x509:CN=parent ${n}`)), by('super:'));
       driver.write(data('/p/c'));
     }
-    // Only the ACLs referenced by the short history remain.
+    // Only the ACLs that the short change history still references are retained.
     expect(acls.size).toBeLessThan(100);
     audit(driver);
     for (const path of ['/x', '/p/c', '/p']) driver.write(remove(path), by('super:'));
@@ -507,7 +507,7 @@ describe('session identities', () => {
     driver.attach(sessionId, 1, [], BOB);
     expect(isRoot()).toBe(true);
     expect(who(driver, { sessionId, identities: [] })).toEqual(['digest:bob', 'super:']);
-    // Superuser status from a certificate belongs to the connection.
+    // Superuser status that comes from a client certificate is an identity of the connection, not of the session.
     driver.attach(sessionId, 1, ['super:'], '');
     expect(isRoot()).toBe(true);
   });

@@ -32,7 +32,7 @@ export class AclRequest {
   constructor(
     private readonly acls: AclTable,
     private readonly access: AccessCheck,
-    /** Provides the replicated feature level. */
+    /** The tree state, from which the current feature level is read. */
     private readonly state: { readonly featureLevel: number },
   ) {}
 

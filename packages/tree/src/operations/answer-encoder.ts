@@ -5,8 +5,8 @@ import { Field, NumberField, RowKind, type ZnodeColumns } from '../memory/znode-
 import type { RuleCheck, StatMask } from '../policy/rule-check';
 
 /**
- * Encodes grove.v1.Answer, without its `id`, into a shared buffer. Every response starts at offset 0, so views can be cached by length and
- * the response can be hashed and stored by words.
+ * Encodes a response (grove.v1.Answer, without its `id`) into a shared buffer. Every response starts at offset 0, so views of the buffer
+ * can be cached by length, and the response can be hashed and stored as 32-bit words.
  */
 
 const INITIAL_BYTES = 64 * 1024;
@@ -18,7 +18,10 @@ const TAG_CODE = 0x18;
 const TAG_MESSAGE = 0x22;
 const TAG_NO_DATA = 0x18;
 
-/** A buffer that grew beyond this size is released. Any response that fits in a gRPC message is smaller. */
+/**
+ * If the response buffer grows beyond this size, it is released instead of being reused. Any response that fits in a gRPC message is
+ * smaller.
+ */
 const KEPT_BYTES_MAX = 8 * 1024 * 1024;
 
 /** Up to this many bytes, copying words in a loop is faster than using `subarray` and `set`. */
@@ -33,8 +36,8 @@ export class AnswerEncoder {
   private readonly stat = new Uint8Array(this.statWords.buffer);
   private statLength = 0;
   /**
-   * The row and revision from which the cached `stat` was encoded. It is cached because a write needs its Stat twice: for the response and
-   * for watchers.
+   * The znode row, and the revision of the znode table, from which the cached `stat` was encoded. The Stat is cached because a write needs
+   * it twice: for the response and for watchers.
    */
   private statRow = 0;
   private statRevision = -1;
@@ -50,7 +53,7 @@ export class AnswerEncoder {
   /** Returns the encoded response as a view that is valid until the next `begin`. */
   view(): Uint8Array {
     const length = this.length;
-    // Zero the padding, because the last word is hashed in full.
+    // Zero the bytes after the end of the response, because the last 32-bit word is hashed in full.
     this.bytes[length] = 0;
     this.bytes[length + 1] = 0;
     this.bytes[length + 2] = 0;
@@ -81,20 +84,23 @@ export class AnswerEncoder {
       this.length = writeInt32(this.bytes, this.length, code);
       if (message !== '') {
         this.bytes[this.length++] = TAG_MESSAGE;
-        // Messages are ASCII and short enough for a one-byte length.
+        // Error messages are ASCII and short, so the length always fits in one byte.
         this.bytes[this.length++] = message.length;
         this.length = writeUtf8(message, this.bytes, this.length);
       }
     }
   }
 
-  /** Encodes a row's Stat as the caller may see it. The first `encodedStatLength` bytes are valid until the next call on this encoder. */
+  /**
+   * Encodes a znode's Stat, omitting what the access policy hides from the caller. The first `encodedStatLength` bytes of the result are
+   * valid until the next call on this encoder.
+   */
   encodedStat(row: number): Uint8Array {
     this.encodeStat(row);
     return this.stat;
   }
 
-  /** Encodes the unmasked Stat as words. The padding in the last word is undefined. */
+  /** Encodes a znode's full Stat, ignoring the access policy, as 32-bit words. The padding in the last word is undefined. */
   encodedStatWords(row: number): Int32Array {
     this.encodeStatAs(row, null);
     return this.statWords;
@@ -212,7 +218,7 @@ export class AnswerEncoder {
     this.length += length;
   }
 
-  /** The underlying buffer. multi-results.ts copies each part's result from it. */
+  /** The underlying buffer. multi-results.ts copies the result of each operation in a multi from this buffer. */
   get buffer(): Uint8Array {
     return this.bytes;
   }
@@ -249,8 +255,8 @@ export class AnswerEncoder {
   }
 
   /**
-   * Copies by words, which is three times as fast as a byte loop. May write up to three bytes past the end; space is reserved, and later
-   * fields overwrite them.
+   * Appends `length` bytes, copying 32-bit words, which is three times as fast as a byte loop. May write up to three extra bytes. This is
+   * safe, because the buffer has space for them and later fields overwrite them.
    */
   private putWords(words: Int32Array, from: number, length: number): void {
     const { memory } = this;

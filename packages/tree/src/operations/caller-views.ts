@@ -13,7 +13,7 @@ const NO_IDENTITIES: readonly string[] = [];
 
 /** Evaluates the access policy outside of operations: for watch events, logins and replayed responses. */
 export class CallerViews implements CallersApi {
-  /** The last path is cached in encoded form, because one change is checked for many watchers. */
+  /** The most recently checked path. Its encoded form is cached, because the same change is checked for many watchers. */
   private path = '';
   private pathBytes = new Uint8Array(1024);
   private pathLength = 0;
@@ -47,7 +47,7 @@ export class CallerViews implements CallersApi {
     return hidesChildren ? Visibility.someChildren : Visibility.whole;
   }
 
-  /** Returns true if the entry is a multi that contains a read that its caller is no longer allowed to perform under the access policy. */
+  /** Returns true if the log entry is a multi with a read that the access policy no longer allows the caller to perform. */
   readsHidden({ sessionId, caller, buffer, operationStart, operationEnd }: EntryView): boolean {
     const { decoder } = this;
     const grants = this.policy === null ? null : this.principalOf({ sessionId, identities: caller }).grants;

@@ -32,22 +32,25 @@ const PATH_BYTES_MAX = 1024 * 1024 - 1;
  * All checks run before any state is changed.
  */
 export class CommandExecutor implements CreationContext, DeletionContext {
-  /** Row of the znode used by the last successful operation. Not set by a delete. */
+  /** Row number of the znode that the last successful operation created, changed or read. A delete does not set it. */
   row = 0;
   /** Error message that supplements the code. It is stored in replicated state and hashed, so existing messages must not change. */
   reason = '';
   zxid = 0;
   timeMs = 0;
-  /** Ordinal of the next change within the zxid. */
+  /** Position of the next change among the changes made at the current zxid. */
   ordinal = 0;
-  /** Set while a multi is applied. Changes are then recorded here instead of in the history. */
+  /**
+   * The undo log of the multi that is being applied, or null outside a multi. During a multi, changes are recorded here instead of in the
+   * change history.
+   */
   undo: UndoLog | null = null;
 
-  /** Null if the values of changes are not being recorded. */
+  /** Records the Stat and data of each change for watchers, or null if recording is disabled. */
   values: ValueRecorder | null = null;
 
   readonly scan = new PathScan();
-  /** The parent to rehash at the end of the current batch of removals, or 0. */
+  /** Row of the parent znode that must be rehashed at the end of the current batch of removals, or 0 if there is none. */
   private changedParent = 0;
   readonly creation: ZnodeCreation;
   readonly deletion: ZnodeDeletion;
@@ -75,7 +78,10 @@ export class CommandExecutor implements CreationContext, DeletionContext {
     return this.state.featureLevel;
   }
 
-  /** Returns true if the create or setData stores null data. Below the required feature level, it stores empty data instead. */
+  /**
+   * Returns true if the create or setData stores null data. Below the feature level that supports null data, the operation stores empty
+   * data instead.
+   */
   wantsNoData(operation: Operation): boolean {
     return operation.noData && this.state.featureLevel >= Feature.absentData;
   }
@@ -98,7 +104,9 @@ export class CommandExecutor implements CreationContext, DeletionContext {
     this.deletion.begin();
   }
 
-  /** Executes any part of a multi, or a write other than multi and close. `session` is null if the caller has none. */
+  /**
+   * Executes one operation of a multi, or any standalone write other than multi and close. `session` is null if the caller has no session.
+   */
   execute(buffer: Uint8Array, operation: Operation, session: Session | null): number {
     if (this.access.rules.steps > FILTER_STEPS_MAX) return this.badArguments(TOO_MANY_RULE_STEPS);
     return this.checkAclLimit(this.executeOne(buffer, operation, session));
@@ -132,7 +140,7 @@ export class CommandExecutor implements CreationContext, DeletionContext {
     }
   }
 
-  /** Links a prepared row under its parent and records the creation. */
+  /** Links a newly initialized znode under its parent and records the creation as a change. */
   attach(row: number, parent: number): void {
     const columns = this.store.columns;
     this.undo?.created(row, parent, this.ordinal);
@@ -145,8 +153,8 @@ export class CommandExecutor implements CreationContext, DeletionContext {
   }
 
   /**
-   * Deletes a childless row. Call `endRemovals` after a batch of removals, so that a parent that loses many consecutive children is
-   * rehashed only once.
+   * Deletes a znode that has no children. Call `endRemovals` after a batch of removals. Rehashing is deferred so that a parent that loses
+   * many consecutive children is rehashed only once.
    */
   remove(row: number): void {
     const columns = this.store.columns;
@@ -154,7 +162,8 @@ export class CommandExecutor implements CreationContext, DeletionContext {
     this.undo?.deleted(row, parent, this.ordinal);
     this.store.beginChange(row);
     if (row === this.changedParent) {
-      // The row is being removed, so its old hash is subtracted from the digest and it does not need to be rehashed.
+      // The znode that was waiting to be rehashed is itself being removed. Its old hash has been subtracted from the state checksum, so
+      // cancel the rehash.
       this.changedParent = 0;
     }
     if (parent !== this.changedParent) {
@@ -215,7 +224,7 @@ export class CommandExecutor implements CreationContext, DeletionContext {
     return this.undo === null ? Policy.of(buffer.subarray(dataStart, dataEnd), this.zxid) : POLICY_IN_MULTI;
   }
 
-  /** Replaces an existing row's data. With `noData` and an empty range, stores null data. */
+  /** Replaces the data of an existing znode. If `noData` is set and the range is empty, stores null data. */
   replaceData(row: number, data: Uint8Array, dataStart: number, dataEnd: number, noData = false): void {
     const { columns, arena } = this.store;
     this.undo?.dataChanged(row, this.ordinal);
@@ -273,7 +282,7 @@ export class CommandExecutor implements CreationContext, DeletionContext {
       return ErrorCode.NOAUTH;
     }
     const parent = pathEnd - pathStart === 1 ? ROOT_ROW : this.parentRow(buffer, pathStart);
-    // Learning whether a name exists requires READ on the parent.
+    // Checking whether a znode exists reveals its name, so the caller needs READ permission on the parent.
     if (parent !== 0 && !this.access.allows(parent, Permission.read)) {
       return ErrorCode.NOAUTH;
     }

@@ -5,7 +5,7 @@ import type { AnswerEncoder } from './answer-encoder';
 import type { Operation } from './operation';
 
 const INITIAL_BYTES = 16 * 1024;
-/** Field numbers of MultiPartResult, by operation. */
+/** Maps each operation type to the field number of its result in MultiPartResult. */
 const MULTI_RESULT_FIELDS = new Map<number, number>([
   [OperationField.create, 2],
   [OperationField.delete, 3],
@@ -14,7 +14,7 @@ const MULTI_RESULT_FIELDS = new Map<number, number>([
   [OperationField.getChildren, 6],
   [OperationField.exists, 7],
 ]);
-/** Field numbers of MultiReadPartResult, by operation. */
+/** Maps each operation type to the field number of its result in MultiReadPartResult. */
 const MULTI_READ_RESULT_FIELDS = new Map<number, number>([
   [OperationField.getData, 2],
   [OperationField.getChildren, 3],
@@ -22,14 +22,17 @@ const MULTI_READ_RESULT_FIELDS = new Map<number, number>([
 ]);
 const TAG_RESULTS = 0x0a;
 const TAG_CODE = 0x08;
-/** Size of a part result that holds only an error code. A negative int32 takes ten bytes. */
+/** Encoded size of a result in a multi that holds only an error code. The code is a negative int32, which takes ten bytes. */
 export const CODE_PART_BYTES = 13;
 
-/** Collects the encoded `results` of a MultiResponse or MultiReadResponse. Each result shows the znode as it was right after that part. */
+/**
+ * Collects the encoded `results` of a MultiResponse or MultiReadResponse. Each result shows the znode as it was right after the
+ * corresponding operation.
+ */
 export class MultiResults {
   bytes = new Uint8Array(INITIAL_BYTES);
   length = 0;
-  /** Total size of the read results. */
+  /** Total size of the read results added so far, in bytes. */
   readBytes = 0;
 
   reset(): void {
@@ -59,12 +62,12 @@ export class MultiResults {
     return this.putRead(MULTI_RESULT_FIELDS.get(part.field) ?? 0, part, row, encoder, maxBytes);
   }
 
-  /** Like `read`, for a multiRead. */
+  /** Adds the result of a read in a multiRead. Returns false and adds nothing if the reads would exceed `maxBytes` in total. */
   multiRead(part: Operation, row: number, encoder: AnswerEncoder, maxBytes: number): boolean {
     return this.putRead(MULTI_READ_RESULT_FIELDS.get(part.field) ?? 0, part, row, encoder, maxBytes);
   }
 
-  /** Adds a result that holds only a code. */
+  /** Adds a result that holds only an error code. */
   code(code: number): void {
     this.ensure(CODE_PART_BYTES + 3);
     this.bytes[this.length++] = TAG_RESULTS;
@@ -77,7 +80,10 @@ export class MultiResults {
     this.length = writeInt32(this.bytes, this.length, code);
   }
 
-  /** Replaces all results with codes: OK before the failed part, `code` for that part, and RUNTIMEINCONSISTENCY after it. */
+  /**
+   * Replaces all results of a failed multi with error codes: OK for the operations before the failed operation, `code` for the failed
+   * operation, and RUNTIMEINCONSISTENCY for the operations after it.
+   */
   failed(partCount: number, failedPart: number, code: number): void {
     this.reset();
     for (let part = 0; part < partCount; part += 1) {

@@ -7,7 +7,7 @@ import type { SessionExecutor } from './session-executor';
  * clients use them as fencing tokens.
  */
 const SKIPPED_SEQUENCE_NUMBERS = 1_000_000;
-/** Sequence numbers must fit in an int32. */
+/** Highest sequence counter that is still advanced for a new cluster. The limit exists because sequence numbers must fit in an int32. */
 const CREATIONS_MAX = 0x7fffffff - 10 * SKIPPED_SEQUENCE_NUMBERS;
 
 /**

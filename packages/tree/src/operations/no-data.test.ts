@@ -89,7 +89,7 @@ describe('null data', () => {
     for (const path of ['/', '/zookeeper', '/zookeeper/config', '/zookeeper/quota', '/zookeeper/quota/a']) {
       expect(dataOf(driver, path)).toBe(0);
     }
-    // A limits znode with null data sets no limits, and usage overwrites whatever the stats znode held.
+    // If a quota's limits znode has null data, no limits apply. Data written to the stats znode is overwritten with the actual usage.
     driver.write(set('/zookeeper/quota/a/zookeeper_limits', true));
     driver.write(set('/zookeeper/quota/a/zookeeper_stats', true));
     expect(dataOf(driver, '/zookeeper/quota/a/zookeeper_stats')).toBe('count=2,bytes=0'.length);
@@ -169,7 +169,7 @@ describe('by feature level', () => {
     expect(codes).toEqual([0, 0, 0, 0, 0, ErrorCode.INVALIDACL, 0]);
     expect(dataOf(driver, '/none')).toBe(0);
     expect(dataOf(driver, '/both')).toBe(5);
-    // These values were recorded from the first release.
+    // The expected state checksum and snapshot hash were recorded with the first release of Grove.
     expect([digest, createHash('sha256').update(Buffer.concat(chunks)).digest('hex')]).toEqual([
       '015ab63f33fd3c91',
       '7fbb4f4652e30fa3e6db681cf0de10e03cdaf14209718a5a7e08eff4cbd4d2a8',

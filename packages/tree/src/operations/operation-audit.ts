@@ -10,8 +10,8 @@ for (const [name, field] of Object.entries({ ...OperationField, check: CHECK_FIE
 }
 
 /**
- * Reports writes and denied reads to the auditor. It uses the tree's own decoded operation, so the audit log always names the path that was
- * actually affected.
+ * Reports writes and denied reads to the audit log. Uses the same decoded operation that the tree executed, so the audit log always names
+ * the path that was actually affected.
  */
 export class OperationAudit {
   auditor: Auditor | null = null;
@@ -44,7 +44,7 @@ export class OperationAudit {
     if (this.isEnabled) this.createdPaths.set(operation, this.state.store.pathOf(row).slice());
   }
 
-  /** Reports the writes of a successful multi, or the part that made it fail. */
+  /** Reports each write of a successful multi. For a failed multi, reports the operation that caused the failure. */
   multi(buffer: Uint8Array, executed: readonly Operation[], code: number, sessionId: number): void {
     const changes = (part: Operation): boolean => part.field >= OperationField.create && !isRead(part.field);
     for (const part of code === ErrorCode.OK ? executed.filter(changes) : executed.slice(-1)) this.write(buffer, part, code, sessionId);

@@ -8,7 +8,10 @@ import { MULTI_PARTS, MULTI_READ_PARTS, SHAPES, Slot, type PartShape, type Shape
  */
 
 const SAFE_INTEGER_MAX = Number.MAX_SAFE_INTEGER;
-/** Part objects beyond this count are released before the next operation, so that a rare large multi does not pin memory. */
+/**
+ * Maximum number of decoded multi operations (`Operation` objects) kept for reuse. Extra objects are released before the next request is
+ * decoded, so that a rare large multi does not pin memory.
+ */
 const PARTS_KEPT = 1024;
 const WIRE_VARINT = 0;
 const WIRE_FIXED64 = 1;
@@ -18,7 +21,7 @@ const WIRE_FIXED32 = 5;
 export class OperationDecoder {
   /** The decoded operation. For a multi or multiRead, only `field` is set. */
   readonly operation = new Operation();
-  /** The parts of a multi or multiRead. Only the first `partCount` are valid. */
+  /** The operations inside a multi or multiRead. Only the first `partCount` elements are valid. */
   readonly parts: Operation[] = [];
   partCount = 0;
 

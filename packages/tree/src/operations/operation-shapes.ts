@@ -36,7 +36,7 @@ const SET_ACL_SHAPE: Shape = [0, Slot.path, Slot.acl, Slot.version];
 const SET_QUOTA_SHAPE: Shape = [0, Slot.path, Slot.data];
 const PATH_SHAPE: Shape = [0, Slot.path];
 
-/** Layouts of all operations except multi and multiRead. */
+/** Field layouts of all operation messages except multi and multiRead. */
 export const SHAPES = new Map<number, Shape>([
   [OperationField.create, CREATE_SHAPE],
   [OperationField.delete, DELETE_SHAPE],

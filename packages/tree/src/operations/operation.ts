@@ -1,6 +1,6 @@
 import { OperationField } from '@grove/wire';
 
-/** Field numbers of the check operations, which exist only as parts of a multi. */
+/** Field numbers of the check operations, which can appear only inside a multi. */
 export const CHECK_FIELD = 4;
 export const CHECK_NOT_EXISTS_FIELD = 5;
 
@@ -8,9 +8,9 @@ export function isRead(field: number): boolean {
   return field >= OperationField.exists;
 }
 
-/** A decoded operation, or one part of a multi or multiRead. Instances are reused. */
+/** A decoded operation, either standalone or inside a multi or multiRead. Instances are reused. */
 export class Operation {
-  /** One of OperationField, CHECK_FIELD or CHECK_NOT_EXISTS_FIELD. */
+  /** The type of the operation, as a protobuf field number: an OperationField value, CHECK_FIELD or CHECK_NOT_EXISTS_FIELD. */
   field = 0;
   /** Byte range of the operation's encoded message. */
   messageStart = 0;

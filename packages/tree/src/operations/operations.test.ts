@@ -220,12 +220,13 @@ describe('multi', () => {
     driver.tree.applyNoop((driver.zxid += 1));
     expect(driver.tree.recomputeDigest()).toBe(driver.tree.digest());
     expect(driver.changes()).toEqual(changes);
-    // The timestamp is part of the state, so compare with a second tree that applied a clock entry in place of the failed multi.
+    // A failed multi still advances the state's timestamp. Compare with a second tree that applied a timestamp-only entry instead of the
+    // multi.
     const other = populatedTree();
     other.driver.entry(EntryKind.clock, NO_DATA);
     expect(driver.tree.digest()).toBe(other.driver.tree.digest());
     expect(digest).not.toBe(driver.tree.digest());
-    // The order of the ephemeral znodes is restored too.
+    // The rollback also restores the order of the session's ephemeral znodes.
     driver.create('/e2', { kind: 'ephemeral' }, { sessionId: session });
     driver.expire(session);
     expect(

@@ -6,7 +6,10 @@ import type { OwnedEphemerals } from '../types';
 
 const SLASH = 0x2f;
 
-/** See `TreeApi.ephemeralsOf`. */
+/**
+ * Counts the session's ephemeral znodes at or under the path `below`, and lists at most `max` of their paths. Implements
+ * `TreeApi.ephemeralsOf`.
+ */
 export function ownedEphemerals({ columns, arena }: ZnodeStore, session: Session, below: string, max: number): OwnedEphemerals {
   const prefix = encodeUtf8(below === '/' ? '' : below);
   const paths: string[] = [];

@@ -69,14 +69,15 @@ export class PagedChildren {
       const before = out.length;
       this.rows += 1;
       this.putChild(operation, parent, child, encoder);
-      // A single ACL never exceeds the evaluation limit, so every page has at least one child.
+      // End the page if the limit on evaluated ACL bytes is reached. A single ACL never exceeds that limit, so every page has at least one
+      // child.
       const exhausted = this.access.isExhausted;
       if (out.length > bytesMax || exhausted) {
         if (paged && count > 0) {
           out.length = before;
           break;
         }
-        // The first child may exceed the page size, but not the message size.
+        // The first child of a page is returned even if it exceeds the page size, but it must still fit in a response message.
         if (out.length > LIST_BYTES_MAX || exhausted) {
           return 'tooLong';
         }
@@ -193,7 +194,7 @@ export class PagedChildren {
 }
 
 function readToken(bytes: Uint8Array): Token | null {
-  // RecordReader throws on truncated input, but a malformed client token must not throw.
+  // RecordReader throws on truncated input. Catch the error, because a malformed page token from a client must not cause an exception.
   try {
     const reader = new RecordReader(bytes);
     const version = reader.byte();

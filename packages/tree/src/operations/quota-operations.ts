@@ -30,8 +30,8 @@ const TAG_COUNT = 0x18;
 const TAG_BYTES = 0x20;
 
 /**
- * Implements setQuota, removeQuota and listQuotas. A write makes the same changes to the quota znodes as ZooKeeper's shell, in a single log
- * entry. Permissions are checked on /zookeeper/quota, and new quota znodes get a copy of its ACL.
+ * Implements setQuota, removeQuota and listQuotas. setQuota and removeQuota make the same changes to the quota znodes as ZooKeeper's shell
+ * does, but in a single log entry. Permissions are checked on /zookeeper/quota, and new quota znodes get a copy of its ACL.
  */
 export class QuotaOperations {
   private readonly decoder = new OperationDecoder();
@@ -47,7 +47,10 @@ export class QuotaOperations {
     private readonly encoder: AnswerEncoder,
   ) {}
 
-  /** Order of checks: path, limits, NONODE, NOAUTH, nested quotas, conflicts under /zookeeper/quota. Not allowed in a multi. */
+  /**
+   * Executes setQuota, which is not allowed in a multi. Checks for these errors in order: an invalid path, invalid limits, NONODE, NOAUTH,
+   * a nested quota, and conflicting znodes under /zookeeper/quota.
+   */
   set(buffer: Uint8Array, operation: Operation): number {
     const { commands } = this;
     if (!commands.isValidPath(buffer, operation.pathStart, operation.pathEnd, false)) {
@@ -85,7 +88,10 @@ export class QuotaOperations {
     return this.write(statsZnodePath(path), utf8Bytes(statsText(this.quotas.countOf(entry), this.quotas.bytesOf(entry))));
   }
 
-  /** Order of checks: path, NONODE (no quota on the path, whether or not the znode exists), NOAUTH, children of the limits znode. */
+  /**
+   * Executes removeQuota. Checks for these errors in order: an invalid path, NONODE (the path has no quota, whether or not its znode
+   * exists), NOAUTH, and a limits znode that has children.
+   */
   remove(buffer: Uint8Array, operation: Operation): number {
     if (!this.commands.isValidPath(buffer, operation.pathStart, operation.pathEnd, false)) {
       return this.commands.badArguments('invalid path');
@@ -132,7 +138,10 @@ export class QuotaOperations {
     return (rules.at(bytes, 0, bytes.length) & (Permission.read | SubtreeFlag.hiddenBelow)) === Permission.read;
   }
 
-  /** Lists the quotas on, above and below the path, sorted by path. Writes the result, or returns a nonzero error code. */
+  /**
+   * Lists the quotas on the path, on its ancestors and on its descendants, sorted by path. Encodes the result, or returns a nonzero error
+   * code.
+   */
   list(buffer: Uint8Array, operation: Operation): number {
     const { pathStart, pathEnd } = operation;
     if (pathEnd > pathStart && !this.commands.isValidPath(buffer, pathStart, pathEnd, false)) {
@@ -166,7 +175,7 @@ export class QuotaOperations {
     return this.commands.creation.createInternal(utf8Bytes(path), data, this.store.columns.get(QUOTA_ROW, Field.acl));
   }
 
-  /** Returns the row of `path`, or 0. */
+  /** Returns the row number of the znode at `path`, or 0 if the znode does not exist. */
   private rowOf(path: string): number {
     const bytes = utf8Bytes(path);
     return this.commands.isValidPath(bytes, 0, bytes.length, false)
@@ -174,7 +183,7 @@ export class QuotaOperations {
       : 0;
   }
 
-  /** Returns null if the limits are missing or invalid. */
+  /** Decodes the limits of a setQuota request. Returns null if they are missing or invalid. */
   private readLimits(buffer: Uint8Array, operation: Operation): QuotaLimits | null {
     const limits = [0, 0, 0, 0];
     this.decoder.open(buffer, operation.dataStart, operation.dataEnd);
@@ -192,7 +201,7 @@ export class QuotaOperations {
       : null;
   }
 
-  /** Writes one QuotaUse of a ListQuotasResponse. */
+  /** Encodes one QuotaUse message of a ListQuotasResponse. */
   private putUse(entry: QuotaEntry): void {
     const { out, part, limits } = this;
     part.length = 0;

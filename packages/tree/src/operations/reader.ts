@@ -17,9 +17,9 @@ import type { QuotaOperations } from './quota-operations';
 
 const NO_IDENTITIES: readonly string[] = [];
 
-/** Cost of sorting and encoding one quota, expressed as an equivalent number of rows read. */
+/** Cost of sorting and encoding one quota, expressed as an equivalent number of znodes read. */
 const COST_PER_QUOTA = 8;
-/** Fixed cost of one multiRead part, expressed as an equivalent number of rows read. */
+/** Fixed cost of one operation in a multiRead, expressed as an equivalent number of znodes read. */
 const COST_PER_PART = 8;
 
 /** Serves reads from the current state. */
@@ -69,7 +69,7 @@ export class Reader {
     out.answer = encoder.view();
   }
 
-  /** Writes the result and returns the error code. */
+  /** Executes a read, writes its result to the encoder, and returns the error code. */
   private answer(buffer: Uint8Array, operation: Operation, caller: ReadCaller): number {
     switch (operation.field) {
       case OperationField.exists:
@@ -174,8 +174,8 @@ export class Reader {
   }
 
   /**
-   * Executes a multiRead. Each part gets its own result code. A part that does not fit in the remaining response size fails with
-   * LISTTOOLONG or DATATOOLARGE.
+   * Executes a multiRead. Each read in it gets its own result code. A read whose result does not fit in the remaining response size fails
+   * with LISTTOOLONG or DATATOOLARGE.
    */
   private multiRead(buffer: Uint8Array, sessionId: number): number {
     const { encoder, results, commands } = this;
@@ -185,10 +185,10 @@ export class Reader {
       return this.badArguments('too many parts');
     }
     results.reset();
-    // Each part costs a path lookup and a result.
+    // Charge a fixed cost for each read in the multiRead, to cover its path lookup and the encoding of its result.
     this.rows = COST_PER_PART * partCount;
-    // Every child takes at least one byte, so the byte limit also limits the total number of children. Without this limit, every part could
-    // scan an oversized child list.
+    // Limit the total number of children that the multiRead may scan. Every child takes at least one byte in the response, so the byte
+    // limit serves as that limit too. Without it, each read could scan a child list that is too large to return.
     let childrenLeft = bytesMax;
     for (let i = 0; i < partCount; i += 1) {
       const part = parts[i];

@@ -75,7 +75,8 @@ describe('pages of children', () => {
       return { type: 'create', path: `/p/${name}`, data: new Uint8Array(0), kind: 'persistent', sequential: false };
     });
     driver.write({ type: 'multi', parts: multi });
-    // The loaded tree allocates rows in snapshot order.
+    // Load a second tree from a snapshot. It allocates rows in snapshot order, so its row numbers can differ from those of the original
+    // tree.
     const cursor = driver.tree.beginSnapshot();
     driver.write({ type: 'setData', path: '/p/x', data: utf8Bytes('1'), version: null });
     const replica = new TreeDriver(loadSnapshot(cursor));
@@ -280,7 +281,7 @@ describe('multiRead', () => {
     const parts = Array.from({ length: TEST_LIMITS.maxMultiParts + 1 }, (): ReadPart => ({ type: 'exists', path: '/' }));
     expect(driver.read({ type: 'multiRead', parts: parts.slice(1) }).code).toBe(0);
     expect(driver.read({ type: 'multiRead', parts }).code).toBe(ErrorCode.BADARGUMENTS);
-    // A part with a field number that MultiReadPart does not define.
+    // A multiRead whose operation has a field number that MultiReadPart does not define.
     const bytes = Uint8Array.from([0xd2, 0x02, 0x04, 0x0a, 0x02, 0x22, 0x00]);
     const out = { code: 99, answer: bytes, rows: 0, watch: null };
     driver.tree.read(bytes, 0, bytes.length, out);
@@ -295,7 +296,7 @@ test('a read reports how many rows it examined', () => {
   expect(rowsOf({ type: 'getData', path: '/p', watch: false })).toBe(0);
   expect(rowsOf({ type: 'getChildren', path: '/p', watch: false })).toBe(8);
   expect(rowsOf(page('/p', { pageSize: 5 }))).toBe(5);
-  // A forged page token as old as the parent causes a scan of all newer children. An even older token causes no scan.
+  // A forged page token whose zxid equals the parent's czxid causes a scan of all children. A token with an even older zxid causes no scan.
   const { zxid } = driver.create('/q');
   driver.create('/q/a');
   driver.create('/q/b');
@@ -305,7 +306,7 @@ test('a read reports how many rows it examined', () => {
   expect(rowsOf({ type: 'multiRead', parts })).toBeGreaterThanOrEqual(3 * 8);
 });
 
-/** Encodes a multi with one read part, allowing options that are invalid in a part. */
+/** Encodes a multi that contains one read. The read may use options that are not allowed inside a multi. */
 function multiOf(read: Extract<Operation, { type: 'getData' | 'getChildren' | 'exists' }>): Uint8Array {
   const message = encodeOperation(read).slice(2);
   const field = { getData: 6, getChildren: 7, exists: 8 }[read.type];

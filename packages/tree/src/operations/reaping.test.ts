@@ -23,7 +23,8 @@ function due(driver: TreeDriver): string[] {
 }
 
 describe('znode kinds', () => {
-  // Kind and TTL are checked before the session, and the session before the path. Each case violates its own rule and all later ones.
+  // A create checks the znode kind and TTL first, then the session, then the path. To verify this order, each case fails its own check and
+  // all later checks.
   it.each<[string, CreateOperation, string]>([
     ['a TTL znode without a TTL', create('bad', 'ttl'), 'a time to live is 1 to 1099511627775 ms'],
     ['a TTL of 0', create('bad', 'ttl', { ttlMs: 0 }), 'a time to live is 1 to 1099511627775 ms'],
@@ -108,7 +109,7 @@ describe('expiry', () => {
       const found = driver.tree.reapable(driver.timeMs, 3);
       expect(found.length).toBeLessThanOrEqual(3);
       seen.push(...found.map(({ path }) => path));
-      // This may delete the znode at which the scan resumes.
+      // Delete a znode between calls. It may be the znode at which the scan for expired znodes would resume.
       driver.write(remove(`/t${49 - seen.length * 2}`));
     } while (driver.tree.reapPassPending);
     expect(new Set(seen).size).toBe(seen.length);

@@ -63,11 +63,11 @@ export class SessionExecutor {
   }
 
   /**
-   * Applies SessionAttached. Increments the generation, so that writes from older connections are rejected. Superuser status from addAuth
-   * is re-evaluated against the setting of the replica that the session attaches to.
+   * Applies SessionAttached. Increments the session's generation, so that writes from older connections are rejected. Superuser status that
+   * was gained through addAuth is re-evaluated against the superuser setting of the replica that the session attaches to.
    *
-   * Returns SESSIONMOVED if another attach was applied after this one was requested. Otherwise an abandoned attach could move the session
-   * to a connection that no longer exists.
+   * Returns SESSIONMOVED if another attach was applied after this attach was requested. Without this check, an abandoned attach could move
+   * the session to a connection that no longer exists.
    */
   attach(entry: EntryView): number {
     const decoder = this.decoder;
@@ -156,7 +156,10 @@ export class SessionExecutor {
     }
   }
 
-  /** Returns the distinct identities just decoded. Drops any that are too long or, together with `others`, exceed the limit. */
+  /**
+   * Returns the distinct identities that were just decoded, without those that are too long. The list is truncated so that its length plus
+   * `others` (the number of the session's other identities) does not exceed IDENTITIES_MAX.
+   */
   private takenIdentities(others: number): readonly string[] {
     const taken = [...new Set(this.identities)].filter((identity) => !isTooLong(identity)).slice(0, IDENTITIES_MAX - others);
     return taken.length === 0 ? NO_IDENTITIES : taken;
@@ -209,7 +212,10 @@ function isTooLong(identity: string): boolean {
   return identity.length > (isLogin(identity) ? LOGIN_LENGTH_MAX : IDENTITY_BYTES_MAX);
 }
 
-/** Returns the identities without any earlier `super:` identity, and adds one if they include the configured `superuser`. */
+/**
+ * Removes any existing `super:` identity from the list, then adds `super:` back if the list includes the configured `superuser`. Returns
+ * the resulting list.
+ */
 function withSuperuser(added: readonly string[], superuser: string): readonly string[] {
   const others = added.filter((identity) => !isSuper(identity));
   return added.includes(superuser) && others.length < IDENTITIES_MAX ? [...others, `${SUPER_SCHEME}:`] : others;

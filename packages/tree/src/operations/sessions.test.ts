@@ -35,7 +35,7 @@ describe('opening and attaching', () => {
   it('a session keeps no reference to the message or snapshot chunk that it was read from', () => {
     const driver = new TreeDriver();
     const id = driver.open(1);
-    // The driver has overwritten the input buffer by now.
+    // The test driver has already overwritten the input buffer, so the secret matches only if the session copied it.
     expect(driver.tree.sessionSecretMatches(id, secretHashOf(1))).toBe(true);
     expect(driver.tree.recomputeDigest()).toBe(driver.tree.digest());
     const loaded = loadSnapshot(driver.tree.beginSnapshot());
@@ -150,7 +150,7 @@ describe('exactly-once writes', () => {
     driver.raiseFeatureLevel(level);
     const sessionId = driver.open();
     expect(driver.attach(sessionId, 1, [], undefined, 1).code).toBe(0);
-    // This attach was also requested at generation 1.
+    // Send a second attach that was also requested at session generation 1, which the first attach has made outdated.
     expect(driver.attach(sessionId, 1, [], undefined, 1).code).toBe(code);
     expect(driver.tree.session(sessionId)?.generation).toBe(generation);
     expect(driver.attach(sessionId, 1, [], undefined, generation).code).toBe(0);

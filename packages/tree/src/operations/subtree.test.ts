@@ -20,7 +20,7 @@ const removeAll = (path: string, version: number | null = null): Extract<Operati
   version,
   subtree: true,
 });
-/** `acl` grants the given permissions to everyone and all permissions to OWNER. */
+/** The identity that has all permissions in the ACLs built by `acl` below. Everyone else gets only the permissions passed to `acl`. */
 const OWNER = 'ip:10.0.0.1';
 const acl = (everybody: number): readonly Acl[] => [
   { rights: 31, identity: { scheme: 'ip', id: '10.0.0.1' } },
@@ -157,7 +157,8 @@ describe('subtree deletion', () => {
     const before = driver.changes();
     expect(driver.write(operation).code).toBe(code);
     expect(driver.changes()).toEqual(before);
-    // If the caller has the permission, the next check determines the result.
+    // Repeat the operation as OWNER, who has all permissions. An operation that failed with NOAUTH now gets the result of the checks that
+    // follow the ACL check.
     const next = code !== ErrorCode.NOAUTH ? code : 'path' in operation && operation.path === '/open' ? 0 : ErrorCode.NONODE;
     expect(driver.write(operation, { caller: [OWNER] }).code).toBe(next);
     expect(driver.tree.recomputeDigest()).toBe(driver.tree.digest());
@@ -240,7 +241,7 @@ describe('subtree operations in a multi', () => {
 });
 
 describe('many deletions in one entry', () => {
-  /** Counts the calls to `endChange`, which hashes a row, while `act` runs. */
+  /** Returns how many times a znode is rehashed (the number of calls to `endChange`) while `act` runs. */
   function hashed(act: () => void): number {
     const spy = jest.spyOn(ZnodeStore.prototype, 'endChange');
     act();

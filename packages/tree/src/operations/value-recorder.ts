@@ -6,7 +6,7 @@ import type { AnswerEncoder } from './answer-encoder';
 
 const NO_WORDS = new Int32Array(0);
 
-/** Copies the Stat and data of each change into the value ring while the row still holds them. */
+/** Copies the Stat and data of each changed znode into a ring buffer for watchers, before a later change overwrites them. */
 export class ValueRecorder {
   constructor(
     readonly ring: ValueRing,
@@ -14,7 +14,7 @@ export class ValueRecorder {
     private readonly encoder: AnswerEncoder,
   ) {}
 
-  /** Must be called before a row's data is replaced or the row is deleted. */
+  /** Saves the znode's current data as the previous value. Must be called before the data is replaced or the znode is deleted. */
   beforeReplacement(row: number): void {
     const { columns, arena } = this.store;
     const length = columns.get(row, Field.dataLength);
@@ -26,7 +26,7 @@ export class ValueRecorder {
     this.ring.keepPrevious(arena.wordsOf(ref), arena.offsetOf(ref) >>> 2, length);
   }
 
-  /** Must be called once per history record, in the same order. */
+  /** Records the znode's Stat and data after a change. Must be called once for each record in the change history, in the same order. */
   changed(change: number, row: number): void {
     const { columns, arena } = this.store;
     if (change === ChangeNumber.deleted) {

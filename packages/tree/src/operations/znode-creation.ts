@@ -15,7 +15,7 @@ import type { CreationContext } from './command-context';
 import type { Operation } from './operation';
 
 const SEQUENCE_DIGITS = 10;
-/** After the counter wraps, a minus sign may precede the ten digits. */
+/** Maximum length of a sequential znode's suffix: ten digits, plus a minus sign after the counter wraps around. */
 const SEQUENCE_CHARACTERS_MAX = 11;
 const ZERO = 0x30;
 const MINUS = 0x2d;
@@ -64,10 +64,10 @@ export class ZnodeCreation {
       commands.reason = this.aclRequest.reason;
       return ErrorCode.INVALIDACL;
     }
-    // A sequential name is not known yet, so check the parent path first.
+    // The name of a sequential znode is not known yet, so check the access policy against its parent's path first.
     if (!this.access.rules.allows(buffer, pathStart, operation.sequential ? scan.parentEnd : pathEnd, Permission.create)) {
-      // If the znode exists and is visible to the caller, return NODEEXISTS instead of NOAUTH. Clients create ancestors top-down and
-      // continue after NODEEXISTS.
+      // If the znode exists and is visible to the caller, return NODEEXISTS instead of NOAUTH. Clients create ancestors from the top down
+      // and ignore NODEEXISTS, but NOAUTH would stop them.
       const isVisible = !operation.sequential && this.access.rules.allows(buffer, pathStart, pathEnd, VISIBLE);
       return isVisible && index.find(buffer, pathStart, pathEnd, scan.hash) !== 0 ? ErrorCode.NODEEXISTS : ErrorCode.NOAUTH;
     }
@@ -202,7 +202,10 @@ export class ZnodeCreation {
     return ErrorCode.OK;
   }
 
-  /** `shift` is the offset of `path` relative to the buffer that was scanned for the parent. */
+  /**
+   * Checks the creation of the znode at path[start, end) against the quota rules. `shift` converts an offset in the buffer that was scanned
+   * for the parent into an offset in `path`.
+   */
   private quotaError(path: Uint8Array, start: number, end: number, shift: number): string {
     const { scan } = this.commands;
     const parentEnd = scan.parentEnd + shift;
@@ -236,7 +239,7 @@ export class ZnodeCreation {
     return row;
   }
 
-  /** Creates the missing parents top-down as empty persistent znodes with the given ACL. Returns the deepest one. */
+  /** Creates the missing parents top-down as empty persistent znodes with the given ACL. Returns the row of the deepest parent. */
   private createParents(ancestor: number, buffer: Uint8Array, start: number, parentEnd: number, acl: number): number {
     const { commands, store, parentScan } = this;
     let parent = ancestor;
@@ -265,7 +268,7 @@ export class ZnodeCreation {
     }
   }
 
-  /** Extends the parent scan by one path component. */
+  /** Extends the path hash in `parentScan` by one path component, and returns the end position of that component. */
   private extendTo(buffer: Uint8Array, end: number, parentEnd: number): number {
     const next = componentEnd(buffer, end + 1, parentEnd);
     this.parentScan.extend(buffer, end, next);

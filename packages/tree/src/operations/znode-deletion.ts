@@ -22,7 +22,7 @@ export class ZnodeDeletion {
     private readonly access: AccessCheck,
   ) {}
 
-  /** Resets the per-entry count. */
+  /** Resets the count of znodes removed by subtree deletions. Called at the start of each log entry. */
   begin(): void {
     this.deletedBySubtrees = 0;
   }

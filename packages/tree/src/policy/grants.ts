@@ -3,7 +3,7 @@ import type { RulePaths } from './rule-paths';
 
 /** Flags that describe a path's descendants. They share a bit mask with `Permission`. */
 export const SubtreeFlag = {
-  /** A descendant is readable, so this path's name is visible even if the path itself is not readable. */
+  /** A descendant is readable, so the caller may see this path's name even if the path itself is not readable. */
   readableBelow: 32,
   /** A descendant is not readable. */
   hiddenBelow: 64,
@@ -14,7 +14,7 @@ export const SubtreeFlag = {
 /** A caller may see that a znode exists if any of these bits is set. */
 export const VISIBLE = Right.read | SubtreeFlag.readableBelow;
 
-/** A rule with its path as an index into RulePaths and its permissions as bits. */
+/** An access rule in compiled form: its path is an index into RulePaths, and its permissions are bit masks. */
 export interface CompiledRule {
   readonly pathIndex: number;
   readonly allow: number;
@@ -73,8 +73,8 @@ export class Grants {
   }
 
   /**
-   * Returns the children whose visibility differs from the path's: hidden children of a readable path, or visible children of an unreadable
-   * one. With `deep`, also returns the topmost hidden paths further down.
+   * Returns the children whose visibility differs from that of the given path: the hidden children of a readable path, or the visible
+   * children of an unreadable path. With `deep`, also returns the topmost hidden paths further down.
    */
   exceptionsBelow(bytes: Uint8Array, start: number, end: number, deep: boolean): string[] {
     const top = this.paths.find(bytes, start, end);

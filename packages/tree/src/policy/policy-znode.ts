@@ -7,12 +7,12 @@ import { ADMIN, Policy } from './policy';
 import { Principals } from './principals';
 
 const PATH = utf8Bytes(POLICY_PATH);
-/** A policy change cannot be rolled back, so it is not allowed in a multi. */
+/** Error message for a policy change inside a multi. Such a change is not allowed, because it could not be rolled back. */
 export const POLICY_IN_MULTI = 'the access policy cannot be changed in a multi';
 
 /**
- * The current access policy, derived from the data of its znode. Snapshots, backups and the digest therefore need no special support for
- * it.
+ * The current access policy, parsed from the data of the policy znode. Because the policy is stored as znode data, snapshots, backups and
+ * the state checksum need no special support for it.
  */
 export class PolicyZnode {
   /** Row of the policy znode, or 0 if there is no policy. */

@@ -6,7 +6,7 @@ import { QUOTA_ROOT } from '../state/quota-znodes';
 import { Grants, type CompiledRule } from './grants';
 import { RulePaths } from './rule-paths';
 
-/** In a rule or role, matches every authenticated caller. */
+/** The subject that, in a rule or role, matches every authenticated caller. */
 export const AUTHENTICATED = 'auth:';
 export const ADMIN = `role:${ADMIN_ROLE}`;
 const GRANTS_CACHE_SIZE = 1_024;
@@ -20,10 +20,13 @@ export class Policy {
   private readonly rolesOf = new Map<string, string[]>();
   private readonly blocks: AclIdentity[];
   private readonly grants = new Map<string, Grants>();
-  /** Keeps /zookeeper/config readable, because ZooKeeper clients automatically read the cluster membership from it. */
+  /**
+   * A built-in rule that keeps /zookeeper/config readable, because ZooKeeper clients automatically read the cluster membership from that
+   * znode.
+   */
   private readonly showsConfig = { pathIndex: this.paths.add('/zookeeper/config'), allow: Right.read, deny: 0 };
   private readonly hidesPolicy = { pathIndex: this.paths.add(POLICY_PATH), allow: 0, deny: Right.all };
-  /** Hides the quota znodes, because they reveal names and sizes from the entire tree. */
+  /** A built-in rule that hides the quota znodes, because they reveal names and sizes from the entire tree. */
   private readonly hidesQuotas = { pathIndex: this.paths.add(QUOTA_ROOT), allow: 0, deny: Right.all };
   /** The grants for a caller to whom the policy denies all access. */
   readonly noGrants: Grants;

@@ -6,7 +6,7 @@ import type { Grants } from './grants';
 import { ADMIN, type Policy } from './policy';
 
 export interface ResolvedPrincipal extends Principal {
-  /** Null if no rules restrict this principal. */
+  /** The permissions that the access policy grants to this principal, or null if no rules restrict the principal. */
   readonly grants: Grants | null;
   readonly identitySet: IdentitySet;
 }
@@ -21,8 +21,8 @@ const CACHE_KEY_LENGTH_MAX = 1024 * 1024;
  */
 export class Principals {
   /**
-   * Cache keyed by the array object rather than its contents. Sessions and streams reuse their identity arrays, so a lookup does not need
-   * to read the elements.
+   * Cache of resolved principals, keyed by the identity array object rather than by its contents. Sessions and streams reuse their identity
+   * arrays, so a lookup does not need to read the elements.
    */
   private readonly byList = new WeakMap<
     readonly string[],
@@ -83,8 +83,8 @@ function principalOf(credentials: readonly string[], policy: Policy | null): Res
     }
     if (!isLogin(credential)) {
       identities.add(credential);
-      // Any password produces a valid digest, so a digest identity counts as authenticated only if the policy gives it a role or an allow
-      // rule.
+      // The `digest` scheme produces an identity for any password without verifying it. Such an identity therefore counts as authenticated
+      // only if the policy gives it a role or an allow rule.
       if (/^(x509|spiffe|super):/.test(credential) || (credential.startsWith('digest:') && policy?.admits(credential) === true))
         isAnonymous = false;
       continue;

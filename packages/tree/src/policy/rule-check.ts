@@ -5,28 +5,29 @@ import type { ZnodeStore } from '../state/znode-store';
 import { SubtreeFlag, VISIBLE, type Grants } from './grants';
 
 /**
- * Maximum number of steps spent filtering hidden znodes. Once it is exceeded, the remaining parts of a multi are rejected. Filtering adds
- * no bytes to the response, so the size limits do not bound it.
+ * Maximum number of steps spent filtering out znodes that the access policy hides. Once the limit is exceeded, the remaining operations of
+ * a multi are rejected. A separate limit is needed because filtering adds no bytes to the response, so the response size limits do not
+ * bound it.
  */
 export const FILTER_STEPS_MAX = 500_000;
 const STEPS_PER_LOOKUP = 16;
 
-/** Replacement Stat fields, computed from the visible children only. */
+/** Stat fields that are returned instead of a znode's real values, computed only from the children that the caller may see. */
 export interface StatMask {
-  /** If false, none of the znode's own fields are revealed. */
+  /** Whether the caller may read the znode. If false, none of the znode's own Stat fields are revealed. */
   readonly isReadable: boolean;
   readonly childCount: number;
   readonly pzxid: number;
 }
 
 /**
- * Evaluates the access policy for the current caller. Missing znodes are checked too, so that an error code never reveals whether a hidden
- * znode exists.
+ * Evaluates the access policy for the current caller. Paths are checked even if their znode does not exist, so that an error code never
+ * reveals whether a hidden znode exists.
  */
 export class RuleCheck {
   /** True if a path checked since `begin` is unreadable or has hidden descendants. While false, Stats and child lists need no filtering. */
   mayHide = false;
-  /** Work spent on filtering since `begin`, in rows. Deterministic across replicas. */
+  /** Work spent on filtering out hidden znodes since `begin`, counted in znodes. The value is the same on every replica. */
   steps = 0;
   private grants: Grants | null = null;
   /** The visible children that the current iteration has not reached yet, oldest first. */
@@ -71,7 +72,10 @@ export class RuleCheck {
     return matchKey;
   }
 
-  /** Starts iterating over siblings. Returns `child` or the next visible sibling, or 0. The parent must have been checked first. */
+  /**
+   * Starts iterating over the siblings that the caller may see. Returns `child` if it is visible, otherwise the next visible sibling, or 0
+   * if there is none. The parent must have been checked against the policy first.
+   */
   firstVisible(child: number): number {
     this.remainingVisible = null;
     return this.visibleFrom(child);
@@ -85,8 +89,8 @@ export class RuleCheck {
     const { columns } = this.store;
     let row = child;
     for (; this.mayHide && row !== 0 && !this.allowsRow(row, VISIBLE); row = columns.get(row, Field.nextSibling)) {
-      // Scanning is cheap under a readable parent, because each hidden child needs its own rule. Under an unreadable parent, millions of
-      // children may be hidden, so use the rules instead.
+      // Under a readable parent, scan the siblings: few can be hidden, because each hidden child needs its own rule. Under an unreadable
+      // parent, millions of children may be hidden, so look up the visible children in the rules instead.
       const parent = columns.get(row, Field.parent);
       if (!this.allowsRow(parent, Right.read)) return this.nextVisibleByRules(parent, row);
       this.steps += 1;
@@ -114,8 +118,8 @@ export class RuleCheck {
   }
 
   /**
-   * Returns the replacement Stat fields for the row, or null if its Stat needs no masking. Whether masking is needed depends only on the
-   * rules, not on which hidden children exist.
+   * Returns Stat fields for the znode that exclude what the caller may not see, or null if the real Stat can be returned. Whether the Stat
+   * is masked depends only on the rules, not on which hidden children exist.
    */
   statMask(row: number): StatMask | null {
     const { columns } = this.store;

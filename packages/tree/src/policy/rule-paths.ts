@@ -15,7 +15,7 @@ export interface RulePath {
 /** A byte trie of all rule paths. A lookup needs no string or hash, regardless of the number of rules. */
 export class RulePaths {
   readonly entries: RulePath[] = [{ path: '/', parent: 0, children: [] }];
-  /** True if the last `find` matched a rule path exactly rather than as an ancestor. */
+  /** True if the path passed to the last `find` is itself a rule path, and false if only one of its ancestors is. */
   isExact = false;
   private readonly numbers = new Map([['/', 0]]);
   private nodes = new Int32Array(1024);

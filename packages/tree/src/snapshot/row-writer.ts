@@ -4,14 +4,17 @@ import { Field, NumberField } from '../memory/znode-columns';
 import type { ZnodeStore } from '../state/znode-store';
 import { NO_DATA_FLAG, RecordType } from './snapshot-format';
 
-/** Maximum size of a znode record without its path and data, including the 15 bytes by which a copy may overrun. */
+/**
+ * Maximum size of a znode record without its path and data. Includes 15 spare bytes, because copying may write that far past the end of a
+ * value.
+ */
 const FIXED_BYTES_MAX = 160;
 /** Above this many bytes, copying with `subarray` and `set` is faster than copying words in a loop. */
 const WORD_COPY_BYTES_MAX = 512;
 
 /**
- * A RecordWriter with a fast path for znode records. A snapshot may contain millions of them, so each needs only one capacity check and is
- * copied by words.
+ * A RecordWriter with a fast path for znode records. A snapshot may contain millions of znodes, so each record is written with only one
+ * capacity check and is copied in whole words.
  */
 export class RowWriter extends RecordWriter {
   /** A DataView over `bytes`. */

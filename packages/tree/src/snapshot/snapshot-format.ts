@@ -68,7 +68,10 @@ export interface SnapshotSummary {
   readonly sessions: number;
 }
 
-/** Reads the summary that follows the header's type byte. Throws UnsupportedSnapshotFormatError. */
+/**
+ * Reads the summary fields that follow the header's type byte. Throws UnsupportedSnapshotFormatError if this version cannot read the
+ * snapshot's format.
+ */
 export function readSummary(reader: RecordReader): SnapshotSummary {
   const format = reader.varint();
   if (!isKnownFormat(format)) throw new UnsupportedSnapshotFormatError(format);

@@ -12,8 +12,8 @@ import { RowWriter } from './row-writer';
 import { RecordType, snapshotFormatAt } from './snapshot-format';
 
 /**
- * Amount of change history kept in a snapshot: about 80,000 changes. That is enough for clients that resume after a restart of this
- * replica, since they were nearly up to date and replaying the log adds more history (see DESIGN.md, "Snapshots").
+ * Bytes of change history kept in a snapshot: about 80,000 changes. This is enough for clients that resume their watches after this replica
+ * restarts, because those clients were nearly up to date, and replaying the log adds more history (see DESIGN.md, "Snapshots").
  */
 export const SNAPSHOT_HISTORY_BYTES = 4 * 1024 * 1024;
 
@@ -23,9 +23,9 @@ const ASIDE_BYTES = 64 * 1024;
 /**
  * Writes a snapshot of the state at one zxid while the state keeps changing.
  *
- * A cursor visits all sessions, then all rows. An unvisited item is copied once before it is changed or deleted (copy-on-write). Items
- * created after the snapshot began are marked and skipped. History segments are immutable and are simply retained. The header, origins and
- * checkpoints are small and are encoded immediately.
+ * A cursor visits all sessions, then all znodes. An unvisited item is copied once before it is changed or deleted (copy-on-write). Items
+ * created after the snapshot began are marked and skipped. History segments are immutable and are simply retained. The header, the last
+ * write applied from each replica, and the checksum checkpoints are small and are encoded immediately.
  */
 export class SnapshotWriter implements SnapshotCursor, RowSaver, SessionSaver {
   readonly zxid: number;
@@ -41,7 +41,7 @@ export class SnapshotWriter implements SnapshotCursor, RowSaver, SessionSaver {
   private requestIdSegment = 0;
   private readonly sessions: IterableIterator<Session>;
   private sessionsPassed = false;
-  /** Rows below this have been visited. */
+  /** The next znode row to visit. All lower rows have been visited. */
   private rowCursor = 1;
   /** Rows at or above this number were allocated after the snapshot began. */
   private readonly rowLimit: number;
@@ -59,7 +59,7 @@ export class SnapshotWriter implements SnapshotCursor, RowSaver, SessionSaver {
   private sealedAsideBytes = 0;
   private phase: 'header' | 'acls' | 'history' | 'requestIds' | 'sessions' | 'rows' | 'done' = 'header';
 
-  /** `number` distinguishes this snapshot's marks from those of others. `ended` is called exactly once. */
+  /** `number` identifies this snapshot in the marks that it leaves on znodes and sessions. The `ended` callback is called exactly once. */
   constructor(
     private readonly state: TreeState,
     private readonly number: number,
@@ -172,8 +172,8 @@ export class SnapshotWriter implements SnapshotCursor, RowSaver, SessionSaver {
   }
 
   /**
-   * Writes the ACLs before any record that refers to them, so that the loader hashes each row only once. Copy-on-write records wait until
-   * this is done.
+   * Writes the ACLs before any record that refers to them, so that the loader has to hash each znode only once. Copy-on-write records are
+   * held back until all ACLs have been written.
    */
   private writeAcls(maxBytes: number): void {
     const { acls } = this.state.store;
@@ -273,8 +273,8 @@ export class SnapshotWriter implements SnapshotCursor, RowSaver, SessionSaver {
   }
 
   /**
-   * Writes the remaining copy-on-write records and the end record. All full copy-on-write buffers were returned by earlier calls, and none
-   * can be added during this one.
+   * Writes the remaining copy-on-write records and the end record. Only the last, partly filled buffer of those records is left: earlier
+   * calls returned all the full buffers, and no buffer can be added during this call.
    */
   private writeEnd(): void {
     this.out.raw(this.aside.bytes, this.aside.length);

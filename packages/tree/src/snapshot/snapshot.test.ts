@@ -77,7 +77,8 @@ describe('snapshots', () => {
     };
     driver.create('/q');
     for (let n = 0; n < 30; n += 1) driver.create(`/q/${n}`);
-    // Freed rows are reused in LIFO order, so row order now differs from creation order.
+    // Delete and recreate some znodes. Freed storage rows are reused in LIFO order, so the znodes end up stored in a different order than
+    // they were created.
     for (let n = 0; n < 30; n += 2) driver.write({ type: 'delete', path: `/q/${n}`, version: null });
     const part = (n: number) =>
       ({ type: 'create', path: `/q/m${n}`, data: utf8Bytes('x'), kind: 'persistent', sequential: false }) as const;
@@ -85,7 +86,7 @@ describe('snapshots', () => {
     for (let n = 30; n < 40; n += 1) driver.create(`/q/${n}`);
     const cursor = driver.tree.beginSnapshot();
     const first = [cursor.next(50), cursor.next(50)].filter((chunk) => chunk !== null);
-    // These rows are copied on write, so their records come first.
+    // Changing these znodes during the snapshot triggers copy-on-write, so their records come first in the snapshot.
     for (const n of [33, 7, 21]) driver.write({ type: 'setData', path: `/q/${n}`, data: utf8Bytes('y'), version: null });
     const loaded = new TreeDriver(loadSnapshot(cursor, first));
     const newestFirst = [39, 38, 37, 36, 35, 34, 33, 32, 31, 30, 'm2', 'm1', 'm0', ...Array.from({ length: 15 }, (_, n) => 29 - 2 * n)];
@@ -138,7 +139,7 @@ describe('snapshots', () => {
           { type: 'setData', path: `/n${n}`, data, version: 0 },
           { type: 'setData', path: `/n${39 - n}`, data, version: null },
           { type: 'delete', path: `/n${n}/e`, version: null },
-          // Every second multi fails here.
+          // This version check makes every second multi fail.
           { type: 'check', path: '/n0', version: n % 2 === 0 ? null : 99 },
         ],
       });
@@ -208,7 +209,7 @@ describe('snapshots', () => {
     driver.write({ type: 'setData', path: '/n39', data: utf8Bytes('y'), version: null });
     driver.create('/new');
     driver.write({ type: 'setData', path: '/new', data: utf8Bytes('y'), version: null });
-    // The root was copied for /new. Neither /new nor the second change to /n39 caused a copy.
+    // Creating /new caused a copy of its parent, the root. Neither /new itself nor the second change to /n39 caused a copy.
     expect(cursor.copiedAsideBytes).toBeLessThan(once + 40);
     cursor.release();
     expect(cursor.copiedAsideBytes).toBe(0);
@@ -249,7 +250,8 @@ describe('snapshots', () => {
           expect(error).toBeInstanceOf(Error);
           continue;
         }
-        // The history is not in the digest. The storage checksum protects it.
+        // The change history is not covered by the state checksum, so corruption there can go undetected by the loader. The storage layer's
+        // checksum protects the history instead.
         expect(chunk).toBeLessThan(20);
       }
     }
@@ -303,7 +305,7 @@ describe('S51 overflow', () => {
       { path: '/n/-2147483648' },
       { path: '/n/-2147483647' },
     ]);
-    // 2 × (−2147483646) − 4 children, as an int32.
+    // The expected cversion is 2 × creations − children = 2 × (−2147483646) − 4, which wraps to 0 as an int32.
     expect(driver.read({ type: 'exists', path: '/n', watch: false }).result).toMatchObject({ stat: { cversion: 0, numChildren: 4 } });
     expect(withCounters(0, -5).create('/n/', { sequential: true }).answer?.result).toMatchObject({ path: '/n/-000000005' });
   });
@@ -373,10 +375,10 @@ describe('history', () => {
       const { segments, start, end, firstZxid } = history.tail(maxBytes);
       expect(start).toBe(segments[0]?.firstPosition);
       expect(end).toBe(100_000);
-      // A segment has 4,096 records of 40 bytes.
+      // A history segment holds 4,096 records, and each record here takes 40 bytes.
       expect((end - start) * 40).toBeGreaterThanOrEqual(Math.min(maxBytes, (end % 4096) * 40));
       expect((end - start) * 40).toBeLessThan(maxBytes + 2 * 4096 * 40);
-      // A zxid counts as complete only if the tail has all of its records.
+      // `firstZxid` must be the first zxid for which the saved part of the history has all the records.
       expect(history.at(start - 1).zxid).toBe(firstZxid - 1);
       expect(start).toBeLessThanOrEqual(history.positionAfter(firstZxid - 1, Number.MAX_SAFE_INTEGER));
     }

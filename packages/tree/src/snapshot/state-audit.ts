@@ -7,8 +7,8 @@ import { hashAnswer } from '../state/stored-answers';
 import { ROOT_ROW, type TreeState } from '../state/tree-state';
 
 /**
- * Recomputes the digest from the stored bytes and fields, and verifies every link and counter. Throws an Error that names the inconsistent
- * znode. Slow, and intended for tests.
+ * Recomputes the state checksum (digest) from the stored bytes and fields, and verifies every link and counter. Throws an Error that names
+ * the inconsistent znode. This function is slow and is intended for tests.
  */
 export function recomputeDigest(state: TreeState): string {
   const sum = new DigestSum();

@@ -12,8 +12,8 @@ import type { TreeOptions } from '../types';
 import { RecordType, NO_DATA_FLAG, SnapshotFormat, readSummary } from './snapshot-format';
 
 /**
- * Maximum number of rows to preallocate in the index, because the count in the header is not yet verified. The index grows on demand beyond
- * this.
+ * Maximum number of znodes for which the path index is preallocated. The limit is needed because the znode count in the snapshot header is
+ * not yet verified. Beyond the limit, the index grows on demand.
  */
 const RESERVED_ROWS_MAX = 1 << 23;
 
@@ -38,7 +38,7 @@ const LINKED_CHILDREN = Field.nextEphemeral;
 
 /**
  * Builds the state from a snapshot's chunks. Each znode is linked on arrival, with a placeholder for a parent that has not arrived yet. All
- * hashes are recomputed from the loaded bytes, so a matching digest verifies the load.
+ * hashes are recomputed from the loaded bytes, so a matching state checksum (digest) shows that the load was correct.
  */
 export class StateLoader {
   private readonly state: TreeState;
@@ -49,18 +49,18 @@ export class StateLoader {
   private ended = false;
   private placeholders = 0;
   private firstUnindexed = ROOT_ROW;
-  /** Number of rows for which the number of linked children differs from the recorded child count. */
+  /** Number of znodes whose count of children linked so far differs from the child count recorded in the snapshot. */
   private incompleteParents = 0;
   private readonly ephemerals: number[] = [];
   private readonly reapable: number[] = [];
-  /** Rows whose children arrived out of creation order. */
+  /** Rows of the znodes whose children arrived out of creation order and still need to be sorted. */
   private readonly unsortedParents = new Set<number>();
-  /** Rows that arrived before their ACL did and must therefore be rehashed. */
+  /** Rows of the znodes that were loaded before their ACL. They must be rehashed once the ACL is known. */
   private readonly rowsBeforeTheirAcl: number[] = [];
   private answerWords = new Int32Array(1024);
-  /** The previous row's parent. Siblings usually arrive consecutively. */
+  /** Parent of the previously loaded znode. It is cached because siblings usually arrive consecutively. */
   private lastParent = ROOT_ROW;
-  /** Offset of the previous row's path in the chunk, or -1 if it cannot be used for comparison. */
+  /** Offset of the previously loaded znode's path in the chunk, or -1 if that path is not available to compare with the next path. */
   private lastPathStart = -1;
   /** Child, descendant and byte counts not yet added to `lastParent` and its ancestors. */
   private newChildren = 0;
@@ -125,7 +125,10 @@ export class StateLoader {
     return reader.position;
   }
 
-  /** Indexes the new rows in one batch, which lets the CPU overlap the cache misses. */
+  /**
+   * Adds the newly loaded znodes to the path index and returns the index. Inserting them in one batch lets the CPU overlap the cache
+   * misses.
+   */
   private indexed(): PathIndex {
     const { columns, index } = this.state.store;
     index.insertAll(this.firstUnindexed, columns.rowLimit);
@@ -151,7 +154,7 @@ export class StateLoader {
     return true;
   }
 
-  /** Completes the load and verifies the counts and the digest. Throws an Error that names any mismatch. */
+  /** Completes the load and verifies the record counts and the state checksum. Throws an Error that names any mismatch. */
   finishState(zxid: number, digest: string): TreeState {
     const { state, header } = this;
     if (header === null || !this.ended) {
@@ -272,7 +275,8 @@ export class StateLoader {
     const pathStart = reader.blobStart;
     const pathEnd = reader.blobEnd;
     const isSibling = this.scanPath(reader, pathStart, pathEnd);
-    // Skip the lookup if there are no placeholders: the path is either new or a duplicate, which the digest detects.
+    // Look for a placeholder with this path. If there are no placeholders, skip the lookup: the path is either new or a duplicate, and a
+    // duplicate is detected later by the state checksum.
     let row = this.placeholders === 0 ? 0 : this.indexed().find(reader.bytes, pathStart, pathEnd, this.scan.hash);
     if (row === 0) {
       row = this.addPlaceholder(arena.store(reader.bytes, pathStart, pathEnd), pathEnd - pathStart, this.scan);
@@ -280,8 +284,8 @@ export class StateLoader {
       if (columns.get(row, Field.kind) !== RowKind.placeholder) {
         throw new Error(`znode ${readUtf8(reader.bytes, pathStart, pathEnd)} is in the snapshot twice`);
       }
-      // This row may be `lastParent` or an ancestor of it. Flush the pending counts before linking the row, so that its parent receives the
-      // full totals.
+      // This znode may be `lastParent` or one of its ancestors. Apply the pending child counts before linking the znode, so that its parent
+      // receives the full totals.
       this.flushParentCounts();
     }
     this.placeholders -= 1;
@@ -331,7 +335,7 @@ export class StateLoader {
     this.state.store.znodeCount += 1;
   }
 
-  /** Scans and validates a path. Returns true if it has the same parent as the previous row. */
+  /** Scans and validates a path. Returns true if the path has the same parent as the previously loaded znode. */
   private scanPath(reader: RecordReader, start: number, end: number): boolean {
     const { scan } = this;
     const { bytes } = reader;
@@ -360,7 +364,9 @@ export class StateLoader {
     }
   }
 
-  /** Links the row as the first child of `lastParent`. The parent's counts are updated later, once per run of siblings. */
+  /**
+   * Links the znode as the first child of `lastParent`. The parent's counts are updated later, once for each group of consecutive siblings.
+   */
   private linkToParent(row: number): void {
     const { columns } = this.state.store;
     const parent = this.lastParent;
@@ -381,7 +387,10 @@ export class StateLoader {
     this.newBytes += (words[base + Field.dataLength] ?? 0) + columns.getNumber(row, NumberField.dataBelow);
   }
 
-  /** Adds the pending counts to `lastParent` and its ancestors. Must be called before any of those rows is linked itself. */
+  /**
+   * Adds the pending child, descendant and byte counts to `lastParent` and its ancestors. Must be called before any of those znodes is
+   * linked to its own parent.
+   */
   private flushParentCounts(): void {
     if (this.newChildren === 0) {
       return;
@@ -397,7 +406,7 @@ export class StateLoader {
     this.newBytes = 0;
   }
 
-  /** Adds `change` (1 or -1) to `incompleteParents` if the row's children are incomplete. */
+  /** Adds `change` (1 or -1) to `incompleteParents` if the number of children linked to the znode differs from its recorded child count. */
   private noteCompleteness(row: number, change: number): void {
     const { columns } = this.state.store;
     if (columns.get(row, Field.kind) !== RowKind.placeholder && columns.get(row, LINKED_CHILDREN) !== columns.get(row, Field.childCount)) {
@@ -419,7 +428,7 @@ export class StateLoader {
     return row;
   }
 
-  /** Links each session's ephemeral znodes in creation order, since rows arrive in any order. */
+  /** Links each session's ephemeral znodes in creation order. This is a separate step because a snapshot can list znodes in any order. */
   private linkEphemerals(): void {
     const { store } = this.state;
     const { columns } = store;

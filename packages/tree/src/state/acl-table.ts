@@ -23,7 +23,8 @@ const CHUNK_MASK = (1 << CHUNK_BITS) - 1;
 const STRIDE = 5;
 const Word = { bytesRef: 0, length: 1, hash: 2, users: 3, next: 4 } as const;
 /**
- * Limits on the cache of decoded ACLs: number of ACLs and total encoded size. They only bound memory, since few ACLs are in use at a time.
+ * Limits on the cache of decoded ACLs: number of ACLs and total encoded size. The limits serve only to bound memory use; normally, few ACLs
+ * are in use at a time.
  */
 const DECODED_MAX = 4096;
 export const DECODED_BYTES_MAX = 4 * 1024 * 1024;
@@ -93,7 +94,7 @@ export class AclTable {
     }
   }
 
-  /** Returns the ACL's hash for the digest. Equal ACLs have equal hashes on every replica. */
+  /** Returns the ACL's hash, for use in the state checksum. Equal ACLs have equal hashes on every replica. */
   hash(ref: number): number {
     return this.get(ref, Word.hash);
   }
@@ -103,7 +104,7 @@ export class AclTable {
     return this.get(ref, Word.length);
   }
 
-  /** Recomputes the hash from the stored bytes, for audits. */
+  /** Recomputes the ACL's hash from its stored bytes, for consistency checks. */
   recomputeHash(ref: number): number {
     const bytesRef = this.get(ref, Word.bytesRef) >>> 0;
     const start = this.arena.offsetOf(bytesRef);

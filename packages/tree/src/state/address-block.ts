@@ -100,7 +100,7 @@ function parseV4(text: string, start: number, end: number): number[] | null {
 /** Parses an IPv6 address, which may end in IPv4 notation. Zone IDs are rejected because they are specific to one machine. */
 function parseV6(text: string, end: number): number[] | null {
   const bytes: number[] = [];
-  // Byte position of `::`, or -1.
+  // Position of `::` in the parsed address bytes, or -1 if no `::` has been seen.
   let gap = -1;
   let at = 0;
   if (text.charCodeAt(0) === COLON && text.charCodeAt(1) === COLON && end >= 2) {

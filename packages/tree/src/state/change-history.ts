@@ -6,11 +6,11 @@ import type { AclTable } from './acl-table';
 
 /**
  * The recent changes, oldest first. A record holds the zxid, ordinal, kind and path of a change, the ACLs of the znode and its parent at
- * that time, and the part of the entry that contains the value. The log alone cannot provide this, because replaying a command needs the
- * state at its zxid.
+ * that time, and which operation of the log entry contains the value. The history cannot be derived from the log alone, because replaying a
+ * command needs the state at its zxid.
  *
- * Records are appended to segments of a few thousand and dropped from the front. They are immutable, so a snapshot can read the segments
- * without copying them.
+ * Records are appended to segments of a few thousand records and dropped from the front. They are immutable, so a snapshot can read the
+ * segments without copying them.
  */
 
 const SEGMENT_RECORDS = 4096;
@@ -70,7 +70,10 @@ export class ChangeHistory implements HistoryApi {
   heldBytes = 0;
 
   private segments: HistorySegment[] = [];
-  /** `nextPosition` at the previous `shrink`, and at the previous search for ACLs that only the history references. */
+  /**
+   * The values that `nextPosition` had at the previous call to `shrink` (this field), and at the previous search for ACLs that only the
+   * history references (the next field).
+   */
   private shrunkAt = 0;
   private aclsCheckedAt = 0;
 
@@ -142,7 +145,8 @@ export class ChangeHistory implements HistoryApi {
   }
 
   /**
-   * Returns the newest segments that add up to at least `maxBytes`, or all of them if the history is smaller. A snapshot stores this tail.
+   * Returns the range of the newest history segments that add up to at least `maxBytes`, or the whole history if it is smaller. A snapshot
+   * stores this range.
    */
   tail(maxBytes: number): HistoryTail {
     let first = this.segments.length;
@@ -184,9 +188,10 @@ export class ChangeHistory implements HistoryApi {
     while (this.oldestPosition < first) this.dropOldest();
   }
 
-  /** Returns the oldest position from which the ACLs referenced only by history records take at most `maxAclBytes`. */
+  /** Returns the oldest history position that can be kept so that the ACLs referenced only by the history take at most `maxAclBytes`. */
   private firstPositionWithin(maxAclBytes: number): number {
-    // ACL usage, ordered by most recent reference first.
+    // For each ACL, the number of history records that reference it and the position of the newest such record. The most recently
+    // referenced ACL comes first.
     const uses = new Map<number, { count: number; readonly lastPosition: number }>();
     const count = (acl: number, position: number): void => {
       if (acl === 0) return;
@@ -214,7 +219,7 @@ export class ChangeHistory implements HistoryApi {
     this.firstZxid = firstZxid;
   }
 
-  /** Starts an empty history at the position where a snapshot's history tail begins. */
+  /** Starts an empty history at the position of the oldest history record in a snapshot. */
   restoreStart(oldestPosition: number, firstZxid: number): void {
     this.segments = [];
     this.oldestPosition = oldestPosition;

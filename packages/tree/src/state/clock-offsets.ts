@@ -1,7 +1,9 @@
 import type { RecordReader, RecordWriter } from '../memory/record-codec';
 import type { ItemHasher } from './digest';
 
-/** Maximum number of offset periods to keep. If there are more, the two oldest are merged. */
+/**
+ * Maximum number of past periods (zxid ranges with the same clock offset) to keep. If there are more, the two oldest periods are merged.
+ */
 export const OFFSET_PERIODS_MAX = 1_024;
 
 interface Period {
@@ -11,12 +13,13 @@ interface Period {
 }
 
 /**
- * The offset between timestamps and log time, now and before each clock correction. The offsets convert a znode's stored timestamp to the
- * current time scale, so a correction changes neither a znode nor its age. Replicated, and empty below feature level 4.
+ * Tracks the offset between znode timestamps and the log's internal clock, both now and before each correction of the system clock. The
+ * offsets convert a znode's stored timestamp to the current time scale, so a correction changes neither a znode nor its age. The offsets
+ * are replicated state, and there are none below feature level 4.
  */
 export class ClockOffsets {
   currentMs = 0;
-  /** Oldest first. */
+  /** The past periods and their clock offsets, oldest first. */
   private readonly periods: Period[] = [];
 
   /** Sets the offset for entries from `zxid` on. */
@@ -27,7 +30,8 @@ export class ClockOffsets {
     this.currentMs = offsetMs;
     const [oldest, next] = periods;
     if (periods.length <= OFFSET_PERIODS_MAX || oldest === undefined || next === undefined) return;
-    // Keep the smaller offset, which makes znodes appear younger. They may then expire late, but never early.
+    // When merging two periods, keep the smaller offset, which makes znodes appear younger. TTL znodes may then expire late, but never
+    // early.
     next.offsetMs = Math.min(next.offsetMs, oldest.offsetMs);
     periods.shift();
   }
@@ -45,7 +49,10 @@ export class ClockOffsets {
     return this.currentMs - (periods[low]?.offsetMs ?? this.currentMs);
   }
 
-  /** Adds the offsets to the hash. Adds nothing if the clock was never corrected, so that digests match those of earlier releases. */
+  /**
+   * Adds the offsets to the hash. Adds nothing if the clock was never corrected, so that the state checksum matches that of earlier
+   * releases.
+   */
   hashInto(hasher: ItemHasher): void {
     if (this.periods.length === 0) return;
     hasher.number(this.currentMs);

@@ -1,7 +1,7 @@
 import { Field } from '../memory/znode-columns';
 import type { ZnodeStore } from './znode-store';
 
-/** Limits on the rows visited and bytes moved per step, which takes 1 to 2 ms. */
+/** Limits on the znodes visited and the bytes moved in one compaction step. A step takes 1 to 2 ms. */
 const ROWS_PER_STEP = 20_000;
 const MOVED_BYTES_PER_STEP = 1024 * 1024;
 /** Compaction starts once fragmented free space reaches both this size and this fraction of the used space. */
@@ -9,13 +9,13 @@ const FREE_BYTES_MIN = 16 * 1024 * 1024;
 const FREE_SHARE_MIN = 1 / 8;
 
 /**
- * Defragments the arena by moving paths and data, so that space freed by deletions can hold values of any length. Otherwise a tree that is
- * thinned out and refilled with values of another length could take twice the memory.
+ * Defragments the arena by moving paths and data, so that space freed by deletions can hold values of any length. Without compaction,
+ * deleting many znodes and then creating values of a different length could double the memory use.
  *
- * Only local references in rows change. Steps must run between entries.
+ * Compaction changes only replica-local memory references, not replicated state. Each step must run between log entries.
  */
 export class Compaction {
-  /** The next row to visit, or 0 if no compaction is in progress. */
+  /** Row number of the next znode to visit, or 0 if no compaction is in progress. */
   private row = 0;
 
   constructor(private readonly store: ZnodeStore) {}

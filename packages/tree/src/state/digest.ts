@@ -1,14 +1,14 @@
 import { finalMix } from '../memory/final-mix';
 
 /**
- * The digest of the replicated state is the sum of the hashes of its items (znodes, sessions, stored responses). A sum is independent of
- * order and allows an item to be subtracted, so a write rehashes only the items that it changes. The 64 bits are two 32-bit lanes, because
- * JavaScript multiplies 32-bit integers exactly.
+ * The digest (checksum) of the replicated state is the sum of the hashes of its items (znodes, sessions, stored responses). A sum is
+ * independent of order and allows an item to be subtracted, so a write rehashes only the items that it changes. The 64 bits are computed as
+ * two separate 32-bit halves, because JavaScript can multiply 32-bit integers exactly.
  *
  * The digest detects accidental divergence. It is not cryptographic and can be forged.
  */
 
-// Cached because global lookups are slow in Jest's sandbox.
+// Cache the function in a local constant, because global lookups are slow in Jest's sandbox.
 const { imul } = Math;
 
 const LOW_FACTOR = 0x9e3779b1 | 0;
@@ -97,7 +97,7 @@ export class ItemHasher {
   }
 }
 
-/** A sum of item hashes, modulo 2^32 in each lane. */
+/** A 64-bit sum of item hashes. The low and high 32-bit halves are summed separately, modulo 2^32. */
 export class DigestSum {
   low = 0;
   high = 0;

@@ -16,7 +16,7 @@ export const ANYONE = 'world:anyone';
 
 /** An identity to which an ACL can grant permissions. */
 export interface AclIdentity {
-  /** `scheme:id`. */
+  /** The identity as a `scheme:id` string. */
   readonly identity: string;
   /** The CIDR block of an `ip` identity. */
   readonly block: AddressBlock | null;
@@ -42,10 +42,10 @@ export function parseIdentity(identity: string): AclIdentity | null {
   }
 }
 
-/** Schemes that require the access policy feature. */
+/** Matches the identity schemes that are available only at a feature level that supports the access policy. */
 const POLICY_IDENTITY = /^(?:user:|sasl:|role:|oidc:|group:|k8s:|spiffe:\/\/)./s;
 
-/** Like `parseIdentity`, but also accepts the access policy schemes. */
+/** Like `parseIdentity`, but also accepts the schemes that the access policy adds, such as `user`, `role` and `oidc`. */
 export function parseAnyIdentity(identity: string): AclIdentity | null {
   return POLICY_IDENTITY.test(identity) ? { identity, block: null } : parseIdentity(identity);
 }
@@ -73,8 +73,8 @@ export function isSuper(identity: string): boolean {
 }
 
 /**
- * Returns the caller's authenticated names, to which `auth` in an ACL expands. Addresses and groups are excluded. A certificate is named by
- * its subject, as in ZooKeeper, or by its SPIFFE ID if it has no subject.
+ * Returns the caller's authenticated names. The `auth` scheme in an ACL expands to these names. IP addresses and groups are excluded. A
+ * certificate is identified by its subject, as in ZooKeeper, or by its SPIFFE ID if it has no subject.
  */
 export function authenticatedNames(identities: readonly string[]): string[] {
   const names: string[] = [];
@@ -86,7 +86,7 @@ export function authenticatedNames(identities: readonly string[]): string[] {
   return names;
 }
 
-/** Returns true for `user:hash` with exactly one colon. */
+/** Returns true if `id` has the form `user:hash`, with exactly one colon. */
 function isDigestId(id: string): boolean {
   const colon = id.indexOf(':');
   return colon > 0 && colon < id.length - 1 && !id.includes(':', colon + 1);

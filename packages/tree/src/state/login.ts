@@ -4,11 +4,11 @@
  * `login:EXPIRY`, the user ID and every identity.
  */
 export interface Login {
-  /** `scheme:id` strings without newlines. The first is the caller's own name. */
+  /** The login's identities, as `scheme:id` strings without newlines. The first identity is the caller's own name. */
   readonly identities: readonly string[];
   /**
-   * Token expiry in milliseconds since the Unix epoch, or 0 for a password. Checked before an entry is appended to the log; the tree never
-   * checks it.
+   * Token expiry in milliseconds since the Unix epoch, or 0 for a password login. The expiry is checked before an entry is appended to the
+   * log; the state machine never checks it.
    */
   readonly expiresAtMs: number;
   /** For a password login, the ID of the user. The login is valid while the policy contains that user. Empty for a token. */
@@ -36,7 +36,7 @@ function isToken(identity: string): boolean {
   return isLogin(identity) && !identity.startsWith(`${PREFIX}0\n`);
 }
 
-/** Removes the token login from `identities` if `newer` contains one. A session has at most one token. */
+/** Returns `identities` without its token login if `newer` also contains a token login, because a session has at most one token. */
 export function withoutReplacedToken(identities: readonly string[], newer: readonly string[]): readonly string[] {
   return newer.some(isToken) ? identities.filter((identity) => !isToken(identity)) : identities;
 }

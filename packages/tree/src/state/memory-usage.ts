@@ -11,7 +11,7 @@ const REQUEST_ID_BYTES = 150;
 /** Estimated overhead of an ACL beyond its bytes in the arena: its record and any decoded entries. */
 const ACL_BYTES = 100;
 
-/** Estimates the tree's memory usage. `valueBytes` is the size of the value ring. */
+/** Estimates the tree's memory usage. `valueBytes` is the size of the cache of recently changed values. */
 export function estimateMemory({ store, sessions, requestIds, history }: TreeState, valueBytes: number): TreeMemory {
   const { columns, arena, index, acls } = store;
   const overheadBytes =

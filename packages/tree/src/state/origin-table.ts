@@ -7,8 +7,9 @@ interface Position {
 }
 
 /**
- * Tracks the last applied entry from each originating replica. A replica numbers the entries from its clients starting at 1 in each epoch
- * (process lifetime). They are applied exactly once and in that order, even if a leader change duplicates or drops some.
+ * Tracks the last applied log entry from each origin (the replica that received the entry from a client). A replica numbers its entries
+ * starting at 1 in each epoch (process lifetime). The entries are applied exactly once and in that order, even if a leader change
+ * duplicates or drops some of them.
  *
  * Removed members stay in the table, because they may return in the same epoch and old copies of their entries may still arrive. Replica
  * IDs range from 1 to 9, so the table stays small.
@@ -16,7 +17,10 @@ interface Position {
 export class OriginTable {
   private readonly positions = new Map<number, Position>();
 
-  /** Classifies an entry. The origin's position advances only if the entry is the next one expected. */
+  /**
+   * Classifies a log entry as the next expected entry, a duplicate, a gap or stale, using the number that its originating replica assigned.
+   * Records the number only if the entry is the next expected entry.
+   */
   admit(origin: Origin): Disposition {
     if (origin.replica === 0) {
       return 'applied';
@@ -44,7 +48,7 @@ export class OriginTable {
     return position !== undefined && position.epoch === epoch ? position.number : 0;
   }
 
-  /** Returns the epoch of the origin's last applied entry, or 0. */
+  /** Returns the epoch (process lifetime) of the last applied entry that `replica` originated, or 0 if there is none. */
   lastEpoch(replica: number): number {
     return this.positions.get(replica)?.epoch ?? 0;
   }
@@ -53,7 +57,7 @@ export class OriginTable {
     this.positions.set(replica, { epoch, number });
   }
 
-  /** Visits origins in replica ID order, which is deterministic. */
+  /** Visits the last applied epoch and entry number of each replica. The order is by replica ID, so it is deterministic. */
   forEach(visit: (replica: number, epoch: number, number: number) => void): void {
     for (const [replica, { epoch, number }] of [...this.positions].sort(([a], [b]) => a - b)) {
       visit(replica, epoch, number);

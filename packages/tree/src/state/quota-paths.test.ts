@@ -30,6 +30,6 @@ test('the cost of a lookup depends on the path length, not on the number of quot
   let found = 0;
   for (let n = 0; n < 50_000; n += 1) found += paths.hasAboveOrBelow(`/services/${n}`) ? 1 : 0;
   expect(found).toBe(10_000);
-  // A linear search per lookup would take about 10 s.
+  // This CPU time limit catches a linear search per lookup, which would take about 10 s.
   expect(process.cpuUsage(before).user / 1000).toBeLessThan(2_000);
 });

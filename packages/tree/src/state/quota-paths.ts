@@ -5,8 +5,8 @@ interface PathNode {
 }
 
 /**
- * A trie of quota paths. Checking for a quota above or below a path takes one walk along that path, regardless of the number of quotas.
- * That matters because one log entry may create thousands of them.
+ * A trie of quota paths. Checking for a quota above or below a path takes one walk along that path, regardless of the number of quotas. The
+ * check must be fast, because one log entry may create thousands of quotas.
  */
 export class QuotaPaths {
   private readonly top: PathNode = { isQuota: false, below: new Map() };
@@ -24,7 +24,7 @@ export class QuotaPaths {
     node.isQuota = true;
   }
 
-  /** Does nothing if the path has no quota. */
+  /** Removes a quota path from the trie. Does nothing if the path has no quota. */
   remove(path: string): void {
     const components = componentsOf(path);
     const nodes = [this.top];

@@ -22,7 +22,7 @@ const { imul } = Math;
 const SLASH = 0x2f;
 const HASH_BASIS = 0x811c9dc5 | 0;
 const HASH_FACTOR = 0x01000193;
-/** Duplicated from tree-state.ts, which imports this file. */
+/** Row number of the root znode. The constant is duplicated from tree-state.ts to avoid a circular import. */
 const ROOT_ROW = 1;
 const SYSTEM_ROW = 2;
 const SYSTEM_PATH = utf8Bytes('/zookeeper');
@@ -41,23 +41,23 @@ export interface QuotaEntry {
 }
 
 /**
- * Quota limits, with exactly one entry per limits znode. The table is derived from those znodes, so it is not part of the digest or
- * snapshots, and it is rolled back with them if a multi fails. Quotas do not nest, so a znode counts towards at most one quota. As in
- * ZooKeeper, a quota remains when the znode at its path is deleted.
+ * Quota limits, with exactly one entry per `zookeeper_limits` znode. The table is derived from those znodes, so it is not part of the state
+ * checksum or of snapshots, and it is rolled back with the znodes if a multi fails. Quotas do not nest, so a znode counts towards at most
+ * one quota. As in ZooKeeper, a quota remains when the znode at its path is deleted.
  *
- * Usage comes from the descendant counts in each row, so setting a quota does not scan its subtree. Usage is written to the stats znodes
- * after each log entry.
+ * Usage comes from the descendant counts that every znode keeps, so setting a quota does not scan its subtree. Usage is written to the
+ * `zookeeper_stats` znodes after each log entry.
  */
 export class QuotaTable implements RowObserver {
   private readonly byPath = new Map<string, QuotaEntry>();
-  /** Quotas by path hash. The quota on `/` is in `root` instead. */
+  /** Quotas indexed by the hash of their path. The quota on `/` is kept in `root` instead. */
   private readonly byHash = new Map<number, QuotaEntry[]>();
   private root: QuotaEntry | null = null;
   private readonly paths = new QuotaPaths();
   private readonly scan = new PathScan();
   /** Quotas whose stats znodes may be stale. */
   private readonly staleStats = new Set<QuotaEntry>();
-  /** If true, hard limits do not reject the current entry. */
+  /** If true, the log entry being applied is not rejected for exceeding a hard limit. */
   warnsOnly = false;
 
   constructor(private readonly store: ZnodeStore) {}
@@ -87,8 +87,9 @@ export class QuotaTable implements RowObserver {
   }
 
   /**
-   * Returns the reason why the path [start, end) cannot be created along with its missing parents between `existingEnd` and `parentEnd`, or
-   * '' if it can. A limits znode cannot be created implicitly as a parent, because that could nest quotas.
+   * Checks the quota rules for creating the znode at path[start, end) together with its missing parents, whose paths end between
+   * `existingEnd` and `parentEnd`. Returns an error message, or '' if the creation is allowed. A `zookeeper_limits` znode cannot be created
+   * implicitly as a parent, because that could nest quotas.
    */
   validateCreation(path: Uint8Array, start: number, end: number, parentEnd: number, existingEnd: number): string {
     for (let at = existingEnd + 1; at <= parentEnd; at += 1) {
@@ -143,8 +144,8 @@ export class QuotaTable implements RowObserver {
   }
 
   /**
-   * Returns false if creating path[start, end) would exceed a hard limit. The last `nodes` components are new, and the final one has
-   * `dataBytes` of data.
+   * Returns false if creating the znode at path[start, end) would exceed a hard limit. `nodes` is the number of znodes to create, including
+   * missing parents, and `dataBytes` is the data size of the final znode.
    */
   admitsCreation(path: Uint8Array, start: number, end: number, nodes: number, dataBytes: number): boolean {
     if (this.byPath.size === 0 || this.warnsOnly) {
@@ -165,7 +166,7 @@ export class QuotaTable implements RowObserver {
     );
   }
 
-  /** Returns false if growing the row's data to `dataBytes` would exceed a hard limit. Shrinking is always allowed. */
+  /** Returns false if growing the znode's data to `dataBytes` would exceed a hard limit. Shrinking is always allowed. */
   admitsData(row: number, dataBytes: number): boolean {
     if (this.byPath.size === 0 || this.warnsOnly) {
       return true;
@@ -175,7 +176,10 @@ export class QuotaTable implements RowObserver {
     return entry === null || entry.limits.bytesHard < 0 || this.bytesOf(entry) + more <= entry.limits.bytesHard;
   }
 
-  /** Registers a row loaded from a snapshot. The stats znodes in a snapshot are already up to date. */
+  /**
+   * Updates the quota table for a znode that was loaded from a snapshot. The stats znodes need no update, because they are already current
+   * in a snapshot.
+   */
   restore(row: number): void {
     const znode = this.quotaZnodeIn(row);
     if (znode?.what === 'limits') {
@@ -227,8 +231,8 @@ export class QuotaTable implements RowObserver {
   }
 
   /**
-   * Verifies that the quota table and the stats znodes match the limits znodes in `rows` and the actual usage. Throws on a mismatch. Used
-   * by audits.
+   * Verifies that the quota table matches the limits znodes in `rows`, and that the stats znodes match the actual usage. Throws on a
+   * mismatch. Used by consistency checks.
    */
   audit(rows: Iterable<number>): void {
     let found = 0;
@@ -356,7 +360,7 @@ export class QuotaTable implements RowObserver {
     return this.store.index.find(bytes, 0, bytes.length, hash);
   }
 
-  /** Returns the data size of a row and its descendants. */
+  /** Returns the total data size of a znode and its descendants, in bytes. */
   private bytesFrom(row: number): number {
     const { columns } = this.store;
     return columns.get(row, Field.dataLength) + columns.getNumber(row, NumberField.dataBelow);

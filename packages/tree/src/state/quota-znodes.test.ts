@@ -118,7 +118,7 @@ describe('quota znodes', () => {
     const long = `/zookeeper/quota/${'x'.repeat(300_000)}${'/zookeeper_stats'.repeat(99)}/y`;
     const startMs = performance.now();
     expect(driver.write(withParents(long)).code).toBe(0);
-    // Decoding the entire path for each component would take seconds.
+    // This time limit catches code that decodes the entire path once per component, which would take seconds.
     expect(performance.now() - startMs).toBeLessThan(1_000);
     const name = 'n'.repeat(4096);
     driver.write(create(`/${name}`));

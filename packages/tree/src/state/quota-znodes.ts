@@ -7,7 +7,7 @@ import { readUtf8, utf8Bytes } from '../memory/utf8';
  */
 
 export const QUOTA_ROOT = '/zookeeper/quota';
-/** The system subtree. It cannot have a quota and counts towards none. */
+/** Root of the system subtree. This subtree cannot have a quota and does not count towards any quota. */
 const SYSTEM_PATH = '/zookeeper';
 const LIMITS_NAME = 'zookeeper_limits';
 const STATS_NAME = 'zookeeper_stats';
@@ -23,7 +23,7 @@ export const QUOTA_ZNODE_PATH_BYTES_MAX = 4096;
 const LIMITS_BYTES_MAX = 1024;
 const SLASH = 0x2f;
 
-/** A limit of -1 means unlimited. */
+/** The hard and soft limits of a quota on the number of znodes and their data size. A limit of -1 means unlimited. */
 export interface QuotaLimits {
   readonly countHard: number;
   readonly countSoft: number;
@@ -72,7 +72,7 @@ export function statsZnodePath(path: string): string {
   return `${QUOTA_ROOT}${path === '/' ? '' : path}/${STATS_NAME}`;
 }
 
-/** Formats limits like ZooKeeper 3.9. Older shells read only the first two values. */
+/** Formats quota limits in the same way as ZooKeeper 3.9. Older ZooKeeper shells read only the first two values. */
 export function limitsText({ countHard, countSoft, bytesHard, bytesSoft }: QuotaLimits): string {
   return `count=${countSoft},bytes=${bytesSoft}=;byteHardLimit=${bytesHard};countHardLimit=${countHard}`;
 }
@@ -109,7 +109,9 @@ export function isWithin(path: string, top: string): boolean {
   return top === '/' || path === top || (path.startsWith(top) && path.charCodeAt(top.length) === SLASH);
 }
 
-/** Maps each byte to one character, because clients may write arbitrary bytes. */
+/**
+ * Converts bytes to a string with one character per byte. The bytes are not decoded as UTF-8, because clients may write arbitrary bytes.
+ */
 function asciiText(bytes: Uint8Array, start: number, end: number): string {
   let text = '';
   for (let i = start; i < end; i += 1) {

@@ -2,18 +2,18 @@ import { Field, NumberField, RowKind, type ZnodeColumns } from '../memory/znode-
 import { UNUSED_CONTAINER_MS_MAX } from '../tree-limits';
 import { ClockOffsets } from './clock-offsets';
 
-/** Maximum rows visited per `collect` call. */
+/** Maximum number of znodes visited per `collect` call. */
 const ROWS_PER_CALL = 10_000;
 
 /**
- * A linked list of all container and TTL znodes, which reuses the link fields of ephemeral znodes. Its order is local to the replica, so
- * every resulting deletion goes through the log.
+ * A linked list of all container and TTL znodes, used to find the expired ones. It reuses the link fields of ephemeral znodes. The list
+ * order can differ between replicas, so expired znodes are never deleted directly, only through a log entry.
  */
 export class ReapableZnodes {
   readonly clockOffsets = new ClockOffsets();
   count = 0;
   private first = 0;
-  /** The row at which the next `collect` resumes, or 0 to start over. */
+  /** Row of the znode at which the next `collect` resumes, or 0 to start at the head of the list. */
   private cursor = 0;
 
   constructor(private readonly columns: ZnodeColumns) {}
@@ -57,8 +57,9 @@ export class ReapableZnodes {
   }
 
   /**
-   * Returns true if the znode has expired at `timeMs`. It must have no children. A TTL znode expires once it has been unmodified for its
-   * TTL. A container expires once it has had a child, or after a grace period (compare ZooKeeper's ContainerManager).
+   * Returns true if the znode has expired at `timeMs`. Only a znode without children can expire. A TTL znode expires once it has been
+   * unmodified for its TTL. An empty container expires immediately if it has ever had a child, and otherwise after a grace period (compare
+   * ZooKeeper's ContainerManager).
    */
   isDue(row: number, timeMs: number): boolean {
     const columns = this.columns;
@@ -78,12 +79,12 @@ export class ReapableZnodes {
     }
   }
 
-  /** Returns a timestamp of the row, adjusted by the clock corrections since the zxid that wrote it. */
+  /** Returns one of the znode's timestamps, adjusted for the clock corrections made since the zxid that wrote the timestamp. */
   private timestampMs(row: number, timeField: number, zxidField: number): number {
     return this.columns.getNumber(row, timeField) + this.clockOffsets.shiftSince(this.columns.getNumber(row, zxidField));
   }
 
-  /** Reports up to `max` expired rows, resuming where the previous call stopped. The work per call is bounded. */
+  /** Passes up to `max` expired znodes to `found`, resuming where the previous call stopped. The work per call is bounded. */
   collect(timeMs: number, max: number, found: (row: number) => void): void {
     let row = this.cursor === 0 ? this.first : this.cursor;
     let left = max;

@@ -4,7 +4,8 @@ import { authenticatedNames } from './identity';
 
 /**
  * Stores the responses to unary writes that carry a request ID, which makes retries idempotent. The table is replicated and is part of the
- * digest and of snapshots. The oldest records are evicted by age in log time, by count and by size, at the same entry on every replica.
+ * state checksum and of snapshots. The oldest records are evicted when a limit on age, count or size is reached. Age is measured with log
+ * timestamps, so every replica evicts a record at the same log entry.
  *
  * Records are immutable and are appended to segments, so a snapshot can read the segments without copying them.
  */
@@ -54,7 +55,7 @@ export class RequestIdSegment {
 }
 
 export class RequestIds {
-  /** The retained positions are [oldestPosition, nextPosition). */
+  /** Position of the oldest retained record. The retained records are at positions [oldestPosition, nextPosition). */
   oldestPosition = 0;
   nextPosition = 0;
   heldBytes = 0;
@@ -165,7 +166,7 @@ export class RequestIds {
     return this.segments.slice();
   }
 
-  /** Rehashes every record from its bytes and adds it to `sum`. Used by audits. */
+  /** Rehashes every record from its bytes and adds the hash to `sum`. Used by consistency checks. */
   auditInto(sum: DigestSum, hasher: ItemHasher): void {
     let bytes = 0;
     for (let position = this.oldestPosition; position < this.nextPosition; position += 1) {

@@ -3,8 +3,8 @@ import { decodeLogin, isLogin } from './login';
 /**
  * Prefix of the marker identity `opened-by:USER_ID\nNAME`, which records the user who opened a session with a unary call. Such a session
  * stores no login, because each later call has its own credentials. The marker prevents the session from being renewed after that user is
- * removed. It grants no permissions, because no ACL or rule can name this scheme, so older versions that do not recognize it apply entries
- * identically.
+ * removed. The marker grants no permissions, because no ACL or rule can name this scheme. Older versions that do not recognize the marker
+ * therefore apply entries identically.
  */
 const PREFIX = 'opened-by:';
 
@@ -13,7 +13,7 @@ export interface SessionOpener {
   readonly name: string;
 }
 
-/** Returns a marker for each password login among `identities`. */
+/** Returns an `opened-by:` marker identity, which records who opened a session, for each password login in `identities`. */
 export function openerMarkers(identities: readonly string[]): string[] {
   return identities.filter(isLogin).flatMap((text) => {
     const {
@@ -24,7 +24,7 @@ export function openerMarkers(identities: readonly string[]): string[] {
   });
 }
 
-/** Returns null if the identity is not such a marker. */
+/** Parses an `opened-by:` marker identity into the user who opened the session. Returns null for any other identity. */
 export function parseOpenerMarker(identity: string): SessionOpener | null {
   if (!identity.startsWith(PREFIX)) return null;
   const [userId = '', name = ''] = identity.slice(PREFIX.length).split('\n');

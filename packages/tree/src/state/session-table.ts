@@ -8,7 +8,7 @@ const NO_IDENTITIES: readonly string[] = [];
 /** Size of the SHA-256 hash of a session secret. */
 export const SECRET_HASH_BYTES = 32;
 
-/** A session. Its ephemeral znodes form a linked list through their rows, in creation order. */
+/** The replicated state of a client session. The session's ephemeral znodes form a linked list, in creation order. */
 export class Session implements SessionView {
   generation = 1;
   /** Sequence number of the last write applied, including writes that were rejected or failed. */
@@ -17,21 +17,29 @@ export class Session implements SessionView {
   lastEphemeral = 0;
   ephemeralCount = 0;
   readonly answers: StoredAnswers;
-  /** The distinct `scheme:id` identities used for authorization: those of the connection, then those added later. */
+  /**
+   * The distinct `scheme:id` identities used for authorization: first the identities of the connection, then the identities that the client
+   * added later.
+   */
   identities: readonly string[] = NO_IDENTITIES;
   connectionIdentities: readonly string[] = NO_IDENTITIES;
   addedIdentities: readonly string[] = NO_IDENTITIES;
   private identitiesLow = 0;
   private identitiesHigh = 0;
 
-  /** See `Field.snapshotMark`. */
+  /**
+   * ID of the latest snapshot that can skip this session, because it has already written the session or began before the session was opened
+   * (see `Field.snapshotMark`).
+   */
   snapshotMark = 0;
   ended = false;
-  /** True if the session's hash in the digest is stale. */
+  /** True if the session has changed since its hash was last added to the state checksum. */
   dirty = true;
   itemLow = 0;
   itemHigh = 0;
-  /** The secret hash, one character per byte. A 32-byte typed array would take five times the memory. */
+  /**
+   * The hash of the session secret, stored as a string with one character per byte. A 32-byte typed array would take five times the memory.
+   */
   private readonly secret: string;
   private readonly secretLow: number;
   private readonly secretHigh: number;
@@ -55,7 +63,7 @@ export class Session implements SessionView {
     this.setIdentities(NO_IDENTITIES, NO_IDENTITIES, hasher);
   }
 
-  /** Returns a copy. */
+  /** Returns a copy of the hash of the session secret. */
   get secretHash(): Uint8Array {
     return Uint8Array.from(this.secret, (_, at) => this.secret.charCodeAt(at));
   }
@@ -116,9 +124,12 @@ export interface SessionSaver {
   sessionOpened(session: Session): void;
 }
 
-/** All sessions, in ID order. A session's hash changes with every write, so it is updated only when the digest is requested. */
+/**
+ * All sessions, in ID order. A session's hash changes with every write, so the hash is recomputed only when the state checksum is
+ * requested.
+ */
 export class SessionTable {
-  /** Memory used by the stored responses of all sessions. Its byte count is the same on every replica. */
+  /** Tracks the memory used by the stored responses of all sessions. The byte count is the same on every replica. */
   readonly storedAnswers = new AnswerMemory();
   private readonly byId = new Map<number, Session>();
   private readonly dirty: Session[] = [];
@@ -150,7 +161,10 @@ export class SessionTable {
     return this.byId.values();
   }
 
-  /** Opens a session. `secretHash` is copied so that the session does not retain the enclosing message or block. */
+  /**
+   * Opens a session. `secretHash` is copied, so that the session does not keep the larger buffer that contains the hash from being garbage
+   * collected.
+   */
   open(id: number, timeoutMs: number, secretHash: Uint8Array): Session {
     const session = new Session(id, timeoutMs, secretHash, this.hasher, this.storedAnswers);
     this.byId.set(id, session);
@@ -188,7 +202,7 @@ export class SessionTable {
     return session.secretMatches(secretHash);
   }
 
-  /** Rehashes the changed sessions into the digest. */
+  /** Rehashes the sessions that have changed and updates the state checksum. */
   updateDigest(): void {
     for (const session of this.dirty) {
       if (!session.ended) {

@@ -1,9 +1,9 @@
 import { ItemSeed, type DigestSum, type ItemHasher } from './digest';
 
 /**
- * The unacknowledged write responses of one session, stored so that a retried write gets its original response (P8). They have consecutive
- * sequence numbers and are packed into one word array. Each record holds the byte length, the code, the two digest lanes and the response
- * bytes.
+ * The unacknowledged write responses of one session, stored so that a retried write gets its original response (P8). The responses have
+ * consecutive sequence numbers and are packed into one array of 32-bit words. Each record holds the byte length, the error code, the two
+ * halves of the response's hash, and the response bytes.
  */
 
 const HEADER_WORDS = 4;
@@ -13,7 +13,7 @@ const KEPT_WORDS_MAX = 1024;
 const EMPTY = new Int32Array(0);
 const SPARE_WORDS_MAX = 16 * 1024;
 
-/** Hashes one stored response as a digest item. */
+/** Hashes one stored response for inclusion in the state checksum. */
 export function hashAnswer(
   hasher: ItemHasher,
   sessionId: number,
@@ -31,15 +31,15 @@ export function hashAnswer(
 }
 
 /**
- * Memory accounting and array pool for all sessions. One spare array of each length is kept, because a client that writes in batches grows
- * and shrinks its array with every batch.
+ * Tracks the memory used by the stored responses of all sessions, and pools the arrays that hold them. One spare array of each length is
+ * kept, because the array of a client that writes in batches grows and shrinks with every batch.
  */
 export class AnswerMemory {
   /** Total size of the stored responses. */
   bytes = 0;
   private readonly spares = new Map<number, Int32Array | null>();
 
-  /** Returns an array with undefined contents. */
+  /** Returns an array of `length` words, reusing a pooled array if possible. The contents are not cleared. */
   take(length: number): Int32Array {
     const words = this.spares.get(length) ?? new Int32Array(length);
     this.spares.set(length, null);
@@ -61,7 +61,10 @@ export class StoredAnswers {
   private words: Int32Array = EMPTY;
   private head = 0;
   private tail = 0;
-  /** Position of the last lookup. Retries arrive in order, so each lookup advances by one record. */
+  /**
+   * Sequence number and array offset of the most recently found response. Retries arrive in order, so the next lookup usually advances by
+   * only one record.
+   */
   private foundSequence = 0;
   private foundAt = 0;
 
@@ -131,7 +134,7 @@ export class StoredAnswers {
     return true;
   }
 
-  /** A view that is valid until the next change. */
+  /** The response found by the last successful `find`, as a view that is valid until the stored responses change. */
   get foundBytes(): Uint8Array {
     const start = (this.foundAt + HEADER_WORDS) * 4;
     return new Uint8Array(this.words.buffer, start, this.words[this.foundAt] ?? 0);

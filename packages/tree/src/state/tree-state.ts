@@ -11,16 +11,16 @@ import { RequestIds } from './request-ids';
 import { SessionTable } from './session-table';
 import { ZnodeStore } from './znode-store';
 
-/** A digest checkpoint is recorded at every zxid divisible by this. */
+/** The state checksum (digest) is recorded as a checkpoint at every zxid that is a multiple of this interval. */
 const CHECKPOINT_INTERVAL = 1024;
 const CHECKPOINTS_KEPT = 64;
 
-/** Rows of the reserved znodes, which exist from zxid 0 and cannot be deleted. */
+/** Row numbers of the reserved znodes, which exist from zxid 0 and cannot be deleted. */
 export const ROOT_ROW = 1;
 export const CONFIG_ROW = 3;
 export const QUOTA_ROW = 4;
 export const LAST_RESERVED_ROW = 4;
-/** The reserved paths, in row order. */
+/** Paths of the reserved znodes, in the order of their row numbers. */
 export const RESERVED_PATHS: readonly string[] = ['/', '/zookeeper', '/zookeeper/config', '/zookeeper/quota'];
 
 /** The ACL of /zookeeper/config, as in ZooKeeper: `world:anyone`, read only. Encoded as in acl-table.ts. */
@@ -31,7 +31,7 @@ export interface Checkpoint {
   readonly digest: string;
 }
 
-/** The replicated state, plus the history and checkpoints derived from it. */
+/** The replicated state, plus the change history and the checksum checkpoints that are derived from it. */
 export class TreeState {
   readonly sum = new DigestSum();
   readonly hasher = new ItemHasher();
@@ -43,7 +43,7 @@ export class TreeState {
   readonly history: ChangeHistory;
   readonly checkpoints: Checkpoint[] = [];
   appliedZxid = 0;
-  /** The timestamp of the last entry that took effect: its log time plus the clock offset. */
+  /** Timestamp of the last entry that took effect: the time recorded in the log entry plus the current clock offset. */
   timeMs = 0;
   featureLevel = 0;
 
@@ -59,7 +59,7 @@ export class TreeState {
     }
   }
 
-  /** Records the digest if a checkpoint is due at the current zxid. */
+  /** Records the state checksum if a checkpoint is due at the current zxid. */
   checkpoint(): void {
     if (this.appliedZxid % CHECKPOINT_INTERVAL === 0) {
       this.checkpoints.push({ zxid: this.appliedZxid, digest: this.digest() });
@@ -82,8 +82,8 @@ export class TreeState {
   }
 
   /**
-   * Creates the reserved znodes. They do not count as creations, so a new root has cversion -1, as in ZooKeeper. Each still gets its own
-   * ordinal, so that (czxid, ordinal) is unique.
+   * Creates the reserved znodes. They do not increment their parent's count of created children, so a new root has cversion -1, as in
+   * ZooKeeper. Each reserved znode still gets its own creation ordinal, so that (czxid, ordinal) is unique.
    */
   private makeReserved(): void {
     const scan = new PathScan();

@@ -11,10 +11,13 @@ interface Step {
   row: number;
   part: number;
   ordinal: number;
-  /** Previous counter and zxid: the row's version and mzxid for a data change, otherwise the parent's creations and pzxid. */
+  /**
+   * `version` and `zxid` hold the values to restore on rollback. For a data change, they are the znode's version and mzxid. For a creation
+   * or deletion, they are the parent's count of created children and its pzxid.
+   */
   version: number;
   zxid: number;
-  /** Previous data fields of the changed row. */
+  /** This field and the following fields hold the changed znode's previous mtime and data, to be restored on rollback. */
   mtimeMs: number;
   dataRef: number;
   dataLength: number;
@@ -23,28 +26,28 @@ interface Step {
 }
 
 /**
- * Records the changes made by the parts of a multi. A commit writes them to the history and frees what they removed. A rollback undoes them
- * in reverse order, so a failed multi leaves no trace.
+ * Records the changes made by the operations of a multi. A commit writes the changes to the history and frees the deleted znodes and
+ * replaced data. A rollback undoes the changes in reverse order, so a failed multi leaves no trace.
  */
 export class UndoLog {
-  /** Index of the part being applied. */
+  /** Index, within the multi, of the operation being applied. */
   part = 0;
   private readonly steps: Step[] = [];
   private count = 0;
 
   constructor(private readonly store: ZnodeStore) {}
 
-  /** Must be called before the parent is changed and the row is attached. */
+  /** Records the creation of a znode. Must be called before the parent is changed and the znode is attached. */
   created(row: number, parent: number, ordinal: number): void {
     this.structural(ChangeNumber.created, row, parent, ordinal);
   }
 
-  /** Must be called before the parent is changed and the row is detached. */
+  /** Records the deletion of a znode. Must be called before the parent is changed and the znode is detached. */
   deleted(row: number, parent: number, ordinal: number): void {
     this.structural(ChangeNumber.deleted, row, parent, ordinal);
   }
 
-  /** Must be called before the row is changed. The old data stays in the arena until the commit. */
+  /** Records a data change. Must be called before the znode is changed. The old data stays allocated until the multi commits. */
   dataChanged(row: number, ordinal: number): void {
     this.data(ChangeNumber.dataChanged, row, ordinal);
   }

@@ -9,23 +9,26 @@ import { ItemSeed } from './digest';
 import { ReapableZnodes } from './reapable-znodes';
 import type { Session, SessionTable } from './session-table';
 
-/** Copy-on-write hooks for a snapshot that has not written the row yet. */
+/** Copy-on-write hooks that let a snapshot in progress save a znode before the znode changes. */
 export interface RowSaver {
   beforeRowChange(row: number): void;
   rowCreated(row: number): void;
 }
 
-/** Observes creations, data changes and deletions of rows, including those caused by a rollback. */
+/** Observes creations, data changes and deletions of znodes, including those caused by a rollback. */
 export interface RowObserver {
-  /** The row's path and data are readable during the call, even if the row was just deleted. */
+  /**
+   * Called after a znode is created, changed or deleted. The znode's path and data are readable during the call, even if it was just
+   * deleted.
+   */
   rowChanged(row: number, exists: boolean): void;
-  /** The row's data was replaced by data of the same length. */
+  /** Called after a znode's data is replaced by data of the same length. */
   dataOverwritten(row: number): void;
 }
 
 /**
- * Stores znodes as linked rows and keeps the path index, child lists, ephemeral lists and digest consistent. It maintains the structure
- * only and enforces no operation rules.
+ * Stores each znode as a fixed-size row, and keeps the path index, child lists, ephemeral lists and state checksum consistent. This class
+ * maintains only the data structure; it does not validate or authorize operations.
  *
  * Every change to a replicated field of an existing row must be enclosed in `beginChange` and `endChange`.
  */
@@ -36,7 +39,7 @@ export class ZnodeStore {
   readonly index = new PathIndex(this.columns, this.arena);
   readonly reapable = new ReapableZnodes(this.columns);
   private readonly scan = new PathScan();
-  /** Caches each row's match against the access policy's rule paths. Null if there is no policy. */
+  /** Caches, for each znode, which rule path of the access policy matches the znode's path. Null if there is no policy. */
   ruleMatchCache: RowCache | null = null;
   znodeCount = 0;
   saver: RowSaver | null = null;
@@ -48,12 +51,12 @@ export class ZnodeStore {
     private readonly hasher: ItemHasher,
   ) {}
 
-  /** Returns the row of a path, or 0 if it is missing or invalid. */
+  /** Returns the row number of the znode at `path`, or 0 if the znode does not exist or the path is invalid. */
   rowOf(path: Uint8Array): number {
     return this.scan.scan(path, 0, path.length, false) ? this.index.find(path, 0, path.length, this.scan.hash) : 0;
   }
 
-  /** Returns a view of the row's path that is valid until the next change. */
+  /** Returns the znode's path as a view that is valid until the next change to the tree. */
   pathOf(row: number): Uint8Array {
     const pathRef = this.columns.get(row, Field.pathRef) >>> 0;
     const start = this.arena.offsetOf(pathRef);
@@ -67,7 +70,7 @@ export class ZnodeStore {
     }
   }
 
-  /** Rehashes the row into the digest. */
+  /** Ends a change to a znode: rehashes the znode and adds the new hash to the state checksum. */
   endChange(row: number): void {
     this.columns.revision += 1;
     const words = this.columns.words(row);
@@ -87,8 +90,8 @@ export class ZnodeStore {
   }
 
   /**
-   * Allocates an unlinked row with its path, data, hashes and Stat. `scan` must hold the scan of the path. czxid, mzxid and pzxid are set
-   * to `zxid`, and ctime and mtime to `timeMs`.
+   * Allocates the row of a new znode and fills in its path, data, hashes and Stat, without linking it into the tree. `scan` must hold the
+   * result of scanning the path. czxid, mzxid and pzxid are set to `zxid`, and ctime and mtime to `timeMs`.
    */
   prepare(
     kind: number,
@@ -131,7 +134,7 @@ export class ZnodeStore {
     return row;
   }
 
-  /** Hashes the row's data. With `noData`, a row without bytes has null data rather than empty data. */
+  /** Computes the hash of the znode's data. If the data is empty and `noData` is set, the znode is marked as having null data. */
   hashData(row: number, noData = false): void {
     const words = this.columns.words(row);
     const base = this.columns.base(row);
@@ -157,8 +160,8 @@ export class ZnodeStore {
   }
 
   /**
-   * Links a prepared row under its parent and into its ephemeral or expiry list. The caller must call `beginChange` and `endChange` for the
-   * parent.
+   * Links a znode created by `prepare` under its parent, and into the list of ephemeral or expiring znodes if it belongs there. The caller
+   * must call `beginChange` and `endChange` for the parent.
    */
   attach(row: number, parent: number): void {
     const columns = this.columns;
@@ -180,7 +183,10 @@ export class ZnodeStore {
     this.znodeCount += 1;
   }
 
-  /** Unlinks a row but leaves its own links intact, so that `reattach` can restore its position once all later changes have been undone. */
+  /**
+   * Unlinks a znode from the tree but leaves the znode's own link fields intact, so that `reattach` can restore its position once all later
+   * changes have been undone.
+   */
   detach(row: number): void {
     const columns = this.columns;
     const words = columns.words(row);
@@ -245,7 +251,7 @@ export class ZnodeStore {
     return parent === 0 ? 0 : this.columns.get(parent, Field.acl);
   }
 
-  /** Frees a detached row, its path, its data and its ACL reference. */
+  /** Frees a detached znode's row, path, data and ACL reference. */
   release(row: number): void {
     const columns = this.columns;
     this.arena.free(columns.get(row, Field.pathRef) >>> 0, columns.get(row, Field.pathLength));
@@ -255,7 +261,7 @@ export class ZnodeStore {
     columns.release(row);
   }
 
-  /** Must be called after every change to a linked row's data. `bytes` is the change in length. */
+  /** Must be called after every change to the data of a znode that is linked into the tree. `bytes` is the change in data length. */
   dataChanged(row: number, bytes: number): void {
     if (bytes === 0) {
       this.observer?.dataOverwritten(row);
@@ -273,8 +279,8 @@ export class ZnodeStore {
   }
 
   /**
-   * Replaces a row's data without triggering a watch event or changing any Stat field except the data length. If `keepsOld` is true, the
-   * old bytes stay in the arena for a rollback.
+   * Replaces a znode's data without triggering a watch event or changing any Stat field except the data length. If `keepsOld` is true, the
+   * old data stays allocated so that the change can be rolled back.
    */
   rewriteData(row: number, data: Uint8Array, keepsOld: boolean): void {
     const { columns, arena } = this;
@@ -288,7 +294,7 @@ export class ZnodeStore {
     this.endChange(row);
   }
 
-  /** Adds to the descendant and byte counts of this row and all its ancestors. */
+  /** Adds `znodes` and `bytes` to the descendant totals of this znode and all its ancestors. */
   countBelow(row: number, znodes: number, bytes: number): void {
     const columns = this.columns;
     for (let above = row; above !== 0; above = columns.get(above, Field.parent)) {
@@ -297,7 +303,7 @@ export class ZnodeStore {
     }
   }
 
-  /** Inserts the row at the head of the child list, which is ordered newest first by (czxid, creation ordinal). */
+  /** Inserts the znode at the head of its parent's child list, which is ordered newest first by (czxid, creation ordinal). */
   linkChild(row: number, parent: number): void {
     const columns = this.columns;
     const next = columns.get(parent, Field.firstChild);
@@ -310,7 +316,7 @@ export class ZnodeStore {
     columns.set(parent, Field.childCount, columns.get(parent, Field.childCount) + 1);
   }
 
-  /** Appends the row to the session's ephemeral list, which is in creation order. */
+  /** Appends the znode to the session's list of ephemeral znodes, which is in creation order. */
   appendEphemeral(row: number, session: Session): void {
     const last = session.lastEphemeral;
     this.columns.set(row, Field.previousEphemeral, last);

@@ -19,7 +19,7 @@ export interface ReferenceCaller {
 
 export const ANONYMOUS: ReferenceCaller = { session: [], call: [] };
 
-/** Returns null for an invalid ACL (INVALIDACL). */
+/** Returns the ACL with `auth` entries expanded and duplicates removed, or null if the ACL is invalid (INVALIDACL). */
 export function expandAcl(acl: readonly Acl[], caller: ReferenceCaller, featureLevel: number): ReferenceAcl | null {
   const kept: { rights: number; identity: string }[] = [];
   const add = (rights: number, identity: string): void => {

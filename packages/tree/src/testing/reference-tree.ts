@@ -22,7 +22,7 @@ interface Znode {
   pzxid: number;
   ctimeMs: number;
   mtimeMs: number;
-  /** Creation and modification time in log time, which determines a znode's age. */
+  /** Creation and modification times on the log's internal clock, without the clock offset. They determine the znode's age. */
   createdMs: number;
   modifiedMs: number;
   version: number;
@@ -60,9 +60,9 @@ export interface ReferenceChange {
   /** The ACLs of the znode and its parent at the time of the change. */
   readonly acl: ReferenceAcl;
   readonly parentAcl: ReferenceAcl;
-  /** The data with one code unit per byte, or `NO_DATA`. Empty for a deletion. */
+  /** The znode's data after the change, as a string with one code unit per byte, or `NO_DATA` for null data. Empty for a deletion. */
   readonly data: string;
-  /** Empty for a creation. */
+  /** The znode's data before the change. Empty for a creation. */
   readonly previousData: string;
 }
 
@@ -73,13 +73,13 @@ export const NO_DATA = '\u{2205}';
 export interface ReferenceListing {
   readonly code: number;
   readonly stat: Stat | null;
-  /** Newest first. `born` is the position in the creation order of all znodes. */
+  /** The children, newest first. `creationOrder` is a child's position in the creation order of all znodes. */
   readonly children: readonly {
     readonly name: string;
     readonly creationOrder: number;
-    /** Null if the caller lacks READ on the child. */
+    /** The child's Stat, or null if the caller lacks READ permission on the child. */
     readonly stat: Stat | null;
-    /** Encoded like the data of a change record. */
+    /** The child's data, as a string with one code unit per byte, or `NO_DATA` for null data. */
     readonly data: string;
   }[];
 }
@@ -89,9 +89,9 @@ export interface ReferenceWrite {
   readonly generation: number;
   readonly sequence: number;
   readonly acknowledgedSequence: number;
-  /** Null for a malformed operation. */
+  /** The decoded operation, or null if the operation is malformed. */
   readonly operation: Operation | null;
-  /** Error code of a write that was rejected at admission, or 0. */
+  /** Error code with which admission control rejected the write, or 0 if the write was accepted. */
   readonly refusalCode?: number;
   /** For addAuth, the authenticated identities. */
   readonly proved?: readonly string[];
@@ -130,7 +130,7 @@ export class ReferenceTree {
   private readonly requestIds = new Map<string, RequestIdAnswer>();
   private births = 0;
   private zxid = 0;
-  /** Added to log time to give timestamps. */
+  /** Offset that is added to the time in a log entry to get the timestamp that clients see. */
   clockOffsetMs = 0;
   private timeMs = 0;
   private ordinal = 0;
@@ -195,7 +195,7 @@ export class ReferenceTree {
     this.updateStats();
   }
 
-  /** Returns null for a duplicate whose response was already discarded. */
+  /** Applies a write and returns its response. Returns null if the write is a duplicate whose stored response was already discarded. */
   write(zxid: number, timeMs: number, write: ReferenceWrite): ReferenceAnswer | null {
     this.begin(zxid, timeMs);
     const session = this.sessions.get(write.sessionId);
@@ -274,7 +274,7 @@ export class ReferenceTree {
     }
   }
 
-  /** Returns the complete child list, of which each page is a slice. */
+  /** Returns the complete child list. Each page of a paginated getChildren is a slice of this list. */
   listing(path: string, sessionId: number, call: readonly string[]): ReferenceListing {
     const session = this.sessions.get(sessionId);
     this.caller = { session: session === undefined ? [] : identitiesOf(session), call };
@@ -459,7 +459,7 @@ export class ReferenceTree {
 
   private allows(path: string, right: number): boolean {
     const znode = this.znodes.get(path);
-    // Only a configuration entry may write this znode. Even a superuser may not.
+    // Only a cluster configuration entry may write /zookeeper/config. Even a superuser may only read it.
     return znode !== undefined && (path !== CONFIG || right === RIGHT.read) && grants(znode.acl, right, this.caller);
   }
 
@@ -547,7 +547,7 @@ export class ReferenceTree {
     return { zxid: this.zxid, code: 0, result: { type: 'removeQuota' } };
   }
 
-  /** Quotas must not nest. */
+  /** Returns true if no ancestor or descendant of `path` has a quota. Quotas must not nest. */
   private mayBeQuota(path: string): boolean {
     return [...this.quotas.keys()].every((other) => other === path || !(isWithin(path, other) || isWithin(other, path)));
   }
@@ -655,7 +655,7 @@ export class ReferenceTree {
     }
   }
 
-  /** Below the required feature level, null data is stored as empty data. */
+  /** Returns true if the operation stores null data. Below the feature level that supports null data, empty data is stored instead. */
   private wantsNoData(part: { readonly noData?: boolean }): boolean {
     return part.noData === true && this.featureLevel >= Feature.absentData;
   }
@@ -821,7 +821,7 @@ function bytesAsText(_key: string, value: unknown): unknown {
   return value instanceof Uint8Array ? String.fromCharCode(...value) : value;
 }
 
-/** Returns the quota path of a limits or stats znode, or null for any other znode. */
+/** Given the path of a quota's limits or stats znode, returns the path to which the quota applies. Returns null for any other znode. */
 function quotaPathOf(path: string): string | null {
   if (utf8Bytes(path).length > 4096) return null;
   const match = /^\/zookeeper\/quota(\/.*)?\/zookeeper_(limits|stats)$/.exec(path);

@@ -42,7 +42,7 @@ export interface Applied {
   readonly disposition: Disposition;
   readonly code: number;
   readonly repeated: boolean;
-  /** Null if the response is empty. */
+  /** The decoded response, or null if the response is empty. */
   readonly answer: DecodedAnswer | null;
   readonly bytes: Uint8Array;
 }
@@ -88,7 +88,7 @@ export class TreeDriver {
   zxid: number;
   timeMs = 1_700_000_000_000;
   origin: Origin = NO_ORIGIN;
-  /** If true, the origin's number is incremented for each entry. */
+  /** If true, `origin.number` (the originating replica's entry counter) is incremented for each entry. */
   countOrigin = false;
 
   constructor(readonly tree: Tree = new Tree(TEST_LIMITS)) {
@@ -96,7 +96,7 @@ export class TreeDriver {
   }
 
   entry(kind: number, operation: Uint8Array, fields: Partial<EntryView> = {}): Applied {
-    // Use a nonzero offset, as in a real frame.
+    // Place the operation at a nonzero offset in the buffer, as it would be in a real network frame.
     const buffer = new MessageBytes(operation.length + 7);
     buffer.set(operation, 3);
     const entry: EntryView = {
@@ -118,7 +118,7 @@ export class TreeDriver {
     this.timeMs += 1;
     if (this.countOrigin) this.origin = { ...this.origin, number: this.origin.number + 1 };
     this.tree.apply(this.zxid, this.timeMs, this.origin, entry, outcome);
-    // Overwrite the buffer after the call. If the tree kept a reference to it instead of a copy, the digest will show that.
+    // Overwrite the buffer after the call. If the tree kept a reference to the buffer instead of a copy, the state checksum will reveal it.
     buffer.fill(0xee);
     const bytes = outcome.answer.slice();
     return {
@@ -166,7 +166,7 @@ export class TreeDriver {
     );
   }
 
-  /** Applies an expiry that was decided when the sessions had the given generations. */
+  /** Expires sessions as if the leader had decided to expire them when they had the given generations. */
   expireAsOf(sessionIds: readonly number[], generations: readonly number[]): Applied {
     return this.entry(EntryKind.sessionExpire, encodeSessionsExpired({ sessionIds, generations }));
   }

@@ -10,7 +10,7 @@ import { writeRequest } from '../request';
 import type { ZooKeeperRequest } from '../request';
 
 export interface Reply extends ReplyHeader {
-  /** Null if the request failed. */
+  /** The result of the request, or null if the request failed. */
   readonly result: ZooKeeperResult | null;
 }
 
@@ -73,7 +73,10 @@ export class TestConnection {
     return replies;
   }
 
-  /** Resolves to the first past or future event that matches, or to `closed` if the connection closes first. */
+  /**
+   * Resolves to the first event, past or future, that satisfies the predicate `is`. Resolves to the `closed` event if the connection closes
+   * first.
+   */
   until(is: (received: ClientEvent) => boolean): Promise<ClientEvent> {
     const known = this.received.find((received) => is(received) || received.what === 'closed');
     if (known !== undefined) return Promise.resolve(known);
