@@ -56,7 +56,7 @@ export function openBackup(file: string): Promise<OpenedBackup> {
         file,
         endsLikeBackup(last)
           ? `is corrupted: its last line, at byte ${lastStart}, is invalid`
-          : `is truncated: it ends at byte ${found.size}, without the last line of a backup`,
+          : `is truncated: it ends at byte ${found.size}, without the last line that marks a complete backup`,
       );
     }
     const stored: ChunkRegion = { file, start, lastStart, chunks: end.chunks, bytes: end.bytes, isIntact: end.isIntact };

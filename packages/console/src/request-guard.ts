@@ -27,7 +27,7 @@ export class RequestGuard {
     return {
       status: 421,
       code: 'permission_denied',
-      message: `the console only accepts requests for ${this.hosts[0] ?? ''}; for remote access, forward the same port number`,
+      message: `the console only accepts requests for ${this.hosts[0] ?? ''}; for remote access, use a tunnel with the same port number at both ends`,
     };
   }
 

@@ -193,7 +193,7 @@ function lag({ behind }: ClusterOverview): ClusterFinding[] {
   return behind.map(({ replica, entries }) => ({
     severity: 'warning',
     name: 'replica-behind',
-    problem: `this replica is ${entries} entries behind the commit index of a few seconds ago, so its clients read stale data and it adds no fault tolerance`,
+    problem: `this replica is ${entries} entries behind what the cluster had committed a few seconds ago, so its clients read stale data and it adds no fault tolerance`,
     remedy:
       'check whether the replica is catching up (the APPLIED column of `grove status`). If it is not, its disk, CPU or network is too slow',
     replicas: [replica],
@@ -238,7 +238,7 @@ function* versions({ asked }: ClusterOverview): Iterable<ClusterFinding> {
     severity: 'note',
     name: 'level-not-raised',
     problem: `the cluster is at feature level ${level}, but all replicas support level ${supported}`,
-    remedy: 'run `grove member raise` once you are sure that you will not downgrade',
+    remedy: 'once you are sure that you will not downgrade Grove, raise the feature level with `grove member raise`',
     replicas: [],
   };
 }
@@ -251,7 +251,7 @@ function* notExamined({ asked }: ClusterOverview): Iterable<ClusterFinding> {
       yield {
         severity: 'warning',
         name: 'superuser-differs',
-        problem: `this replica rejects superuser credentials that the others accept, so ${notChecked}`,
+        problem: `this replica rejects superuser credentials that the other replicas accept, so ${notChecked}`,
         remedy: 'configure this replica with the same --superuser-digest or --superuser-x509 as the other replicas',
         replicas: [replica],
       };

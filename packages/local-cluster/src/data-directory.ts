@@ -11,7 +11,7 @@ export function readClusterLayout(dataDir: string): ClusterLayout | null {
   if (!existsSync(mark)) return null;
   const { replicas, basePort } = fieldsOf(readFileSync(mark, 'utf8'));
   if (Number.isInteger(replicas) && Number.isInteger(basePort)) return { replicas, basePort } as ClusterLayout;
-  throw new StartError(`${mark} must be JSON with the integers "replicas" and "basePort": correct it, or use another data directory`);
+  throw new StartError(`${mark} must be JSON with the integers "replicas" and "basePort": correct the file, or use another data directory`);
 }
 
 function fieldsOf(text: string): Readonly<Record<string, unknown>> {

@@ -82,13 +82,13 @@ export class ReplicaHandle implements LocalReplica {
   }
 
   private failure(what: string): StartError {
-    const lines = this.lastLines.length === 0 ? 'It logged nothing.' : `Last log lines:\n${this.lastLines.join('\n')}`;
+    const lines = this.lastLines.length === 0 ? 'The replica logged nothing.' : `Last log lines:\n${this.lastLines.join('\n')}`;
     return new StartError(`replica ${this.number} ${what}. ${lines}`);
   }
 }
 
 function describeExit({ code, signal, error }: ProcessExit): string {
   if (error !== null) return `could not be started: ${error.message}`;
-  if (code === configErrorExitCode) return `rejected its settings; run \`node ${replicaProgram()} --help\` to list the valid ones`;
+  if (code === configErrorExitCode) return `rejected its settings; run \`node ${replicaProgram()} --help\` to list the valid settings`;
   return `exited (${signal ?? `exit code ${code}`}) before it became ready`;
 }

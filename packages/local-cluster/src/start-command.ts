@@ -162,7 +162,7 @@ ${where}  npx grove create /hello world
   npx grove watch /hello
   npx grove status
 
-Ctrl-C stops ${replicas === 1 ? 'it' : 'all of them'}.
+Ctrl-C stops ${replicas === 1 ? 'the replica' : 'all replicas'}.
 
 `;
 }

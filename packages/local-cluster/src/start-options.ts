@@ -1,7 +1,6 @@
-import { relative, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { defaultBasePort } from './addresses';
-import { replicaProgram } from './replica-program';
 import { StartError } from './start-error';
 
 /** An invalid command line. Reported in one line, with exit code 2. */
@@ -41,8 +40,8 @@ export function startUsage(command: string, moreOptions = ''): string {
   --log-level LEVEL  debug, info, warn or error (default info).
 ${moreOptions}  --help             Show this help.
 
-Other replica settings are read from GROVE_* environment variables. To list them, run
-  node ${relative(process.cwd(), replicaProgram())} --help
+Other replica settings are read from GROVE_* environment variables.
+To list them, run \`grove-replica --help\` or see docs/reference/settings.md.
 
 Ctrl-C shuts down all replicas gracefully; a second Ctrl-C kills them. A replica that crashes is restarted.
 `;

@@ -326,7 +326,7 @@ describe('grove snapshot restore', () => {
     driver.create('/jobs/job-', { sequential: true });
     made.server.snapshot = snapshotOf(driver);
     await snapshot(['save', '--force', file]);
-    expect((await snapshot(['restore', file, '/hosts'])).err).toContain('skip the large sequence counters of 1 znodes');
+    expect((await snapshot(['restore', file, '/hosts'])).err).toContain('skip restoring the large sequence counters of 1 znodes');
     expect((await snapshot(['restore', file, '/jobs'])).err).not.toContain('anew');
   }, 30_000);
 

@@ -26,7 +26,7 @@ export function revoke(context: Context, path: string, who: string, text = 'all'
     const count = (all: readonly AccessRule[]): number => all.flatMap(({ allow = [], deny = [] }) => [...allow, ...deny]).length;
     if (count(left) === count(rules)) {
       throw new CliError(
-        `no rule at ${path} has these permissions for ${who}; to override a grant that comes from an ancestor or a role, use \`grove access deny\``,
+        `no rule at ${path} has these permissions for ${who}; to override a grant that is inherited from a parent path or a role, use \`grove access deny\``,
       );
     }
     return { rules: left };

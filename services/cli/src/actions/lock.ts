@@ -158,7 +158,7 @@ function reportOutages({ terminal, endpoints }: Context, grove: Recipes, path: s
     const isReachable = grove.client.state === 'CONNECTED' || grove.client.state === 'CONNECTING';
     if (isReachable === wasReachable) return;
     wasReachable = isReachable;
-    const problem = `no replica at ${endpoints.join(', ')} is available; still waiting for ${path} (--wait limits the wait)`;
+    const problem = `no replica at ${endpoints.join(', ')} is available; still waiting for ${path} (use --wait to set a time limit)`;
     terminal.note(`grove: ${isReachable ? 'reconnected' : problem}`);
   }, POLL_INTERVAL_MS);
   return () => clearInterval(timer);

@@ -26,7 +26,7 @@ export async function restoreBackup(
 ): Promise<void> {
   if (path === undefined) {
     throw usageError(
-      `specify the subtree to restore: grove snapshot restore ${file} PATH. To restore the whole tree, with sessions and counters, into a new cluster, ` +
+      `specify the subtree to restore: grove snapshot restore ${file} PATH. To restore the whole tree, including sessions and sequence numbers, into a new cluster, ` +
         `run grove-replica recover --from ${file} with the replica's settings`,
     );
   }
@@ -98,7 +98,7 @@ function describePlan(
     kept > 0 && `keep ${kept} existing znodes`,
     ephemerals > 0 && `skip ${ephemerals} ephemeral znodes`,
     countersGivenUp > 0 &&
-      `skip the large sequence counters of ${countersGivenUp} znodes that have no sequential children, so their sequence numbers restart`,
+      `skip restoring the large sequence counters of ${countersGivenUp} znodes that have no sequential children, so their sequence numbers restart`,
   ];
   return `plan for ${place}, as of ${asOf}: ${steps.filter((step) => step !== false).join('; ')}`;
 }

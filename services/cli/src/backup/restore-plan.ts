@@ -69,7 +69,7 @@ export function kindCheck({ state }: RestoreRequest, path: string): TargetCheck 
     kind === 'persistent' || kind === state.stat(path)?.kind
       ? null
       : new CliError(
-          `${target} is of kind ${kind} in the cluster but not in the backup, so the restored data could be deleted automatically. Delete that znode, then run the command again`,
+          `${target} is of kind ${kind} in the cluster but has a different kind in the backup, so the cluster could delete the restored data automatically. Delete that znode, then run the command again`,
         );
 }
 
@@ -79,7 +79,7 @@ export async function planRestore(client: GroveClient, restoration: RestoreReque
   const present = await presentBelow(client, target);
   if (mode === 'new' && present.size > 0) {
     throw new CliError(
-      `${target} already exists. Use --missing-only to create only missing znodes, --force to also overwrite differences, or specify another target after ${path}`,
+      `${target} already exists. Use --missing-only to create only missing znodes, use --force to also overwrite znodes that differ, or add a different target path after ${path}`,
     );
   }
   const missing: string[] = [];

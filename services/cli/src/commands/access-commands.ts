@@ -7,10 +7,10 @@ import { addUser, removeUser, setPassword } from '../actions/access-users';
 /** Declares `grove access` and its subcommands. */
 
 const whoHelp = `
-WHO is one of:
+An identity is one of:
   user:NAME                 a cluster user, authenticated by password or SASL
   role:NAME                 the members of a role; the role "admin" has full access
-  oidc:NAME, group:NAME     the subject or a group of a bearer token from --token-issuer
+  oidc:NAME, group:NAME     the subject or a group of a bearer token (see grove-replica --token-issuer)
   k8s:NAMESPACE/ACCOUNT     a Kubernetes service account; k8s:NAMESPACE/* matches a whole namespace
   x509:SUBJECT, spiffe://…  a client certificate
   ip:BLOCK/BITS             clients in an IP address range
@@ -18,7 +18,7 @@ WHO is one of:
   auth:                     any authenticated client
   world:anyone              any client
 
-RIGHTS is "all", or a comma-separated list of read, write, create, delete and admin (change a znode's ACL).
+Permissions are "all", or a comma-separated list of read, write, create, delete and admin (change a znode's ACL).
 
 A rule applies to its path and all descendants. A deny rule overrides every grant, and anything not granted
 is denied. The znode's own ACL must also allow the operation.`;
@@ -77,9 +77,9 @@ export function addAccessCommands(parent: Command, toAction: ToAction): void {
     deny,
   ).addHelpText('after', whoHelp);
   add(access, 'revoke <path> <identity> [permissions]', 'remove granted or denied permissions (default: all) at a path', revoke);
-  add(access, 'close', 'reject anonymous clients and revoke the grant to world:anyone on /', closeAccess);
-  add(access, 'anonymous', 'allow or reject unauthenticated clients', setAnonymous).addArgument(
-    new Argument('<served>').choices(['on', 'off']),
+  add(access, 'close', 'restrict access to what the rules grant: reject anonymous clients and revoke the grant to world:anyone on /', closeAccess);
+  add(access, 'anonymous', 'allow (on) or reject (off) unauthenticated clients', setAnonymous).addArgument(
+    new Argument('<state>').choices(['on', 'off']),
   );
   add(
     access,
@@ -100,9 +100,9 @@ export function addAccessCommands(parent: Command, toAction: ToAction): void {
     .option(...passwordFile)
     .option('--sasl', SASL)
     .option('--no-sasl', 'disable SASL authentication for the user');
-  add(user, 'remove <name>', 'delete a user, remove the user from all roles and rules, and disconnect its sessions', removeUser);
+  add(user, 'remove <name>', "delete a user, remove the user from all roles and rules, and disconnect the user's sessions", removeUser);
 
   const role = access.command('role').description('manage roles (named sets of identities)');
-  add(role, 'add <name> [who...]', 'create a role or add members to it', addToRole).addHelpText('after', whoHelp);
-  add(role, 'remove <name> [who...]', 'remove members from a role; if no members are given, delete the role and its rules', removeFromRole);
+  add(role, 'add <name> [identity...]', 'create a role or add members to it', addToRole).addHelpText('after', whoHelp);
+  add(role, 'remove <name> [identity...]', 'remove members from a role; if no members are given, delete the role and its rules', removeFromRole);
 }

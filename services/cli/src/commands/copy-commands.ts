@@ -12,20 +12,23 @@ import { credentialsOption } from './global-options';
 const zooKeeperHelp = `
 Copying between ZooKeeper and Grove:
   The command copies the data, ACL and kind of each znode, then follows changes until Ctrl-C. If you omit the
-  Grove path, it is the same as the path in the URL. If the URL lists several servers, the command fails over.
+  Grove path, it is the same as the path in the URL. If the URL lists several ZooKeeper servers, the command
+  switches to another server when one fails.
 
-  - Ephemeral znodes are not copied. Their clients recreate them after migrating.
+  - Ephemeral znodes are not copied. The clients that own them must recreate them after migrating.
   - Versions, timestamps and zxids are not preserved.
-  - Sequence counters are raised to match the source by creating and deleting temporary children (passing-...),
-    which recursive watches can observe.
-  - Containers and TTL znodes from ZooKeeper become persistent znodes, because its protocol does not identify
-    them. From Grove, they keep their kind.
-  - /zookeeper is never copied, so set quotas again.
+  - New sequential znodes in the target continue the numbering of the source. To advance a parent's sequence
+    number, the command creates and deletes temporary children whose names start with "passing-". Recursive
+    watches receive events for these children.
+  - Containers and TTL znodes that are copied from ZooKeeper become persistent znodes, because the ZooKeeper
+    protocol does not identify them. Those that are copied from Grove keep their kind.
+  - The /zookeeper subtree, which holds the quotas, is never copied. Set the quotas again in the target.
   - The first pass overwrites only the znodes that differ. After that, a znode is written only if it changes in
     the source.
   - Znodes that exist only in the target are kept unless you pass --delete. Deletions in the source during the
     run are copied.
-  - Watches do not report ACL changes. To copy them, run the command again, for example with --once at the end.
+  - ACL changes are not followed, because watches do not report them. To copy them, run the command again, for
+    example with --once at the end of the migration.
   - Each znode is created with its own ACL, so you need credentials that satisfy those ACLs on both sides: --auth
     for Grove, and --from-auth or --to-auth for ZooKeeper.
   - Following changes in ZooKeeper requires version 3.6 or later. The connection to ZooKeeper supports auth

@@ -10,7 +10,8 @@ import { top } from '../actions/top';
 /** Declares `grove status`, `check`, `sessions`, `session`, `leader` and `top`. */
 
 const superuserHelp = `
-If the cluster has a superuser, this command requires its credentials (--auth digest:USER:PASSWORD) or certificate.`;
+If the cluster has a superuser, this command requires the superuser's credentials (--auth digest:USER:PASSWORD)
+or client certificate.`;
 
 const checkHelp = `
 Queries all replicas in parallel, including members that are not in --endpoints, with a timeout of 2 seconds
@@ -22,7 +23,7 @@ Checks for:
   - slow or nearly full disks, memory pressure and CPU load
   - clock skew and expiring certificates
   - quotas, sessions, watches and connections near their limits
-  - mixed versions and the feature level
+  - replicas that run different versions, and a feature level that can be raised (see \`grove member raise\`)
 It does not check for backups (see \`grove snapshot save\`).
 
 Each finding has a stable name for scripts, a remedy and a severity:
@@ -41,8 +42,10 @@ const sessionsHelp = `
 Columns:
   ADDRESS   the client's host:port, or only its host while it is disconnected
   REPLICA   the replica that the client is or was last connected to
-  CLIENT    grpc or zookeeper; - if the client uses unary calls (such as RecipeService) or has disconnected
-  SILENT    time since the last activity; at TIMEOUT, the session expires and its ephemeral znodes are deleted
+  CLIENT    the protocol, grpc or zookeeper; "-" if the client uses unary calls (such as RecipeService) or has
+            disconnected
+  SILENT    time since the client's last activity; when it reaches TIMEOUT, the session expires and its
+            ephemeral znodes are deleted
   WAITING   number of pending requests
   OWNS      ephemeral znodes, such as lock nodes and service registrations
 
@@ -57,12 +60,12 @@ Examples:
                                     count the sessions of each host`;
 
 const sessionCloseHelp = `
-Deletes the session's ephemeral znodes. Its client gets SESSIONEXPIRED. To find session IDs, use
+The session's ephemeral znodes are deleted, and its client gets SESSIONEXPIRED. To find session IDs, use
 \`grove sessions\` or \`grove holders\`.
 
 Warning: ${FENCING_WARNING}
 
-Requires a superuser if the cluster has a superuser or an access policy.
+If the cluster has a superuser or an access policy, you must authenticate as a superuser (--auth).
 
 Exit codes: 0 closed; 1 no such session, permission denied, or no leader.
 

@@ -10,9 +10,10 @@ import { elect, lock } from '../actions/lock';
 const commandHelp = `
 Environment variables passed to COMMAND:
   GROVE_LOCK_PATH   the PATH argument
-  GROVE_LOCK_TOKEN  the fencing token, which increases with each new holder. Send it with every write, and have
-                    the target reject tokens lower than the highest it has seen. Only this check stops a late
-                    write from a frozen machine or from a command whose grove process was suspended.
+  GROVE_LOCK_TOKEN  the fencing token, which increases with each new holder. Send it with every write to the
+                    resource that the lock protects, and have that resource reject tokens lower than the highest
+                    it has seen. Only this check stops a late write from a previous holder whose machine was
+                    frozen or whose grove process was suspended.
   GROVE_LOCK_ZNODE  the path of the lock node. Add a "check" operation on this path to \`grove multi\` so that the
                     transaction fails if the lock was lost.
 
@@ -26,23 +27,23 @@ Processes and signals:
   - Ctrl-Z is ignored. If grove is suspended with SIGSTOP, it loses the lock when its session expires, but
     COMMAND keeps running until grove is resumed.
   - When grove runs in a terminal on a system other than Linux, it tracks only COMMAND, not child processes. If
-    COMMAND is a script, start its last line with exec.`;
+    COMMAND is a script, start its last line with exec, so that the program it runs is tracked.`;
 
 const lockHelp = `
 Waiters acquire the lock in FIFO order. If the holder crashes, the next waiter acquires the lock after the
 holder's session expires (10 seconds). Shared holders can run together, but never with an exclusive holder.
 ${commandHelp}
 
-Exit codes: that of COMMAND (128 + N if signal N terminated it); 75 if the lock was not acquired within --wait;
-1 if the lock was lost or no replica is reachable.
+Exit codes: the exit code of COMMAND (128 + N if signal N terminated it); 75 if the lock was not acquired within
+--wait; 1 if the lock was lost or no replica is reachable.
 
 Examples:
-  grove lock /locks/report --wait 0 -- ./report.sh       in every machine's crontab: one runs, the others exit
+  grove lock /locks/report --wait 0 -- ./report.sh       in every machine's crontab: only one machine runs the job
   grove lock /locks/migration -- npm run migrate         run migrations on one instance at a time
-  grove lock /locks/downloads --permits 5 -- ./fetch.sh  run at most five at a time; all must use the same number
+  grove lock /locks/downloads --permits 5 -- ./fetch.sh  run at most five at a time; all must pass the same --permits
 
-A cron job that finishes within a second can run again on a machine whose clock is behind. To prevent this, add
-a short sleep at the end of the job.`;
+A cron job that finishes within a second can run twice, because a machine whose clock is behind may start the job
+after the lock has been released. To prevent this, add a short sleep at the end of the job.`;
 
 const electHelp = `
 Keeps COMMAND running on one machine. Start grove elect on several machines; the elected leader runs COMMAND.
@@ -96,7 +97,7 @@ export function addLockCommands(program: Command, toAction: ToAction): void {
     .addHelpText('after', lockHelp)
     .action(toAction(lock));
   running('elect', 'join a leader election and run a command while this process is the leader; rejoins the election if leadership is lost')
-    .option('--once', 'exit with code 1 if leadership is lost')
+    .option('--once', 'exit with code 1 if leadership is lost, instead of rejoining the election')
     .addHelpText('after', electHelp)
     .action(toAction(elect));
   program

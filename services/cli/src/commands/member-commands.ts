@@ -18,12 +18,12 @@ one voter at a time can be removed or moved, and observers are not available.
     for remote sites or to scale reads.
   - A leader transfers leadership before it is removed. A removed replica serves no clients, so stop it. It can be
     added again with its old data directory or an empty one.
-  - The other replicas need no change to --members as long as they keep their data. Update it before one of them
-    starts with an empty data directory.
+  - The existing replicas need no change to their --members setting as long as they keep their data. Update
+    --members before you start one of them with an empty data directory.
 
 Examples:
-  grove member add 4=h4:7420            peer port 7420, client port 7410
-  grove member add 4=h4:7420/h4:9000    client port 9000
+  grove member add 4=h4:7420            add replica 4 with peer port 7420 and client port 7410
+  grove member add 4=h4:7420/h4:9000    add replica 4 with client port 9000
   grove member add 4=h4:7420 5=h5:7420 --replace 1 2
                                         replace voters 1 and 2 with 4 and 5
   grove member add 6=h6:7420 --observer
@@ -37,7 +37,8 @@ together and you can still downgrade. New log and storage formats are enabled on
 This command raises the feature level to LEVEL, or by default to the highest level that the contacted replica
 supports. Every member must support that level. Requires the superuser (--auth digest:USER:PASSWORD).
 
-WARNING: This cannot be undone. Older versions can no longer follow the cluster and refuse to start with its data.
+WARNING: This cannot be undone. Older versions of Grove can no longer replicate from the cluster, and they refuse
+to start with its data.
 
 A new cluster starts at the highest level. grove status and grove member list show the current level.`;
 
@@ -52,7 +53,7 @@ export function addMemberCommands(program: Command, toAction: ToAction): void {
         'fail unless the current membership version, shown by grove member list, equals this number',
         parseInteger,
       )
-      .option('--dry-run', 'show the outcome and whether it is safe, without changing anything')
+      .option('--dry-run', 'show the resulting membership and whether the change is safe, without changing anything')
       .addHelpText('after', memberHelp);
 
   member.command('list').description('list the members with their roles and addresses').action(toAction(showMembers));
@@ -66,8 +67,8 @@ export function addMemberCommands(program: Command, toAction: ToAction): void {
   addChange('demote <N...>', 'turn voters into observers').action(toAction(demoteMembers));
   member
     .command('raise [LEVEL]')
-    .description('raise the feature level after all members are upgraded (irreversible)')
-    .option('--dry-run', 'check whether the level can be raised, without changing it')
+    .description("raise the cluster's feature level, which enables new features after all members are upgraded (irreversible)")
+    .option('--dry-run', 'check whether the feature level can be raised, without changing it')
     .addHelpText('after', raiseHelp)
     .action(toAction(raiseLevel));
 }

@@ -7,7 +7,7 @@ export function addQuotaCommands(program: Command, toAction: ToAction): void {
   const quota = program.command('quota').description('limit the number of znodes and bytes in a subtree');
   quota
     .command('set <path>')
-    .description('set the quota of a subtree, including its root; replaces all existing limits')
+    .description("set the quota of a subtree, which also counts the subtree's root; replaces all existing limits at that path")
     .option(
       '-N, --count <number>',
       'hard limit on the number of znodes; a create that would exceed it fails with QUOTAEXCEEDED',
@@ -32,6 +32,6 @@ export function addQuotaCommands(program: Command, toAction: ToAction): void {
   quota.command('del <path>').description('remove the quota of a subtree').action(toAction(removeQuota));
   quota
     .command('list [path]')
-    .description('list quotas and usage for a path, its ancestors and its descendants (default: all)')
+    .description('list quotas and usage for a path, its ancestors and its descendants (default: all quotas)')
     .action(toAction(listQuotas));
 }

@@ -24,7 +24,7 @@ Ctrl-R (history search) is not supported.
 Words are split as in a Unix shell ('two words', "it's", two\\ words), but nothing is expanded. A backslash at
 the end of a line continues the command; otherwise, quotes cannot span lines.
 
-Global options apply to every line: grove --auth digest:bob:secret shell
+Global options apply to every command in the shell, for example: grove --auth digest:bob:secret shell
 To run commands from a file, use grove shell < FILE. The exit code is that of the last command.`;
 
 const completionHelp = `
@@ -57,7 +57,7 @@ export function addShellCommands(program: Command, { context, terminal, runLine,
     .action((name: keyof typeof completionScripts) => terminal.out(completionScripts[name]));
   program
     .command('complete [words...]', { hidden: true })
-    .addOption(new Option('--line <text>', 'the command line as typed, instead of separate words (for bash)'))
+    .addOption(new Option('--line <text>', 'complete this command line, as typed, instead of a list of words (used by bash)'))
     .action(async (words: readonly string[], { line }: { readonly line?: string }) => {
       const before = (line === undefined ? words : readLine(line).words).slice(0, -1);
       // Parse the global options in the command line being completed, to find out which cluster to query.

@@ -12,18 +12,20 @@ The backup contains all data, ACLs, password hashes and sessions. It is created 
 secret. Requires the superuser (--superuser-digest on the replicas): pass --auth digest:USER:PASSWORD, or set
 GROVE_AUTH to keep the password out of the process list.
 
-The backup is a consistent snapshot that includes every write acknowledged before the command started. Writes
-continue meanwhile. Followers are tried first to spare the leader; if a replica fails, the next one is tried.
+The backup is a consistent snapshot that includes every write acknowledged before the command started. The
+cluster keeps accepting writes during the backup. To keep load off the leader, the command tries followers first.
+If a replica fails, the command tries the next one.
 
 The file appears only after it is complete and synced to disk, so Ctrl-C or an error leaves nothing behind.
-With --force, a symbolic link is kept and its target is replaced.
+If FILE is a symbolic link, --force keeps the link and replaces the file that it points to.
 
 If FILE is -, the backup goes to standard output and the summary to standard error. Standard output, FIFOs and
 character devices are written in place, so check the exit code: after a failure, the backup is incomplete.
 
-With --dir, the file name contains the cluster name, time and zxid. --keep N then deletes this cluster's older
-backups after verifying N newer ones. It never deletes other files, corrupted backups, or backups from before a
-recovery. Use separate directories for clusters that have the same name.
+With --dir, the file name contains the cluster name, time and zxid. With --keep N, the command then verifies the
+N newest backups of this cluster and deletes the older ones. It never deletes other files, corrupted backups, or
+backups that were taken before the cluster was recovered (grove-replica recover). Use separate directories for
+clusters that have the same name.
 
 Examples:
   grove snapshot save /backup/before-upgrade
@@ -47,10 +49,14 @@ create permission in the restored ACLs.
 
   - If the target exists, the command fails unless you pass --missing-only or --force. Neither deletes anything.
     To resume an interrupted restore, use --missing-only.
-  - Ephemeral znodes are skipped; their clients recreate them. Versions, timestamps and zxids are not preserved.
-  - Sequence numbers continue from the backup. To raise a counter, the command creates and deletes temporary
-    children (passing-...), which watches can observe. This takes about a minute per million sequence numbers, so
-    a large counter is skipped, with a note, if its znode has no sequential children.
+  - Ephemeral znodes are skipped; the clients that own them must recreate them.
+  - Versions, timestamps and zxids are not preserved.
+  - New sequential znodes continue the numbering of the backup, so sequence numbers are not reused. To advance a
+    parent's sequence number, the command creates and deletes temporary children whose names start with
+    "passing-". Watches receive events for these children.
+  - Advancing a sequence number by a million takes about a minute. The command therefore skips this step for a
+    parent that has no sequential children in the backup and would need to advance by more than 10,000. The plan
+    shows how many parents are skipped.
 
 To restore the whole tree into a new cluster after all replicas lost their data, use
 grove-replica recover --from FILE.
@@ -79,7 +85,7 @@ export function addSnapshotCommands(parent: Command, toAction: ToAction): void {
     .action(toAction(inspectBackup));
   snapshot
     .command('verify <file>')
-    .description("verify a backup's checksums and state digest; exits with code 1 if the backup is corrupted")
+    .description("verify the checksums of a backup and of the znodes in it; exits with code 1 if the backup is corrupted")
     .action(toAction(verifyBackup));
   snapshot
     .command('restore <file> [path] [target]')

@@ -29,8 +29,8 @@ Only "op" and "path" are required. The operations and their optional fields are:
   checkNotExists    checks that the znode does not exist
   get, ls, exists   read the znode, including the effects of earlier operations
 
-Add "encoding": "base64" for binary data. Other fields are errors, except annotations ("comment", "description",
-"id", "x-...") and values that have no effect ("version": -1, false, null).`;
+Add "encoding": "base64" for binary data. Any other field is rejected, except for annotations ("comment",
+"description", "id", "x-...") and values that have no effect ("version": -1, false, null).`;
 
 export function addZnodeReadCommands(program: Command, toAction: ToAction): void {
   const add = (name: string, description: string): Command => program.command(name).description(description);
@@ -46,8 +46,8 @@ export function addZnodeReadCommands(program: Command, toAction: ToAction): void
   add('watch <path>', 'print changes to a znode until Ctrl-C; reconnects if a replica fails')
     .option('-r, --recursive', 'also watch all descendants')
     .option('-n, --count <number>', 'exit after this many events', parsePositiveInteger)
-    .option('-d, --data', 'include the new data')
-    .option('-p, --previous', 'include the previous data')
+    .option('-d, --data', "include the znode's new data in each event")
+    .option('-p, --previous', "include the znode's previous data in each event")
     .option('-t, --time', 'include the time at which the event was received (always shown at a terminal)')
     .action(toAction(watch));
   add('getAllChildrenNumber <path>', "count a znode's descendants").action(toAction(getAllChildrenNumber));

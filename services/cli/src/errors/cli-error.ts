@@ -24,7 +24,7 @@ const hints: ReadonlyMap<number, string> = new Map([
     'permission denied; check your identity with `grove whoami` and the permissions with `grove getAcl` and `grove access show`, or authenticate with --auth',
   ],
   [ErrorCode.AUTHFAILED, 'authenticate with --auth password:USER:PASSWORD, --auth-file, --token-file or --auth digest:USER:PASSWORD'],
-  [ErrorCode.INVALIDACL, 'an ACL needs at least one SCHEME:ID:RIGHTS entry with a scheme that the server supports; auth:: requires --auth'],
+  [ErrorCode.INVALIDACL, 'an ACL needs at least one SCHEME:ID:RIGHTS entry with a scheme that the server supports; to use the auth scheme, authenticate with --auth'],
   [ErrorCode.QUOTAEXCEEDED, 'a quota on this subtree is exhausted; see `grove quota list`'],
   [ErrorCode.NOTREADONLY, 'the replica currently has no leader and serves only reads'],
   [ErrorCode.NOTEMPTY, 'the znode has children; use `grove deleteall` to delete the subtree'],
@@ -43,7 +43,7 @@ const hints: ReadonlyMap<number, string> = new Map([
   [ErrorCode.DATATOOLARGE, "the data exceeds the server's size limit, which is 1 MiB by default"],
   [ErrorCode.LISTTOOLONG, 'the znode has too many children for one response'],
   [ErrorCode.THROTTLEDOP, 'the server is overloaded; try again shortly'],
-  [ErrorCode.COMPACTED, 'the server no longer has the requested history; read the current state again'],
+  [ErrorCode.COMPACTED, 'the server no longer has the requested change history; read the current state again'],
 ]);
 
 /** Formats an error as one line for stderr. */

@@ -31,7 +31,7 @@ export function checkFields(part: Readonly<Record<string, unknown>>, number: num
   for (const [name, value] of Object.entries(part)) {
     if (!allowed.includes(name) && !isCommentKey(name) && !hasNoEffect(part['op'], name, value)) {
       throw usageError(
-        `operation ${number}: unexpected field ${JSON.stringify(name)}; this "op" accepts ${allowed.join(', ')} and comment`,
+        `operation ${number}: unexpected field ${JSON.stringify(name)}; this type of operation accepts ${allowed.join(', ')} and comment`,
       );
     }
     if (FLAGS.includes(name) && value !== null && typeof value !== 'boolean')

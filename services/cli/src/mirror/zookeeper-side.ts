@@ -56,7 +56,7 @@ export function zooKeeperSides(options: ZooKeeperOptions): OpenSide {
         if (performance.now() > endAtMs) {
           throw new CliError(
             `could not connect to ZooKeeper within ${options.giveUpAfterMs / 1000} s (${[...failures.values()].join('; ')}). ` +
-              'Check that it is running, or increase --timeout. Run the command again to resume',
+              'Check that ZooKeeper is running, or increase --timeout. Run the command again to resume',
           );
         }
         await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
