@@ -4,7 +4,7 @@ import { ErrorCode } from '@grove/wire';
 
 export const REMOVED = 'this replica was removed from the cluster: connect to another replica';
 const RESTORING = 'this replica is receiving a snapshot from the leader: connect to another replica';
-const DISK_HANGS = 'the disk of this replica does not respond: connect to another replica';
+const DISK_HANGS = "this replica's disk is not responding: connect to another replica";
 
 /** A disk that has confirmed no write for this long is considered hung. */
 const DISK_HANGS_MS = 10_000;

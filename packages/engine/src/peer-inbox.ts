@@ -61,7 +61,7 @@ export class PeerInbox {
         return;
       case 'snapshot': {
         const message = decodeSnapshotMessage(bytes);
-        if (message === null) this.malformed(from, channel, 'not a SnapshotRequest');
+        if (message === null) this.malformed(from, channel, 'the message is not a valid SnapshotRequest');
         // Reject the first chunk if the whole snapshot does not fit. A partial snapshot would only waste space.
         else if (this.host.shortage.intake.accepts(bytes.length, chunksLeft(message) * bytes.length, 0, 0))
           this.toConsensus(from, message, incarnation);
@@ -122,7 +122,7 @@ export class PeerInbox {
 
   private takeControl(from: ReplicaId, bytes: Uint8Array, incarnation: string): void {
     const decoded = decodeControlMessage(bytes);
-    if (decoded === null) this.malformed(from, 'control', 'not a ControlRequest');
+    if (decoded === null) this.malformed(from, 'control', 'the message is not a valid ControlRequest');
     else if (decoded.kind === 'raft') {
       if (this.isFromWrongIncarnation(from, decoded.message, incarnation)) return;
       if (decoded.wallMs !== undefined) this.host.clocks.record(from, decoded.wallMs);

@@ -90,7 +90,7 @@ export class WritePath implements LogEvents, ApplyEvents {
       tree: () => this.tree,
       stampIntervalMs: options.reapIntervalMs,
       onCorrected: (stepMs) => {
-        host.log('warn', "adjusted cluster time to match the voters' clocks; TTLs keep their remaining time", { stepMs });
+        host.log('warn', "adjusted cluster time to match the voters' clocks; the remaining lifetime of TTL znodes is unchanged", { stepMs });
       },
     });
     this.proposer = new Proposer(
@@ -264,7 +264,7 @@ export class WritePath implements LogEvents, ApplyEvents {
   private checkEpoch(): void {
     const { forwarder } = this;
     if (!forwarder.hasBegun || this.tree.lastOriginEpoch(this.options.replica) <= forwarder.epoch) return;
-    this.clients.endAll('another process has used the ID of this replica: reattach the session');
+    this.clients.endAll("another process has sent writes using this replica's ID: reattach the session");
     forwarder.end();
     this.findEpoch();
   }

@@ -285,7 +285,7 @@ export class UnaryCalls implements EntryOwner {
     }
     const id = this.add(NOT_LOGGED, (code, message) => {
       if (code === ErrorCode.CONNECTIONLOSS) fail(code, message, RETRY_AFTER_MS);
-      else fail(ErrorCode.OPERATIONTIMEOUT, 'the replica did not catch up in time');
+      else fail(ErrorCode.OPERATIONTIMEOUT, 'the replica did not catch up with the leader in time');
     });
     const isGone = (): boolean => !this.pending.has(id);
     if (!linearizable) {
@@ -301,7 +301,7 @@ export class UnaryCalls implements EntryOwner {
       onBarrier: () => {
         if (this.settle(id) === null) return;
         if (minZxid <= this.host.tree().appliedZxid) then();
-        else fail(ErrorCode.BADARGUMENTS, `the cluster has not reached zxid ${minZxid}`);
+        else fail(ErrorCode.BADARGUMENTS, `the cluster has not reached zxid ${minZxid}, the minimum zxid of this call`);
       },
       isGone,
     });

@@ -157,7 +157,7 @@ export type DecodedAppend =
  */
 export function decodeAppendMessage(bytes: Uint8Array, levelMax: number): DecodedAppend {
   const message = decodeAppend(bytes);
-  if (message === null) return { kind: 'malformed', reason: 'not an AppendRequest' };
+  if (message === null) return { kind: 'malformed', reason: 'the message is not a valid AppendRequest' };
   if (message.type === 'appendReply') return { kind: 'raft', message };
   if (message.type !== 'append') return { kind: 'other', message };
   let prev: LogPosition = { index: message.prevIndex, term: message.prevTerm, chain: message.prevChain };

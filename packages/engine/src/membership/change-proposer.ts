@@ -101,7 +101,7 @@ export class ChangeProposer {
       if (to === null)
         return answer(
           ErrorCode.NEWCONFIGNOQUORUM,
-          'the change affects the leader and requires a leadership transfer, but no other voter has taken over',
+          'the change affects the leader and requires a leadership transfer, but no other voter has become leader',
         );
       host.step({ type: 'transferLeadership', to });
       return null;

@@ -128,7 +128,7 @@ export function applyChange(config: ClusterConfig, change: MembershipChange, all
   if (!after.some(({ voter }) => voter)) return 'the change would leave the cluster without voters';
   const touched = config.members.filter((member) => member.voter && !isSameVoter(member, members.get(member.id)));
   if (touched.length > 1 && !allowsJoint) {
-    return `only one voter at a time can be removed or moved, but the change affects replicas ${touched.map(({ id }) => id).join(', ')}. Changing several requires ${LEVEL_NEEDED}`;
+    return `only one voter at a time can be removed or moved, but the change affects replicas ${touched.map(({ id }) => id).join(', ')}. Changing several voters at once requires ${LEVEL_NEEDED}`;
   }
   return config.members.length === after.length && after.every((member, at) => isSame(member, config.members[at]))
     ? config

@@ -169,7 +169,7 @@ export function beginRecoveredCluster(
       },
       (next) => {
         snapshots.take(tree, position, config, (takeError, stored) => {
-          next(takeError ?? (stored === null ? new Error('failed to write the state') : null));
+          next(takeError ?? (stored === null ? new Error('failed to write the initial snapshot of the recovered state') : null));
         });
       },
       (next) => {
