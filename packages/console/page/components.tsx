@@ -70,7 +70,7 @@ export function PathLink({ path }: { readonly path: string }) {
 export interface Column<Row> {
   readonly title: string;
   readonly cell: (row: Row) => ComponentChildren;
-  /** Aligns the column for numbers. */
+  /** If true, the column is aligned for numbers. */
   readonly isNumber?: boolean;
 }
 

@@ -14,7 +14,7 @@ import { isAuthenticated } from './token';
 import { TreeView } from './tree/tree-view';
 
 const titles: Readonly<Record<ViewName, string>> = { tree: 'Tree', locks: 'Locks', sessions: 'Sessions', cluster: 'Cluster' };
-/** Each view receives the part of the URL fragment after its name. */
+/** The component of each view. A component receives the part of the URL fragment that follows the view's name. */
 const components = { tree: TreeView, locks: LocksView, sessions: SessionsView, cluster: ClusterView };
 
 function App() {

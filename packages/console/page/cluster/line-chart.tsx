@@ -3,7 +3,7 @@ import type { JSX, TargetedPointerEvent } from 'preact';
 import { HEIGHT, WIDTH, linePath, scaleMax, xOf, type Point } from './chart-path';
 
 export interface ChartLine {
-  /** Legend label, shown if the chart has several lines. */
+  /** The label of this line in the legend, which is shown only if the chart has several lines. */
   readonly name: string;
   readonly points: readonly Point[];
 }
@@ -14,7 +14,7 @@ interface Props {
   readonly nowMs: number;
   readonly spanMs: number;
   readonly text: (value: number) => string;
-  /** Placeholder shown if there is no value. */
+  /** Placeholder text to show in the caption if a line has no value. */
   readonly none: string;
 }
 

@@ -14,7 +14,7 @@ export function LockPicker({ chosen }: { readonly chosen: string }): JSX.Element
   usePolling(
     POLL_INTERVAL_MS,
     async (signal) => {
-      // A user who may not list sessions can still enter a path.
+      // If the user is not allowed to list sessions, the active locks are unknown. The user can still enter a lock's path.
       const locks = await busiestLocks().catch(() => 'untold' as const);
       if (!signal.aborted) setBusy(locks);
     },

@@ -69,7 +69,7 @@ export function LockQueue({ path }: { readonly path: string }): JSX.Element {
   );
 }
 
-/** Row key. It changes when a waiter acquires the lock, so that the row is highlighted. */
+/** Returns the key of a table row. The key changes when a waiter acquires the lock, so that the row is highlighted. */
 function stateOf({ znode, holds }: Holder): string {
   return `${holds ? 'holds' : 'waits'} ${znode}`;
 }

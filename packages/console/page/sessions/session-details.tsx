@@ -23,7 +23,7 @@ const protocols: Readonly<Record<string, string>> = {
 
 interface State {
   readonly session: KnownSession | null;
-  /** Null until the first poll completes. */
+  /** The result of the latest poll, or null until the first poll completes. */
   readonly read: SessionsRead | null;
   readonly error: unknown;
 }
@@ -106,7 +106,7 @@ function SessionFields({ session }: { readonly session: KnownSession }): JSX.Ele
   );
 }
 
-/** Links a lock node to its lock's queue. */
+/** If the path is a lock node, renders a link to the queue of that lock. */
 function LockOf({ path }: { readonly path: string }): JSX.Element | null {
   const slash = path.lastIndexOf('/');
   if (!isLockNode(path.slice(slash + 1))) return null;

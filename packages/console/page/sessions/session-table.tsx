@@ -8,7 +8,7 @@ import { PATHS_SHOWN } from './read-sessions';
 import type { Order, Sorting } from './session-order';
 import { useVisibleRows } from './visible-rows';
 
-/** Must match the row height in sessions.css. */
+/** Height of a table row, in pixels. It must match the row height in sessions.css. */
 const ROW_PX = 36;
 
 interface Props {

@@ -6,7 +6,7 @@ import { toBase64 } from './bytes';
 import { callInOrder } from './in-order';
 import { childOf } from './paths';
 
-/** Ephemeral znodes are not offered, because the page has no session. */
+/** The kinds of znode that the user can create. Ephemeral znodes are not offered, because the page has no session that could own them. */
 const kinds = {
   NODE_KIND_PERSISTENT: 'Persistent: exists until deleted',
   NODE_KIND_CONTAINER: 'Container: deleted automatically some time after its last child is deleted',

@@ -4,7 +4,7 @@ import { fromBase64, gunzip, isGzip, type Bytes } from './bytes';
 import { displayOf } from './data-display';
 import type { Znode } from './znode';
 
-/** Initial display limit. Browsers are slow to render a megabyte of text. */
+/** Number of characters that are shown initially. The limit exists because browsers are slow to render a megabyte of text. */
 const charactersAtFirst = 50_000;
 
 /** Shows a znode's data in its detected format. */

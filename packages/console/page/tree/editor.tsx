@@ -44,7 +44,7 @@ export function Editor({ path, current, onClose }: { readonly path: string; read
       const data = toBase64(bytes);
       const newest = await readNewest(path);
       if (editBaseOf(newest).mzxid !== mzxid) {
-        // Identical data is not a conflict. An earlier save attempt may have been applied.
+        // If the znode already holds the data being saved, there is no conflict. This happens if an earlier save attempt was applied.
         if ((newest.data ?? '') === data) close();
         else setOther(newest);
         setSaving(false);
@@ -116,7 +116,7 @@ export function Editor({ path, current, onClose }: { readonly path: string; read
       class="editor"
       onSubmit={submit}
       onKeyDown={(event) => {
-        // With unsaved changes, Escape only moves the focus to Cancel.
+        // If there are unsaved changes, Escape moves the focus to the Cancel button instead of closing the editor.
         if (event.key === 'Escape' && unsaved.has(path)) cancel.current?.focus();
         else if (event.key === 'Escape') close();
         if (event.key === 'Enter' && (event.ctrlKey || event.metaKey)) submit(event);
@@ -162,7 +162,7 @@ function isJsonText({ data = '' }: Znode): boolean {
   return /^\s*[[{]/.test(text) && isJson(text);
 }
 
-/** Focuses an element on mount. As a module-level ref callback, this does not run again on every render. */
+/** Focuses an element when it is mounted. This ref callback is defined at module level so that it does not run again on every render. */
 function focusOnce(element: HTMLElement | null): void {
   element?.focus();
 }

@@ -29,7 +29,7 @@ export function SearchResults({ text, onChosen }: { readonly text: string; reado
       for await (const step of findZnodes(text, over.signal)) {
         if (over.signal.aborted) return;
         lookedAt += step.scanned;
-        // A single step can return thousands of matches.
+        // A single search step can return thousands of matches, so show them in batches up to the current limit.
         let left = step.paths;
         do {
           const room = foundMax - paths.length;

@@ -25,7 +25,7 @@ export function StatView({ stat }: { readonly stat: Stat }) {
           <a href={hashOf('sessions', `/${ownerSessionId}`)}>session {ownerSessionId}</a>
         </StatField>
       )}
-      {/* The root has no timestamps. */}
+      {/* The root znode has no timestamps. */}
       {ctimeMs !== '0' && (
         <StatField name="Created">
           <Ago ms={ctimeMs} />

@@ -7,12 +7,12 @@ import type { Row } from './tree-rows';
 import { tree } from './tree-store';
 import { isEphemeral } from './znode';
 
-/** Touch screens need taller rows. */
+/** Height of a row, in pixels. Rows are taller on touch screens so that they are easier to tap. */
 const rowPx = matchMedia('(pointer: coarse)').matches ? 40 : 28;
-/** Extra rows rendered above and below the viewport for fast scrolling. */
+/** Number of extra rows rendered above and below the viewport, so that fast scrolling shows no gaps. */
 const overscanRows = 10;
 
-/** A virtualized list of the expanded tree. `selected` is the path of the znode in the details pane, or ''. */
+/** A virtualized list of the expanded tree. `selected` is the path of the znode in the details pane, or empty if no znode is selected. */
 export function TreeList({ selected }: { readonly selected: string }) {
   const version = useStore(tree.version);
   const frame = useRef<HTMLDivElement>(null);
@@ -21,7 +21,7 @@ export function TreeList({ selected }: { readonly selected: string }) {
   const [active, setActive] = useState(selected === '' ? '/' : selected);
   /** Path to scroll into view as soon as its row is loaded. */
   const wanted = useRef('');
-  /** Scroll anchor: the top row stays in place when rows are inserted above it. */
+  /** The top visible row and its scroll offset. They are used to keep that row in place when rows are inserted above it. */
   const edge = useRef({ path: '/', offset: 0 });
 
   const edgeIndex = tree.rows.indexOf(edge.current.path);
@@ -90,7 +90,8 @@ export function TreeList({ selected }: { readonly selected: string }) {
       ArrowLeft: () => (isOpen ? tree.close(active) : move(tree.rows.indexOf(parentOf(active)))),
       Enter: () => go('tree', active),
       ' ': () => tree.toggle(active),
-      // These shortcuts act on the open znode. If another row has the focus, the first key press opens that row instead.
+      // The edit, create and delete shortcuts act on the znode in the details pane. If a different row has the focus, the first key press
+      // opens that row's znode instead.
       ...(active !== (selected || '/') && Object.fromEntries(['e', 'n', 'Delete'].map((key) => [key, () => go('tree', active)]))),
     };
     const step = steps[event.key];

@@ -18,7 +18,7 @@ export function TreeView({ rest }: { readonly rest: string }) {
   const focus = (selector: string): void => side.current?.querySelector<HTMLElement>(selector)?.focus();
   useKeys({
     Escape: () => {
-      // On a narrow screen, the details pane replaces the tree.
+      // On a narrow screen, the details pane hides the tree, so navigate back to the tree before focusing it.
       if (side.current?.offsetParent === null) go('tree');
       requestAnimationFrame(() => focus('[role=tree]'));
     },
@@ -32,7 +32,7 @@ export function TreeView({ rest }: { readonly rest: string }) {
   const onSideKey = (event: KeyboardEvent): void => {
     if (event.key !== 'Escape') return;
     setSearch('');
-    // The tree is rendered again on the next frame.
+    // Focus the tree on the next frame, after it has been rendered again in place of the search results.
     requestAnimationFrame(() => focus('[role=tree]'));
   };
 

@@ -99,11 +99,11 @@ export function ZnodeView({ path }: { readonly path: string }) {
   );
 }
 
-/** Alternating class names. A CSS animation restarts only if the class changes. */
+/** Two class names for the highlight animation. They are used alternately, because a CSS animation restarts only if the class changes. */
 const flashes = ['flash', 'flash-again'];
 
 interface Current {
-  /** The last successful read, or null before the first. */
+  /** The znode as of the last successful read, or null before the first successful read. */
   readonly znode: Znode | null;
   /** Number of data changes since the view opened. */
   readonly changes: number;
@@ -147,8 +147,8 @@ function isSame(one: Stat, other: Stat): boolean {
 }
 
 /**
- * Returns null if the ACL is not loaded or the caller may not read it. Also reloads when czxid changes, because a recreated znode can have
- * a different ACL with the same version.
+ * Returns the znode's ACL, or null if the ACL is not loaded yet or the caller may not read it. The ACL is reloaded when its version or the
+ * znode's czxid changes, because a recreated znode can have a different ACL with the same version.
  */
 function useAcl(path: string, stat: Stat | undefined): readonly Acl[] | null {
   const [acl, setAcl] = useState<readonly Acl[] | null>(null);
