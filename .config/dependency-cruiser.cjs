@@ -61,21 +61,21 @@ module.exports = {
     },
     {
       name: 'pure-imports-no-node',
-      comment: 'Pure code gets time, randomness, disk and network through ports.',
+      comment: 'Code that the simulator runs must get time, randomness, disk and network access through injected interfaces.',
       severity: 'error',
       from: { path: [sourceOf(purePackages), '^packages/client/src/session/'], pathNot: notTests },
       to: { dependencyTypes: ['core'] },
     },
     {
       name: 'pure-imports-only-computation',
-      comment: 'The libraries that pure code may use are listed in pure-code.cjs.',
+      comment: 'Code that the simulator runs may import only the libraries listed in pure-code.cjs.',
       severity: 'error',
       from: { path: sourceOf(purePackages), pathNot: notTests },
       to: { path: 'node_modules/', pathNot: `node_modules/(${pureLibraries.map(escape).join('|')})/` },
     },
     {
       name: 'client-session-is-pure',
-      comment: "The client's session logic must be pure, because it runs in the simulator.",
+      comment: "The client's session logic must not do I/O, because it runs in the simulator.",
       severity: 'error',
       from: { path: '^packages/client/src/session/', pathNot: notTests },
       to: { path: 'node_modules/', pathNot: `node_modules/(${pureLibraries.map(escape).join('|')})/` },
@@ -146,7 +146,7 @@ module.exports = {
     },
     {
       name: 'page-imports',
-      comment: "The console's page may import only its own files, the pure packages that it shares with the CLI, and Preact.",
+      comment: "The console's page may import only its own files, the I/O-free packages that it shares with the CLI, and Preact.",
       severity: 'error',
       from: { path: '^packages/console/page/', pathNot: notTests },
       to: {

@@ -58,12 +58,12 @@ export default tseslint.config(
       'no-restricted-globals': ['error', ...Object.entries(impureGlobals).map(([name, message]) => ({ name, message }))],
       'no-restricted-properties': [
         'error',
-        { object: 'Math', property: 'random', message: 'Use the random port.' },
-        { object: 'globalThis', message: 'Pure code must receive its dependencies as parameters.' },
+        { object: 'Math', property: 'random', message: 'Use the injected random source.' },
+        { object: 'globalThis', message: 'Code that the simulator runs must receive its dependencies as parameters.' },
       ],
       'no-restricted-syntax': [
         'error',
-        { selector: 'AwaitExpression', message: 'Pure code must be synchronous, so that the simulator controls the order of events.' },
+        { selector: 'AwaitExpression', message: 'Code that the simulator runs must be synchronous, so that the simulator controls the order of events.' },
       ],
     },
   },

@@ -6,7 +6,7 @@ const expectedSkips = [
   // Long tests are skipped here and run by `npm run test:long` instead.
   /\(npm run test:long\)$/,
   // This test runs only on Node.js 20.
-  /v8-settings\.test\.ts: Node 20: /,
+  /v8-settings\.test\.ts: on Node\.js 20, /,
 ];
 
 /** Returns the skipped tests that CI must count as failures. */

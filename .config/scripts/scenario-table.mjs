@@ -51,7 +51,7 @@ const after = lines.join('\n');
 const unlisted = [...places.keys()].filter((scenario) => !known.has(scenario));
 
 if (unlisted.length > 0) {
-  console.error(`${page} has no row for the scenarios ${unlisted.join(', ')}, which test names refer to.`);
+  console.error(`Test names refer to the scenarios ${unlisted.join(', ')}, but ${page} has no row for them.`);
   process.exitCode = 1;
 }
 if (after !== before) {

@@ -23,7 +23,7 @@ export function oldestNode() {
 export function ensureNodeVersion() {
   const wanted = oldestNode();
   if (compareVersions(process.versions.node, wanted) < 0) {
-    throw new SetupError(`Grove needs Node.js ${wanted} or newer; this is ${process.versions.node}.`);
+    throw new SetupError(`Grove needs Node.js ${wanted} or newer, but the current version is ${process.versions.node}.`);
   }
 }
 
@@ -78,7 +78,7 @@ function whyInstallIsNeeded() {
       // Optional binaries for other platforms are not installed.
       if (entry.optional !== true && entry.devOptional !== true) return `${path} is missing`;
     } else if (have.version !== entry.version) {
-      return `${path} is ${have.version} instead of ${entry.version}`;
+      return `${path} is at version ${have.version} instead of ${entry.version}`;
     }
   }
   return null;

@@ -110,7 +110,7 @@ async function main() {
     }
     if (hung) {
       failed += 1;
-      failures.push(`  ${title}: jest did not exit: a test left a handle open`);
+      failures.push(`  ${title}: jest did not exit, because a test left a handle open`);
     }
     passed += results.numPassedTests;
     failed += results.numFailedTests + results.numRuntimeErrorTestSuites;

@@ -29,7 +29,7 @@ export function settingsPage(load) {
   return page(
     'Settings',
     'These are the settings of `grove-replica`. Each is a flag and an environment variable; the flag takes precedence. A flag without a value ' +
-      'is `true` or `false` as a variable. Numbers are integers, in the unit that ends the name (`-ms`, `-bytes`, `-entries`).',
+      'is set to `true` or `false` when given as a variable. Numbers are integers, in the unit at the end of the name (`-ms`, `-bytes`, `-entries`).',
     Object.entries(settingGroups).map(
       ([title, settings]) => `## ${title}\n\n${table(['Setting', 'Default', 'Values', 'Description'], Object.entries(settings).map(row))}`,
     ),

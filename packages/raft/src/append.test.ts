@@ -146,7 +146,7 @@ describe('append on the follower', () => {
     cluster.receive(1, 2, append(1, endOf(ours[1] as Block), [], 2));
     expect(cluster.at(1).raft.commitIndex).toBe(2);
     expect(() => cluster.receive(1, 3, append(2, endOf(theirs[0] as Block), theirs.slice(1)))).toThrow(
-      /truncation from 2 .* commit index 2/,
+      /truncating the log from index 2 .* commit index 2/,
     );
   });
 
@@ -238,7 +238,7 @@ describe('append on the follower', () => {
     const start = { ...disk, damaged: false, random: () => 0.5 };
     const raft = new Raft(options, gappy, start, 0);
     raft.step(0, { type: 'tick' });
-    expect(() => raft.step(1, { type: 'persisted', token: 1 })).toThrow(/sealed block 2..2/);
+    expect(() => raft.step(1, { type: 'persisted', token: 1 })).toThrow(/encoded block 2..2/);
     const [a, , c] = chainOf([
       [1, 1],
       [1, 1],

@@ -50,9 +50,9 @@ export function validateAppend(append: Append): string | null {
       return `block ${block.firstIndex}..${block.lastIndex} does not follow index ${index}`;
     }
     if (block.term < term || block.term > append.term) {
-      return `block ${block.firstIndex} has term ${block.term} after ${term} in an append of term ${append.term}`;
+      return `the block at index ${block.firstIndex} has term ${block.term}, which is not between the previous block's term ${term} and the append's term ${append.term}`;
     }
-    if (block.type === 'config' && block.config === undefined) return `config block ${block.firstIndex} has no configuration`;
+    if (block.type === 'config' && block.config === undefined) return `the configuration block at index ${block.firstIndex} contains no configuration`;
     index = block.lastIndex;
     term = block.term;
   }
@@ -108,7 +108,7 @@ function store(core: Core, from: ReplicaId, blocks: readonly Block[]): void {
     if (block === undefined || block.firstIndex > log.lastIndex) break;
     const own =
       log.blockEndFrom(block.firstIndex) ??
-      fail(`no block starts at index ${block.firstIndex}, although the previous position matches the leader`);
+      fail(`expected a local log block to start at index ${block.firstIndex}, because the log matches the leader's up to that point, but found none`);
     if (own.term === block.term && own.index === block.lastIndex && own.chain === block.chain) continue;
     if (own.term === block.term) {
       core.note(
@@ -133,12 +133,12 @@ function store(core: Core, from: ReplicaId, blocks: readonly Block[]): void {
 function truncate(core: Core, fromIndex: number): void {
   if (fromIndex <= core.commitIndex) {
     fail(
-      `truncation from ${fromIndex} would remove committed entries: commit index ${core.commitIndex}, term ${core.term}, leader ${core.leader}`,
+      `truncating the log from index ${fromIndex} would remove committed entries: commit index ${core.commitIndex}, term ${core.term}, leader ${core.leader}`,
     );
   }
   if (fromIndex <= core.following.matched) {
     fail(
-      `truncation from ${fromIndex} would remove entries that leader ${core.leader} of term ${core.term} has matched up to ${core.following.matched}`,
+      `truncating the log from index ${fromIndex} would remove entries that are known to match the log of leader ${core.leader} (term ${core.term}) up to index ${core.following.matched}`,
     );
   }
   core.log.truncateFrom(fromIndex);
@@ -148,7 +148,7 @@ function truncate(core: Core, fromIndex: number): void {
 }
 
 function acknowledge(core: Core, to: ReplicaId, index: number): void {
-  const at = core.log.positionAt(index) ?? fail(`cannot acknowledge index ${index}: no block ends there`);
+  const at = core.log.positionAt(index) ?? fail(`cannot acknowledge index ${index}: it is not the last index of a log block`);
   core.send(
     to,
     { type: 'appendReply', term: core.term, accepted: true, index, hintTerm: at.term, hintChain: at.chain, refusedIndex: 0 },

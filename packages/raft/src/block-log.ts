@@ -100,7 +100,7 @@ export class BlockLog {
     if (block.firstIndex !== last.index + 1 || block.lastIndex < block.firstIndex) {
       fail(`block ${block.firstIndex}..${block.lastIndex} does not follow index ${last.index}`);
     }
-    if (block.term < last.term) fail(`block ${block.firstIndex} of term ${block.term} follows a block of term ${last.term}`);
+    if (block.term < last.term) fail(`terms must not decrease, but the block at index ${block.firstIndex} has term ${block.term} and follows a block of term ${last.term}`);
     this.held.push({
       type: block.type,
       term: block.term,
@@ -128,7 +128,7 @@ export class BlockLog {
   /** Removes the block that starts at `firstIndex` and all later blocks. */
   truncateFrom(firstIndex: number): void {
     const place = this.slotOf(firstIndex);
-    if (this.held[place]?.firstIndex !== firstIndex) fail(`cannot truncate at index ${firstIndex}: no block starts there`);
+    if (this.held[place]?.firstIndex !== firstIndex) fail(`cannot truncate the log at index ${firstIndex}: it is not the first index of a log block`);
     for (let at = Math.max(place, this.cachedFrom); at < this.held.length; at++) this.cachedBytes -= this.held[at]?.byteLength ?? 0;
     this.held.length = place;
     this.cachedFrom = Math.min(this.cachedFrom, place);
@@ -140,7 +140,7 @@ export class BlockLog {
     const own = this.positionAt(to.index);
     if (own === null || own.term !== to.term || own.chain !== to.chain) {
       fail(
-        `cannot compact to index ${to.index} of term ${to.term}: the log has ${own === null ? 'no block end' : `term ${own.term}`} at that index`,
+        `cannot compact the log to index ${to.index} of term ${to.term}: the log has ${own === null ? 'no block boundary' : `term ${own.term}`} at that index`,
       );
     }
     const place = this.slotOf(to.index) + 1;
@@ -166,7 +166,7 @@ export class BlockLog {
     const blocks: Block[] = [];
     if (firstIndex > this.lastIndex) return blocks;
     let place = this.slotOf(firstIndex);
-    if (this.held[place]?.firstIndex !== firstIndex) fail(`cannot read at index ${firstIndex}: no block starts there`);
+    if (this.held[place]?.firstIndex !== firstIndex) fail(`cannot read the log at index ${firstIndex}: it is not the first index of a log block`);
     let bytes = 0;
     for (; place < this.held.length; place++) {
       const held = this.held[place];

@@ -31,6 +31,6 @@ describe('a cluster under seeded random faults', () => {
   });
 
   it('fails the checks if an injected bug reports unsynced writes as durable (§3.8)', () => {
-    expect(findViolation({ skipSync: true })).toMatch(/lacks the committed|conflicting block|remove committed|stale read|matched/);
+    expect(findViolation({ skipSync: true })).toMatch(/lacks the committed|conflicting block|remove committed|stale read|known to match/);
   });
 });

@@ -165,7 +165,7 @@ export class Core {
       this.moved.update(this.config, block.lastIndex <= (start.committed ?? 0), nowMs);
     }
     if (this.log.last.term > this.term) fail(`the log ends in term ${this.log.last.term}, but the hard state has term ${this.term}`);
-    if (this.log.lastIndex < snapshotIndex) fail(`the log ends at ${this.log.lastIndex}, before its snapshot at ${snapshotIndex}`);
+    if (this.log.lastIndex < snapshotIndex) fail(`the log ends at index ${this.log.lastIndex}, before its snapshot at index ${snapshotIndex}`);
     this.reportedCommit = Math.max(snapshotIndex, start.logStart.index);
     this.configReportedCommit = this.reportedCommit;
     this.commitIndex = Math.max(this.reportedCommit, start.committed ?? 0);
@@ -366,7 +366,7 @@ export class Core {
     const sealed = this.sealer.seal(prev, this.term, type, count, body);
     if (sealed.firstIndex !== prev.index + 1 || sealed.lastIndex !== prev.index + count || sealed.term !== this.term) {
       fail(
-        `sealed block ${sealed.firstIndex}..${sealed.lastIndex} of term ${sealed.term} does not match the proposal after index ${prev.index} in term ${this.term}`,
+        `the encoded block ${sealed.firstIndex}..${sealed.lastIndex} of term ${sealed.term} does not match the proposal, which should follow index ${prev.index} in term ${this.term}`,
       );
     }
     if (!Number.isSafeInteger(sealed.lastIndex)) fail(`index ${sealed.lastIndex} is not a safe integer`);
@@ -477,10 +477,10 @@ export class Core {
 
   /** Resets the log and the commit state to an installed snapshot. */
   restartAtSnapshot(meta: SnapshotMeta, chunks: number): void {
-    if (meta.index < this.commitIndex) fail(`snapshot at ${meta.index} was installed below the commit index ${this.commitIndex}`);
+    if (meta.index < this.commitIndex) fail(`the installed snapshot at index ${meta.index} is older than the commit index ${this.commitIndex}`);
     if (meta.index <= this.following.matched) {
       fail(
-        `snapshot at ${meta.index} was installed below ${this.following.matched}, which leader ${this.leader} of term ${this.term} has matched`,
+        `the installed snapshot at index ${meta.index} is older than index ${this.following.matched}, up to which the log is known to match that of leader ${this.leader} (term ${this.term})`,
       );
     }
     this.log.restartAt(meta);
@@ -496,5 +496,5 @@ export class Core {
 }
 
 export function configOf(block: Block): ClusterConfig {
-  return block.config ?? fail(`config block ${block.firstIndex} has no configuration`);
+  return block.config ?? fail(`the configuration block at index ${block.firstIndex} contains no configuration`);
 }

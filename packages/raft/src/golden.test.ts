@@ -13,7 +13,7 @@ const scripts: Record<string, () => string> = {
   'election and first commit': () => {
     const cluster = new TestCluster();
     const trace = new Trace(cluster);
-    trace.heading('replica 1 loses patience');
+    trace.heading('the election timer of replica 1 fires');
     cluster.elect(1);
     trace.heading('a write, the disks sync at once');
     cluster.propose('x', 1, 2);
@@ -26,7 +26,7 @@ const scripts: Record<string, () => string> = {
     const trace = new Trace(cluster);
     cluster.elect(1);
     cluster.instantDisk = false;
-    trace.heading('two blocks, one behind the other');
+    trace.heading('two pipelined blocks');
     cluster.propose('x', 1);
     cluster.propose('y', 1, 3);
     cluster.settle();
@@ -67,7 +67,7 @@ const scripts: Record<string, () => string> = {
       cluster.start(id, disk);
     }
     const trace = new Trace(cluster);
-    trace.heading('1 has terms 1 1 3 3, 2 has 1 1 2 2 2, 3 has 1 1; replica 1 stands');
+    trace.heading('1 has terms 1 1 3 3, 2 has 1 1 2 2 2, 3 has 1 1; replica 1 campaigns');
     cluster.elect(1);
     return trace.text;
   },
@@ -119,7 +119,7 @@ const scripts: Record<string, () => string> = {
       members: members.map((one) => (one.id === 3 ? { ...one, voter, incarnation: 'second-volume' } : one)),
     });
     const trace = new Trace(cluster);
-    trace.heading('the new volume of replica 3 becomes a learner');
+    trace.heading('replica 3 rejoins as a learner with a new data directory');
     cluster.input(1, { type: 'proposeConfig', config: with3(false) });
     cluster.settle();
     trace.heading('and a voter');

@@ -62,7 +62,7 @@ export class PersistQueue {
   }
 
   confirm(nowMs: number, token: number): void {
-    if (token > this.lastToken) fail(`token ${token} was confirmed, but only ${this.lastToken} were issued`);
+    if (token > this.lastToken) fail(`disk write ${token} was confirmed, but only ${this.lastToken} writes were issued`);
     for (;;) {
       const first = this.pending[0];
       if (first === undefined || first.token > token) break;

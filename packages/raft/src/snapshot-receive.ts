@@ -60,7 +60,7 @@ export function onChunkStored(core: Core, from: ReplicaId, lastIndex: number, ch
   if (incoming === null || incoming.from !== from || incoming.meta.index !== lastIndex || chunk >= incoming.received) return;
   if (!ok) {
     core.incoming = null;
-    core.note(`chunk ${chunk} of the snapshot at ${lastIndex} failed verification`);
+    core.note(`chunk ${chunk} of the snapshot at index ${lastIndex} failed verification`);
     replyToLeader(core, from, lastIndex, 0, true);
     return;
   }
@@ -85,7 +85,7 @@ export function onSnapshotInstalled(core: Core, meta: SnapshotMeta, ok: boolean)
   if (incoming === null || !incoming.installing || incoming.meta.index !== meta.index) return;
   core.incoming = null;
   if (!ok) {
-    core.note(`the snapshot at ${meta.index} failed verification`);
+    core.note(`the snapshot at index ${meta.index} failed verification`);
     replyToLeader(core, incoming.from, meta.index, 0, true);
     return;
   }

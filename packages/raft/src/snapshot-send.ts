@@ -15,15 +15,15 @@ const maxChunksInFlight = 2;
 export function beginSnapshot(core: Core, id: ReplicaId, progress: Progress): void {
   const snapshot =
     core.snapshot ??
-    fail(`replica ${id} needs index ${progress.next}, but the log starts after ${core.log.start.index} and there is no snapshot`);
+    fail(`replica ${id} needs index ${progress.next}, but the log starts after index ${core.log.start.index} and there is no snapshot`);
   if (snapshot.meta.index < core.log.start.index) {
-    fail(`the log starts after ${core.log.start.index}, which leaves a gap after the snapshot at ${snapshot.meta.index}`);
+    fail(`the log starts after index ${core.log.start.index}, which leaves a gap after the snapshot at index ${snapshot.meta.index}`);
   }
   progress.probeFrom(progress.next);
   progress.state = 'snapshot';
   progress.snapshot = { meta: snapshot.meta, chunks: snapshot.chunks, wanted: 0, nextLoad: 0, nextSend: 0, loaded: new Map() };
   progress.madeProgress(core.nowMs);
-  core.note(`sending replica ${id} the snapshot at ${snapshot.meta.index}`);
+  core.note(`sending the snapshot at index ${snapshot.meta.index} to replica ${id}`);
   driveSnapshot(core, id, progress);
 }
 
@@ -67,7 +67,7 @@ export function onChunkLoaded(core: Core, id: ReplicaId, lastIndex: number, chun
 
 /** Restarts the transfer with a newer snapshot after the current one was deleted from disk. */
 function startOver(core: Core, id: ReplicaId, progress: Progress, gone: SnapshotSend): void {
-  core.note(`the snapshot at ${gone.meta.index} being sent to replica ${id} no longer exists`);
+  core.note(`the snapshot at index ${gone.meta.index}, which was being sent to replica ${id}, no longer exists`);
   progress.probeFrom(progress.next);
   if (core.snapshot !== null && core.snapshot.meta.index > gone.meta.index) beginSnapshot(core, id, progress);
   // There is no newer snapshot yet, so retry after the next heartbeat reply.
@@ -82,7 +82,7 @@ export function onSnapshotChunkReply(core: Core, from: ReplicaId, reply: ChunkRe
   if (snapshot === null || snapshot.meta.index !== reply.lastIndex) return;
   progress.madeProgress(core.nowMs);
   if (reply.refused) {
-    core.note(`replica ${from} rejected the snapshot at ${reply.lastIndex}`);
+    core.note(`replica ${from} rejected the snapshot at index ${reply.lastIndex}`);
     resumeAt(snapshot, 0);
   } else if (reply.nextChunk >= snapshot.chunks) {
     // The snapshot is installed. Resume log replication.

@@ -44,7 +44,7 @@ export class RecipeTestCluster {
     };
     const call = { answer: null as Result<HoldResponse> | null, cancel: () => held.cancel() };
     const held = this.holding(replica).hold(fullRequest, who, (answer) => {
-      if (call.answer !== null) throw new Error('received two responses');
+      if (call.answer !== null) throw new Error('expected one response to the call, but received two');
       call.answer = answer;
     });
     return call;

@@ -679,7 +679,7 @@ describe('a replica without a leader', () => {
     submit(read('/a'), 'again');
     clock.advance(100);
     expect([older.isClosed, older.requests]).toEqual([true, []]);
-    expect(core.lastConnectionFailure).toContain('the client has seen 10');
+    expect(core.lastConnectionFailure).toContain('the client has already seen zxid 10');
     expect(transport.last).not.toBe(older);
     transport.last.started({ ...readOnly, sessionId: 0 }).flush();
     clock.runDeferred();

@@ -209,7 +209,7 @@ export class SessionCore implements SessionResponseVisitor {
     }
     const { byteLength } = request;
     if (byteLength > OPERATION_BYTES_MAX) {
-      const message = `the request is ${byteLength} bytes, which exceeds the limit of ${OPERATION_BYTES_MAX}`;
+      const message = `the request is ${byteLength} bytes, which exceeds the limit of ${OPERATION_BYTES_MAX} bytes`;
       this.ports.clock.defer(() => request.answered(new Answer().showFailure(ErrorCode.DATATOOLARGE, message)));
       return;
     }
@@ -382,7 +382,7 @@ export class SessionCore implements SessionResponseVisitor {
     // Check that a replica without a leader is not behind the state that the client has already seen (P4). The client must do this itself,
     // because the request that opens a session does not include `lastZxid`.
     if (started.readOnly && started.zxid < this.lastZxid) {
-      this.onLost(`${attempt.endpoint} has no leader and is at zxid ${started.zxid}, but the client has seen ${this.lastZxid}`);
+      this.onLost(`${attempt.endpoint} has no leader and is at zxid ${started.zxid}, but the client has already seen zxid ${this.lastZxid}`);
       return;
     }
     attempt.isStarted = true;
@@ -444,7 +444,7 @@ export class SessionCore implements SessionResponseVisitor {
     }
     if (view.code === ErrorCode.GAP && request.isWrite) {
       // The replica has not received a write with an earlier sequence number. Reconnect and resend all outstanding requests.
-      this.onLost(`${attempt.endpoint} is missing a write before sequence ${request.sequence}`);
+      this.onLost(`${attempt.endpoint} has not received a write that precedes sequence number ${request.sequence}`);
       return;
     }
     if (this.order.holds(view.zxid, request.taker)) return;

@@ -445,11 +445,11 @@ export class Chaos implements TestHost {
   applied(replica: TestReplica, block: Block): void {
     const known = this.committedEnd.get(block.lastIndex);
     if (known !== undefined) {
-      if (known.chain !== block.chain) throw new Error(`replica ${replica.id} applied a conflicting block at ${block.lastIndex}`);
+      if (known.chain !== block.chain) throw new Error(`replica ${replica.id} applied a conflicting block at index ${block.lastIndex}`);
       return;
     }
     const last = this.committed[this.committed.length - 1]?.lastIndex ?? 0;
-    if (block.firstIndex !== last + 1) throw new Error(`replica ${replica.id} committed ${block.firstIndex} after ${last}`);
+    if (block.firstIndex !== last + 1) throw new Error(`replica ${replica.id} committed index ${block.firstIndex}, which does not directly follow the last committed index ${last}`);
     this.committed.push(block);
     this.committedInTerm.push(replica.raft.term);
     this.committedEnd.set(block.lastIndex, block);
@@ -465,10 +465,10 @@ export class Chaos implements TestHost {
     } else if (effect.type === 'readReady') {
       const read = this.openReads.get(effect.token);
       this.openReads.delete(effect.token);
-      if (read === undefined) throw new Error(`token ${effect.token} was answered twice`);
+      if (read === undefined) throw new Error(`the read with token ${effect.token} received two responses`);
       if (effect.index === null) return;
       this.counts.reads += 1;
-      if (effect.index < read.floor) throw new Error(`stale read at replica ${replica.id}: ${effect.index} < ${read.floor}`);
+      if (effect.index < read.floor) throw new Error(`stale read at replica ${replica.id}: got read index ${effect.index}, expected at least ${read.floor}`);
     }
   }
 
@@ -486,7 +486,7 @@ export class Chaos implements TestHost {
       // election only after the block was committed.
       if ((this.committedInTerm[at] ?? Infinity) >= term || block.lastIndex <= (leader.disk.snapshot?.meta.index ?? 0)) continue;
       if (held.get(block.lastIndex) !== block.chain)
-        throw new Error(`leader ${leader.id} of term ${term} lacks the committed block ${block.lastIndex}`);
+        throw new Error(`leader ${leader.id} of term ${term} lacks the committed block that ends at index ${block.lastIndex}`);
     }
     this.checkLogs();
   }
@@ -507,11 +507,11 @@ export class Chaos implements TestHost {
   private checkConverged(): void {
     const states = [...this.replicas.values()].map((replica) => `${replica.id}: ${replica.appliedIndex} ${replica.appliedChain}`);
     const leaders = [...this.replicas.values()].filter((replica) => replica.raft.ready);
-    if (leaders.length !== 1) throw new Error(`${leaders.length} leaders after the faults ended: ${this.describe()}`);
+    if (leaders.length !== 1) throw new Error(`expected one leader after the faults ended, but found ${leaders.length}: ${this.describe()}`);
     const last = this.committed[this.committed.length - 1];
     for (const replica of this.replicas.values()) {
       const behind = (last?.lastIndex ?? 0) - replica.appliedIndex;
-      if (behind > 50) throw new Error(`replica ${replica.id} is ${behind} behind: ${states.join(', ')}; ${this.describe()}`);
+      if (behind > 50) throw new Error(`replica ${replica.id} is ${behind} entries behind: ${states.join(', ')}; ${this.describe()}`);
     }
   }
 

@@ -183,7 +183,7 @@ export class TestCluster implements TestHost {
   applied(replica: TestReplica, block: Block): void {
     const first = this.appliedEverywhere.get(block.lastIndex);
     if (first === undefined) this.appliedEverywhere.set(block.lastIndex, block);
-    else if (first.chain !== block.chain) throw new Error(`replica ${replica.id} applied a conflicting block at ${block.lastIndex}`);
+    else if (first.chain !== block.chain) throw new Error(`replica ${replica.id} applied a conflicting block at index ${block.lastIndex}`);
   }
 
   effect(replica: TestReplica, effect: Effect): void {

@@ -232,7 +232,7 @@ export class TestReplica {
     for (const block of this.memory.slice(first)) {
       if (block.lastIndex > index) break;
       if (block.firstIndex !== this.appliedIndex + 1)
-        throw new Error(`replica ${this.id} applied block ${block.firstIndex} after index ${this.appliedIndex}`);
+        throw new Error(`replica ${this.id} applied the block at index ${block.firstIndex}, which does not directly follow its applied index ${this.appliedIndex}`);
       let place = this.disk.blocks.length - 1;
       while ((this.disk.blocks[place]?.lastIndex ?? 0) > block.lastIndex) place -= 1;
       if (this.disk.blocks[place]?.chain !== block.chain) {
