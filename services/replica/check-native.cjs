@@ -20,32 +20,32 @@ const { buildFromSource, installHint, missingTools } = require('./native/source-
 
 const PROBE_TIMEOUT_MS = 60_000;
 
-function say(text) {
+function report(text) {
   process.stdout.write(`grove: ${text}\n`);
 }
 
 /** Returns the directory of the `rocksdb` package, which is next to this file in an installed package. Throws if it is missing. */
-function packageFolder() {
+function packageDirectory() {
   const beside = path.join(__dirname, 'rocksdb');
   return fs.existsSync(beside) ? beside : path.dirname(require.resolve('rocksdb/package.json', { paths: [__dirname] }));
 }
 
 /** Returns the path to `require` for the binding. */
 function moduleToLoad() {
-  return process.env.GROVE_ROCKSDB_MODULE || packageFolder();
+  return process.env.GROVE_ROCKSDB_MODULE || packageDirectory();
 }
 
 /**
  * Tests the binding by writing to a temporary database. This function runs in a child process. The child may crash, so the parent creates
  * and removes the temporary directory.
  */
-function probe(modulePath, folder) {
+function probe(modulePath, directory) {
   const end = (error) => {
     if (error) process.stderr.write(`${error.message}\n`);
     process.exit(error ? 1 : 0);
   };
   try {
-    const db = require(modulePath)(path.join(folder, 'db'));
+    const db = require(modulePath)(path.join(directory, 'db'));
     db.open({ createIfMissing: true }, (openError) => {
       if (openError) return end(openError);
       db.batch([{ type: 'put', key: Buffer.from('k'), value: Buffer.from('v') }], { sync: true }, (error) => {
@@ -60,16 +60,16 @@ function probe(modulePath, folder) {
 
 /** Returns null if the binding works, or a description of how the child process failed. */
 function probeInChild(modulePath) {
-  const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'grove-native-'));
+  const directory = fs.mkdtempSync(path.join(os.tmpdir(), 'grove-native-'));
   try {
-    return probeIn(folder, modulePath);
+    return probeIn(directory, modulePath);
   } finally {
-    fs.rmSync(folder, { recursive: true, force: true });
+    fs.rmSync(directory, { recursive: true, force: true });
   }
 }
 
-function probeIn(folder, modulePath) {
-  const args = [__filename, '--probe', modulePath, folder];
+function probeIn(directory, modulePath) {
+  const args = [__filename, '--probe', modulePath, directory];
   // Disable core dumps in case the child aborts.
   const [command, commandArgs] =
     process.platform === 'win32' ? [process.execPath, args] : ['/bin/sh', ['-c', 'ulimit -c 0; exec "$0" "$@"', process.execPath, ...args]];
@@ -78,31 +78,31 @@ function probeIn(folder, modulePath) {
   if (child.status === 0) return null;
   if (child.signal !== null) return `the process that loaded the binding was terminated by ${child.signal}`;
   const lines = (child.stderr || '').trim().split('\n').filter(Boolean);
-  const said = lines.find((line) => /^(\w*Error|Corruption|IO error)/.test(line)) || lines[0];
+  const errorLine = lines.find((line) => /^(\w*Error|Corruption|IO error)/.test(line)) || lines[0];
   // A shell reports a signal as exit code 128 plus the signal number.
   const died =
     child.status > 128 ? `the process that loaded the binding was terminated by signal ${child.status - 128}` : `exit code ${child.status}`;
-  return said ? `${died}: ${said}` : died;
+  return errorLine ? `${died}: ${errorLine}` : died;
 }
 
 /** Returns the cache file path, which is specific to this Node.js version and this binary. */
 function cacheFile(modulePath) {
   const identity = [process.version, process.platform, process.arch, modulePath];
-  for (const folder of [
+  for (const directory of [
     path.join(modulePath, 'build', 'Release'),
     path.join(modulePath, 'prebuilds', `${process.platform}-${process.arch}`),
   ]) {
-    if (!fs.existsSync(folder)) continue;
+    if (!fs.existsSync(directory)) continue;
     for (const name of fs
-      .readdirSync(folder)
+      .readdirSync(directory)
       .filter((file) => file.endsWith('.node'))
       .sort()) {
-      const { size, mtimeMs } = fs.statSync(path.join(folder, name));
+      const { size, mtimeMs } = fs.statSync(path.join(directory, name));
       identity.push(name, size, mtimeMs);
     }
   }
   const key = require('node:crypto').createHash('sha256').update(identity.join('\n')).digest('hex').slice(0, 16);
-  const root = process.env.GROVE_NATIVE_CACHE || path.join(path.dirname(packageFolder()), '.cache', 'grove');
+  const root = process.env.GROVE_NATIVE_CACHE || path.join(path.dirname(packageDirectory()), '.cache', 'grove');
   return path.join(root, `native-${process.version}-${key}`);
 }
 
@@ -136,43 +136,43 @@ const quickRepairs = [unpackBinary, bindOwnSymbols];
 async function main(force) {
   let reason = force ? '--force was specified' : checkBinding();
   if (reason === null) return 0;
-  let folder;
+  let directory;
   try {
-    folder = moduleToLoad();
+    directory = moduleToLoad();
     for (const repair of force ? [] : quickRepairs) {
-      if (repair(folder)) reason = checkBinding();
+      if (repair(directory)) reason = checkBinding();
       if (reason === null) return 0;
     }
   } catch (error) {
     // The repair failed because the `rocksdb` package is not installed or the installation is read-only.
-    reason = folder === undefined ? reason : `${reason}; ${error.message}`;
+    reason = directory === undefined ? reason : `${reason}; ${error.message}`;
   }
-  say(`the prebuilt RocksDB binding does not work on Node ${process.version}: ${reason}`);
-  if (folder === undefined) return 1;
-  if (!fs.existsSync(path.join(folder, 'binding.gyp'))) {
-    say(
+  report(`the prebuilt RocksDB binding does not work on Node ${process.version}: ${reason}`);
+  if (directory === undefined) return 1;
+  if (!fs.existsSync(path.join(directory, 'binding.gyp'))) {
+    report(
       'this installation does not include the sources; build the binding in a Grove checkout with `node services/replica/check-native.cjs`.',
     );
     return 1;
   }
   const missing = missingTools();
   if (missing.length > 0) {
-    say(`the binding can be built from source, but these tools are missing: ${missing.join(', ')}.`);
-    say(`install: ${installHint()}.`);
+    report(`the binding can be built from source, but these tools are missing: ${missing.join(', ')}.`);
+    report(`install: ${installHint()}.`);
     return 1;
   }
-  say('building the binding from source; this is needed only once and takes several minutes');
-  const failed = await buildFromSource(folder, say);
+  report('building the binding from source; this is needed only once and takes several minutes');
+  const failed = await buildFromSource(directory, report);
   if (failed !== null) {
-    say(`the build failed: ${failed}`);
+    report(`the build failed: ${failed}`);
     return 1;
   }
   const still = checkBinding();
   if (still !== null) {
-    say(`the binding was built but still does not work: ${still}`);
+    report(`the binding was built but still does not work: ${still}`);
     return 1;
   }
-  say('the RocksDB binding was built and works');
+  report('the RocksDB binding was built and works');
   return 0;
 }
 

@@ -10,8 +10,8 @@ const path = require('node:path');
 const { brotliDecompressSync } = require('node:zlib');
 
 /** Returns the name and SHA-256 checksum of each binary listed in a platform's `sha256sums` file. */
-function bundled(folder) {
-  const lines = fs.readFileSync(path.join(folder, 'sha256sums'), 'utf8').matchAll(/^([0-9a-f]{64}) {2}(\S+)\r?$/gm);
+function bundled(directory) {
+  const lines = fs.readFileSync(path.join(directory, 'sha256sums'), 'utf8').matchAll(/^([0-9a-f]{64}) {2}(\S+)\r?$/gm);
   return Array.from(lines, ([, sum, name]) => ({ sum, name }));
 }
 
@@ -45,10 +45,10 @@ function unpack(source, sum, target) {
  * Copies a platform's binaries (one per C library) to the location that the `rocksdb` package loads from. Returns true if it wrote a file,
  * and false if the binaries already exist or none are bundled. Throws if the directory is not writable or a bundled file is corrupted.
  */
-function unpackBinary(packageFolder, platform = `${process.platform}-${process.arch}`) {
+function unpackBinary(packageDirectory, platform = `${process.platform}-${process.arch}`) {
   const source = path.join(__dirname, platform);
   if (!fs.existsSync(source)) return false;
-  const target = path.join(packageFolder, 'prebuilds', platform);
+  const target = path.join(packageDirectory, 'prebuilds', platform);
   const missing = bundled(source).filter(({ name }) => !fs.existsSync(path.join(target, name)));
   if (missing.length === 0) return false;
   fs.mkdirSync(target, { recursive: true });

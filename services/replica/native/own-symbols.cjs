@@ -45,8 +45,8 @@ function markOwnSymbols(bytes) {
 }
 
 /** Patches every Linux binary in a package directory. Returns true if it changed a file. */
-function bindOwnSymbols(packageFolder) {
-  const prebuilds = path.join(packageFolder, 'prebuilds');
+function bindOwnSymbols(packageDirectory) {
+  const prebuilds = path.join(packageDirectory, 'prebuilds');
   let changed = false;
   for (const platform of fs.existsSync(prebuilds) ? fs.readdirSync(prebuilds) : []) {
     if (!platform.startsWith('linux-')) continue;

@@ -45,10 +45,10 @@ function nodeGyp() {
 }
 
 /** Estimates the number of files to compile, for progress reporting. */
-function sourceCount(folder) {
+function sourceCount(directory) {
   let count = 1;
-  for (const name of fs.existsSync(path.join(folder, 'deps')) ? fs.readdirSync(path.join(folder, 'deps'), { recursive: true }) : []) {
-    if (/\.gypi?$/.test(name)) count += (fs.readFileSync(path.join(folder, 'deps', name), 'utf8').match(/\.(cc|cpp|c)['"]/g) || []).length;
+  for (const name of fs.existsSync(path.join(directory, 'deps')) ? fs.readdirSync(path.join(directory, 'deps'), { recursive: true }) : []) {
+    if (/\.gypi?$/.test(name)) count += (fs.readFileSync(path.join(directory, 'deps', name), 'utf8').match(/\.(cc|cpp|c)['"]/g) || []).length;
   }
   return count;
 }
@@ -56,7 +56,7 @@ function sourceCount(folder) {
 /**
  * Builds the binding in the package directory and reports progress through a callback. Resolves to null on success, or to an error message.
  */
-function buildFromSource(folder, say) {
+function buildFromSource(directory, report) {
   const [command, ...first] = nodeGyp();
   const jobs = Math.max(1, os.availableParallelism ? os.availableParallelism() : os.cpus().length);
   const linux = process.platform === 'linux';
@@ -67,11 +67,11 @@ function buildFromSource(folder, say) {
     // Resolve the library's symbols locally, because Node.js exports symbols with the same names.
     LDFLAGS: linux ? `${process.env.LDFLAGS || ''} -Wl,-Bsymbolic`.trim() : process.env.LDFLAGS || '',
   };
-  const total = sourceCount(folder);
+  const total = sourceCount(directory);
   const started = Date.now();
   return new Promise((resolve) => {
     const child = spawn(command, [...first, 'rebuild', `--jobs=${jobs}`, ...headersArgument()], {
-      cwd: folder,
+      cwd: directory,
       env,
       stdio: ['ignore', 'pipe', 'pipe'],
     });
@@ -85,7 +85,7 @@ function buildFromSource(folder, say) {
     child.stdout.on('data', listen);
     child.stderr.on('data', listen);
     const timer = setInterval(() => {
-      say(`building the RocksDB binding: ${compiled} of about ${total} files, ${Math.round((Date.now() - started) / 1000)} s`);
+      report(`building the RocksDB binding: ${compiled} of about ${total} files, ${Math.round((Date.now() - started) / 1000)} s`);
     }, PROGRESS_EVERY_MS);
     const end = (reason) => {
       clearInterval(timer);

@@ -27,7 +27,7 @@ import { SilentLogger } from './testing/silent-logger.testkit';
 describe('client authentication', () => {
   const authority = new TestAuthority('CN=Root');
   const server = authority.issue('CN=server');
-  const folder = mkdtempSync(join(tmpdir(), 'grove-access-'));
+  const directory = mkdtempSync(join(tmpdir(), 'grove-access-'));
   const files = writeTempFiles({ cert: server.cert, key: server.key, ca: authority.cert });
   const logger = new SilentLogger();
   const passwords = ['open-sesame-1', 'open-sesame-2', 'test-of-super'];
@@ -37,7 +37,7 @@ describe('client authentication', () => {
   beforeAll(async () => {
     const result = readConfiguration(
       [
-        ...['--replica', '1', '--members', '1=127.0.0.1:7999', '--data-dir', folder, '--log-level', 'debug', '--form'],
+        ...['--replica', '1', '--members', '1=127.0.0.1:7999', '--data-dir', directory, '--log-level', 'debug', '--form'],
         ...['--client-port', '0', '--peer-port', '0', '--http-port', '0'],
         ...['--client-tls-cert', files.file('cert'), '--client-tls-key', files.file('key'), '--client-tls-ca', files.file('ca')],
         // The superuser digest is base64(SHA-1('super:test-of-super')).
@@ -53,7 +53,7 @@ describe('client authentication', () => {
     };
     replica = new Replica(
       result.configuration,
-      { openStores, createEngine: (options, given) => new Engine(options, given), exit: fail },
+      { openStores, createEngine: (options, enginePorts) => new Engine(options, enginePorts), exit: fail },
       logger,
     );
     ports = await replica.start();
@@ -63,7 +63,7 @@ describe('client authentication', () => {
 
   afterAll(async () => {
     await replica.stop();
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
     files.remove();
   });
 
@@ -81,15 +81,15 @@ describe('client authentication', () => {
   };
   const identity = (bytes: Buffer): Buffer => bytes;
   const digest = (text: string) => ({ scheme: 'digest', credential: Buffer.from(text) });
-  const to = (scheme: string, id: string, rights: number = Right.all): Acl => ({ rights, identity: { scheme, id } });
+  const to = (scheme: string, id: string, permissions: number = Right.all): Acl => ({ rights: permissions, identity: { scheme, id } });
 
   /** Makes a call and returns its result, or the name of the error if the call fails. */
   function call(
-    who: keyof typeof callers,
+    callerName: keyof typeof callers,
     operation: Extract<Operation, { readonly type: UnaryKind }>,
     options: Partial<CallOptions> = {},
   ): Promise<unknown> {
-    const client = new Client(`localhost:${ports.clientPort}`, callers[who]);
+    const client = new Client(`localhost:${ports.clientPort}`, callers[callerName]);
     const plain: CallOptions = { sessionId: 0, sessionSecret: new Uint8Array(0), linearizable: false, minZxid: 0, ...options };
     const request = Buffer.from(encodeUnaryRequest(operation, plain));
     const method = `/grove.v1.CoordinationService/${operation.type.charAt(0).toUpperCase()}${operation.type.slice(1)}`;
@@ -161,7 +161,7 @@ describe('client authentication', () => {
       stream.on('data', (frame: Buffer) => {
         visitSessionResponse(frame, {
           onStarted: () => undefined,
-          onAnswer: (_frame, answer) => codes.set(answer.id, answer.code),
+          onAnswer: (_frame, response) => codes.set(response.id, response.code),
           onEvent: () => undefined,
           onPong: () => undefined,
           onBookmark: () => undefined,
@@ -186,7 +186,7 @@ describe('client authentication', () => {
 
   test('passwords never appear on disk or in the log', () => {
     const stored = Buffer.concat(
-      readdirSync(folder, { recursive: true, withFileTypes: true })
+      readdirSync(directory, { recursive: true, withFileTypes: true })
         .filter((entry) => entry.isFile())
         .map((entry) => readFileSync(join(entry.parentPath, entry.name))),
     );

@@ -6,18 +6,18 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 interface BundledBinary {
-  unpackBinary(packageFolder: string, platform?: string): boolean;
+  unpackBinary(packageDirectory: string, platform?: string): boolean;
 }
 
 const native = join(__dirname, '..', 'native');
 const load = createRequire(__filename);
 const { unpackBinary } = load(join(native, 'bundled-binary.cjs')) as BundledBinary;
 const names = ['node.napi.glibc.node', 'node.napi.musl.node'];
-const folder = mkdtempSync(join(tmpdir(), 'grove-bundled-test-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const directory = mkdtempSync(join(tmpdir(), 'grove-bundled-test-'));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 function emptyPackage(name: string): string {
-  const path = join(folder, name);
+  const path = join(directory, name);
   mkdirSync(path);
   return path;
 }
@@ -59,7 +59,7 @@ test('keeps an existing binary and adds a missing one', () => {
 });
 
 test.each(['linux-x64', 'darwin-arm64', 'win32-x64', '../linux-arm64'])('nothing is written for %s', (platform) => {
-  const target = join(folder, 'untouched');
+  const target = join(directory, 'untouched');
   expect(unpackBinary(target, platform)).toBe(false);
   expect(existsSync(target)).toBe(false);
 });

@@ -3,14 +3,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { JsonThread, type Converted } from './json-thread';
 
-const folder = mkdtempSync(join(tmpdir(), 'grove-json-thread-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const directory = mkdtempSync(join(tmpdir(), 'grove-json-thread-'));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 describe('JSON conversion queue', () => {
   let thread: JsonThread;
 
   beforeEach(() => {
-    const file = join(folder, 'echo.js');
+    const file = join(directory, 'echo.js');
     writeFileSync(
       file,
       "const { parentPort } = require('node:worker_threads');\nparentPort.on('message', ({ id, bytes }) => parentPort.postMessage({ id, bytes, problem: '' }));",
@@ -32,10 +32,10 @@ describe('JSON conversion queue', () => {
   });
 
   test('conversions for ended calls are skipped', async () => {
-    let isWanted = true;
+    let isNeeded = true;
     const all: Promise<Converted>[] = [];
-    for (let i = 0; i < 200; i += 1) all.push(thread.convert('request', '', Buffer.of(1), () => isWanted));
-    isWanted = false;
+    for (let i = 0; i < 200; i += 1) all.push(thread.convert('request', '', Buffer.of(1), () => isNeeded));
+    isNeeded = false;
     const converted = (await Promise.all(all)).filter((each) => 'bytes' in each);
     expect(converted.length).toBeGreaterThan(0);
     expect(converted.length).toBeLessThan(100);

@@ -57,21 +57,21 @@ export class JsonThread {
   }
 
   /**
-   * Converts a message of the method at `path`. Never rejects. The caller must not modify `bytes` until the promise resolves. `isWanted` is
+   * Converts a message of the method at `path`. Never rejects. The caller must not modify `bytes` until the promise resolves. `isNeeded` is
    * checked just before the conversion starts.
    * Request conversions complete in submission order. All other conversions use a separate queue, which also preserves order.
    */
-  async convert(task: JsonTask, path: string, bytes: Uint8Array, isWanted: () => boolean): Promise<Converted> {
+  async convert(task: JsonTask, path: string, bytes: Uint8Array, isNeeded: () => boolean): Promise<Converted> {
     const costBytes = TASK_OVERHEAD_BYTES + bytes.length;
     this.waitingBytes += costBytes;
     if (this.inFlight < IN_FLIGHT_MAX) this.inFlight += 1;
     else await new Promise<void>((resolve) => (task === 'request' ? this.requests : this.responses).push(resolve));
     try {
-      if (!isWanted()) return { code: GrpcStatus.UNAVAILABLE, details: 'the call ended before its message was converted' };
-      const answer = await this.thread.request({ task, path }, 'bytes', bytes);
-      const converted = answer.bytes;
+      if (!isNeeded()) return { code: GrpcStatus.UNAVAILABLE, details: 'the call ended before its message was converted' };
+      const result = await this.thread.request({ task, path }, 'bytes', bytes);
+      const converted = result.bytes;
       if (converted !== null) return { bytes: Buffer.from(converted.buffer, converted.byteOffset, converted.byteLength) };
-      return { code: task === 'request' ? GrpcStatus.INVALID_ARGUMENT : GrpcStatus.INTERNAL, details: answer.problem };
+      return { code: task === 'request' ? GrpcStatus.INVALID_ARGUMENT : GrpcStatus.INTERNAL, details: result.problem };
     } catch (error) {
       if (error instanceof RequestTooLargeError) {
         const details = 'not enough memory to convert this message to or from JSON; request less data per call, or use gRPC';

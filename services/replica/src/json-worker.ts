@@ -123,15 +123,15 @@ function runWorker(): void {
   lowerThreadPriority(NICE);
   const converter = new Converter();
   port.on('message', (question: JsonConversionRequest) => {
-    let answer: JsonConversionResult;
+    let result: JsonConversionResult;
     try {
       // Copy the result into its own buffer, because transferring a view to another thread transfers the entire underlying buffer.
-      answer = { id: question.id, bytes: new Uint8Array(converter.convert(question)), problem: '' };
+      result = { id: question.id, bytes: new Uint8Array(converter.convert(question)), problem: '' };
     } catch (error) {
       const problem = error instanceof Error ? error.message : String(error);
-      answer = { id: question.id, bytes: null, problem: problem.slice(0, PROBLEM_LETTERS_MAX) + converter.known(problem) };
+      result = { id: question.id, bytes: null, problem: problem.slice(0, PROBLEM_LETTERS_MAX) + converter.known(problem) };
     }
-    port.postMessage(answer, answer.bytes === null ? [] : [answer.bytes.buffer]);
+    port.postMessage(result, result.bytes === null ? [] : [result.bytes.buffer]);
   });
 }
 

@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { LazyWorker, RequestTooLargeError } from './lazy-worker';
 
-const folder = mkdtempSync(join(tmpdir(), 'grove-asked-thread-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const directory = mkdtempSync(join(tmpdir(), 'grove-asked-thread-'));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 test("only the request that exhausts the worker's memory fails, with the reason", async () => {
-  const file = join(folder, 'hoards.js');
+  const file = join(directory, 'hoards.js');
   writeFileSync(
     file,
     `const { parentPort } = require('node:worker_threads');
@@ -20,9 +20,9 @@ test("only the request that exhausts the worker's memory fails, with the reason"
   const options = { file, idleTimeoutMs: 60_000, heapMegabytesMax: 16, lost: (reason: string) => lost.push(reason) };
   const thread = new LazyWorker<{ what: string }, { id: number; answer: string }>(options);
   const questions = ['one', 'everything', 'two', 'everything', 'three'];
-  const answers = await Promise.allSettled(questions.map((what, index) => thread.request({ what }, 'bytes', Uint8Array.of(index))));
+  const results = await Promise.allSettled(questions.map((action, index) => thread.request({ what: action }, 'bytes', Uint8Array.of(index))));
   thread.close();
-  const seen = answers.map((each) => (each.status === 'fulfilled' ? each.value.answer : each.reason instanceof RequestTooLargeError));
+  const seen = results.map((each) => (each.status === 'fulfilled' ? each.value.answer : each.reason instanceof RequestTooLargeError));
   expect(seen).toEqual(['one0', true, 'two2', true, 'three4']);
   expect(lost).toEqual([expect.stringContaining('memory'), expect.stringContaining('memory')]);
 });

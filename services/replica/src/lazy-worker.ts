@@ -24,7 +24,7 @@ interface PendingRequest<Question, Answer> {
   readonly question: Question;
   readonly name: string;
   readonly bytes: Uint8Array;
-  readonly resolve: (answer: Answer) => void;
+  readonly resolve: (response: Answer) => void;
   readonly reject: (error: unknown) => void;
 }
 
@@ -59,27 +59,27 @@ export class LazyWorker<Question extends object, Answer extends { readonly id: n
     void worker.terminate();
   }
 
-  private post(asked: PendingRequest<Question, Answer>): void {
+  private post(pending: PendingRequest<Question, Answer>): void {
     try {
       this.worker ??= this.start();
     } catch (error) {
       // The operating system could not create a thread.
-      asked.reject(error);
+      pending.reject(error);
       return;
     }
     if (this.idleTimer !== null) clearTimeout(this.idleTimer);
     this.lastId += 1;
-    this.waiting.set(this.lastId, asked);
+    this.waiting.set(this.lastId, pending);
     // Copy the bytes, because posting a view would clone its entire underlying buffer.
-    const copy = new Uint8Array(asked.bytes);
-    this.worker.postMessage({ ...asked.question, id: this.lastId, [asked.name]: copy }, [copy.buffer]);
+    const copy = new Uint8Array(pending.bytes);
+    this.worker.postMessage({ ...pending.question, id: this.lastId, [pending.name]: copy }, [copy.buffer]);
   }
 
   private start(): Worker {
     const { file, heapMegabytesMax } = this.options;
     // The worker must not inherit the process's command-line options.
     const worker = new Worker(file, { execArgv: [], resourceLimits: { maxOldGenerationSizeMb: heapMegabytesMax } });
-    worker.on('message', (answer: Answer) => this.onResponse(answer));
+    worker.on('message', (response: Answer) => this.onResponse(response));
     worker.on('error', (error: unknown) => {
       const isOutOfMemory = (error as { code?: unknown } | null)?.code === 'ERR_WORKER_OUT_OF_MEMORY';
       this.onWorkerLost(worker, error instanceof Error ? error : new Error(String(error)), isOutOfMemory);
@@ -90,9 +90,9 @@ export class LazyWorker<Question extends object, Answer extends { readonly id: n
     return worker;
   }
 
-  private onResponse(answer: Answer): void {
-    this.waiting.get(answer.id)?.resolve(answer);
-    this.waiting.delete(answer.id);
+  private onResponse(response: Answer): void {
+    this.waiting.get(response.id)?.resolve(response);
+    this.waiting.delete(response.id);
     if (this.waiting.size > 0) return;
     this.idleTimer = setTimeout(() => this.close(), this.options.idleTimeoutMs);
     this.idleTimer.unref();
@@ -113,7 +113,7 @@ export class LazyWorker<Question extends object, Answer extends { readonly id: n
     // The worker handles requests in order and all earlier responses have been delivered, so the first pending request is the one that
     // exhausted the memory. Fail that request and retry the remaining requests.
     waiting.shift()?.reject(new RequestTooLargeError(error.message));
-    for (const asked of waiting) this.post(asked);
+    for (const pending of waiting) this.post(pending);
   }
 
   /** Drops the worker and returns its pending requests. */

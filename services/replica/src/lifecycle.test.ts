@@ -34,8 +34,8 @@ describe('lifecycle', () => {
       configuration(),
       {
         openStores: () => Promise.resolve(idleStores()),
-        createEngine: (_options, given) => {
-          engine.ports = given;
+        createEngine: (_options, enginePorts) => {
+          engine.ports = enginePorts;
           return engine.current;
         },
         exit: (code) => exits.push(code),
@@ -210,10 +210,10 @@ describe('lifecycle', () => {
   }
 
   test('an active call completes before the engine stops', async () => {
-    let answer = (): void => undefined;
+    let respond = (): void => undefined;
     const called = new Promise<void>((resolve) => {
       engine.current.call = (_call, done) => {
-        answer = () => done(new Uint8Array(0));
+        respond = () => done(new Uint8Array(0));
         resolve();
       };
     });
@@ -229,7 +229,7 @@ describe('lifecycle', () => {
     await retired;
     await new Promise((resolve) => setTimeout(resolve, 20));
     expect(engine.current.stopped).toBe(false);
-    answer();
+    respond();
     expect(await status).toBe(0);
     await stopped;
     expect(engine.current.stopped).toBe(true);

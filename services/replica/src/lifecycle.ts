@@ -160,9 +160,9 @@ export class Replica {
     // The transport and the engine depend on each other. Creating the transport first is safe, because it opens no connections until the
     // engine requests them.
     const events: PeerEvents = {
-      onPeerHello: (from, dialler, judged) => this.engine?.onPeerHello(from, dialler, judged),
+      onPeerHello: (from, dialler, onVerified) => this.engine?.onPeerHello(from, dialler, onVerified),
       onPeerMessage: (from, channel, bytes, incarnation, sender) => this.engine?.onPeerMessage(from, channel, bytes, incarnation, sender),
-      onPeerConnected: (peer, channel, standing) => this.engine?.onPeerConnected(peer, channel, standing),
+      onPeerConnected: (peer, channel, peerStatus) => this.engine?.onPeerConnected(peer, channel, peerStatus),
       onPeerReset: (peer, of) => {
         logger.log('debug', 'peer connection lost', { peer });
         this.engine?.onPeerReset(peer, of);

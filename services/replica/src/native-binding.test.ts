@@ -4,20 +4,20 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ensureNativeBinding } from './native-binding';
 
-const folder = mkdtempSync(join(tmpdir(), 'grove-native-test-'));
+const directory = mkdtempSync(join(tmpdir(), 'grove-native-test-'));
 const script = join(__dirname, '..', 'check-native.cjs');
 const before = { ...process.env };
 
 beforeEach(() => {
-  process.env['GROVE_NATIVE_CACHE'] = join(folder, 'cache');
+  process.env['GROVE_NATIVE_CACHE'] = join(directory, 'cache');
 });
 afterEach(() => {
   process.env = { ...before };
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 function moduleThat(name: string, does: string): string {
-  const path = join(folder, name);
+  const path = join(directory, name);
   mkdirSync(path, { recursive: true });
   writeFileSync(join(path, 'index.js'), does);
   return path;
@@ -25,7 +25,7 @@ function moduleThat(name: string, does: string): string {
 
 test('the binding works, and the result is cached in a file', () => {
   expect(ensureNativeBinding()).toBeNull();
-  const kept = readdirSync(join(folder, 'cache'));
+  const kept = readdirSync(join(directory, 'cache'));
   expect(kept).toHaveLength(1);
   expect(ensureNativeBinding()).toBeNull();
 });
@@ -37,7 +37,7 @@ test.each([
   ['cannot write', 'module.exports = () => ({ open: (o, done) => done(new Error("IO error: disk"))})', 'IO error: disk'],
 ])('S55 a binding that %s is detected safely and reported in one line', (name, does, expected) => {
   process.env['GROVE_ROCKSDB_MODULE'] = moduleThat(name.replace(' ', '-'), does);
-  const temporary = join(folder, `tmp-${name}`);
+  const temporary = join(directory, `tmp-${name}`);
   mkdirSync(temporary);
   process.env['TMPDIR'] = temporary;
   const message = ensureNativeBinding();
@@ -48,11 +48,11 @@ test.each([
 });
 
 test('S55 without a compiler, the check lists what to install and exits with 1', () => {
-  const bin = join(folder, 'bin');
+  const bin = join(directory, 'bin');
   mkdirSync(bin);
   symlinkSync(process.execPath, join(bin, 'node'));
   const aborting = moduleThat('aborting', 'process.abort()');
-  const env = { PATH: bin, GROVE_NATIVE_CACHE: join(folder, 'cache'), GROVE_ROCKSDB_MODULE: aborting };
+  const env = { PATH: bin, GROVE_NATIVE_CACHE: join(directory, 'cache'), GROVE_ROCKSDB_MODULE: aborting };
   expect(spawnSync(process.execPath, [script], { env, encoding: 'utf8' }).stdout).toContain('does not include the sources');
   writeFileSync(join(aborting, 'binding.gyp'), '');
   const result = spawnSync(process.execPath, [script], { env, encoding: 'utf8' });

@@ -4,14 +4,14 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 
 interface OwnSymbols {
-  bindOwnSymbols(packageFolder: string): boolean;
+  bindOwnSymbols(packageDirectory: string): boolean;
   markOwnSymbols(bytes: Buffer): boolean;
 }
 const load = createRequire(__filename);
 const { bindOwnSymbols, markOwnSymbols } = load('../native/own-symbols.cjs') as OwnSymbols;
 
-const folder = mkdtempSync(join(tmpdir(), 'grove-symbols-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const directory = mkdtempSync(join(tmpdir(), 'grove-symbols-'));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 const GLOBAL = 1;
 const WEAK = 2;
@@ -94,23 +94,23 @@ test('files in other formats are unchanged', () => {
 });
 
 test('Linux binaries are replaced with a new inode instead of modified in place', () => {
-  const linux = join(folder, 'prebuilds', 'linux-x64');
-  const other = join(folder, 'prebuilds', 'win32-x64');
+  const linux = join(directory, 'prebuilds', 'linux-x64');
+  const other = join(directory, 'prebuilds', 'win32-x64');
   for (const platform of [linux, other]) {
     mkdirSync(platform, { recursive: true });
     writeFileSync(join(platform, 'node.napi.node'), elf());
   }
   const file = join(linux, 'node.napi.node');
   const inode = statSync(file).ino;
-  expect(bindOwnSymbols(folder)).toBe(true);
+  expect(bindOwnSymbols(directory)).toBe(true);
   expect(statSync(file).ino).not.toBe(inode);
   expect(readFileSync(join(other, 'node.napi.node'))).toEqual(elf());
-  expect(bindOwnSymbols(folder)).toBe(false);
+  expect(bindOwnSymbols(directory)).toBe(false);
 });
 
 test('patching the npm binary does not change its size', () => {
   const rocksdb = dirname(load.resolve('rocksdb/package.json'));
-  const copy = join(folder, 'rocksdb');
+  const copy = join(directory, 'rocksdb');
   cpSync(join(rocksdb, 'prebuilds', 'linux-x64'), join(copy, 'prebuilds', 'linux-x64'), { recursive: true });
   const size = (at: string): number => statSync(join(at, 'prebuilds', 'linux-x64', 'node.napi.glibc.node')).size;
   bindOwnSymbols(copy);

@@ -10,10 +10,10 @@ const clientFiles = ['coordination', 'maintenance', 'recipe', 'diagnostics'].map
  * repository layout.
  */
 export function findProtoDirectory(start: string = __dirname): string {
-  for (let folder = start; ; folder = dirname(folder)) {
-    const candidate = join(folder, 'proto');
+  for (let directory = start; ; directory = dirname(directory)) {
+    const candidate = join(directory, 'proto');
     if (clientFiles.every((file) => existsSync(join(candidate, file)))) return candidate;
-    if (folder === dirname(folder))
+    if (directory === dirname(directory))
       throw new Error(`cannot find a 'proto' directory with ${clientFiles.join(' and ')} in or above ${start}`);
   }
 }

@@ -43,8 +43,8 @@ async function runWorker(): Promise<void> {
   // Requests that arrived while the library was loading are not lost: the message port queues them until this listener is added.
   port.on('message', ({ id, service, request }: ReflectionWorkerRequest) => {
     const response = handleRequest(versions.get(service), request);
-    const answer: ReflectionWorkerResponse = { id, response };
-    port.postMessage(answer, response === null ? [] : [response.buffer]);
+    const reply: ReflectionWorkerResponse = { id, response };
+    port.postMessage(reply, response === null ? [] : [response.buffer]);
   });
 }
 

@@ -51,7 +51,7 @@ describe('configuration', () => {
       ['--replica', '1', '--members', '1=h1:7420,2=h2:7420', '--data-dir', '/d', '--join', '--form'],
       'mutually exclusive',
     ],
-  ])('reports an error with a remedy for %s', (_what, args, words) => {
+  ])('reports an error with a remedy for %s', (_description, args, words) => {
     const result = read(args);
     expect(result).toMatchObject({ type: 'mistake' });
     expect(result.type === 'mistake' ? result.message : '').toContain(words);

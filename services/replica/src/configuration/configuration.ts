@@ -203,10 +203,10 @@ function placeholderOf(setting: Setting): string {
 /** Applies environment variables to the settings that no flag has set. */
 function addEnvironment(command: Command, environment: Readonly<Record<string, string | undefined>>): void {
   for (const [flag, setting] of Object.values(settingGroups).flatMap((group) => Object.entries<Setting>(group))) {
-    const given = environment[environmentName(flag)];
+    const envValue = environment[environmentName(flag)];
     // Treat an empty variable as unset, because a manifest cannot omit a variable conditionally.
-    if (given === undefined || given === '' || command.getOptionValueSource(flag) === 'cli') continue;
-    command.setOptionValueWithSource(flag, parseFromEnvironment(flag, setting, given), 'env');
+    if (envValue === undefined || envValue === '' || command.getOptionValueSource(flag) === 'cli') continue;
+    command.setOptionValueWithSource(flag, parseFromEnvironment(flag, setting, envValue), 'env');
   }
 }
 

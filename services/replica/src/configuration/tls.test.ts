@@ -16,7 +16,7 @@ const clients = new TestAuthority('CN=Clients');
 const peers = new TestAuthority('CN=Replicas');
 /** A CA with the same name but a different key. */
 const foreign = new TestAuthority('CN=Replicas');
-const strangers = new TestAuthority('CN=Strangers');
+const untrustedCa = new TestAuthority('CN=Strangers');
 const identity = (bytes: Buffer): Buffer => bytes;
 
 const replicaTls = peers.issue('O=Grove,CN=replica-1');
@@ -138,7 +138,7 @@ describe('client TLS', () => {
     await listen([...clientTls, ...clientCa]);
     expect(await call(withCertificate(alice))).toEqual(['ip:127.0.0.1', 'x509:CN=alice,O=Example Org,C=DE']);
     expect(await call(credentials.createSsl(peers.cert))).toEqual(['ip:127.0.0.1']);
-    expect(await call(withCertificate(strangers.issue('C=DE,O=Example Org,CN=alice')))).toEqual(['ip:127.0.0.1']);
+    expect(await call(withCertificate(untrustedCa.issue('C=DE,O=Example Org,CN=alice')))).toEqual(['ip:127.0.0.1']);
     // Connect again: the identities must be the same, even if the second connection resumes the TLS session.
     expect(await call(withCertificate(alice))).toEqual(['ip:127.0.0.1', 'x509:CN=alice,O=Example Org,C=DE']);
   });
@@ -147,7 +147,7 @@ describe('client TLS', () => {
     await listen([...clientTls, ...clientCa, '--client-tls-require']);
     expect(await call(withCertificate(alice))).toContain('x509:CN=alice,O=Example Org,C=DE');
     expect(await call(credentials.createSsl(peers.cert))).toBe(unavailable);
-    expect(await call(withCertificate(strangers.issue('CN=alice')))).toBe(unavailable);
+    expect(await call(withCertificate(untrustedCa.issue('CN=alice')))).toBe(unavailable);
     expect(engine.calls).toHaveLength(1);
   });
 

@@ -88,11 +88,11 @@ function certificates(flag: string, file: string, pem: Buffer): readonly X509Cer
  * Runs an OpenSSL operation and, if it fails, throws a ConfigurationError with the given message. OpenSSL's own message can span several
  * lines and does not name the file.
  */
-function attempt<T>(mistake: string, make: () => T): T {
+function attempt<T>(errorMessage: string, make: () => T): T {
   try {
     return make();
   } catch (error) {
-    throw new ConfigurationError(`${mistake}${codeOf(error)}.`);
+    throw new ConfigurationError(`${errorMessage}${codeOf(error)}.`);
   }
 }
 

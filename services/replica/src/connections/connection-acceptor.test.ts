@@ -25,17 +25,17 @@ afterEach(() => {
 
 test('sets up a burst of connections in batches without losing early data', async () => {
   const CROWD = 300;
-  const said = new Set<string>();
+  const received = new Set<string>();
   let inTurn = 0;
   let most = 0;
   const acceptor = new ConnectionAcceptor({ connectionsMax: 1_000, tls: null }, (socket) => {
     inTurn += 1;
     most = Math.max(most, inTurn);
     if (inTurn === 1) process.nextTick(() => (inTurn = 0));
-    socket.on('data', (bytes) => said.add(bytes.toString()));
+    socket.on('data', (bytes) => received.add(bytes.toString()));
   });
   dial(await acceptor.listen('127.0.0.1', 0), CROWD);
-  await until(() => said.size === CROWD);
+  await until(() => received.size === CROWD);
   expect(most).toBeLessThanOrEqual(CONNECTIONS_PER_TICK);
   const closed = new Promise<void>((resolve) => acceptor.close(resolve));
   for (const socket of dialled) socket.destroy();

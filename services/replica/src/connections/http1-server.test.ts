@@ -17,14 +17,14 @@ describe('HTTP/1.1 server', () => {
       http1.take(socket, (call, headers) => {
         taken.push(headers.get(':path') ?? '');
         call.takeBody();
-        const answer = (text: string): void => {
+        const respond = (text: string): void => {
           call.sendHeaders([{ name: ':status', value: '200' }]);
           call.sendBytes(Buffer.from(text));
           call.end();
         };
         return {
-          onMessage: (body) => answer(`got ${body.length}`),
-          onFault: (fault) => answer(fault),
+          onMessage: (body) => respond(`got ${body.length}`),
+          onFault: (fault) => respond(fault),
           onEnd: () => undefined,
           onLost: () => taken.push('lost'),
         };
@@ -43,35 +43,35 @@ describe('HTTP/1.1 server', () => {
   function talk(text: string): { socket: Socket; heard: () => string; closed: Promise<string> } {
     const socket = connect((listener.address() as AddressInfo).port, '127.0.0.1', () => socket.write(text));
     sockets.push(socket);
-    let heard = '';
-    socket.on('data', (bytes) => (heard += bytes.toString()));
+    let received = '';
+    socket.on('data', (bytes) => (received += bytes.toString()));
     socket.on('error', () => undefined);
-    return { socket, heard: () => heard, closed: new Promise((resolve) => socket.on('close', () => resolve(heard))) };
+    return { socket, heard: () => received, closed: new Promise((resolve) => socket.on('close', () => resolve(received))) };
   }
 
-  function say(text: string): Promise<string> {
+  function exchange(text: string): Promise<string> {
     return talk(text).closed;
   }
 
   test.each([
     ['a head', 'POST / HTTP/1.1\r\nHost: a\r\n', []],
     ['a body', 'POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 5\r\n\r\nabc', ['/', 'lost']],
-  ])('closes the connection if %s never completes', async (_what, text, told) => {
-    expect(await say(text)).toContain('408 Request Timeout');
-    expect(taken).toEqual(told);
+  ])('closes the connection if %s never completes', async (_description, text, expectedResponse) => {
+    expect(await exchange(text)).toContain('408 Request Timeout');
+    expect(taken).toEqual(expectedResponse);
     expect(options.unfinished.bytes).toBe(0);
   });
 
   test('closes an idle connection after the keep-alive timeout', async () => {
-    expect(await say('POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 3\r\n\r\nabc')).toMatch(/200 OK[^]*got 3/);
+    expect(await exchange('POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 3\r\n\r\nabc')).toMatch(/200 OK[^]*got 3/);
   });
 
   test('reports oversized bodies and bounds the memory for incomplete ones', async () => {
     const head = 'POST / HTTP/1.1\r\nHost: a\r\nConnection: close\r\nTransfer-Encoding: chunked\r\n\r\n';
     const chunk = `1f4\r\n${'x'.repeat(500)}\r\n`;
-    expect(await say(`${head}${chunk}${chunk}${chunk}0\r\n\r\n`)).toContain('too long');
+    expect(await exchange(`${head}${chunk}${chunk}${chunk}0\r\n\r\n`)).toContain('too long');
     options.unfinished.bytes = 4_500;
-    expect(await say(`${head}${chunk}0\r\n\r\n`)).toContain('no room');
+    expect(await exchange(`${head}${chunk}0\r\n\r\n`)).toContain('no room');
     options.unfinished.bytes = 0;
   });
 
@@ -100,7 +100,7 @@ describe('HTTP/1.1 server', () => {
   test('ignores pipelined requests after a Connection: close response', async () => {
     http1.disableKeepAlive();
     const request = (path: string): string => `POST ${path} HTTP/1.1\r\nHost: a\r\nContent-Length: 0\r\n\r\n`;
-    expect(await say(request('/first') + request('/second'))).toContain('got 0');
+    expect(await exchange(request('/first') + request('/second'))).toContain('got 0');
     expect(taken).toEqual(['/first']);
   });
 });

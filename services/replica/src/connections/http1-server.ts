@@ -63,7 +63,7 @@ export class Http1Server {
   /** Adds `Connection: close` to all further responses. HTTP/1.1 has no other way to make clients reconnect elsewhere. */
   disableKeepAlive(): void {
     this.isKeepAliveDisabled = true;
-    for (const answer of this.responses) answer.shouldKeepAlive = false;
+    for (const response of this.responses) response.shouldKeepAlive = false;
   }
 
   /**

@@ -16,14 +16,14 @@ const VALUES_FOR_A_TABLE = 10;
 const run = (call: (done: (error: Error | null) => void) => void): Promise<void> =>
   new Promise((resolve, reject) => call((error) => (error === null ? resolve() : reject(error))));
 
-const open = (folder: string, onFailure: (error: Error) => void): Promise<RocksDbStore> =>
+const open = (directory: string, onFailure: (error: Error) => void): Promise<RocksDbStore> =>
   new Promise((resolve, reject) =>
-    openRocksDb(folder, 'snapshots', onFailure, (error, store) =>
+    openRocksDb(directory, 'snapshots', onFailure, (error, store) =>
       store === null ? reject(error ?? new Error('no store')) : resolve(store),
     ),
   );
 
-const tables = (folder: string): string[] => readdirSync(folder).filter((name) => name.endsWith('.sst'));
+const tables = (directory: string): string[] => readdirSync(directory).filter((name) => name.endsWith('.sst'));
 
 /** Corrupts one byte of a file. The file is modified in place, because RocksDB has it open. */
 function flip(file: string, at: number): void {
@@ -35,16 +35,16 @@ function flip(file: string, at: number): void {
 }
 
 test('S63 a compaction that reads a corrupted byte fails the store and any blocked writes', async () => {
-  const folder = join(root, 'flipped');
+  const directory = join(root, 'flipped');
   let failure: Error | null = null;
-  const store = await open(folder, (error) => (failure = error));
+  const store = await open(directory, (error) => (failure = error));
   const put = (n: number): KeyValueOp => ({ type: 'put', key: Uint8Array.of(n), value: randomBytes(MIB) });
   // Corrupt every table file, because a compaction may already have read the first file and would not notice damage to it.
   const flipped = new Set<string>();
   for (let written = 0; failure === null; written++) {
     await run((done) => store.batch([put(written % VALUES_FOR_A_TABLE)], false, done)).catch(() => undefined);
-    for (const table of tables(folder)) {
-      const file = join(folder, table);
+    for (const table of tables(directory)) {
+      const file = join(directory, table);
       if (flipped.has(table) || (statSync(file, { throwIfNoEntry: false })?.size ?? 0) < MIB) continue;
       flip(file, 100_000);
       flipped.add(table);
@@ -56,20 +56,20 @@ test('S63 a compaction that reads a corrupted byte fails the store and any block
 }, 30_000);
 
 test('reports a background error once, even if the info log has no cause', async () => {
-  const told: Error[] = [];
-  const watch = new BackgroundErrorMonitor({ getProperty: () => '2' }, join(root, 'nowhere'), (error) => told.push(error));
-  while (told.length === 0) await new Promise((resolve) => setTimeout(resolve, 50));
+  const reportedErrors: Error[] = [];
+  const watch = new BackgroundErrorMonitor({ getProperty: () => '2' }, join(root, 'nowhere'), (error) => reportedErrors.push(error));
+  while (reportedErrors.length === 0) await new Promise((resolve) => setTimeout(resolve, 50));
   await new Promise((resolve) => setTimeout(resolve, 600));
   watch.stop();
-  expect(told.map(({ message }) => message)).toEqual([expect.stringContaining('does not show the cause')]);
+  expect(reportedErrors.map(({ message }) => message)).toEqual([expect.stringContaining('does not show the cause')]);
 });
 
 test('reopening a database keeps only one info log', async () => {
-  const folder = join(root, 'opened');
+  const directory = join(root, 'opened');
   for (let times = 0; times < 3; times++) {
-    const store = await open(folder, () => undefined);
+    const store = await open(directory, () => undefined);
     await run((done) => store.close(done));
   }
-  expect(readdirSync(folder).filter((name) => name.startsWith('LOG'))).toEqual(['LOG']);
-  expect(existsSync(join(folder, 'LOG')) && readFileSync(join(folder, 'LOG'), 'utf8')).toContain('RocksDB version');
+  expect(readdirSync(directory).filter((name) => name.startsWith('LOG'))).toEqual(['LOG']);
+  expect(existsSync(join(directory, 'LOG')) && readFileSync(join(directory, 'LOG'), 'utf8')).toContain('RocksDB version');
 });

@@ -41,7 +41,7 @@ export class BackgroundErrorMonitor {
   /** `onError` is called at most once. Its message starts with RocksDB's error category, like the errors from other RocksDB calls. */
   constructor(
     private readonly database: Properties,
-    private readonly folder: string,
+    private readonly directory: string,
     private readonly onError: (error: Error) => void,
   ) {
     this.timer = setInterval(() => this.poll(), POLL_INTERVAL_MS).unref();
@@ -55,7 +55,7 @@ export class BackgroundErrorMonitor {
   private poll(): void {
     const errors = Number(this.database.getProperty('rocksdb.background-errors'));
     if (errors === this.toleratedErrors) return;
-    const reason = findErrorReason(this.folder);
+    const reason = findErrorReason(this.directory);
     if (reason === null && ++this.pollsWithoutReason < POLLS_FOR_REASON) return;
     if (reason?.includes(NO_SPACE) === true) {
       this.toleratedErrors = errors;
@@ -63,26 +63,26 @@ export class BackgroundErrorMonitor {
       return;
     }
     this.stop();
-    this.onError(new Error(reason ?? `a flush or compaction failed in ${this.folder}; RocksDB's LOG file does not show the cause`));
+    this.onError(new Error(reason ?? `a flush or compaction failed in ${this.directory}; RocksDB's LOG file does not show the cause`));
   }
 }
 
 /** Deletes old info logs. RocksDB starts a new one every time the database is opened, and would otherwise keep up to 1,000. */
-export function removeOldLogs(folder: string): void {
+export function removeOldLogs(directory: string): void {
   let names: readonly string[];
   try {
-    names = readdirSync(folder);
+    names = readdirSync(directory);
   } catch {
     // The database does not exist yet.
     return;
   }
-  for (const name of names) if (name === LOG_NAME || name.startsWith(`${LOG_NAME}.old.`)) rmSync(join(folder, name), { force: true });
+  for (const name of names) if (name === LOG_NAME || name.startsWith(`${LOG_NAME}.old.`)) rmSync(join(directory, name), { force: true });
 }
 
-function findErrorReason(folder: string): string | null {
+function findErrorReason(directory: string): string | null {
   let text: string;
   try {
-    text = tailOf(join(folder, LOG_NAME));
+    text = tailOf(join(directory, LOG_NAME));
   } catch {
     // The cause is unknown, because RocksDB also failed to write its info log.
     return null;

@@ -46,17 +46,17 @@ probe(0);
  * The store counts as corrupted only if it crashes twice and an empty database does not crash, because running out of threads or memory
  * also aborts a process.
  */
-export async function probeForCrash(folder: string, use: StoreUse): Promise<string | null> {
-  const settings = rocksDbSettings(folder, use);
+export async function probeForCrash(directory: string, use: StoreUse): Promise<string | null> {
+  const settings = rocksDbSettings(directory, use);
   // As during startup, only the newest log segment is opened for writing.
-  const segments = (use === 'log' ? listSegmentDatabases(folder) : []).map((segment, at, all) => ({
+  const segments = (use === 'log' ? listSegmentDatabases(directory) : []).map((segment, at, all) => ({
     folder: segment,
     settings: at === all.length - 1 ? settings : { ...settings, readOnly: true, createIfMissing: false },
   }));
-  const databases = [{ folder, settings }, ...segments];
+  const databases = [{ folder: directory, settings }, ...segments];
   if ((await crashInChild(databases)) === null) return null;
 
-  const empty = join(folder, 'probe');
+  const empty = join(directory, 'probe');
   const crashWithoutData = await crashInChild([{ folder: empty, settings }]);
   rmSync(empty, { recursive: true, force: true });
   return crashWithoutData === null ? crashInChild(databases) : null;

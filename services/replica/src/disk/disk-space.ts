@@ -3,10 +3,10 @@ import type { DiskSpace } from '@grove/engine';
 import { blockBytes } from './block-size';
 
 /** Reports the free space on a directory's file system, excluding the space reserved for root. */
-export function diskSpace(folder: string): DiskSpace {
+export function diskSpace(directory: string): DiskSpace {
   return {
     freeBytes: (done) => {
-      statfs(folder, (error, found) => done(error === null ? found.bavail * blockBytes(folder, found) : null));
+      statfs(directory, (error, found) => done(error === null ? found.bavail * blockBytes(directory, found) : null));
     },
   };
 }

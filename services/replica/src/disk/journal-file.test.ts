@@ -7,12 +7,12 @@ import { JOURNAL_IS_SUPPORTED, JOURNAL_PAGES, openJournalFile, type FileJournal 
 const PAGES = 8;
 const BYTES = PAGES * JOURNAL_PAGE_BYTES;
 
-const folder = mkdtempSync(join(tmpdir(), 'grove-journal-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const directory = mkdtempSync(join(tmpdir(), 'grove-journal-'));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 afterEach(() => jest.restoreAllMocks());
 
 let number = 0;
-const newPath = (): string => join(folder, `journal-${(number += 1)}`);
+const newPath = (): string => join(directory, `journal-${(number += 1)}`);
 
 const open = (path: string, pages = PAGES): Promise<FileJournal> =>
   new Promise((resolve, reject) =>
@@ -100,7 +100,7 @@ test('S12 if zero-padding is interrupted, the file is still too short or its hea
       if (left < 0) process.nextTick(done, new Error('the process was killed'), 0);
       else real(fd, bytes, at, Math.min(length, JOURNAL_PAGE_BYTES), offset, done);
     });
-    const isWhole = await open(path).then(
+    const didOpen = await open(path).then(
       (file) => close(file).then(() => true),
       () => false,
     );
@@ -108,7 +108,7 @@ test('S12 if zero-padding is interrupted, the file is still too short or its hea
     const content = readFileSync(path);
     const hasHeader = !content.subarray(0, JOURNAL_PAGE_BYTES).equals(Buffer.alloc(JOURNAL_PAGE_BYTES));
     expect({ pieces, vouches: hasHeader && content.length === BYTES }).toEqual({ pieces, vouches: false });
-    if (!isWhole) continue;
+    if (!didOpen) continue;
     expect(pieces).toBe(4);
     break;
   }
@@ -289,5 +289,5 @@ test('after close, every call fails without touching the descriptor', async () =
 });
 
 test('a missing directory is an error', async () => {
-  await expect(open(join(folder, 'missing', 'journal'))).rejects.toThrow('ENOENT');
+  await expect(open(join(directory, 'missing', 'journal'))).rejects.toThrow('ENOENT');
 });

@@ -42,8 +42,8 @@ export function openJournalFile(path: string, pages: number, done: (error: Error
           if (writeError !== null) return fail(writeError);
           fsync(fd, (syncError) => {
             if (syncError !== null) return fail(syncError);
-            syncDirectory(dirname(path), (folderError) => {
-              if (folderError !== null) return fail(folderError);
+            syncDirectory(dirname(path), (directoryError) => {
+              if (directoryError !== null) return fail(directoryError);
               opened();
             });
           });

@@ -19,14 +19,14 @@ const SNAPSHOT_CHUNKS = 20;
 const CHUNK_BYTES = 32 * 1024;
 const SNAPSHOT_AT = 10;
 /** Number of positions to corrupt in the middle of each file, in addition to its start and its end (index and footer). */
-const PLACES_BETWEEN = 2;
+const MIDDLE_OFFSETS = 2;
 
 const CONFIG: ClusterConfig = {
   members: [{ id: 1, incarnation: 'one', voter: true, peerAddress: 'localhost:7421', clientAddress: 'localhost:7411' }],
 };
 
-const folder = mkdtempSync(join(tmpdir(), 'grove-large-log-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const directory = mkdtempSync(join(tmpdir(), 'grove-large-log-'));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 const run = (call: (done: (error: Error | null) => void) => void): Promise<void> =>
   new Promise((resolve, reject) => call((error) => (error === null ? resolve() : reject(error))));
@@ -121,7 +121,7 @@ interface Volume {
 
 let intact: Volume;
 beforeAll(async () => {
-  const dataDir = join(folder, 'intact');
+  const dataDir = join(directory, 'intact');
   intact = { dataDir, chains: await written(dataDir) };
 }, 60_000);
 
@@ -140,11 +140,11 @@ function flip(file: string, at: number): void {
   writeFileSync(file, bytes);
 }
 
-function placesIn(length: number): number[] {
+function offsetsToCorrupt(length: number): number[] {
   // A file of this size is the tail marker, which records the end of the log. Corrupt the magic, the counter and the content in each of its
   // two slots.
   if (length === 8192) return [0, 5, 40, 4096, 4101, 4136];
-  const between = Array.from({ length: PLACES_BETWEEN }, (_, n) => Math.floor(((n + 0.5) * length) / PLACES_BETWEEN));
+  const between = Array.from({ length: MIDDLE_OFFSETS }, (_, n) => Math.floor(((n + 0.5) * length) / MIDDLE_OFFSETS));
   return [...new Set([0, ...between, length - 60, length - 5, length - 1])].filter((at) => at >= 0 && at < length);
 }
 
@@ -169,7 +169,7 @@ async function restarted(volume: string, at: string): Promise<Verdict> {
     }
     try {
       const opened = await openLog(stores);
-      await judgeSnapshots(stores, at);
+      await checkSnapshots(stores, at);
       if (opened.kind === 'termLost') return 'new member';
       if (opened.kind !== 'formed') throw new Error(`${at}: a volume in use is called ${opened.kind}`);
       const chains = opened.blocks.map(({ chain }) => chain);
@@ -191,7 +191,7 @@ async function restarted(volume: string, at: string): Promise<Verdict> {
   return 'refused';
 }
 
-async function judgeSnapshots(stores: Stores, at: string): Promise<void> {
+async function checkSnapshots(stores: Stores, at: string): Promise<void> {
   const store = await openSnapshots(stores);
   for (const { meta, digest, chunks } of store.list()) {
     const valid = await new Promise<boolean>((resolve, reject) =>
@@ -204,7 +204,7 @@ async function judgeSnapshots(stores: Stores, at: string): Promise<void> {
 let copies = 0;
 
 function copyOf(dataDir: string): string {
-  const copy = join(folder, `copy-${(copies += 1)}`);
+  const copy = join(directory, `copy-${(copies += 1)}`);
   cpSync(dataDir, copy, { recursive: true });
   return copy;
 }
@@ -212,12 +212,12 @@ function copyOf(dataDir: string): string {
 async function damagedEverywhere(files: readonly string[]): Promise<Map<Verdict, number>> {
   const seen = new Map<Verdict, number>();
   for (const file of files) {
-    for (const place of placesIn(readFileSync(join(intact.dataDir, file)).length)) {
+    for (const offset of offsetsToCorrupt(readFileSync(join(intact.dataDir, file)).length)) {
       const dataDir = copyOf(intact.dataDir);
-      flip(join(dataDir, file), place);
-      const verdict = await restarted(dataDir, `${file}, byte ${place}`);
+      flip(join(dataDir, file), offset);
+      const verdict = await restarted(dataDir, `${file}, byte ${offset}`);
       seen.set(verdict, (seen.get(verdict) ?? 0) + 1);
-      for (let n = 1; n <= copies; n++) rmSync(join(folder, `copy-${n}`), { recursive: true, force: true });
+      for (let n = 1; n <= copies; n++) rmSync(join(directory, `copy-${n}`), { recursive: true, force: true });
     }
   }
   return seen;

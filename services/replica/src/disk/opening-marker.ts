@@ -10,8 +10,8 @@ export class OpeningMarker {
   /** Whether an earlier process left the marker behind. */
   readonly wasLeftBehind: boolean;
 
-  constructor(storeFolder: string) {
-    this.path = join(storeFolder, 'OPENING');
+  constructor(storeDirectory: string) {
+    this.path = join(storeDirectory, 'OPENING');
     this.wasLeftBehind = existsSync(this.path);
   }
 

@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import type { KeyValueOp, KeyValueRow } from '@grove/storage';
 import { openRocksDb, RocksDbStore } from './rocksdb-store';
 
-const folder = mkdtempSync(join(tmpdir(), 'grove-rocksdb-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const directory = mkdtempSync(join(tmpdir(), 'grove-rocksdb-'));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 let number = 0;
 
-function open(path = join(folder, String((number += 1)))): Promise<RocksDbStore> {
+function open(path = join(directory, String((number += 1)))): Promise<RocksDbStore> {
   return new Promise((resolve, reject) => {
     openRocksDb(
       path,
@@ -39,7 +39,7 @@ const put = (key: number, length = 3): KeyValueOp => ({
 const keys = (rows: readonly KeyValueRow[]): (number | undefined)[] => rows.map((row) => row.key[0]);
 
 test('written data can be read, also after reopening', async () => {
-  const path = join(folder, 'again');
+  const path = join(directory, 'again');
   let store = await open(path);
   await run((done) => store.batch([put(1), put(2), put(3), { type: 'delete', key: Uint8Array.of(2) }], true, done));
   await run((done) => store.batch([put(4, 0)], false, done));
@@ -103,27 +103,27 @@ test('close waits for pending operations and rejects later ones', async () => {
 
 /** Creates a fake RocksDB binding whose second write fails. */
 function failing() {
-  const asked: string[] = [];
-  const answer = (name: string, done: (error: Error | null) => void): void => {
-    asked.push(name);
-    setImmediate(() => done(asked.length === 2 ? new Error('IO error: No space left on device') : null));
+  const calls: string[] = [];
+  const respond = (name: string, done: (error: Error | null) => void): void => {
+    calls.push(name);
+    setImmediate(() => done(calls.length === 2 ? new Error('IO error: No space left on device') : null));
   };
   const store = new RocksDbStore(
     {
       open: (_options, done) => done(null),
-      close: (done) => answer('close', done),
-      batch: (_ops, { sync }, done) => answer(sync ? 'synced batch' : 'batch', done),
-      getMany: (_keys, _options, done) => answer('getMany', done),
-      clear: (_range, done) => answer('clear', done),
+      close: (done) => respond('close', done),
+      batch: (_ops, { sync }, done) => respond(sync ? 'synced batch' : 'batch', done),
+      getMany: (_keys, _options, done) => respond('getMany', done),
+      clear: (_range, done) => respond('clear', done),
       iterator: () => {
         throw new Error('not asked for here');
       },
       getProperty: () => '0',
-      compactRange: (_start, _end, done) => answer('compactRange', done),
+      compactRange: (_start, _end, done) => respond('compactRange', done),
     },
-    (error) => asked.push(`failed: ${error.message}`),
+    (error) => calls.push(`failed: ${error.message}`),
   );
-  return { asked, store };
+  return { asked: calls, store };
 }
 
 test('S54 after the first error, all calls fail with it without reaching RocksDB', async () => {

@@ -30,20 +30,20 @@ interface SegmentSettings {
   readonly readOnly?: true;
 }
 
-export function rocksDbSettings(folder: string, use: StoreUse | SegmentSettings): Readonly<Record<string, unknown>> {
+export function rocksDbSettings(directory: string, use: StoreUse | SegmentSettings): Readonly<Record<string, unknown>> {
   const common = { compression: false, cacheSize: 1024 * 1024, maxOpenFiles: openFiles.filesPerStore };
   if (typeof use === 'object' && use.readOnly === true) return { ...common, ...use, createIfMissing: false };
   // Setting `infoLogLevel` enables RocksDB's info log, which is the only place that records why a flush or compaction failed.
   const written = { ...common, createIfMissing: true, infoLogLevel: 'error' };
   if (use === 'snapshots') return { ...written, compression: true, writeBufferSize: 8 * 1024 * 1024 };
-  return { ...written, writeBufferSize: use === 'log' ? logWriteBufferBytes(folder) : use.writeBufferSize };
+  return { ...written, writeBufferSize: use === 'log' ? logWriteBufferBytes(directory) : use.writeBufferSize };
 }
 
-export function logWriteBufferBytes(folder: string): number {
-  const stats = statfsSync(dirname(folder));
+export function logWriteBufferBytes(directory: string): number {
+  const stats = statfsSync(dirname(directory));
   const fitting = Math.min(
     processMemoryBytes() * WRITE_BUFFER_SHARE_OF_MEMORY,
-    stats.blocks * blockBytes(dirname(folder), stats) * WRITE_BUFFER_SHARE_OF_VOLUME,
+    stats.blocks * blockBytes(dirname(directory), stats) * WRITE_BUFFER_SHARE_OF_VOLUME,
   );
   return Math.max(1024 * 1024, Math.min(LOG_WRITE_BUFFER_BYTES_MAX, Math.floor(fitting)));
 }
@@ -67,19 +67,19 @@ function view(bytes: Uint8Array): Buffer {
  * binding aborts the process. `onFailure` receives the open store's first error.
  */
 export function openRocksDb(
-  folder: string,
+  directory: string,
   use: StoreUse | SegmentSettings,
   onFailure: (error: Error) => void,
   done: (error: Error | null, store: RocksDbStore | null) => void,
 ): void {
   // Load the binding lazily, so that importing this file is always safe.
   const open = createRequire(__filename)(bindingToLoad()) as typeof rocksdb;
-  const database = open(folder);
-  removeOldLogs(folder);
-  database.open(rocksDbSettings(folder, use), (error) => {
+  const database = open(directory);
+  removeOldLogs(directory);
+  database.open(rocksDbSettings(directory, use), (error) => {
     if (error !== null && error !== undefined) return done(error, null);
     const store = new RocksDbStore(database, onFailure);
-    store.watchBackground(folder);
+    store.watchBackground(directory);
     done(null, store);
   });
 }
@@ -108,8 +108,8 @@ export class RocksDbStore implements KeyValueStore {
   ) {}
 
   /** Starts treating flush and compaction errors as store failures. */
-  watchBackground(folder: string): void {
-    this.background = new BackgroundErrorMonitor(this.database, folder, (error) => this.recordError(error));
+  watchBackground(directory: string): void {
+    this.background = new BackgroundErrorMonitor(this.database, directory, (error) => this.recordError(error));
   }
 
   batch(ops: readonly KeyValueOp[], sync: boolean, done: Done): void {

@@ -53,6 +53,6 @@ function segmentNumbers(log: string): number[] {
   return readdirSync(log).flatMap((name) => NAME.exec(name)?.slice(1).map(Number) ?? []);
 }
 
-function holdsData(folder: string): boolean {
-  return readdirSync(folder).some((name) => /\.(log|sst)$/.test(name) && statSync(join(folder, name)).size > 0);
+function holdsData(directory: string): boolean {
+  return readdirSync(directory).some((name) => /\.(log|sst)$/.test(name) && statSync(join(directory, name)).size > 0);
 }

@@ -18,8 +18,8 @@ import { JOURNAL_IS_SUPPORTED } from './journal-file';
 import type { Stores } from './stores';
 import { openStores as openStoresOf } from './stores';
 
-const folder = mkdtempSync(join(tmpdir(), 'grove-stores-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const directory = mkdtempSync(join(tmpdir(), 'grove-stores-'));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 /** Opens the stores for a test that does not expect a disk failure. */
 const openStores = (dataDir: string): Promise<Stores> =>
@@ -90,7 +90,7 @@ async function filled(dataDir: string): Promise<Block[]> {
 }
 
 test('a log in RocksDB is intact after reopening', async () => {
-  const dataDir = join(folder, 'whole');
+  const dataDir = join(directory, 'whole');
   const blocks = await filled(dataDir);
   const stores = await openStores(dataDir);
   const opened = await openLog(stores);
@@ -102,7 +102,7 @@ test('a log in RocksDB is intact after reopening', async () => {
 
 test('S53 the checksum chain detects a flipped byte in the write-ahead log that RocksDB ignores', async () => {
   for (const part of [0.2, 0.5, 0.9]) {
-    const dataDir = join(folder, `flipped-${part}`);
+    const dataDir = join(directory, `flipped-${part}`);
     const blocks = await filled(dataDir);
     const [wal] = readdirSync(join(dataDir, 'log'))
       .filter((name) => name.endsWith('.log'))
@@ -126,7 +126,7 @@ test('S53 the checksum chain detects a flipped byte in the write-ahead log that 
 });
 
 test('a corrupted RocksDB is set aside, and the data directory is not treated as new', async () => {
-  const dataDir = join(folder, 'corrupt');
+  const dataDir = join(directory, 'corrupt');
   await filled(dataDir);
   writeFileSync(join(dataDir, 'log', 'CURRENT'), 'nonsense');
   const stores = await openStores(dataDir);
@@ -145,7 +145,7 @@ describe('S23 a RocksDB with a missing file', () => {
   const misnameManifest = (database: string): void => writeFileSync(join(database, 'CURRENT'), 'MANIFEST-040003\n');
 
   test.each(['log', 'snapshots'])('is set aside at startup if the manifest of %s is missing', async (use) => {
-    const dataDir = join(folder, `no manifest of ${use}`);
+    const dataDir = join(directory, `no manifest of ${use}`);
     await filled(dataDir);
     misnameManifest(join(dataDir, use));
     const stores = await openStores(dataDir);
@@ -155,7 +155,7 @@ describe('S23 a RocksDB with a missing file', () => {
   });
 
   test("is set aside if the newest log segment's manifest is missing", async () => {
-    const dataDir = join(folder, 'no manifest of a stretch');
+    const dataDir = join(directory, 'no manifest of a stretch');
     await filled(dataDir);
     cpSync(join(dataDir, 'log'), join(dataDir, 'copy'), { recursive: true });
     renameSync(join(dataDir, 'copy'), join(dataDir, 'log', 'stretch-1'));
@@ -166,7 +166,7 @@ describe('S23 a RocksDB with a missing file', () => {
   });
 
   test('is set aside at the next startup if a table is missing', async () => {
-    const dataDir = join(folder, 'no table');
+    const dataDir = join(directory, 'no table');
     const key = Uint8Array.of(1);
     let stores = await openStores(dataDir);
     await run((done) => stores.snapshots.batch([{ type: 'put', key, value: key }], true, done));
@@ -179,7 +179,7 @@ describe('S23 a RocksDB with a missing file', () => {
     await expect(run((done) => stores.snapshots.get(key, done))).rejects.toThrow('No such file');
     expect(onFailure).toHaveBeenCalledTimes(1);
     // Reopen a copy of the data directory, because a store that has failed cannot be closed.
-    const later = join(folder, 'no table, later');
+    const later = join(directory, 'no table, later');
     cpSync(dataDir, later, { recursive: true });
     await expect(close(stores)).rejects.toThrow('No such file');
     await close(await openStores(later));
@@ -198,16 +198,16 @@ onJournal('the journal beside them', () => {
 
   /** Writes log blocks that are acknowledged but not yet in RocksDB, and then copies the data directory to simulate a killed process. */
   async function abandoned(name: string): Promise<{ readonly dataDir: string; readonly blocks: readonly Block[] }> {
-    const stores = await openStores(join(folder, name));
+    const stores = await openStores(join(directory, name));
     const opened = await openJournaled(stores);
     if (opened.kind !== 'empty') throw new Error(opened.kind);
     await run((done) => opened.store.format('one', 'test', done));
     await run((done) => opened.store.persist({ term: 1, votedFor: 1 }, null, [], done));
     const blocks: Block[] = [];
     for (let n = 0; n < 40; n++) await sealed(opened, blocks, n);
-    const dataDir = join(folder, `${name}-left`);
+    const dataDir = join(directory, `${name}-left`);
     // RocksDB holds its lock until the process exits, so use a copy.
-    cpSync(join(folder, name), dataDir, { recursive: true });
+    cpSync(join(directory, name), dataDir, { recursive: true });
     return { dataDir, blocks };
   }
 
@@ -273,7 +273,7 @@ onJournal('the journal beside them', () => {
 });
 
 describe('a segmented log', () => {
-  const intact = join(folder, 'stretched');
+  const intact = join(directory, 'stretched');
   const blocks: Block[] = [];
 
   beforeAll(async () => {
@@ -290,8 +290,8 @@ describe('a segmented log', () => {
     await expect(run((done) => stores.log.close(done))).rejects.toThrow('the store is closed');
   }, 30_000);
 
-  const remove = (pattern: RegExp) => (stretch: string) => {
-    for (const name of readdirSync(stretch)) if (pattern.test(name)) rmSync(join(stretch, name));
+  const remove = (pattern: RegExp) => (segment: string) => {
+    for (const name of readdirSync(segment)) if (pattern.test(name)) rmSync(join(segment, name));
   };
 
   test.each([
@@ -299,9 +299,9 @@ describe('a segmented log', () => {
     ['is missing', true, remove(/./)],
     ['lacks CURRENT', true, remove(/^CURRENT$/)],
     ['lacks its manifest', true, remove(/^MANIFEST/)],
-    ['has an invalid CURRENT', true, (stretch: string) => writeFileSync(join(stretch, 'CURRENT'), 'nonsense')],
+    ['has an invalid CURRENT', true, (segment: string) => writeFileSync(join(segment, 'CURRENT'), 'nonsense')],
   ])('opens the log if a closed segment %s (damage reported: %s)', async (name, damaged, harm) => {
-    const dataDir = join(folder, name);
+    const dataDir = join(directory, name);
     cpSync(intact, dataDir, { recursive: true });
     harm(join(dataDir, 'log', 'stretch-1'));
     const stores = await openStores(dataDir);

@@ -67,8 +67,8 @@ export async function openStores(
   // Open all stores concurrently, so that each store replays its write-ahead log on its own thread. If any store fails to open, the process
   // exits, so the other stores need no cleanup.
   const [log, snapshots, witness, journal] = await Promise.all([
-    openOrQuarantine(dataDir, 'log', logMarker, { ...options, onFailure }, (first, folder, onError) =>
-      openLog(first, folder, snapshotEveryBytes / SEGMENTS_PER_SNAPSHOT, onError),
+    openOrQuarantine(dataDir, 'log', logMarker, { ...options, onFailure }, (first, directory, onError) =>
+      openLog(first, directory, snapshotEveryBytes / SEGMENTS_PER_SNAPSHOT, onError),
     ),
     openOrQuarantine(dataDir, 'snapshots', snapshotsMarker, { ...options, onFailure }, (store) => Promise.resolve(store)),
     openTailMarker(dataDir),
@@ -105,28 +105,28 @@ async function openOrQuarantine(
   use: StoreUse,
   marker: OpeningMarker,
   { onFailure, onSetAside, alwaysProbe = false }: OpenOptions & { readonly onFailure: (error: Error) => void },
-  wrap: (first: RocksDbStore, folder: string, onError: (error: Error) => void) => Promise<KeyValueStore>,
+  wrap: (first: RocksDbStore, directory: string, onError: (error: Error) => void) => Promise<KeyValueStore>,
 ): Promise<KeyValueStore> {
-  const folder = join(dataDir, use);
-  const mark = `${folder}.is-corrupt`;
+  const directory = join(dataDir, use);
+  const mark = `${directory}.is-corrupt`;
   const onError = (error: Error): void => {
     if (isCorruption(error)) writeFileSync(mark, `${error.message}\n`);
     onFailure(error);
   };
   const open = async (): Promise<KeyValueStore> => {
-    const first = await openOne(folder, use, onError);
+    const first = await openOne(directory, use, onError);
     first.onClose = () => marker.clear();
-    return wrap(first, folder, onError);
+    return wrap(first, directory, onError);
   };
   const setAside = (reason: string): void => {
-    if (!existsSync(folder)) return;
+    if (!existsSync(directory)) return;
     const movedTo = nextQuarantineDirectory(dataDir, use);
-    renameSync(folder, movedTo);
+    renameSync(directory, movedTo);
     onSetAside?.({ store: use, movedTo, reason });
   };
   if (existsSync(mark)) setAside(readFileSync(mark, 'utf8').trim());
-  if ((alwaysProbe || marker.wasLeftBehind) && existsSync(folder)) {
-    const crash = await probeForCrash(folder, use);
+  if ((alwaysProbe || marker.wasLeftBehind) && existsSync(directory)) {
+    const crash = await probeForCrash(directory, use);
     if (crash !== null) setAside(crash);
   }
   try {
@@ -150,20 +150,20 @@ function nextQuarantineDirectory(dataDir: string, use: StoreUse): string {
   return join(dataDir, `${use}.corrupt-${Math.max(0, ...numbers) + 1}`);
 }
 
-function openOne(folder: string, use: StoreUse, onFailure: (error: Error) => void): Promise<RocksDbStore> {
+function openOne(directory: string, use: StoreUse, onFailure: (error: Error) => void): Promise<RocksDbStore> {
   return new Promise((resolve, reject) => {
-    openRocksDb(folder, use, onFailure, (error, store) =>
+    openRocksDb(directory, use, onFailure, (error, store) =>
       store === null ? reject(error ?? new Error('failed to open the store')) : resolve(store),
     );
   });
 }
 
-function openLog(first: RocksDbStore, folder: string, bytesMax: number, onFailure: (error: Error) => void): Promise<KeyValueStore> {
+function openLog(first: RocksDbStore, directory: string, bytesMax: number, onFailure: (error: Error) => void): Promise<KeyValueStore> {
   // Limit a log segment to half of its RocksDB write buffer, so that the segment is closed before the buffer fills and has to be flushed.
-  const stretchBytes = Math.ceil(Math.min(SEGMENT_BYTES_MAX, bytesMax, logWriteBufferBytes(folder) / 2));
-  const segments = openSegmentDirectory(folder, 2 * stretchBytes, onFailure);
+  const segmentBytes = Math.ceil(Math.min(SEGMENT_BYTES_MAX, bytesMax, logWriteBufferBytes(directory) / 2));
+  const segments = openSegmentDirectory(directory, 2 * segmentBytes, onFailure);
   return new Promise((resolve, reject) => {
-    SegmentedStore.open(first, segments, { segmentBytes: stretchBytes, level: Feature.logStretches, onFailure }, (error, store) =>
+    SegmentedStore.open(first, segments, { segmentBytes, level: Feature.logStretches, onFailure }, (error, store) =>
       store === null ? first.close(() => reject(error ?? new Error('failed to open the log store'))) : resolve(store),
     );
   });

@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { openTailMarkerFile, TAIL_MARKER_CONTENT_BYTES_MAX, type FileTailMarker } from './tail-marker-file';
 
-const folder = mkdtempSync(join(tmpdir(), 'grove-witness-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const directory = mkdtempSync(join(tmpdir(), 'grove-witness-'));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 let number = 0;
-const newPath = (): string => join(folder, `witness-${(number += 1)}`);
+const newPath = (): string => join(directory, `witness-${(number += 1)}`);
 
 const open = (path: string): Promise<FileTailMarker> =>
   new Promise((resolve, reject) =>
@@ -96,10 +96,10 @@ test('S12 only synced writes wait for the disk', async () => {
   try {
     await write(file, 'unsynced', false);
     expect(waiting).toHaveLength(0);
-    let isAnswered = false;
-    const written = write(file, 'synced', true).then(() => (isAnswered = true));
+    let isCompleted = false;
+    const written = write(file, 'synced', true).then(() => (isCompleted = true));
     while (waiting.length === 0) await new Promise((resolve) => setImmediate(resolve));
-    expect(isAnswered).toBe(false);
+    expect(isCompleted).toBe(false);
     waiting[0]?.();
     await written;
   } finally {
@@ -128,5 +128,5 @@ test('a file in another format has no content', async () => {
 });
 
 test('a missing directory is an error', async () => {
-  await expect(open(join(folder, 'missing', 'witness'))).rejects.toThrow('ENOENT');
+  await expect(open(join(directory, 'missing', 'witness'))).rejects.toThrow('ENOENT');
 });

@@ -50,8 +50,8 @@ export function openTailMarkerFile(path: string, done: (error: Error | null, fil
       // This fsync also flushes any writes that a killed process left in the page cache, so the content that is read next is durable.
       fsync(fd, (syncError) => {
         if (syncError !== null) return fail(syncError);
-        syncDirectory(dirname(path), (folderError) => {
-          if (folderError !== null) return fail(folderError);
+        syncDirectory(dirname(path), (directoryError) => {
+          if (directoryError !== null) return fail(directoryError);
           readSlots(fd, (readError, slots) => {
             if (readError !== null || slots === null) return fail(readError ?? new Error('failed to read the tail marker slots'));
             done(null, new FileTailMarker(fd, slots));

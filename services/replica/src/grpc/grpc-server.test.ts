@@ -71,18 +71,18 @@ describe('a gRPC server', () => {
   ): Promise<{ says: IncomingHttpHeaders; bytes: Buffer }> {
     const stream = session.request({ ':method': 'POST', ':path': path, 'content-type': 'application/grpc', te: 'trailers', ...fields });
     const parts: Buffer[] = [];
-    let says: IncomingHttpHeaders = {};
+    let responseHeaders: IncomingHttpHeaders = {};
     stream.on('data', (part: Buffer) => parts.push(part));
-    stream.on('response', (headers) => (says = { ...says, ...headers }));
-    stream.on('trailers', (headers: IncomingHttpHeaders) => (says = { ...says, ...headers }));
+    stream.on('response', (headers) => (responseHeaders = { ...responseHeaders, ...headers }));
+    stream.on('trailers', (headers: IncomingHttpHeaders) => (responseHeaders = { ...responseHeaders, ...headers }));
     stream.on('error', () => undefined);
     stream.end(body);
     await new Promise((resolve) => stream.once('close', resolve));
-    return { says, bytes: Buffer.concat(parts) };
+    return { says: responseHeaders, bytes: Buffer.concat(parts) };
   }
 
-  async function until(what: () => boolean): Promise<void> {
-    while (!what()) await new Promise((resolve) => setTimeout(resolve, 2));
+  async function until(condition: () => boolean): Promise<void> {
+    while (!condition()) await new Promise((resolve) => setTimeout(resolve, 2));
   }
 
   test('returns the response and a status', async () => {
@@ -136,7 +136,7 @@ describe('a gRPC server', () => {
     ['with a timeout of nine digits', '/x.Y/Echo', framed(Buffer.of(1)), { 'grpc-timeout': '123456789n' }, GrpcStatus.INTERNAL, 'timeout'],
     ['with a timeout without a unit', '/x.Y/Echo', framed(Buffer.of(1)), { 'grpc-timeout': '12' }, GrpcStatus.INTERNAL, 'timeout'],
     ['with an unknown compression', '/x.Y/Echo', framed(Buffer.of(1)), { 'grpc-encoding': 'snappy' }, GrpcStatus.UNIMPLEMENTED, 'snappy'],
-  ])('a call %s fails with a message and does not affect other calls', async (_what, path, body, fields, status, words) => {
+  ])('a call %s fails with a message and does not affect other calls', async (_description, path, body, fields, status, words) => {
     const { says } = await call(path, body, fields);
     expect(says).toMatchObject({ ':status': 200, 'grpc-status': String(status) });
     expect(says['grpc-message']).toContain(words);
@@ -235,7 +235,7 @@ describe('a gRPC server', () => {
   test('on close, finishes active calls, rejects new ones and then closes the connection', async () => {
     const client = new Client(`127.0.0.1:${port}`, credentials.createInsecure());
     const same = (bytes: Buffer): Buffer => bytes;
-    const answer = new Promise<Buffer | undefined>((resolve, reject) =>
+    const reply = new Promise<Buffer | undefined>((resolve, reject) =>
       client.makeUnaryRequest('/x.Y/Hold', same, same, Buffer.from('a'), (error, response) =>
         error === null ? resolve(response) : reject(error),
       ),
@@ -249,7 +249,7 @@ describe('a gRPC server', () => {
     expect(gone).toEqual([]);
     held[0]?.write(Buffer.from('b'));
     held[0]?.end();
-    expect((await answer)?.toString()).toBe('b');
+    expect((await reply)?.toString()).toBe('b');
     client.close();
     await closed;
   });

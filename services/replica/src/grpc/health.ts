@@ -23,7 +23,7 @@ export class HealthService {
         const status = name === null ? undefined : this.statuses.get(name);
         if (name === null) call.fail(malformed);
         else if (status === undefined) call.fail({ code: GrpcStatus.NOT_FOUND, details: `unknown service ${name}` });
-        else answer(call, response(status));
+        else respond(call, response(status));
         return null;
       }),
     );
@@ -43,7 +43,7 @@ export class HealthService {
     server.add(
       methodPath(SERVICE, 'List'),
       singleRequest((_request, call) => {
-        answer(call, list(this.statuses));
+        respond(call, list(this.statuses));
         return null;
       }),
     );
@@ -59,7 +59,7 @@ export class HealthService {
 
 const malformed = { code: GrpcStatus.INVALID_ARGUMENT, details: 'malformed HealthCheckRequest' };
 
-function answer(call: Call, message: Uint8Array): void {
+function respond(call: Call, message: Uint8Array): void {
   call.write(message);
   call.end();
 }

@@ -29,12 +29,12 @@ export function maintenanceCalls(engine: EngineApi): Readonly<Record<string, Una
     ListMembers: (bytes, reply, caller) => {
       const call = decodeListMembersRequest(bytes);
       if (call === null) reply.malformed();
-      else engine.listMembers({ ...call, caller } satisfies MembershipCall, (result) => answer(reply, result));
+      else engine.listMembers({ ...call, caller } satisfies MembershipCall, (result) => respond(reply, result));
     },
     ChangeMembers: (bytes, reply, caller) => {
       const request = decodeMembershipChange(bytes);
       if (request === null) reply.malformed();
-      else engine.changeMembers({ ...request.call, caller }, request.change, (result) => answer(reply, result));
+      else engine.changeMembers({ ...request.call, caller }, request.change, (result) => respond(reply, result));
     },
     TransferLeadership: (bytes, reply, caller) => {
       const request = decodeNumberedRequest(bytes);
@@ -85,7 +85,7 @@ function fail(reply: UnaryReply, { code, message }: { readonly code: number; rea
   reply.failed({ code, message, path: '', zxid: 0, retryAfterMs: 0 });
 }
 
-function answer(reply: UnaryReply, result: SessionResult<Membership>): void {
+function respond(reply: UnaryReply, result: SessionResult<Membership>): void {
   if (result.ok) reply.ok(encodeMembership(result.value));
   else reply.failed({ code: result.code, message: result.message, path: '', zxid: 0, retryAfterMs: result.retryAfterMs ?? 0 });
 }

@@ -87,8 +87,8 @@ describe('a response streamed in parts', () => {
       {},
     );
 
-  async function until(what: () => boolean): Promise<void> {
-    while (!what()) await new Promise((resolve) => setTimeout(resolve, 5));
+  async function until(condition: () => boolean): Promise<void> {
+    while (!condition()) await new Promise((resolve) => setTimeout(resolve, 5));
   }
 
   async function saver() {

@@ -33,7 +33,7 @@ const options = {
 type Stream = ClientDuplexStream<Buffer, Buffer>;
 
 describe('reflection', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'grove-reflection-test-'));
+  const directory = mkdtempSync(join(tmpdir(), 'grove-reflection-test-'));
   const closed: (() => void)[] = [];
   let client: Client;
   let reflection: ReflectionService;
@@ -51,7 +51,7 @@ describe('reflection', () => {
   }
 
   afterEach(() => closed.splice(0).forEach((close) => close()));
-  afterAll(() => rmSync(folder, { recursive: true, force: true }));
+  afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
   function open(service = v1): Stream {
     const stream = client.makeBidiStreamRequest(`/${service}/ServerReflectionInfo`, identity, identity, new Metadata(), {});
@@ -67,14 +67,14 @@ describe('reflection', () => {
   const ended = (stream: Stream): Promise<number> => new Promise((resolve) => stream.once('status', ({ code }) => resolve(code)));
   const failure = (stream: Stream): Promise<ServiceError> => new Promise((resolve) => stream.once('error', resolve));
 
-  async function ask(stream: Stream, request: Buffer): Promise<string> {
+  async function sendRequest(stream: Stream, request: Buffer): Promise<string> {
     stream.write(request);
     return next(stream);
   }
 
   /** Writes a custom worker script and returns its path. */
   function workerThat(name: string, does: string): string {
-    const file = join(folder, `${name}.js`);
+    const file = join(directory, `${name}.js`);
     writeFileSync(file, `const { parentPort } = require('node:worker_threads');\n${does}`);
     return file;
   }
@@ -86,19 +86,19 @@ describe('reflection', () => {
     await serve();
     for (const version of versions) {
       const stream = open(version);
-      const services = await ask(stream, list);
+      const services = await sendRequest(stream, list);
       for (const name of ['grove.v1.CoordinationService', 'grove.v1.MaintenanceService', 'grpc.health.v1.Health'])
         expect(services).toContain(name);
-      const bySymbol = await ask(stream, question(Question.fileContainingSymbol, 'grove.v1.CoordinationService'));
+      const bySymbol = await sendRequest(stream, question(Question.fileContainingSymbol, 'grove.v1.CoordinationService'));
       expect(bySymbol).toContain('CreateRequest');
       // The reflection library names each file after its protobuf package, so grove.v1 becomes grove_v1.proto.
-      const byName = await ask(stream, question(Question.fileByFilename, 'grove_v1.proto'));
+      const byName = await sendRequest(stream, question(Question.fileByFilename, 'grove_v1.proto'));
       expect(byName).toContain('CreateRequest');
       // Tools need the status detail types and their dependencies to decode errors.
-      const details = await ask(stream, question(Question.fileContainingSymbol, 'google.rpc.ErrorInfo'));
+      const details = await sendRequest(stream, question(Question.fileContainingSymbol, 'google.rpc.ErrorInfo'));
       for (const name of ['google/rpc/error_details.proto', 'RetryInfo', 'google/protobuf/duration.proto']) expect(details).toContain(name);
-      expect(await ask(stream, question(Question.fileByFilename, 'google/rpc/status.proto'))).toContain('google/protobuf/any.proto');
-      expect(await ask(stream, question(Question.fileContainingSymbol, 'no.such.Thing'))).toContain('Symbol not found: no.such.Thing');
+      expect(await sendRequest(stream, question(Question.fileByFilename, 'google/rpc/status.proto'))).toContain('google/protobuf/any.proto');
+      expect(await sendRequest(stream, question(Question.fileContainingSymbol, 'no.such.Thing'))).toContain('Symbol not found: no.such.Thing');
       const status = ended(stream);
       stream.resume();
       stream.end();
@@ -112,10 +112,10 @@ describe('reflection', () => {
     const symbols = ['a.A', 'b.B', 'c.C', 'd.D'];
     for (const symbol of symbols) stream.write(Buffer.from(symbol));
     stream.end();
-    const answers: string[] = [];
-    stream.on('data', (response: Buffer) => answers.push(response.toString('latin1')));
+    const responses: string[] = [];
+    stream.on('data', (response: Buffer) => responses.push(response.toString('latin1')));
     expect(await ended(stream)).toBe(GrpcStatus.OK);
-    expect(answers).toEqual(symbols);
+    expect(responses).toEqual(symbols);
   });
 
   test('only the stream with too many queued requests fails', async () => {
@@ -129,28 +129,28 @@ describe('reflection', () => {
   test('a malformed or oversized request fails only its own stream', async () => {
     await serve();
     const other = open();
-    expect(await ask(other, list)).toContain('grove.v1');
+    expect(await sendRequest(other, list)).toContain('grove.v1');
     const malformed = open();
     malformed.write(Buffer.from([58]));
     expect((await failure(malformed)).code).toBe(GrpcStatus.INVALID_ARGUMENT);
     const large = open();
     large.write(question(Question.fileContainingSymbol, 'x'.repeat(64 * 1024)));
     expect((await failure(large)).code).toBe(GrpcStatus.RESOURCE_EXHAUSTED);
-    expect(await ask(other, list)).toContain('grove.v1');
+    expect(await sendRequest(other, list)).toContain('grove.v1');
   });
 
   test('streams are limited, and a cancelled one frees its slot after its request completes', async () => {
-    const answers: ((response: Uint8Array) => void)[] = [];
+    const resolvers: ((response: Uint8Array) => void)[] = [];
     const thread = new ReflectionThread();
-    let onAsk = (): void => undefined;
+    let onRequest = (): void => undefined;
     jest.spyOn(thread, 'handle').mockImplementation(() => {
-      const answer = new Promise<Uint8Array>((resolve) => answers.push(resolve));
-      onAsk();
-      return answer;
+      const pendingResponse = new Promise<Uint8Array>((resolve) => resolvers.push(resolve));
+      onRequest();
+      return pendingResponse;
     });
     await serve(thread);
     const all = new Promise<void>((resolve) => {
-      onAsk = () => (answers.length === 64 ? resolve() : undefined);
+      onRequest = () => (resolvers.length === 64 ? resolve() : undefined);
     });
     const streams = Array.from({ length: 64 }, () => open());
     for (const stream of streams) stream.write(list);
@@ -165,11 +165,11 @@ describe('reflection', () => {
     streams[0]?.cancel();
     await cancelled;
     expect(await turnedAway()).toBe(GrpcStatus.RESOURCE_EXHAUSTED);
-    for (const answer of answers) answer(Buffer.from('answer'));
+    for (const respond of resolvers) respond(Buffer.from('answer'));
     await next(streams[1] ?? open());
     const again = open();
-    onAsk = () => answers.at(-1)?.(Buffer.from('later'));
-    expect(await ask(again, list)).toBe('later');
+    onRequest = () => resolvers.at(-1)?.(Buffer.from('later'));
+    expect(await sendRequest(again, list)).toBe('later');
   });
 
   test.each([
@@ -179,7 +179,7 @@ describe('reflection', () => {
     ['exits on a request', workerThat('ends', "parentPort.on('message', () => process.exit(3))"), 'exited with code 3'],
     ['has an invalid path', '', 'must be'],
   ])('a worker whose script %s causes UNAVAILABLE, and the next call retries', async (_name, file, words) => {
-    const thread = new ReflectionThread(file === 'no-such-file.js' ? join(folder, file) : file);
+    const thread = new ReflectionThread(file === 'no-such-file.js' ? join(directory, file) : file);
     await serve(thread);
     for (let round = 0; round < 2; round += 1) {
       const stream = open();
@@ -191,7 +191,7 @@ describe('reflection', () => {
   });
 
   test('the next call replaces a crashed worker', async () => {
-    const marker = join(folder, 'marker');
+    const marker = join(directory, 'marker');
     const file = workerThat(
       'once',
       `const { existsSync, writeFileSync } = require('node:fs');
@@ -202,7 +202,7 @@ describe('reflection', () => {
     const first = open();
     first.write(list);
     expect((await failure(first)).code).toBe(GrpcStatus.UNAVAILABLE);
-    expect(await ask(open(), list)).toBe(list.toString('latin1'));
+    expect(await sendRequest(open(), list)).toBe(list.toString('latin1'));
   });
 
   test('an idle worker stops, and the next call starts a new one', async () => {
@@ -228,9 +228,9 @@ describe('reflection', () => {
     const thread = new ReflectionThread(file);
     await serve(thread);
     const idle = open();
-    await ask(idle, list);
+    await sendRequest(idle, list);
     const busy = open();
-    const asked = new Promise<void>((resolve) => {
+    const requested = new Promise<void>((resolve) => {
       const real = thread.handle.bind(thread);
       jest.spyOn(thread, 'handle').mockImplementationOnce((...question) => {
         resolve();
@@ -238,7 +238,7 @@ describe('reflection', () => {
       });
     });
     busy.write(list);
-    await asked;
+    await requested;
     const ends = Promise.all([ended(idle), ended(busy)]);
     reflection.close();
     expect(await ends).toEqual([GrpcStatus.UNAVAILABLE, GrpcStatus.UNAVAILABLE]);

@@ -73,7 +73,7 @@ class ReflectionStream implements CallHandler {
   /** `left` is called once, after the stream has released all its resources. */
   constructor(
     private readonly call: Call,
-    private readonly ask: (request: Buffer) => Promise<Uint8Array | null>,
+    private readonly handleRequest: (request: Buffer) => Promise<Uint8Array | null>,
     private readonly left: () => void,
   ) {}
 
@@ -118,7 +118,7 @@ class ReflectionStream implements CallHandler {
     }
     this.waitingBytes -= request.length + REQUEST_COST_BYTES;
     this.isRequestInFlight = true;
-    this.ask(request)
+    this.handleRequest(request)
       .then(
         (response) => this.settled(() => this.onResponse(response)),
         (error: unknown) => {

@@ -22,17 +22,17 @@ export function sessionCalls(engine: EngineApi, options: EngineOptions): Readonl
     OpenSession: (bytes, reply, caller) => {
       const request = decodeOpenSessionRequest(bytes);
       if (request === null) reply.malformed();
-      else engine.openSession(request.timeoutMs, (result) => answer(result, encodeOpenSessionResponse, reply), caller);
+      else engine.openSession(request.timeoutMs, (result) => respond(result, encodeOpenSessionResponse, reply), caller);
     },
     KeepAlive: (bytes, reply) => {
       const request = decodeKeepAliveRequest(bytes);
       if (request === null) reply.malformed();
-      else engine.keepAlive(request, (result) => answer(result, encodeKeepAliveResponse, reply));
+      else engine.keepAlive(request, (result) => respond(result, encodeKeepAliveResponse, reply));
     },
     CloseSession: (bytes, reply) => {
       const request = decodeCloseSessionRequest(bytes);
       if (request === null) reply.malformed();
-      else engine.closeSession(request, (result) => answer(result, encodeCloseSessionResponse, reply));
+      else engine.closeSession(request, (result) => respond(result, encodeCloseSessionResponse, reply));
     },
     GetServerInfo: (bytes, reply) => {
       if (!isEmptyRequest(bytes)) {
@@ -62,7 +62,7 @@ export function sessionCalls(engine: EngineApi, options: EngineOptions): Readonl
   };
 }
 
-function answer<Value>(result: SessionResult<Value>, encode: (value: Value) => Uint8Array, reply: UnaryReply): void {
+function respond<Value>(result: SessionResult<Value>, encode: (value: Value) => Uint8Array, reply: UnaryReply): void {
   if (result.ok) reply.ok(encode(result.value));
   else
     reply.failed({

@@ -36,9 +36,9 @@ export function operationCalls(engine: EngineApi): Readonly<Record<string, Unary
         reply.malformed();
         return;
       }
-      engine.call({ ...call, caller }, (answerBytes) => {
-        const answer = answerToUnaryResponse(kind, answerBytes);
-        if (answer === null) {
+      engine.call({ ...call, caller }, (responseBytes) => {
+        const response = answerToUnaryResponse(kind, responseBytes);
+        if (response === null) {
           reply.failed({
             code: ErrorCode.OUTCOMEUNKNOWN,
             message: "failed to decode the operation's result",
@@ -46,10 +46,10 @@ export function operationCalls(engine: EngineApi): Readonly<Record<string, Unary
             zxid: 0,
             retryAfterMs: 0,
           });
-        } else if (answer.code === ErrorCode.OK) {
-          reply.ok(answer.response);
+        } else if (response.code === ErrorCode.OK) {
+          reply.ok(response.response);
         } else {
-          reply.failed(failureOf(kind, request, answer));
+          reply.failed(failureOf(kind, request, response));
         }
       });
     };
@@ -58,10 +58,10 @@ export function operationCalls(engine: EngineApi): Readonly<Record<string, Unary
 }
 
 /** For a failed multi, reports the path of the failing operation if the result identifies it. */
-function failureOf(kind: UnaryKind, request: Uint8Array, answer: NonNullable<ReturnType<typeof answerToUnaryResponse>>): FailureDetails {
-  const part = kind === 'multi' ? failingPart(answer.response) : null;
-  if (part === null) return { ...answer, path: pathOf(kind, request) };
-  return { ...answer, path: pathOfPart(request, part), multi: { part, response: answer.response } };
+function failureOf(kind: UnaryKind, request: Uint8Array, response: NonNullable<ReturnType<typeof answerToUnaryResponse>>): FailureDetails {
+  const part = kind === 'multi' ? failingPart(response.response) : null;
+  if (part === null) return { ...response, path: pathOf(kind, request) };
+  return { ...response, path: pathOfPart(request, part), multi: { part, response: response.response } };
 }
 
 /** Returns the path of a request (string field 1). Returns an empty string for multi, multiRead and whoAmI, which have no single path. */

@@ -59,7 +59,7 @@ export class ConnectCall implements Call, CallEvents, Expiring {
     private readonly call: ByteCall,
     readonly caller: Caller,
     private readonly request: ConnectRequest,
-    private readonly answer: ResponseWriter,
+    private readonly responseWriter: ResponseWriter,
     private readonly deps: ConnectDeps,
   ) {}
 
@@ -94,14 +94,14 @@ export class ConnectCall implements Call, CallEvents, Expiring {
     if (this.isOver || this.isEnding) return;
     const { isJson, path } = this.request;
     if (!isJson) {
-      this.enqueueSend(() => this.answer.message(Buffer.from(message.buffer, message.byteOffset, message.byteLength), written));
+      this.enqueueSend(() => this.responseWriter.message(Buffer.from(message.buffer, message.byteOffset, message.byteLength), written));
       return;
     }
     const converted = this.deps.thread.convert('response', path, message, this.isActive);
     this.enqueueSend(async () => {
       const json = await converted;
       if (this.isOver) return;
-      if ('bytes' in json) this.answer.message(json.bytes, written);
+      if ('bytes' in json) this.responseWriter.message(json.bytes, written);
       else await this.finish(json);
     });
   }
@@ -109,7 +109,7 @@ export class ConnectCall implements Call, CallEvents, Expiring {
   end(): void {
     if (this.isOver || this.isEnding) return;
     this.isEnding = true;
-    this.enqueueSend(() => this.endAnswer(null));
+    this.enqueueSend(() => this.endResponse(null));
   }
 
   fail(failure: CallFailure): void {
@@ -217,15 +217,15 @@ export class ConnectCall implements Call, CallEvents, Expiring {
   private async finish(failure: CallFailure): Promise<void> {
     this.isEnding = true;
     const { status } = failure;
-    const isWanted = status !== undefined && this.request.hasJsonErrors;
-    const details = isWanted ? await this.deps.thread.convert('details', '', status, this.isActive) : null;
-    this.endAnswer(connectError(failure, details !== null && 'bytes' in details ? details.bytes.toString() : undefined));
+    const needsDetails = status !== undefined && this.request.hasJsonErrors;
+    const details = needsDetails ? await this.deps.thread.convert('details', '', status, this.isActive) : null;
+    this.endResponse(connectError(failure, details !== null && 'bytes' in details ? details.bytes.toString() : undefined));
   }
 
-  private endAnswer(error: ConnectError | null): void {
+  private endResponse(error: ConnectError | null): void {
     if (this.isOver || this.hasEnded) return;
     this.hasEnded = true;
-    this.answer.end(error, this.over);
+    this.responseWriter.end(error, this.over);
   }
 
   /** Queues `send` after all earlier output. */

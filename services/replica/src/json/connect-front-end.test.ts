@@ -17,7 +17,7 @@ const unexpected = (reason: string): void => {
 };
 const friend = 'https://console.example.com';
 
-interface Answer {
+interface HttpResponse {
   readonly status: number;
   readonly headers: Readonly<Record<string, string | string[] | undefined>>;
   readonly body: Buffer;
@@ -60,8 +60,8 @@ function unframed(body: Buffer): [flags: number, message: Buffer][] {
   return messages;
 }
 
-async function until(what: () => boolean): Promise<void> {
-  while (!what()) await new Promise((resolve) => setTimeout(resolve, 2));
+async function until(condition: () => boolean): Promise<void> {
+  while (!condition()) await new Promise((resolve) => setTimeout(resolve, 2));
 }
 
 describe('JSON over HTTP', () => {
@@ -72,7 +72,7 @@ describe('JSON over HTTP', () => {
   const sockets: Socket[] = [];
   const gone: string[] = [];
   const held: Call[] = [];
-  const heard: number[] = [];
+  const received: number[] = [];
 
   beforeAll(async () => {
     server = new GrpcServer({ ...options, messageBytesMax: MESSAGE_BYTES_MAX }, null, 'none', 100);
@@ -105,7 +105,7 @@ describe('JSON over HTTP', () => {
     );
     server.add(`${service}/Session`, (call) => ({
       onMessage: (message) => {
-        heard.push(message[0] ?? 0);
+        received.push(message[0] ?? 0);
         call.write(message);
       },
       onEnd: () => call.end(),
@@ -138,16 +138,16 @@ describe('JSON over HTTP', () => {
     await server.close(0);
   });
 
-  async function byHttp1(path: string, body: Uint8Array | null, headers: Record<string, string>, method: string): Promise<Answer> {
+  async function byHttp1(path: string, body: Uint8Array | null, headers: Record<string, string>, method: string): Promise<HttpResponse> {
     const response = await fetch(`http://127.0.0.1:${port}${path}`, { method, headers, body });
     return { status: response.status, headers: Object.fromEntries(response.headers), body: Buffer.from(await response.arrayBuffer()) };
   }
 
-  async function byHttp2(path: string, body: Uint8Array | null, headers: Record<string, string>, method: string): Promise<Answer> {
+  async function byHttp2(path: string, body: Uint8Array | null, headers: Record<string, string>, method: string): Promise<HttpResponse> {
     const stream = session.request({ ':method': method, ':path': path, ...headers });
     const parts: Buffer[] = [];
-    let fields: Answer['headers'] = {};
-    stream.on('response', (all) => (fields = all as Answer['headers']));
+    let fields: HttpResponse['headers'] = {};
+    stream.on('response', (all) => (fields = all as HttpResponse['headers']));
     stream.on('data', (part: Buffer) => parts.push(part));
     stream.on('error', () => undefined);
     stream.end(body ?? undefined);
@@ -174,11 +174,11 @@ describe('JSON over HTTP', () => {
     ['HTTP/1.1', byHttp1],
     ['HTTP/2', byHttp2],
   ])('over %s', (_version, send) => {
-    const ask = (method: string, body: string | Uint8Array, headers: Record<string, string> = json): Promise<Answer> =>
+    const callMethod = (method: string, body: string | Uint8Array, headers: Record<string, string> = json): Promise<HttpResponse> =>
       send(`${service}/${method}`, Buffer.from(body), headers, 'POST');
 
     test('a response includes fields with default values', async () => {
-      const { status, headers, body } = await ask('GetData', '{"path": "/ü"}');
+      const { status, headers, body } = await callMethod('GetData', '{"path": "/ü"}');
       expect([status, headers['content-type']]).toEqual([200, 'application/json']);
       expect(JSON.parse(body.toString())).toEqual({ data: Buffer.from('/ü').toString('base64'), noData: false, zxid: '0' });
     });
@@ -187,13 +187,13 @@ describe('JSON over HTTP', () => {
       const writer = new ByteWriter();
       writer.stringField(1, '/a');
       const type = { 'content-type': 'application/proto' };
-      expect((await ask('GetData', writer.take(), type)).body).toEqual(Buffer.from(dataResponse(Buffer.from('/a'))));
-      const { body } = await ask('GetData', gzipSync('{"path": "/b"}'), { ...json, 'content-encoding': 'gzip' });
+      expect((await callMethod('GetData', writer.take(), type)).body).toEqual(Buffer.from(dataResponse(Buffer.from('/a'))));
+      const { body } = await callMethod('GetData', gzipSync('{"path": "/b"}'), { ...json, 'content-encoding': 'gzip' });
       expect(JSON.parse(body.toString())).toMatchObject({ data: Buffer.from('/b').toString('base64') });
     });
 
     test('an error has an HTTP status, a gRPC code, a message and details', async () => {
-      const { status, headers, body } = await ask('GetData', '{"path": "/none"}');
+      const { status, headers, body } = await callMethod('GetData', '{"path": "/none"}');
       expect([status, headers['content-type']]).toEqual([404, 'application/json']);
       expect(JSON.parse(body.toString())).toEqual({
         code: 'not_found',
@@ -246,16 +246,16 @@ describe('JSON over HTTP', () => {
       ['no type', '', {}, 415, 'invalid_argument', 'application/json'],
       ['a disallowed origin', '{"path": "/a"}', { ...json, origin: 'https://evil.example' }, 403, 'permission_denied', '--browser-origins'],
       ['the null origin', '{"path": "/a"}', { ...json, origin: 'null' }, 403, 'permission_denied', 'null'],
-    ])('rejects %s with a message', async (_what, body, headers, status, code, words) => {
-      const answer = await ask('GetData', body, headers);
-      expect(answer.status).toBe(status);
-      expect(JSON.parse(answer.body.toString())).toMatchObject({ code, message: expect.stringContaining(words) as string });
+    ])('rejects %s with a message', async (_description, body, headers, status, code, words) => {
+      const response = await callMethod('GetData', body, headers);
+      expect(response.status).toBe(status);
+      expect(JSON.parse(response.body.toString())).toMatchObject({ code, message: expect.stringContaining(words) as string });
       expect(gone.filter((path) => path !== '/held')).toEqual([]);
     });
 
     test('rejects an unknown method, and a unary content type for a streaming method', async () => {
-      expect((await ask('Nothing', '{}')).status).toBe(501);
-      const { body } = await ask('Watch', '', { 'content-type': 'application/proto' });
+      expect((await callMethod('Nothing', '{}')).status).toBe(501);
+      const { body } = await callMethod('Watch', '', { 'content-type': 'application/proto' });
       // The error message shows a Content-Type header that can be copied, followed by the other supported content types.
       expect(body.toString()).toMatch(/use \\"Content-Type: application\/json\\" \(.*application\/connect\+proto are/);
     });
@@ -274,20 +274,20 @@ describe('JSON over HTTP', () => {
     });
 
     test('an allowed origin passes the preflight and can call', async () => {
-      const asked = { origin: friend, 'access-control-request-method': 'POST', 'access-control-request-headers': 'content-type' };
-      const allowed = await send(`${service}/GetData`, null, asked, 'OPTIONS');
+      const preflight = { origin: friend, 'access-control-request-method': 'POST', 'access-control-request-headers': 'content-type' };
+      const allowed = await send(`${service}/GetData`, null, preflight, 'OPTIONS');
       expect(allowed.status).toBe(204);
       expect(allowed.headers).toMatchObject({ 'access-control-allow-origin': friend, 'access-control-allow-methods': 'POST' });
       expect(allowed.headers['access-control-allow-headers']).toContain('content-type');
-      const { status, headers } = await ask('GetData', '{"path": "/a"}', { ...json, origin: friend });
+      const { status, headers } = await callMethod('GetData', '{"path": "/a"}', { ...json, origin: friend });
       expect([status, headers['access-control-allow-origin']]).toEqual([200, friend]);
       for (const each of [allowed.headers, headers]) expect(each['access-control-allow-credentials']).toBe('true');
-      const foreign = await send(`${service}/GetData`, null, { ...asked, origin: 'https://evil.example' }, 'OPTIONS');
+      const foreign = await send(`${service}/GetData`, null, { ...preflight, origin: 'https://evil.example' }, 'OPTIONS');
       expect([foreign.status, foreign.headers['access-control-allow-origin']]).toEqual([403, undefined]);
     });
 
     test('a plain JSON stream has one object per line, with an error as the last line', async () => {
-      const { status, headers, body } = await ask('Watch', '{"path": "/fails"}');
+      const { status, headers, body } = await callMethod('Watch', '{"path": "/fails"}');
       expect([status, headers['content-type']]).toEqual([200, 'application/x-ndjson']);
       const lines = body.toString().trimEnd().split('\n');
       expect(lines.map((line) => JSON.parse(line) as unknown)).toEqual([
@@ -300,17 +300,17 @@ describe('JSON over HTTP', () => {
 
     test('a Connect stream has length prefixes and its status in the last message', async () => {
       const type = { 'content-type': 'application/connect+json' };
-      const { body } = await ask('Watch', framed(Buffer.from('{"path": "/fails"}')), type);
+      const { body } = await callMethod('Watch', framed(Buffer.from('{"path": "/fails"}')), type);
       expect(unframed(body).map(([flags, message]) => [flags, JSON.parse(message.toString()) as unknown])).toEqual([
         [0, { events: [], zxid: '1', cursor: '' }],
         [0, { events: [], zxid: '2', cursor: '' }],
         [2, { error: { code: 'unavailable', message: 'going down' } }],
       ]);
-      expect(unframed((await ask('Watch', 'no prefix', type)).body)[0]?.[1].toString()).toContain('five-byte length prefix');
+      expect(unframed((await callMethod('Watch', 'no prefix', type)).body)[0]?.[1].toString()).toContain('five-byte length prefix');
     });
 
     test('gRPC-Web sends its trailers in the last message', async () => {
-      const { body } = await ask('GetData', framed(Buffer.from('\n\u0005/none')), { 'content-type': 'application/grpc-web+proto' });
+      const { body } = await callMethod('GetData', framed(Buffer.from('\n\u0005/none')), { 'content-type': 'application/grpc-web+proto' });
       const [end] = unframed(body);
       expect(end?.[0]).toBe(0x80);
       expect(end?.[1].toString()).toMatch(/^grpc-status: 5\r\ngrpc-message: NONODE: \/none\r\ngrpc-status-details-bin: \S+\r\n$/);
@@ -329,7 +329,7 @@ describe('JSON over HTTP', () => {
     const inJson = { 'content-type': 'application/connect+json' };
     const cut = unframed((await byHttp2(`${service}/Session`, three, inJson, 'POST')).body);
     expect(cut.map(([flags]) => flags)).toEqual([0, 2]);
-    expect(heard).toEqual([1, 2, 0]);
+    expect(received).toEqual([1, 2, 0]);
     expect(cut[1]?.[1].toString()).toContain('not valid JSON');
     const { status, body } = await byHttp1(`${service}/Session`, both, type, 'POST');
     expect([status, body.toString()]).toEqual([505, expect.stringContaining('requires HTTP/2')]);
@@ -370,13 +370,13 @@ describe('JSON over HTTP', () => {
   test('gRPC works on the same port, but not over HTTP/1.1', async () => {
     const client = new Client(`127.0.0.1:${port}`, credentials.createInsecure());
     const same = (bytes: Buffer): Buffer => bytes;
-    const answer = await new Promise((resolve, reject) =>
+    const result = await new Promise((resolve, reject) =>
       client.makeUnaryRequest(`${service}/GetData`, same, same, Buffer.from('\n\u0002/a'), (error, response) =>
         error === null ? resolve(response) : reject(error),
       ),
     );
     client.close();
-    expect(answer).toEqual(Buffer.from(dataResponse(Buffer.from('/a'))));
+    expect(result).toEqual(Buffer.from(dataResponse(Buffer.from('/a'))));
     expect((await byHttp1(`${service}/GetData`, Buffer.alloc(5), { 'content-type': 'application/grpc' }, 'POST')).status).toBe(415);
   });
 

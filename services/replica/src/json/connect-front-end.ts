@@ -104,8 +104,8 @@ export class ConnectFrontEnd {
     const form = isStream && type === 'application/json' ? lineForm : forms.get(type);
     if (form === undefined || (isStream && type === 'application/proto')) {
       const others = isStream ? 'application/connect+json and application/connect+proto are' : 'application/proto is';
-      const given = type === '' ? 'a request without a content type' : `the content type ${type.slice(0, LETTERS_MAX)}`;
-      const details = `${given} is not supported; use "Content-Type: application/json" (${others} also supported)`;
+      const description = type === '' ? 'a request without a content type' : `the content type ${type.slice(0, LETTERS_MAX)}`;
+      const details = `${description} is not supported; use "Content-Type: application/json" (${others} also supported)`;
       return errorResponse(call, GrpcStatus.INVALID_ARGUMENT, details, 415, fields);
     }
     if (isHttp1 && !form.isSingleMessage && bidirectionalMethods.has(path)) {

@@ -69,11 +69,11 @@ export class MembershipReconciler {
     if (!statefulSet.forms) return options;
     const untilMs = nowMs() + BOOTSTRAP_LOOKUP_MS;
     while (volume.initialMemberCount === 0 && nowMs() < untilMs) {
-      volume.initialMemberCount = (await this.wanted()) ?? 0;
+      volume.initialMemberCount = (await this.readDesiredCount()) ?? 0;
       if (volume.initialMemberCount === 0) await pause(BOOTSTRAP_RETRY_MS);
     }
-    const founders = volume.initialMemberCount ?? 0;
-    return founders === 0 ? options : { ...options, initialMembers: podsAsMembers(statefulSet, founders), joinsOnly: false };
+    const initialCount = volume.initialMemberCount ?? 0;
+    return initialCount === 0 ? options : { ...options, initialMembers: podsAsMembers(statefulSet, initialCount), joinsOnly: false };
   }
 
   start(engine: EngineApi): void {
@@ -90,9 +90,9 @@ export class MembershipReconciler {
     const { engine, replica } = this;
     const { logger, nowMs } = this.deps;
     if (engine === null || engine.lineage === null) return;
-    const wanted = await this.desiredCountAtShutdown(Math.min(untilMs, nowMs() + SHUTDOWN_LOOKUP_MS));
-    if (wanted === null || replica <= wanted) return;
-    logger.log('info', 'leaving the cluster because the StatefulSet was scaled down', { replicas: wanted });
+    const desiredCount = await this.desiredCountAtShutdown(Math.min(untilMs, nowMs() + SHUTDOWN_LOOKUP_MS));
+    if (desiredCount === null || replica <= desiredCount) return;
+    logger.log('info', 'leaving the cluster because the StatefulSet was scaled down', { replicas: desiredCount });
     while (nowMs() < untilMs) {
       const membership = await this.members(engine);
       if (membership !== null && !membership.members.some((member) => member.replica === replica)) {
@@ -100,8 +100,8 @@ export class MembershipReconciler {
         return;
       }
       const members = membership?.members.map((member) => this.observed(member)) ?? [];
-      const answering = await this.answering(membership, []);
-      if (nextStep({ wanted, members, answering, leaving: replica }) !== null) {
+      const reachable = await this.reachableReplicas(membership, []);
+      if (nextStep({ wanted: desiredCount, members, answering: reachable, leaving: replica }) !== null) {
         const left = this.change(engine, { ...NO_CHANGE, leaving: [replica] }).then(({ ok }) => ok);
         if (await Promise.race([left, pause(Math.max(0, untilMs - nowMs()), false)])) {
           this.hasLeft();
@@ -171,20 +171,20 @@ export class MembershipReconciler {
   /** Makes one membership change as the leader. Returns true if the change succeeded, in which case a further change may be needed. */
   private async reconcileAsLeader(engine: EngineApi): Promise<boolean> {
     const { logger, statefulSet } = this.deps;
-    const wanted = await this.wanted();
-    const membership = wanted === null ? null : await this.members(engine);
-    if (wanted === null || membership === null) return false;
+    const desiredCount = await this.readDesiredCount();
+    const membership = desiredCount === null ? null : await this.members(engine);
+    if (desiredCount === null || membership === null) return false;
     const members = membership.members.map((member) => this.observed(member));
-    if (isReconciled({ wanted, members })) return false;
-    const pods = podsAsMembers(statefulSet, wanted).filter(({ id }) => !members.some(({ replica }) => replica === id));
-    const observed: ObservedState = { wanted, members, answering: await this.answering(membership, pods), leaving: null };
+    if (isReconciled({ wanted: desiredCount, members })) return false;
+    const pods = podsAsMembers(statefulSet, desiredCount).filter(({ id }) => !members.some(({ replica }) => replica === id));
+    const observed: ObservedState = { wanted: desiredCount, members, answering: await this.reachableReplicas(membership, pods), leaving: null };
     const step = nextStep(observed);
     if (step === null) return false;
     const { version } = membership;
     const joining = pods.filter(({ id }) => id === step.replica).map(({ id, ...addresses }) => ({ replica: id, ...addresses }));
     const change = step.type === 'add' ? { ...NO_CHANGE, version, joining } : { ...NO_CHANGE, version, leaving: [step.replica] };
     const result = await this.change(engine, change);
-    const fields = { member: step.replica, replicas: wanted };
+    const fields = { member: step.replica, replicas: desiredCount };
     if (result.ok) {
       this.refusal = '';
       logger.log('info', step.type === 'add' ? 'added a StatefulSet pod as a member' : 'removed a member whose pod was deleted', fields);
@@ -203,10 +203,10 @@ export class MembershipReconciler {
     const { statefulSet, volume, logger, restart } = this.deps;
     const { initialMemberCount: founders } = volume;
     if (!this.mayBootstrap || !statefulSet.forms || founders === null) return;
-    const wanted = await this.wanted();
-    if (wanted === null || this.engine?.lineage !== null || (founders !== 0 && wanted >= founders)) return;
-    volume.initialMemberCount = wanted;
-    logger.log('info', "restarting to bootstrap the cluster with the StatefulSet's current replica count", { replicas: wanted });
+    const desiredCount = await this.readDesiredCount();
+    if (desiredCount === null || this.engine?.lineage !== null || (founders !== 0 && desiredCount >= founders)) return;
+    volume.initialMemberCount = desiredCount;
+    logger.log('info', "restarting to bootstrap the cluster with the StatefulSet's current replica count", { replicas: desiredCount });
     restart();
   }
 
@@ -217,9 +217,9 @@ export class MembershipReconciler {
       .config.members.filter(({ voter }) => voter)
       .map(({ id }) => id);
     const needed = Math.floor(voters.length / 2) + 1;
-    const wanted = await this.wanted();
-    if (wanted === null) return;
-    const there = voters.filter((id) => id <= wanted).length;
+    const desiredCount = await this.readDesiredCount();
+    if (desiredCount === null) return;
+    const there = voters.filter((id) => id <= desiredCount).length;
     if (there >= needed) return;
     logger.log(
       'error',
@@ -228,7 +228,7 @@ export class MembershipReconciler {
   }
 
   /** Returns the desired replica count, or null if it is unknown or 0. Scaling to 0 stops the cluster without changing its membership. */
-  private async wanted(): Promise<number | null> {
+  private async readDesiredCount(): Promise<number | null> {
     const { logger } = this.deps;
     const count = await this.counter.fetch();
     if (count.type !== 'unknown') {
@@ -257,12 +257,12 @@ export class MembershipReconciler {
     return { replica, votes: voter, isPod: peerAddress.startsWith(`${host}:`) || peerAddress.startsWith(`${host}.`) };
   }
 
-  private async answering(membership: Membership | null, pods: EngineOptions['initialMembers']): Promise<ReadonlySet<number>> {
-    const asked = [...(membership?.members ?? []), ...pods.map(({ id, peerAddress }) => ({ replica: id, peerAddress }))];
-    const answers = await Promise.all(
-      asked.map(async ({ replica, peerAddress }) => replica === this.replica || (await this.deps.isReachable(replica, peerAddress))),
+  private async reachableReplicas(membership: Membership | null, pods: EngineOptions['initialMembers']): Promise<ReadonlySet<number>> {
+    const candidates = [...(membership?.members ?? []), ...pods.map(({ id, peerAddress }) => ({ replica: id, peerAddress }))];
+    const results = await Promise.all(
+      candidates.map(async ({ replica, peerAddress }) => replica === this.replica || (await this.deps.isReachable(replica, peerAddress))),
     );
-    return new Set(asked.filter((_, at) => answers[at]).map(({ replica }) => replica));
+    return new Set(candidates.filter((_, at) => results[at]).map(({ replica }) => replica));
   }
 
   private members(engine: EngineApi): Promise<Membership | null> {

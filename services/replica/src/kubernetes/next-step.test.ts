@@ -31,7 +31,7 @@ it.each<[string, Partial<ObservedState>, string]>([
     { wanted: 4, members: [...pods(3), { replica: 4, votes: true, isPod: false }] },
     'nothing',
   ],
-])('%s', (_what, observed, expected) => {
+])('%s', (_description, observed, expected) => {
   expect(step(observed)).toBe(expected);
 });
 
@@ -78,8 +78,8 @@ class Model {
   /** Runs one reconciliation step. Returns true if the step changed the membership. */
   decide(leaving: number | null): boolean {
     const { members, answering } = this;
-    const wanted = this.apiAwayTicks === 0 ? this.wanted : null;
-    const found = nextStep({ wanted, members, answering, leaving });
+    const desiredCount = this.apiAwayTicks === 0 ? this.wanted : null;
+    const found = nextStep({ wanted: desiredCount, members, answering, leaving });
     if (found === null || !this.hasQuorum()) return false;
     if (found.type === 'remove') {
       if (found.replica <= this.wanted || this.wanted === 0) throw new Error(`removed ${found.replica} of ${this.wanted}`);

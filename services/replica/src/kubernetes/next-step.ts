@@ -52,14 +52,14 @@ export function nextStep(observed: ObservedState): Step | null {
   return come === undefined ? null : { type: 'add', replica: come };
 }
 
-function isBeyond({ replica, isPod }: ObservedMember, wanted: number): boolean {
-  return isPod && replica > wanted;
+function isBeyond({ replica, isPod }: ObservedMember, desiredCount: number): boolean {
+  return isPod && replica > desiredCount;
 }
 
 const REPLICA_MAX = 9;
 
-function missing(wanted: number, members: readonly ObservedMember[]): number[] {
-  return Array.from({ length: Math.min(wanted, REPLICA_MAX) }, (_, ordinal) => ordinal + 1).filter(
+function missing(desiredCount: number, members: readonly ObservedMember[]): number[] {
+  return Array.from({ length: Math.min(desiredCount, REPLICA_MAX) }, (_, ordinal) => ordinal + 1).filter(
     (replica) => !members.some((member) => member.replica === replica),
   );
 }

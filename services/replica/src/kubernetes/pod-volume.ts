@@ -66,8 +66,8 @@ export class PodVolume {
   }
 }
 
-function bytesOf(folder: string): number {
-  const entries = readdirSync(folder, { recursive: true, withFileTypes: true });
+function bytesOf(directory: string): number {
+  const entries = readdirSync(directory, { recursive: true, withFileTypes: true });
   return entries.reduce((sum, entry) => sum + (entry.isFile() ? statSync(join(entry.parentPath, entry.name)).size : 0), 0);
 }
 

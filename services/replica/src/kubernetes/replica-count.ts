@@ -56,16 +56,16 @@ export class ReplicaCounter {
 
   private parseResponse({ code, body }: Reply, namespace: string): ReplicaCount {
     const { name } = this.statefulSet;
-    const answer = fieldsOf(parsed(body.toString()));
-    const { kind, reason, message } = answer;
+    const responseBody = fieldsOf(parsed(body.toString()));
+    const { kind, reason, message } = responseBody;
     if (code === 401 || code === 403) {
       return unknown(`the pod is not permitted to read its StatefulSet (HTTP status ${code}); apply deploy/kubernetes/access.yaml`);
     }
     if (code === 404 && kind === 'Status' && reason === 'NotFound') return { type: 'deleted' };
     if (code !== 200)
       return unknown(`the Kubernetes API returned HTTP status ${code}${typeof message === 'string' ? `: ${message.slice(0, 200)}` : ''}`);
-    const metadata = fieldsOf(answer['metadata']);
-    const spec = fieldsOf(answer['spec']);
+    const metadata = fieldsOf(responseBody['metadata']);
+    const spec = fieldsOf(responseBody['spec']);
     const { replicas } = spec;
     const isOurs = kind === 'StatefulSet' && metadata['name'] === name && metadata['namespace'] === namespace;
     if (!isOurs || typeof replicas !== 'number' || !Number.isInteger(replicas) || replicas < 0) {

@@ -15,7 +15,7 @@ const TIMEOUT_MS = 1_000;
  * own listener is open.
  */
 const retryDelaysMs = [5, 20, 80];
-const ANSWER_BYTES_MAX = 4_096;
+const RESPONSE_BYTES_MAX = 4_096;
 
 /** Placeholder identity for a peer that runs an older version without the Identify RPC. */
 const unknownIdentity: PeerIdentity = { incarnation: '', process: '', volumeAge: null };
@@ -36,10 +36,10 @@ export function identify(
 ): void {
   const deadlineMs = clock.nowMs() + TIMEOUT_MS;
   const attempt = (number: number): void => {
-    callIdentify(peer, address, hello, settings, clock, deadlineMs, (answer) => {
+    callIdentify(peer, address, hello, settings, clock, deadlineMs, (result) => {
       const waitMs = retryDelaysMs[number];
-      if (answer === 'refused' && waitMs !== undefined) clock.setTimer(waitMs, () => attempt(number + 1));
-      else done(typeof answer === 'string' ? null : answer);
+      if (result === 'refused' && waitMs !== undefined) clock.setTimer(waitMs, () => attempt(number + 1));
+      else done(typeof result === 'string' ? null : result);
     });
   };
   attempt(0);
@@ -52,17 +52,17 @@ function callIdentify(
   settings: PeerSettings,
   clock: Clock,
   deadlineMs: number,
-  done: (answer: IdentifyResult) => void,
+  done: (result: IdentifyResult) => void,
 ): void {
   let isDone = false;
-  const finish = (answer: IdentifyResult): void => {
+  const finish = (result: IdentifyResult): void => {
     if (isDone) return;
     isDone = true;
     clock.clearTimer(timer);
     connection.destroy();
-    done(answer);
+    done(result);
   };
-  const connection = new Connection(dialPeer(address, settings.tls), 'client', connectionOptions(settings, ANSWER_BYTES_MAX, 0), {
+  const connection = new Connection(dialPeer(address, settings.tls), 'client', connectionOptions(settings, RESPONSE_BYTES_MAX, 0), {
     onCall: () => ({ onMessage: () => undefined, onEnd: () => undefined, onLost: () => undefined }),
     onClosed: () => finish('refused'),
   });

@@ -28,19 +28,19 @@ describe('three replicas with mutual TLS', () => {
   const peers = new TestAuthority('CN=Replicas');
   const foreign = new TestAuthority('CN=Strangers');
   const running: Replica[] = [];
-  const folders: { remove(): void }[] = [];
+  const directories: { remove(): void }[] = [];
   let members: string;
   let peerPorts: readonly number[];
 
   afterAll(async () => {
     await Promise.all(running.map((replica) => replica.stop()));
-    for (const folder of folders) folder.remove();
+    for (const directory of directories) directory.remove();
   });
 
   async function start(id: number, authority: TestAuthority): Promise<BoundPorts> {
     const { cert, key } = authority.issue(`CN=replica-${id}`);
     const files = writeTempFiles({ cert, key, ca: peers.cert });
-    folders.push(files);
+    directories.push(files);
     const result = readConfiguration(
       [
         ...['--replica', String(id), '--members', members, '--data-dir', 'unused'],

@@ -33,7 +33,7 @@ const notCountedStatuses: readonly PeerStatus[] = ['copy', 'other', 'forgotten',
 
 export function parsePeerStatus(notCounted: string | undefined): PeerStatus {
   if (notCounted === undefined) return 'counts';
-  return notCountedStatuses.find((standing) => standing === notCounted) ?? 'unreached';
+  return notCountedStatuses.find((peerStatus) => peerStatus === notCounted) ?? 'unreached';
 }
 
 /** Returns the HTTP/2 options for both ends of a peer connection. */

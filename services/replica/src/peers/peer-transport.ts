@@ -39,11 +39,11 @@ export class GrpcPeerTransport implements PeerTransport {
   ) {}
 
   setPeers(peers: readonly { readonly id: ReplicaId; readonly address: string }[]): void {
-    const wanted = new Map(peers.map((peer) => [peer.id, peer.address]));
+    const desired = new Map(peers.map((peer) => [peer.id, peer.address]));
     for (const [id, peer] of this.peers) {
-      if (wanted.get(id) !== peer.address) this.drop(id, peer);
+      if (desired.get(id) !== peer.address) this.drop(id, peer);
     }
-    for (const [id, address] of wanted) {
+    for (const [id, address] of desired) {
       if (!this.peers.has(id)) this.peers.set(id, this.connect(id, address));
     }
   }
@@ -101,7 +101,7 @@ export class GrpcPeerTransport implements PeerTransport {
    * be refused too, and each attempt wastes milliseconds of CPU time that an election may need.
    */
   private connect(id: ReplicaId, address: string): Peer {
-    const open = (channel: PeerChannel, onUp: (standing: PeerStatus) => void, mayDial: () => boolean): PeerConnection =>
+    const open = (channel: PeerChannel, onUp: (peerStatus: PeerStatus) => void, mayDial: () => boolean): PeerConnection =>
       new PeerConnection(
         address,
         channel,
@@ -111,11 +111,11 @@ export class GrpcPeerTransport implements PeerTransport {
         this.clock,
         this.random,
         {
-          onUp: (standing) => {
+          onUp: (peerStatus) => {
             this.metrics.peerConnections.inc(labels[channel]);
             this.certificateErrors.delete(id);
-            onUp(standing);
-            this.events.onPeerConnected(id, channel, standing);
+            onUp(peerStatus);
+            this.events.onPeerConnected(id, channel, peerStatus);
           },
           onDown: (wasUp, counted, distrust) => {
             if (distrust !== null && this.certificateErrors.get(id) !== distrust) {
@@ -129,9 +129,9 @@ export class GrpcPeerTransport implements PeerTransport {
         },
         mayDial,
       );
-    const dialOthers = (standing: PeerStatus): void => {
+    const dialOthers = (peerStatus: PeerStatus): void => {
       this.onReached(id);
-      if (standing !== 'counts') return;
+      if (peerStatus !== 'counts') return;
       append.redial();
       snapshot.redial();
     };

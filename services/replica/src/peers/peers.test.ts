@@ -74,9 +74,9 @@ class Shell {
 describe('peers', () => {
   const open: { close(): void }[] = [];
   const shell = (id: number, cluster?: string): Shell => {
-    const made = new Shell(id, cluster);
-    open.push(made);
-    return made;
+    const created = new Shell(id, cluster);
+    open.push(created);
+    return created;
   };
 
   afterEach(() => {
@@ -121,18 +121,18 @@ describe('peers', () => {
     ghost.transport.send(2, 'append', Uint8Array.of(1));
     a.transport.send(2, 'append', Uint8Array.of(2));
     await b.engine.until(() => b.engine.peerMessages.length === 2);
-    const said = b.engine.peerMessages.map(({ bytes, incarnation }) => `${incarnation} ${bytes[0]}`);
-    expect(said.sort()).toEqual(['ghost 1', 'i1 2']);
+    const received = b.engine.peerMessages.map(({ bytes, incarnation }) => `${incarnation} ${bytes[0]}`);
+    expect(received.sort()).toEqual(['ghost 1', 'i1 2']);
   });
 
   describe("verifying a dialer's identity at the member's address", () => {
     /** Creates a test replica that verifies the identity of connecting peers as the engine does. */
     function judging(id: number, process = ''): Shell {
-      const made = new Shell(id, 'grove', null, settings, `i${id}`, process);
-      open.push(made);
-      const processes = new PeerProcesses({ transport: made.transport, isRolledBack: () => false });
-      made.engine.onPeerHello = (from, dialler, judged) => processes.verify(from, dialler, judged);
-      return made;
+      const created = new Shell(id, 'grove', null, settings, `i${id}`, process);
+      open.push(created);
+      const processes = new PeerProcesses({ transport: created.transport, isRolledBack: () => false });
+      created.engine.onPeerHello = (from, dialler, onVerified) => processes.verify(from, dialler, onVerified);
+      return created;
     }
     const speaksTo = async (from: Shell, to: Shell, port?: number): Promise<void> => {
       from.transport.setPeers([{ id: to.id, address: `127.0.0.1:${port ?? (await to.server.listen('127.0.0.1', 0))}` }]);
@@ -303,10 +303,10 @@ describe('peers', () => {
   test('peers with another cluster name or the same replica ID are rejected', async () => {
     const b = shell(2);
     const port = await b.server.listen('127.0.0.1', 0);
-    for (const stranger of [shell(1, 'other'), shell(2)]) {
-      stranger.transport.setPeers([{ id: 2, address: `127.0.0.1:${port}` }]);
-      await stranger.engine.until(() => stranger.engine.resets.length >= 2);
-      expect(stranger.engine.connected).toEqual([]);
+    for (const rejectedPeer of [shell(1, 'other'), shell(2)]) {
+      rejectedPeer.transport.setPeers([{ id: 2, address: `127.0.0.1:${port}` }]);
+      await rejectedPeer.engine.until(() => rejectedPeer.engine.resets.length >= 2);
+      expect(rejectedPeer.engine.connected).toEqual([]);
     }
     expect(b.engine.peerMessages).toEqual([]);
     expect(b.logger.lines.map(({ fields }) => fields['reason'])).toEqual(
@@ -351,12 +351,12 @@ describe('peers', () => {
     const real = dns.lookup.bind(dns);
     const lookup = jest.spyOn(dns, 'lookup');
     let address: string | null = null;
-    type Answered = (error: Error | null, addresses?: nodeDns.LookupAddress[]) => void;
-    lookup.mockImplementation(((asked: string, options: object, answered: Answered) => {
-      if (asked !== name) return real(asked, options, answered as never);
+    type LookupCallback = (error: Error | null, addresses?: nodeDns.LookupAddress[]) => void;
+    lookup.mockImplementation(((hostname: string, options: object, callback: LookupCallback) => {
+      if (hostname !== name) return real(hostname, options, callback as never);
       return setImmediate(() => {
-        if (address === null) answered(new Error(`getaddrinfo ENOTFOUND ${name}`));
-        else answered(null, [{ address, family: 4 }]);
+        if (address === null) callback(new Error(`getaddrinfo ENOTFOUND ${name}`));
+        else callback(null, [{ address, family: 4 }]);
       });
     }) as unknown as typeof dns.lookup);
     try {
@@ -417,14 +417,14 @@ describe('peers', () => {
   });
 
   test('connects to a peer that runs a grpc-js server, and reconnects after being rejected', async () => {
-    const heard: Buffer[] = [];
+    const received: Buffer[] = [];
     let isWelcome = false;
     const server = new Server({ 'grpc.max_receive_message_length': -1 });
     const accept = (stream: ServerDuplexStream<Buffer, Buffer>): void => {
       stream.on('data', (message: Buffer) => {
-        heard.push(message);
+        received.push(message);
         if (!isWelcome) stream.emit('error', { code: status.FAILED_PRECONDITION, details: 'not now' });
-        else if (heard.length === 1) stream.sendMetadata(new Metadata());
+        else if (received.length === 1) stream.sendMetadata(new Metadata());
       });
       stream.on('error', () => undefined);
     };
@@ -440,16 +440,16 @@ describe('peers', () => {
     a.transport.setPeers([{ id: 2, address: `127.0.0.1:${port}` }]);
     await a.engine.until(() => a.engine.resets.length >= 2);
     expect(a.engine.connected).toEqual([]);
-    heard.length = 0;
+    received.length = 0;
     isWelcome = true;
     await a.engine.until(() => a.engine.connected.some(({ channel }) => channel === 'control'));
     // The message is about ten times the size of HTTP/2's initial flow control window.
     const large = Buffer.alloc(700_000, 3);
     a.transport.send(2, 'control', large);
     a.transport.send(2, 'control', Uint8Array.of(1));
-    await until(() => heard.length === 3);
-    expect(heard[1]?.equals(large)).toBe(true);
-    expect(heard[2]).toEqual(Buffer.of(1));
+    await until(() => received.length === 3);
+    expect(received[1]?.equals(large)).toBe(true);
+    expect(received[2]).toEqual(Buffer.of(1));
   });
 
   test('removed peers are disconnected', async () => {
@@ -462,9 +462,9 @@ describe('peers', () => {
   });
 });
 
-async function until(what: () => boolean): Promise<void> {
+async function until(condition: () => boolean): Promise<void> {
   const deadline = performance.now() + 10_000;
-  while (!what()) {
+  while (!condition()) {
     if (performance.now() > deadline) throw new Error('timed out waiting for the condition');
     await new Promise((resolve) => setTimeout(resolve, 2));
   }

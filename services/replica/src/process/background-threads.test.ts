@@ -5,8 +5,8 @@ import { openRocksDb, type RocksDbStore } from '../disk/rocksdb-store';
 import { BackgroundThreads } from './background-threads';
 
 const TASKS = '/proc/self/task';
-const folder = mkdtempSync(join(tmpdir(), 'grove-threads-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const directory = mkdtempSync(join(tmpdir(), 'grove-threads-'));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 const onLinux = existsSync(TASKS) ? test : test.skip;
 
@@ -17,7 +17,7 @@ function niceOfThreads(): Map<string, number> {
 
 onLinux('RocksDB flushes behind the event loop, which stays as it was, and compacts behind both', async () => {
   const store = await new Promise<RocksDbStore>((resolve, reject) => {
-    openRocksDb(join(folder, 'store'), 'snapshots', reject, (error, opened) =>
+    openRocksDb(join(directory, 'store'), 'snapshots', reject, (error, opened) =>
       opened === null ? reject(error ?? new Error()) : resolve(opened),
     );
   });

@@ -17,25 +17,25 @@ test('buffer growth triggers a minor collection first, and live buffers trigger 
     () => young + old + used,
   );
   watch.stop();
-  const look = (): string => {
+  const poll = (): string => {
     collected.length = 0;
     watch.poll();
     return collected.join();
   };
   young = 100;
-  expect(look()).toBe('');
+  expect(poll()).toBe('');
   young = 101;
-  expect(look()).toBe('minor');
+  expect(poll()).toBe('minor');
   used = 150;
-  expect(look()).toBe('minor,major');
-  expect(look()).toBe('');
+  expect(poll()).toBe('minor,major');
+  expect(poll()).toBe('');
   old = 101;
-  expect(look()).toBe('minor,major');
+  expect(poll()).toBe('minor,major');
   used = 0;
-  expect(look()).toBe('');
+  expect(poll()).toBe('');
   used = 90;
   old = 11;
-  expect(look()).toBe('minor,major');
+  expect(poll()).toBe('minor,major');
 });
 
 test('this V8 version supports forced collections', async () => {

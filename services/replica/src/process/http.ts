@@ -33,7 +33,7 @@ export class HttpEndpoints {
     private readonly connectionsMax = openFiles.shares.http,
   ) {
     this.server = createServer((request, response) => {
-      this.answer(request, response).catch((error: unknown) => {
+      this.respond(request, response).catch((error: unknown) => {
         reportFault(error);
         request.socket.destroy();
       });
@@ -69,7 +69,7 @@ export class HttpEndpoints {
     this.server.closeAllConnections();
   }
 
-  private async answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+  private async respond(request: IncomingMessage, response: ServerResponse): Promise<void> {
     let reply: Reply;
     try {
       reply = await this.reply(request);

@@ -16,21 +16,21 @@ const old = authority.issue('CN=old', authority.cert, { until: inDays(30) });
 const young = authority.issue('CN=young', authority.cert, { until: inDays(90) });
 
 describe('certificate reloading', () => {
-  const folders: { remove(): void }[] = [];
+  const directories: { remove(): void }[] = [];
   afterAll(() => {
-    for (const folder of folders) folder.remove();
+    for (const directory of directories) directory.remove();
   });
 
   function begin() {
     const files = writeTempFiles({ cert: old.cert, key: old.key, ca: old.ca });
-    folders.push(files);
+    directories.push(files);
     const paths = { cert: files.file('cert'), key: files.file('key'), ca: files.file('ca') };
     const read = readTls('peer-tls', paths);
     if (read === null) throw new Error('nothing was read');
     const logger = new SilentLogger();
     const tls = new ReloadingTls('peer', read, logger);
-    const write = (what: Partial<Record<keyof typeof paths, Buffer | string>>): void => {
-      for (const [name, content] of Object.entries(what)) writeFileSync(paths[name as keyof typeof paths], content);
+    const write = (updates: Partial<Record<keyof typeof paths, Buffer | string>>): void => {
+      for (const [name, content] of Object.entries(updates)) writeFileSync(paths[name as keyof typeof paths], content);
     };
     /** Polls the certificate files until they have stopped changing. */
     const settle = async (nowMs = Date.now()): Promise<void> => {
@@ -89,15 +89,15 @@ describe('certificate reloading', () => {
       authority.issue('CN=x', authority.cert, { from: inDays(1) }),
       /^--peer-tls-cert: .* is not valid until 20/,
     ],
-  ])('%s: keeps the old certificates, logs the reason once and accepts valid files later', async (_what, files, reason) => {
+  ])('%s: keeps the old certificates, logs the reason once and accepts valid files later', async (_description, files, reason) => {
     const { tls, write, settle, logger } = begin();
     write(files);
     for (let looks = 0; looks < 5; looks += 1) await settle();
     expect([tls.cert, tls.key, tls.ca]).toEqual([old.cert, old.key, old.ca]);
     expect(logger.lines).toMatchObject([{ level: 'warn', message: 'failed to reload the peer certificates; keeping the previous ones' }]);
-    const said = String(logger.lines[0]?.fields['reason']);
-    expect(said).toMatch(reason);
-    expect(said).not.toMatch(/\n|BEGIN|MII/);
+    const loggedReason = String(logger.lines[0]?.fields['reason']);
+    expect(loggedReason).toMatch(reason);
+    expect(loggedReason).not.toMatch(/\n|BEGIN|MII/);
     write(young);
     await settle();
     expect([tls.cert, logger.lines.length]).toEqual([young.cert, 2]);
@@ -135,21 +135,21 @@ describe('certificate reloading', () => {
 
   test('follows a Kubernetes-style symlink swap', async () => {
     const home = writeTempFiles({});
-    folders.push(home);
-    const folder = home.file('' as never);
+    directories.push(home);
+    const directory = home.file('' as never);
     const volume = (name: string, tls: typeof old): void => {
-      mkdirSync(join(folder, name));
-      for (const each of ['cert', 'key', 'ca'] as const) writeFileSync(join(folder, name, each), tls[each]);
-      symlinkSync(name, join(folder, '..data_tmp'));
-      renameSync(join(folder, '..data_tmp'), join(folder, '..data'));
+      mkdirSync(join(directory, name));
+      for (const each of ['cert', 'key', 'ca'] as const) writeFileSync(join(directory, name, each), tls[each]);
+      symlinkSync(name, join(directory, '..data_tmp'));
+      renameSync(join(directory, '..data_tmp'), join(directory, '..data'));
     };
     volume('..1', old);
-    for (const each of ['cert', 'key', 'ca']) symlinkSync(join('..data', each), join(folder, each));
-    const read = readTls('client-tls', { cert: join(folder, 'cert'), key: join(folder, 'key'), ca: join(folder, 'ca') });
+    for (const each of ['cert', 'key', 'ca']) symlinkSync(join('..data', each), join(directory, each));
+    const read = readTls('client-tls', { cert: join(directory, 'cert'), key: join(directory, 'key'), ca: join(directory, 'ca') });
     if (read === null) throw new Error('nothing was read');
     const tls = new ReloadingTls('client', read, new SilentLogger());
     volume('..2', young);
-    rmSync(join(folder, '..1'), { recursive: true });
+    rmSync(join(directory, '..1'), { recursive: true });
     while (await tls.poll(Date.now()));
     expect(tls.cert).toEqual(young.cert);
   });

@@ -19,13 +19,13 @@ const request: SlowRequest = {
 
 let collector: Server;
 
-async function listen(answer: number, received: (path: string, body: string) => void): Promise<string> {
-  collector = createServer((asked, response) => {
+async function listen(statusCode: number, received: (path: string, body: string) => void): Promise<string> {
+  collector = createServer((incoming, response) => {
     let body = '';
-    asked.on('data', (part) => (body += String(part)));
-    asked.on('end', () => {
-      response.writeHead(answer).end();
-      received(asked.url ?? '', body);
+    incoming.on('data', (part) => (body += String(part)));
+    incoming.on('end', () => {
+      response.writeHead(statusCode).end();
+      received(incoming.url ?? '', body);
     });
   });
   await new Promise<void>((resolve) => collector.listen(0, '127.0.0.1', resolve));
@@ -37,7 +37,7 @@ afterEach(() => new Promise((resolve) => collector.close(resolve)));
 test('a slow request is exported as a trace with one span per phase', async () => {
   const failures: string[] = [];
   const [path, body] = await new Promise<[string, string]>((resolve) => {
-    void listen(200, (...told) => resolve(told)).then((endpoint) => {
+    void listen(200, (...args) => resolve(args)).then((endpoint) => {
       const traces = new TraceExporter(endpoint, { cluster: 'c', replica: 2, version: '1.0.0' }, (reason) => failures.push(reason));
       traces.add(request, 1_700_000_000_000);
     });
@@ -57,12 +57,12 @@ test('a slow request is exported as a trace with one span per phase', async () =
 
 test('a failing collector is reported once', async () => {
   const failures: string[] = [];
-  let asked = 0;
-  const endpoint = await listen(503, () => (asked += 1));
+  let requestCount = 0;
+  const endpoint = await listen(503, () => (requestCount += 1));
   const traces = new TraceExporter(endpoint, { cluster: 'c', replica: 2, version: '1.0.0' }, (reason) => failures.push(reason));
   for (let round = 1; round <= 2; round++) {
     traces.add(request, 0);
-    while (asked < round) await new Promise((resolve) => setTimeout(resolve, 20));
+    while (requestCount < round) await new Promise((resolve) => setTimeout(resolve, 20));
   }
   expect(failures).toEqual(['the collector returned HTTP status 503']);
 }, 15_000);

@@ -92,7 +92,7 @@ function spansOf({ operation, path, sessionId, address, ms, parts, diskMs }: Slo
   const traceId = randomBytes(16).toString('hex');
   const parentSpanId = randomBytes(8).toString('hex');
   let fromMs = endedAtMs - ms;
-  const whole: Span = {
+  const rootSpan: Span = {
     traceId,
     spanId: parentSpanId,
     name: operation,
@@ -113,7 +113,7 @@ function spansOf({ operation, path, sessionId, address, ms, parts, diskMs }: Slo
     const endTimeUnixNano = nanoseconds(fromMs);
     return { traceId, spanId, parentSpanId, name: part.name, kind: INTERNAL, startTimeUnixNano, endTimeUnixNano, attributes: [] };
   });
-  return [whole, ...below];
+  return [rootSpan, ...below];
 }
 
 function text(key: string, stringValue: string): Attribute {

@@ -1,8 +1,8 @@
 import { spawnSync } from 'node:child_process';
 import { inlineMore, setUpV8 } from './v8-settings';
 
-const given: string[] = [];
-jest.mock('node:v8', () => ({ setFlagsFromString: (flag: string) => given.push(flag) }));
+const appliedFlags: string[] = [];
+jest.mock('node:v8', () => ({ setFlagsFromString: (flag: string) => appliedFlags.push(flag) }));
 beforeAll(() => {
   setUpV8();
   inlineMore();
@@ -11,8 +11,8 @@ beforeAll(() => {
 const node = (...args: string[]) => spawnSync(process.execPath, args, { encoding: 'utf8' });
 
 test('this V8 version recognizes every flag that the replica sets', () => {
-  expect(given.length).toBeGreaterThan(0);
-  expect(node(...given, '--eval', '')).toMatchObject({ status: 0, stderr: '' });
+  expect(appliedFlags.length).toBeGreaterThan(0);
+  expect(node(...appliedFlags, '--eval', '')).toMatchObject({ status: 0, stderr: '' });
   expect(node('--heap-groving-percent=400', '--eval', '').status).not.toBe(0);
 });
 
@@ -32,7 +32,7 @@ const countsCalls = Number.parseInt(process.versions.v8, 10) >= 12;
   // Run single-threaded, so that the count does not depend on background compilation.
   const calls = (...flags: string[]): number =>
     Number(node('--allow-natives-syntax', '--single-threaded', '--eval', CALLS_UNTIL_COMPILED, '--', ...flags).stdout);
-  const [unset, set] = [calls(), calls(...given)];
+  const [unset, set] = [calls(), calls(...appliedFlags)];
   expect(unset).toBeGreaterThan(50);
   expect(set).toBeGreaterThan(0);
   expect(set).toBeLessThan(unset / 3);
@@ -50,5 +50,5 @@ const NEW_SPACE_BYTES = `
 test('the flags keep the young generation small when set at run time', () => {
   const bytes = (...flags: string[]): number => Number(node('--eval', NEW_SPACE_BYTES, '--', ...flags).stdout);
   expect(bytes()).toBeGreaterThan(8 * 1024 * 1024);
-  expect(bytes(...given)).toBeLessThanOrEqual(4 * 1024 * 1024);
+  expect(bytes(...appliedFlags)).toBeLessThanOrEqual(4 * 1024 * 1024);
 });

@@ -90,7 +90,7 @@ export async function recoverCluster(
 async function assertNoMemberRunning({ engine, peer }: Configuration, isForced: boolean, output: RecoveryOutput): Promise<void> {
   const { replica, clusterName, featureLevel, initialMembers } = engine;
   const hello = { replica, cluster: clusterName, featureLevel, incarnation: '', process: randomBytes(8).toString('hex'), joins: true };
-  const answers = await Promise.all(
+  const results = await Promise.all(
     initialMembers
       .filter(({ id }) => id !== replica)
       .map(
@@ -102,22 +102,22 @@ async function assertNoMemberRunning({ engine, peer }: Configuration, isForced: 
           }),
       ),
   );
-  const alive = answers.filter((answer) => answer !== null);
+  const alive = results.filter((result) => result !== null);
   if (alive.length === 0) return;
-  const what = alive.join(', ');
+  const description = alive.join(', ');
   if (!isForced) {
     throw new Error(
-      `${what}. If a majority of the members is running with its data, no recovery is needed: start this replica with an empty data directory instead. Otherwise, stop all replicas, including any that a supervisor restarted with an empty data directory, and run this command again`,
+      `${description}. If a majority of the members is running with its data, no recovery is needed: start this replica with an empty data directory instead. Otherwise, stop all replicas, including any that a supervisor restarted with an empty data directory, and run this command again`,
     );
   }
-  output.progress(`${what}; continuing because of --force, but the old cluster's clients will not see the new cluster's data`);
+  output.progress(`${description}; continuing because of --force, but the old cluster's clients will not see the new cluster's data`);
 }
 
-async function readDataDirectory({ engine }: Configuration, folder: string, output: RecoveryOutput): Promise<Source> {
-  if (!listStores(folder).includes('log')) throw new Error(`${folder} contains no replica data`);
-  output.progress(`reading ${folder} …`);
+async function readDataDirectory({ engine }: Configuration, directory: string, output: RecoveryOutput): Promise<Source> {
+  if (!listStores(directory).includes('log')) throw new Error(`${directory} contains no replica data`);
+  output.progress(`reading ${directory} …`);
   let reportedMs = Date.now();
-  const rescued = await withStores<RescuedDataDir>(folder, output, (ports, done) => {
+  const rescued = await withStores<RescuedDataDir>(directory, output, (ports, done) => {
     const progress = (applied: number, all: number): void => {
       if (Date.now() - reportedMs < 1_000) return;
       reportedMs = Date.now();
@@ -129,7 +129,7 @@ async function readDataDirectory({ engine }: Configuration, folder: string, outp
   const last = tree.appliedZxid;
   const others = votersOf(config).filter((id) => id !== engine.replica);
   const summary = [
-    `${folder} contains ${tree.znodeCount} znodes, up to zxid ${last}${tree.lastTimeMs === 0 ? '' : `, written at ${new Date(tree.lastTimeMs).toISOString()}`}.`,
+    `${directory} contains ${tree.znodeCount} znodes, up to zxid ${last}${tree.lastTimeMs === 0 ? '' : `, written at ${new Date(tree.lastTimeMs).toISOString()}`}.`,
     last > committed
       ? `Writes up to zxid ${committed} are known to be committed. Later writes are kept too, although some may never have been acknowledged.`
       : 'All of these writes are known to be committed.',
@@ -163,7 +163,7 @@ async function readBackup({ engine }: Configuration, file: string, output: Recov
 
 /** Opens the stores in a data directory, runs `work`, and closes them. */
 async function withStores<T>(
-  folder: string,
+  directory: string,
   output: RecoveryOutput,
   work: (ports: EnginePorts, done: (error: Error | null, result: T | null) => void) => void,
 ): Promise<T> {
@@ -176,9 +176,9 @@ async function withStores<T>(
     alwaysProbe: true,
     onSetAside: ({ movedTo, reason }) => output.progress(`moved a corrupted store to ${movedTo}: ${reason}`),
   };
-  const stores = await openStores(folder, failed, Infinity, options).catch((error: unknown) => {
+  const stores = await openStores(directory, failed, Infinity, options).catch((error: unknown) => {
     const reason = error instanceof Error ? error.message : String(error);
-    throw new Error(/lock/i.test(reason) ? `${folder} is in use; stop the replica that uses it (${reason})` : `${folder}: ${reason}`);
+    throw new Error(/lock/i.test(reason) ? `${directory} is in use; stop the replica that uses it (${reason})` : `${directory}: ${reason}`);
   });
   try {
     const ports: EnginePorts = {

@@ -16,11 +16,11 @@ const noopObserver: EngineObserver = {
 };
 
 /** Returns an engine Host for offline recovery. It prints warnings and errors, and passes fatal errors to `fail`. */
-export function recoveryHost(say: (line: string) => void, fail: (error: Error) => void): Host {
+export function recoveryHost(print: (line: string) => void, fail: (error: Error) => void): Host {
   return {
     fatal: (reason, error) => fail(new Error(error === null ? reason : `${reason}: ${error.message}`)),
     log: (level, message) => {
-      if (level === 'warn' || level === 'error') say(message);
+      if (level === 'warn' || level === 'error') print(message);
     },
     observe: noopObserver,
   };

@@ -10,9 +10,9 @@ import { syncDirectory } from '../disk/sync-directory';
 const STORE_NAMES = ['log', 'snapshots', 'journal', 'witness'] as const;
 
 /** Lists the stores in a data directory, including those set aside as corrupted. The tail marker file (`witness`) is listed last. */
-export function listStores(folder: string): readonly string[] {
-  if (!existsSync(folder)) return [];
-  const names = readdirSync(folder).filter((name) => STORE_NAMES.some((part) => name === part || name.startsWith(`${part}.`)));
+export function listStores(directory: string): readonly string[] {
+  if (!existsSync(directory)) return [];
+  const names = readdirSync(directory).filter((name) => STORE_NAMES.some((part) => name === part || name.startsWith(`${part}.`)));
   return names.sort((a, b) => Number(a === 'witness') - Number(b === 'witness'));
 }
 
@@ -58,8 +58,8 @@ export class StagingDirectory {
   }
 }
 
-function chownAll(folder: string, uid: number, gid: number): void {
-  lchownSync(folder, uid, gid);
-  for (const entry of readdirSync(folder, { recursive: true, withFileTypes: true }))
+function chownAll(directory: string, uid: number, gid: number): void {
+  lchownSync(directory, uid, gid);
+  for (const entry of readdirSync(directory, { recursive: true, withFileTypes: true }))
     lchownSync(join(entry.parentPath, entry.name), uid, gid);
 }

@@ -129,8 +129,8 @@ export function writeTempFiles<Name extends string>(contents: { readonly [Key in
   readonly file: (name: Name) => string;
   remove(): void;
 } {
-  const folder = mkdtempSync(join(tmpdir(), 'grove-tls-'));
-  const file = (each: Name): string => join(folder, each);
+  const directory = mkdtempSync(join(tmpdir(), 'grove-tls-'));
+  const file = (each: Name): string => join(directory, each);
   for (const each of Object.keys(contents) as Name[]) writeFileSync(file(each), contents[each], { mode: 0o600 });
-  return { file, remove: () => rmSync(folder, { recursive: true }) };
+  return { file, remove: () => rmSync(directory, { recursive: true }) };
 }

@@ -127,7 +127,7 @@ export class FakeEngine implements EngineApi {
     return stream;
   }
 
-  call(call: UnaryCall, done: (answer: AnswerBytes) => void): void {
+  call(call: UnaryCall, done: (response: AnswerBytes) => void): void {
     this.calls.push(call);
     done(this.answer(call));
   }
@@ -227,8 +227,8 @@ export class FakeEngine implements EngineApi {
     setImmediate(done);
   }
 
-  onPeerHello(from: number, dialler: PeerIdentity, judged: (standing: PeerStatus) => void): void {
-    judged(this.standingOf(from, dialler));
+  onPeerHello(from: number, dialler: PeerIdentity, onVerified: (peerStatus: PeerStatus) => void): void {
+    onVerified(this.standingOf(from, dialler));
   }
 
   onPeerMessage(from: number, channel: PeerChannel, bytes: Uint8Array, incarnation = ''): void {
@@ -236,8 +236,8 @@ export class FakeEngine implements EngineApi {
     this.changed();
   }
 
-  onPeerConnected(peer: number, channel: PeerChannel, standing?: PeerStatus): void {
-    this.connected.push({ peer, channel, standing });
+  onPeerConnected(peer: number, channel: PeerChannel, peerStatus?: PeerStatus): void {
+    this.connected.push({ peer, channel, standing: peerStatus });
     this.changed();
   }
 

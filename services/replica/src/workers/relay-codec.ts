@@ -8,8 +8,8 @@ const base64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString('base6
  * and the other fields are JSON or base64.
  */
 export function encodeOpening(path: string, { authorization, ...caller }: Caller): Buffer {
-  const proof = authorization === undefined ? '' : `\n${authorization.scheme}\n${base64(authorization.credential)}`;
-  return Buffer.from(`${path}\n${JSON.stringify(caller)}${proof}`);
+  const credentialLines = authorization === undefined ? '' : `\n${authorization.scheme}\n${base64(authorization.credential)}`;
+  return Buffer.from(`${path}\n${JSON.stringify(caller)}${credentialLines}`);
 }
 
 export function decodeOpening(bytes: Buffer): { readonly path: string; readonly caller: Caller } {

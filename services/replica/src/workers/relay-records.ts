@@ -33,7 +33,7 @@ export class RelayWriter {
 
   add(kind: number, call: number, payload: Uint8Array = NO_BYTES): void {
     const isCopied = HEAD_BYTES + payload.length <= BUFFER_BYTES;
-    this.makeRoom(HEAD_BYTES + (isCopied ? payload.length : 0));
+    this.ensureCapacity(HEAD_BYTES + (isCopied ? payload.length : 0));
     const { buffer, end } = this;
     buffer[end] = kind;
     buffer.writeInt32LE(call, end + 1);
@@ -53,7 +53,7 @@ export class RelayWriter {
     this.start = this.end;
   }
 
-  private makeRoom(bytes: number): void {
+  private ensureCapacity(bytes: number): void {
     if (this.end + bytes > BUFFER_BYTES) this.flush();
     if (this.end + bytes <= BUFFER_BYTES) return;
     this.buffer = Buffer.allocUnsafeSlow(BUFFER_BYTES);
@@ -97,14 +97,14 @@ export class RelayReader {
   private joined(bytes: number): Buffer {
     const first = this.chunks[0] ?? NO_BYTES;
     if (first.length - this.at >= bytes) return first;
-    const whole = Buffer.allocUnsafe(bytes);
+    const merged = Buffer.allocUnsafe(bytes);
     for (let filled = 0; filled < bytes; this.at = 0) {
       const chunk = this.chunks.shift() ?? NO_BYTES;
-      const copied = chunk.copy(whole, filled, this.at);
+      const copied = chunk.copy(merged, filled, this.at);
       filled += copied;
       if (this.at + copied < chunk.length) this.chunks.unshift(chunk.subarray(this.at + copied));
     }
-    this.chunks.unshift(whole);
-    return whole;
+    this.chunks.unshift(merged);
+    return merged;
   }
 }

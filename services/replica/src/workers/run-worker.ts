@@ -43,8 +43,8 @@ function serve({ settings, paths }: Extract<WorkerCommand, { type: 'start' }>): 
   report({ type: 'started' });
 }
 
-function report(news: WorkerEvent): void {
-  process.send?.(news, () => undefined);
+function report(event: WorkerEvent): void {
+  process.send?.(event, () => undefined);
 }
 
 /**

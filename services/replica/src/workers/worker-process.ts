@@ -56,10 +56,10 @@ export class WorkerProcess {
 
   /** Resolves to true when the worker sends an event of this type, or to false if it exits first. */
   waitFor(type: WorkerEvent['type']): Promise<boolean> {
-    const heard = new Promise<boolean>((resolve) =>
+    const received = new Promise<boolean>((resolve) =>
       this.child.on('message', (report: WorkerEvent) => report.type === type && resolve(true)),
     );
-    return Promise.race([heard, this.ended.then(() => false)]);
+    return Promise.race([received, this.ended.then(() => false)]);
   }
 
   handOver(socket: Socket): void {

@@ -133,8 +133,8 @@ describe('requests', () => {
     answer(stream, 3, 62);
     const [, changed, behind] = await Promise.all(replies);
     expect(changed).toMatchObject({ error: 0, result: { stat: { mzxid: 61 } } });
-    const told = changed?.result?.type === 'reconfig' ? Buffer.from(changed.result.data ?? []).toString() : '';
-    expect(told).toBe(`server.1=h1:7420:7421:participant;h1:${port}\nserver.4=[::1]:7421:7422:observer;h4:${port}\nversion=3d`);
+    const configText = changed?.result?.type === 'reconfig' ? Buffer.from(changed.result.data ?? []).toString() : '';
+    expect(configText).toBe(`server.1=h1:7420:7421:participant;h1:${port}\nserver.4=[::1]:7421:7422:observer;h4:${port}\nversion=3d`);
     expect(behind).toMatchObject({ error: 0, zxid: 62 });
     expect(client.received.slice(1).map(({ what }) => what)).toEqual(['reply', 'event', 'reply', 'reply']);
   });
@@ -145,11 +145,11 @@ describe('requests', () => {
     const { client, stream } = await connectWithSession();
     const left = { replica: engine.status().replica + 1, voter: true, incarnation: 'v', peerAddress: 'h9:7420', clientAddress: 'h9:7411' };
     engine.membership = { ok: true, value: { members: [left], version: 61, featureLevel: 2 } };
-    const asked = { type: 'reconfig', joining: null, leaving: '1', members: null, configId: -1n } as const;
-    const reply = await client.request(asked);
+    const reconfigRequest = { type: 'reconfig', joining: null, leaving: '1', members: null, configId: -1n } as const;
+    const reply = await client.request(reconfigRequest);
     expect(reply).toMatchObject({ error: 0, zxid: 61, result: { stat: { mzxid: 61 } } });
-    const told = reply?.result?.type === 'reconfig' ? Buffer.from(reply.result.data ?? []).toString() : '';
-    expect(told).toBe(`server.${left.replica}=h9:7420:7421:participant;h9:${port}\nversion=3d`);
+    const configText = reply?.result?.type === 'reconfig' ? Buffer.from(reply.result.data ?? []).toString() : '';
+    expect(configText).toBe(`server.${left.replica}=h9:7420:7421:participant;h9:${port}\nversion=3d`);
     expect(describeRequests(stream)).toEqual([]);
   });
 
@@ -163,15 +163,15 @@ describe('requests', () => {
     ).toMatchObject({
       error: ErrorCode.NOAUTH,
     });
-    const ask = (of: object) => client.request({ type: 'reconfig', joining: null, leaving: null, members: null, configId: -1n, ...of });
-    expect(await ask({ leaving: '2' })).toMatchObject({ error: ErrorCode.NOAUTH });
+    const reconfig = (of: object) => client.request({ type: 'reconfig', joining: null, leaving: null, members: null, configId: -1n, ...of });
+    expect(await reconfig({ leaving: '2' })).toMatchObject({ error: ErrorCode.NOAUTH });
     engine.membership = { ok: false, code: ErrorCode.OUTCOMEUNKNOWN, message: '' };
-    expect(await ask({ leaving: '2' })).toMatchObject({ error: ErrorCode.CONNECTIONLOSS });
+    expect(await reconfig({ leaving: '2' })).toMatchObject({ error: ErrorCode.CONNECTIONLOSS });
     for (const number of ['4294967296', '99999999999999999999']) {
       const server = `server.${number}=h4:7420:1;2181`;
-      expect(await ask({ joining: server })).toMatchObject({ error: ErrorCode.BADARGUMENTS });
-      expect(await ask({ members: server })).toMatchObject({ error: ErrorCode.BADARGUMENTS });
-      expect(await ask({ leaving: number })).toMatchObject({ error: ErrorCode.BADARGUMENTS });
+      expect(await reconfig({ joining: server })).toMatchObject({ error: ErrorCode.BADARGUMENTS });
+      expect(await reconfig({ members: server })).toMatchObject({ error: ErrorCode.BADARGUMENTS });
+      expect(await reconfig({ leaving: number })).toMatchObject({ error: ErrorCode.BADARGUMENTS });
     }
     expect(engine.membershipCalls).toHaveLength(3);
     expect(describeRequests(stream)).toEqual([]);
@@ -186,8 +186,8 @@ describe('requests', () => {
       builder.answer(1, encodeAnswer({ zxid: 60, code: 0 }));
       builder.event(1, '/b', 61);
     });
-    await client.until((told) => told.what === 'event' && told.path === '/b');
-    expect(client.received.slice(1).map((told) => (told.what === 'event' ? [told.type, told.path, told.zxid] : told.what))).toEqual([
+    await client.until((packet) => packet.what === 'event' && packet.path === '/b');
+    expect(client.received.slice(1).map((packet) => (packet.what === 'event' ? [packet.type, packet.path, packet.zxid] : packet.what))).toEqual([
       [2, '/a', 60],
       'reply',
       [1, '/b', 61],
@@ -199,7 +199,7 @@ describe('requests', () => {
     await serve('--outstanding-max-requests', '4');
     const { client, stream } = await connectWithSession();
     const replies = client.requests(Array.from({ length: 11 }, (_, at) => ({ type: 'delete', path: `/${at}`, version: -1 }) as const));
-    const answered = (): number => client.received.length - 1;
+    const replyCount = (): number => client.received.length - 1;
     for (let id = 1; id <= 11; id += 1) {
       await engine.until(() => describeRequests(stream).length >= id);
       // At no point may the engine have more than four outstanding requests.
@@ -207,7 +207,7 @@ describe('requests', () => {
       answer(stream, id, 60 + id);
     }
     expect((await Promise.all(replies)).map((reply) => reply?.zxid)).toEqual(Array.from({ length: 11 }, (_, at) => 61 + at));
-    expect(answered()).toBe(11);
+    expect(replyCount()).toBe(11);
   });
 
   test.each([
@@ -227,8 +227,8 @@ describe('requests', () => {
   test('a request with a truncated body gets an error, and the connection stays open', async () => {
     const { client, stream } = await connectWithSession();
     client.socket.write(Uint8Array.of(0, 0, 0, 12, 0, 0, 0, 9, 0, 0, 0, 4, 0, 0, 0, 99));
-    const told = await client.until(({ what }) => what === 'reply');
-    expect(told).toMatchObject({ reply: { xid: 9, error: ErrorCode.MARSHALLINGERROR } });
+    const packet = await client.until(({ what }) => what === 'reply');
+    expect(packet).toMatchObject({ reply: { xid: 9, error: ErrorCode.MARSHALLINGERROR } });
     void client.request({ type: 'whoAmI' });
     await engine.until(() => describeRequests(stream).length > 0);
   });
@@ -242,12 +242,12 @@ describe('requests', () => {
 
   test('an unknown request type is not confused with a known type that has the same low 16 bits', async () => {
     const { client } = await connectWithSession();
-    const told: Buffer[] = [];
-    client.socket.removeAllListeners('data').on('data', (piece: Buffer) => told.push(piece));
+    const chunks: Buffer[] = [];
+    client.socket.removeAllListeners('data').on('data', (piece: Buffer) => chunks.push(piece));
     client.socket.write(Uint8Array.of(0, 0, 0, 8, 0, 0, 0, 1, 0, 1, 0, OpCode.sasl));
     await client.until(({ what }) => what === 'closed');
     // The reply is only a header: xid, zxid, error.
-    expect([...Buffer.concat(told)]).toEqual([0, 0, 0, 16, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 50, 255, 255, 255, 250]);
+    expect([...Buffer.concat(chunks)]).toEqual([0, 0, 0, 16, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 50, 255, 255, 255, 250]);
   });
 
   test('closeSession is answered before the connection closes', async () => {
@@ -354,15 +354,15 @@ test('requests pipelined after the connect request are answered in order, locall
     { type: 'auth', scheme: 'nonsense', proof: new Uint8Array(0) },
   ]);
   // Send all requests in one chunk. Collect the raw replies so that they can be passed to the test connection that encoded the requests.
-  const told: Buffer[] = [];
-  client.socket.removeAllListeners('data').on('data', (piece: Buffer) => told.push(piece));
+  const chunks: Buffer[] = [];
+  client.socket.removeAllListeners('data').on('data', (piece: Buffer) => chunks.push(piece));
   client.socket.write(Buffer.concat(bytes));
   const stream = await streamOf(0);
   await engine.until(() => describeRequests(stream).length === 2);
   sendFromEngine(stream, (builder) => builder.started(STARTED));
   answer(stream, 3, 60);
   await client.until(({ what }) => what === 'closed');
-  behind.take(Buffer.concat(told));
+  behind.take(Buffer.concat(chunks));
   expect(behind.received.flatMap((one) => (one.what === 'reply' ? [[one.reply.xid, one.reply.error]] : []))).toEqual([
     [Xid.auth, 0],
     [1, ErrorCode.RECONFIGDISABLED],
@@ -563,19 +563,19 @@ test('with --zookeeper-buffer-max-bytes, oversized data is rejected and an overs
   await engine.until(() => stream.frames.length > 0);
   answer(stream, 2, 60, 0, { type: 'setData', stat: STAT });
   expect(await written).toMatchObject({ error: 0 });
-  const ask = async (id: number, data: Uint8Array) => {
+  const readData = async (id: number, data: Uint8Array) => {
     const reply = client.request({ type: 'getData', path: '/a', watch: false });
     await engine.until(() => stream.frames.length > id - 2);
     answer(stream, id, 60, 0, { type: 'getData', data, stat: STAT });
     return reply;
   };
-  expect(await ask(3, largest)).toMatchObject({ error: 0, result: { data: { length: largest.length } } });
-  expect(await ask(4, refused.data)).toMatchObject({ error: ErrorCode.MARSHALLINGERROR, result: null });
+  expect(await readData(3, largest)).toMatchObject({ error: 0, result: { data: { length: largest.length } } });
+  expect(await readData(4, refused.data)).toMatchObject({ error: ErrorCode.MARSHALLINGERROR, result: null });
   expect(stream.options?.listBytesMax).toBe(1_048_575);
 });
 
 test('hard quotas reject writes if enforced, and otherwise only warn', async () => {
-  const asked = async (): Promise<[boolean | undefined, number | undefined]> => {
+  const tryDelete = async (): Promise<[boolean | undefined, number | undefined]> => {
     const { client, stream } = await connectWithSession();
     const reply = client.request({ type: 'delete', path: '/a', version: -1 });
     await engine.until(() => stream.frames.length > 0);
@@ -583,8 +583,8 @@ test('hard quotas reject writes if enforced, and otherwise only warn', async () 
     return [stream.options?.quotaWarnsOnly, (await reply)?.error];
   };
   // A member that runs an older version may still return QUOTAEXCEEDED. The client must receive the generic error code -1 instead.
-  expect(await asked()).toEqual([true, -1]);
+  expect(await tryDelete()).toEqual([true, -1]);
   await server.close(0);
   await serve('--zookeeper-enforce-quota');
-  expect(await asked()).toEqual([false, ErrorCode.QUOTAEXCEEDED]);
+  expect(await tryDelete()).toEqual([false, ErrorCode.QUOTAEXCEEDED]);
 });

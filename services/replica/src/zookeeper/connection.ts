@@ -186,13 +186,13 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
   private onInvalidLength(): void {
     const { refusedLength } = this.packets;
     const word = String.fromCharCode(...[24, 16, 8, 0].map((bits) => (refusedLength >>> bits) & 0xff));
-    const answer = this.phase === 'new' ? this.host.runFourLetterWord(word) : null;
-    if (answer === null) this.disconnect();
-    else if (typeof answer === 'string') this.answerWord(answer);
-    else void answer.then(inActiveScope((text) => this.answerWord(text)));
+    const response = this.phase === 'new' ? this.host.runFourLetterWord(word) : null;
+    if (response === null) this.disconnect();
+    else if (typeof response === 'string') this.sendWordResponse(response);
+    else void response.then(inActiveScope((text) => this.sendWordResponse(text)));
   }
 
-  private answerWord(text: string): void {
+  private sendWordResponse(text: string): void {
     if (this.phase === 'ended') return;
     this.backlog.write(Buffer.from(text));
     this.end();
@@ -419,35 +419,35 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     this.sendLocalReplies();
   }
 
-  onAnswer(answer: AnswerHead): void {
+  onAnswer(response: AnswerHead): void {
     if (this.isOver) return;
     const { pending } = this;
-    if (pending.length === 0 || pending.headId() !== answer.id) throw new Error(`received a response to request ${answer.id} out of order; expected a response to the oldest pending request`);
-    this.lastZxid = answer.zxid;
+    if (pending.length === 0 || pending.headId() !== response.id) throw new Error(`received a response to request ${response.id} out of order; expected a response to the oldest pending request`);
+    this.lastZxid = response.zxid;
     const xid = pending.headXid();
     const type = pending.headType();
     const note = pending.headNote();
-    this.statistics.answered(xid, type, answer.zxid, this.nowMs - pending.headAtMs());
+    this.statistics.answered(xid, type, response.zxid, this.nowMs - pending.headAtMs());
     pending.pop();
-    if ((type === OpCode.auth || type === OpCode.sasl) && answer.code !== 0 && answer.code !== ErrorCode.AUTHFAILED) {
+    if ((type === OpCode.auth || type === OpCode.sasl) && response.code !== 0 && response.code !== ErrorCode.AUTHFAILED) {
       // Clients treat any result except AUTHFAILED as successful authentication. For other errors, disconnect instead of replying, so that
       // the client retries.
       this.disconnectDeferred();
       return;
     }
-    if (answer.code === ErrorCode.THROTTLEDOP) {
+    if (response.code === ErrorCode.THROTTLEDOP) {
       // Disconnect instead of returning the error. Clients retry after a lost connection, but treat an error as final: Curator's TreeCache,
       // for example, skips the znode.
       this.disconnectDeferred();
       return;
     }
-    if (answer.code === ErrorCode.AUTHFAILED) {
+    if (response.code === ErrorCode.AUTHFAILED) {
       this.wasRefused = true;
       this.statistics.all.refused('auth_failed');
     }
-    if (type === OpCode.auth) writeBareReply(this.writer, xid, 0, answer.code);
-    else if (type === OpCode.sasl) this.writeSaslReply(xid, answer.code, this.admission.sasl?.confirmation ?? null);
-    else if (!this.replies.reply(xid, type, answer, note, this.host.knowsClientBuffer)) {
+    if (type === OpCode.auth) writeBareReply(this.writer, xid, 0, response.code);
+    else if (type === OpCode.sasl) this.writeSaslReply(xid, response.code, this.admission.sasl?.confirmation ?? null);
+    else if (!this.replies.reply(xid, type, response, note, this.host.knowsClientBuffer)) {
       // The reply is too large for the client, so disconnect. With ZooKeeper, a response that exceeds the client's buffer also ends the
       // connection.
       this.disconnectDeferred();
@@ -531,13 +531,13 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
   private updateFlowControl(): void {
     if (this.phase === 'ended') return;
     const { pending, host } = this;
-    const hasRoom =
+    const hasCapacity =
       pending.length <= host.outstandingMax / 2 &&
       pending.bytes <= OUTSTANDING_BYTES_MAX / 2 &&
       !this.isUnread &&
       !this.backpressure.isWaiting &&
       this.admission.change === null;
-    if (this.isBehind && hasRoom && !this.willReadOn) {
+    if (this.isBehind && hasCapacity && !this.willReadOn) {
       // Always resume reading in a later event loop iteration, because the engine may be on the call stack in the middle of processing a
       // frame.
       this.willReadOn = true;

@@ -10,7 +10,7 @@ const DIRECTIVE = /\s*([\w-]+)\s*=\s*(?:"((?:[^"\\]|\\.)*)"|([^\s",]+))\s*(?:,|$
 export class DigestMd5 {
   /** The `rspauth` value that authenticates the server to the client. Null until a response has been accepted. */
   confirmation: Uint8Array | null = null;
-  private isAnswered = false;
+  private hasResponse = false;
 
   constructor(
     private readonly realm = SASL_REALM,
@@ -28,8 +28,8 @@ export class DigestMd5 {
    */
   check(response: Uint8Array, secretOf: (user: string) => string | undefined): string | null {
     const directives =
-      this.isAnswered || response.length > RESPONSE_BYTES_MAX ? null : directivesOf(Buffer.from(response).toString('latin1'));
-    this.isAnswered = true;
+      this.hasResponse || response.length > RESPONSE_BYTES_MAX ? null : directivesOf(Buffer.from(response).toString('latin1'));
+    this.hasResponse = true;
     const user = directives?.get('username');
     const cnonce = directives?.get('cnonce');
     if (directives === null || user === undefined || cnonce === undefined) return null;
@@ -37,12 +37,12 @@ export class DigestMd5 {
     const actsFor = directives.get('authzid');
     // Use the server's own nonce, count, qop and URI, so that a response with other values does not match.
     const key = md5(Buffer.from(secret ?? '', 'hex'), `:${this.nonce}:${cnonce}${actsFor === undefined ? '' : `:${actsFor}`}`);
-    const proofFor = (method: string): string => md5(`${key}:${this.nonce}:${FIRST_USE}:${cnonce}:auth:${md5(`${method}:${this.uri}`)}`);
-    const expected = Buffer.from(proofFor('AUTHENTICATE'));
-    const given = Buffer.from(directives.get('response') ?? '');
-    const matches = given.length === expected.length && timingSafeEqual(given, expected);
+    const digestFor = (method: string): string => md5(`${key}:${this.nonce}:${FIRST_USE}:${cnonce}:auth:${md5(`${method}:${this.uri}`)}`);
+    const expected = Buffer.from(digestFor('AUTHENTICATE'));
+    const clientDigest = Buffer.from(directives.get('response') ?? '');
+    const matches = clientDigest.length === expected.length && timingSafeEqual(clientDigest, expected);
     if (!matches || secret === undefined || (actsFor ?? user) !== user) return null;
-    this.confirmation = Buffer.from(`rspauth=${proofFor('')}`);
+    this.confirmation = Buffer.from(`rspauth=${digestFor('')}`);
     return user;
   }
 }

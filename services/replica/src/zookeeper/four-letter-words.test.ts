@@ -9,7 +9,7 @@ import { FourLetterWords } from './four-letter-words';
 serveEachTest();
 
 describe('four-letter words', () => {
-  async function ask(word: string): Promise<string> {
+  async function runCommand(word: string): Promise<string> {
     const socket = connect(port, '127.0.0.1', () => socket.write(word));
     sockets.push(socket);
     let text = '';
@@ -21,7 +21,7 @@ describe('four-letter words', () => {
 
   test('srvr is enabled by default, a disabled command returns a notice, and an unknown command gets no response', async () => {
     await connectWithSession();
-    const words = (await ask('srvr')).split('\n').map((line) => line.replace(/:.*/, ''));
+    const words = (await runCommand('srvr')).split('\n').map((line) => line.replace(/:.*/, ''));
     expect(words).toEqual([
       'Zookeeper version',
       'Latency min/avg/max',
@@ -34,15 +34,15 @@ describe('four-letter words', () => {
       'Node count',
       '',
     ]);
-    expect(await ask('mntr')).toBe('mntr is not executed because it is not in the whitelist.\n');
-    expect(await ask('quit')).toBe('');
-    expect(await ask('isro')).toBe('rw');
+    expect(await runCommand('mntr')).toBe('mntr is not executed because it is not in the whitelist.\n');
+    expect(await runCommand('quit')).toBe('');
+    expect(await runCommand('isro')).toBe('rw');
   });
 
   test('all commands work if all are enabled', async () => {
     await server.close(0);
     const dataDir = mkdtempSync(join(tmpdir(), 'grove-words-'));
-    for (const folder of ['log', 'snapshots', 'snapshots/1']) mkdirSync(join(dataDir, folder));
+    for (const directory of ['log', 'snapshots', 'snapshots/1']) mkdirSync(join(dataDir, directory));
     for (const [file, bytes] of [
       ['log/a', 70],
       ['snapshots/b', 300],
@@ -74,50 +74,50 @@ describe('four-letter words', () => {
       inStep: [2],
     };
     await connectWithSession();
-    expect(await ask('ruok')).toBe('imok');
-    expect(await ask('wchs')).toBe('2 connections watching 1 paths\nTotal watches:2\n');
-    expect(await ask('wchp')).toBe('/w\n\t0x1a\n\t0x1b\n');
-    expect(await ask('wchc')).toBe('0x1a\n\t/w\n0x1b\n\t/w\n');
-    expect(await ask('dump')).toContain('Sessions with Ephemerals (1):\n0x1a:\n\t/e\n\t/f\n');
-    expect(await ask('stat')).toMatch(/Clients:\n \/127\.0\.0\.1:[0-9]+\[1\]\(queued=0,recved=0,sent=1\)/);
-    expect(await ask('cons')).toMatch(/\[1\]\(queued=0,recved=0,sent=1,sid=0x10000000000,lop=NA,est=[0-9]+,to=9000,/);
-    const settings = await ask('conf');
+    expect(await runCommand('ruok')).toBe('imok');
+    expect(await runCommand('wchs')).toBe('2 connections watching 1 paths\nTotal watches:2\n');
+    expect(await runCommand('wchp')).toBe('/w\n\t0x1a\n\t0x1b\n');
+    expect(await runCommand('wchc')).toBe('0x1a\n\t/w\n0x1b\n\t/w\n');
+    expect(await runCommand('dump')).toContain('Sessions with Ephemerals (1):\n0x1a:\n\t/e\n\t/f\n');
+    expect(await runCommand('stat')).toMatch(/Clients:\n \/127\.0\.0\.1:[0-9]+\[1\]\(queued=0,recved=0,sent=1\)/);
+    expect(await runCommand('cons')).toMatch(/\[1\]\(queued=0,recved=0,sent=1,sid=0x10000000000,lop=NA,est=[0-9]+,to=9000,/);
+    const settings = await runCommand('conf');
     expect(settings).toContain('server.2=127.0.0.1:7422:7423:observer\nversion=2c\n');
     expect(settings).toContain(
       `dataDir=${join(dataDir, 'snapshots')}\ndataDirSize=1300\ndataLogDir=${join(dataDir, 'log')}\ndataLogSize=70\n`,
     );
     expect(settings).toContain('maxClientCnxns=0\nmaxCnxns=50000\n');
-    expect(await ask('envi')).toMatch(/^zookeeper\.version=3\.9\.5-grove-/m);
-    expect(await ask('dirs')).toBe('datadir_size: 1300\nlogdir_size: 70\n');
-    const monitored = new Map((await ask('mntr')).split('\n').map((line) => line.split('\t') as [string, string]));
-    const figures = (...names: string[]): (string | undefined)[] => names.map((name) => monitored.get(`zk_${name}`));
-    expect(figures('server_state', 'ephemerals_count', 'znode_count')).toEqual(['leader', '2', '12']);
-    expect(figures('watch_count')).toEqual(['3']);
-    expect(figures('learners', 'synced_followers', 'synced_observers', 'quorum_size')).toEqual(['1', '0', '1', '1']);
+    expect(await runCommand('envi')).toMatch(/^zookeeper\.version=3\.9\.5-grove-/m);
+    expect(await runCommand('dirs')).toBe('datadir_size: 1300\nlogdir_size: 70\n');
+    const monitored = new Map((await runCommand('mntr')).split('\n').map((line) => line.split('\t') as [string, string]));
+    const metricValues = (...names: string[]): (string | undefined)[] => names.map((name) => monitored.get(`zk_${name}`));
+    expect(metricValues('server_state', 'ephemerals_count', 'znode_count')).toEqual(['leader', '2', '12']);
+    expect(metricValues('watch_count')).toEqual(['3']);
+    expect(metricValues('learners', 'synced_followers', 'synced_observers', 'quorum_size')).toEqual(['1', '0', '1', '1']);
     // A voter that is being removed still counts as a voter until the membership change completes.
     engine.state = { ...engine.state, config: { members: engine.state.config.members, joint: { votersBefore: [1, 2], leaving: [2] } } };
-    expect(await ask('mntr')).toMatch(/zk_quorum_size\t2\n[^]*zk_synced_followers\t1\nzk_synced_observers\t0\n/);
+    expect(await runCommand('mntr')).toMatch(/zk_quorum_size\t2\n[^]*zk_synced_followers\t1\nzk_synced_observers\t0\n/);
     // The counters reflect one client's connect request and its response.
-    expect(figures('connection_request_count', 'response_bytes', 'auth_failed_count', 'connection_rejected')).toEqual([
+    expect(metricValues('connection_request_count', 'response_bytes', 'auth_failed_count', 'connection_rejected')).toEqual([
       '1',
       '41',
       '0',
       '0',
     ]);
-    expect(Number(figures('bytes_received_count')[0])).toBeGreaterThan(45);
-    const [open = 0, most = 0] = figures('open_file_descriptor_count', 'max_file_descriptor_count').map(Number);
+    expect(Number(metricValues('bytes_received_count')[0])).toBeGreaterThan(45);
+    const [open = 0, most = 0] = metricValues('open_file_descriptor_count', 'max_file_descriptor_count').map(Number);
     if (process.platform === 'linux') expect([open > 5, most > open]).toEqual([true, true]);
-    expect(await ask('srst')).toBe('Server stats reset.\n');
-    expect(await ask('crst')).toBe('Connection stats reset.\n');
+    expect(await runCommand('srst')).toBe('Server stats reset.\n');
+    expect(await runCommand('crst')).toBe('Connection stats reset.\n');
     engine.state = { ...engine.state, ready: false };
-    expect(await ask('srvr')).toBe('This ZooKeeper instance is not currently serving requests\n');
-    expect(await ask('isro')).toBe('ro');
+    expect(await runCommand('srvr')).toBe('This ZooKeeper instance is not currently serving requests\n');
+    expect(await runCommand('isro')).toBe('ro');
     rmSync(dataDir, { recursive: true });
   });
 
   test('a command runs once, regardless of chunking or trailing bytes', async () => {
     await server.close(0);
-    const asked = jest.spyOn(FourLetterWords.prototype, 'answer');
+    const commandSpy = jest.spyOn(FourLetterWords.prototype, 'answer');
     await serve('--four-letter-words', 'dirs', '--data-dir', '/nowhere');
     const client = await dial();
     const { socket } = client;
@@ -130,8 +130,8 @@ describe('four-letter words', () => {
     }
     await client.until(({ what }) => what === 'closed');
     expect(text).toBe('datadir_size: 0\nlogdir_size: 0\n');
-    expect(asked.mock.calls).toEqual([['dirs']]);
-    asked.mockRestore();
+    expect(commandSpy.mock.calls).toEqual([['dirs']]);
+    commandSpy.mockRestore();
   });
 
   test('rejections are counted', async () => {
@@ -147,10 +147,10 @@ describe('four-letter words', () => {
     expect(await third.until(() => false)).toEqual({ what: 'closed' });
     for (const { client: gone } of both) gone.socket.destroy();
     await engine.until(() => both.every(({ stream }) => stream.isDisconnected));
-    const counted = await ask('mntr');
+    const counted = await runCommand('mntr');
     expect(refused).toEqual(['auth_failed', 'too_many_of_address']);
     expect(counted).toContain('zk_connection_rejected\t1\n');
     expect(counted).toContain('zk_auth_failed_count\t1\n');
-    expect(await ask('conf')).toContain('maxClientCnxns=2\n');
+    expect(await runCommand('conf')).toContain('maxClientCnxns=2\n');
   });
 });

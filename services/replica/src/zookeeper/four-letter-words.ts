@@ -36,7 +36,7 @@ export class FourLetterWords {
     if (!fourLetterWords.includes(word)) return null;
     if (!this.configuration.zooKeeper.words.has(word)) return `${word} is not executed because it is not in the whitelist.\n`;
     // If the replica is not ready, respond as a ZooKeeper server does when it has no leader.
-    if (!this.engine.status().ready && !ANSWERED_ALWAYS.has(word)) return 'This ZooKeeper instance is not currently serving requests\n';
+    if (!this.engine.status().ready && !ALWAYS_AVAILABLE.has(word)) return 'This ZooKeeper instance is not currently serving requests\n';
     return this.text(word);
   }
 
@@ -86,7 +86,7 @@ export class FourLetterWords {
     const status = this.engine.status();
     const { connections } = this.sources();
     return lines([
-      `Latency min/avg/max: ${whole(latency.min)}/${latency.average.toFixed(4)}/${whole(latency.max)}`,
+      `Latency min/avg/max: ${roundMs(latency.min)}/${latency.average.toFixed(4)}/${roundMs(latency.max)}`,
       `Received: ${packetsReceived}`,
       `Sent: ${packetsSent}`,
       `Connections: ${connections.size}`,
@@ -116,8 +116,8 @@ export class FourLetterWords {
       ['version', EMULATED_VERSION],
       ['server_state', modeOf(status)],
       ['avg_latency', latency.average.toFixed(4)],
-      ['max_latency', whole(latency.max)],
-      ['min_latency', whole(latency.min)],
+      ['max_latency', roundMs(latency.max)],
+      ['min_latency', roundMs(latency.min)],
       ['packets_received', statistics.packetsReceived],
       ['packets_sent', statistics.packetsSent],
       ['bytes_received_count', statistics.bytesReceived],
@@ -129,7 +129,7 @@ export class FourLetterWords {
       ['ephemerals_count', sessions.reduce((sum, { ephemeralCount }) => sum + ephemeralCount, 0)],
       ['global_sessions', status.sessions],
       ['local_sessions', 0],
-      ['uptime', whole(nowMs - this.sinceMs)],
+      ['uptime', roundMs(nowMs - this.sinceMs)],
       ['connection_request_count', statistics.connectRequests],
       ['connection_rejected', statistics.connectionsRefused],
       ['auth_failed_count', statistics.authFailures],
@@ -210,7 +210,7 @@ export class FourLetterWords {
 const EMULATED_VERSION = `3.9.5-grove-${version}, built on Grove`;
 
 /** Commands that work even if the replica is not ready. */
-const ANSWERED_ALWAYS: ReadonlySet<string> = new Set(['ruok', 'isro', 'envi', 'conf']);
+const ALWAYS_AVAILABLE: ReadonlySet<string> = new Set(['ruok', 'isro', 'envi', 'conf']);
 
 function modeOf({ role, ready, config }: EngineStatus): string {
   if (!ready) return 'read-only';
@@ -230,7 +230,7 @@ function hex(number: number): string {
   return `0x${number.toString(16)}`;
 }
 
-function whole(ms: number): number {
+function roundMs(ms: number): number {
   return Math.round(ms);
 }
 
@@ -264,15 +264,15 @@ function full(connection: ConnectionHandle, nowMs: number): string {
   const more = [
     `sid=${hex(sessionId)}`,
     `lop=${lastOperation}`,
-    `est=${whole(toWall + statistics.startedAtMs)}`,
+    `est=${roundMs(toWall + statistics.startedAtMs)}`,
     `to=${timeoutMs}`,
     `lcxid=0x${(lastXid >>> 0).toString(16)}`,
     `lzxid=${hex(lastZxid)}`,
-    `lresp=${whole(toWall + statistics.lastAtMs)}`,
-    `llat=${whole(statistics.lastLatencyMs)}`,
-    `minlat=${whole(latency.min)}`,
-    `avglat=${whole(latency.average)}`,
-    `maxlat=${whole(latency.max)}`,
+    `lresp=${roundMs(toWall + statistics.lastAtMs)}`,
+    `llat=${roundMs(statistics.lastLatencyMs)}`,
+    `minlat=${roundMs(latency.min)}`,
+    `avglat=${roundMs(latency.average)}`,
+    `maxlat=${roundMs(latency.max)}`,
   ];
   return brief(connection).replace(/\)$/, `,${more.join(',')})`);
 }

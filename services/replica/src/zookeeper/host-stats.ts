@@ -14,10 +14,10 @@ export function fileDescriptors(): { readonly open: number; readonly max: number
 }
 
 /** Returns the total size of the files in a directory tree. Files deleted during the scan count as 0. */
-export async function directoryBytes(folder: string): Promise<number> {
-  const entries = await readdir(folder, { withFileTypes: true }).catch(() => []);
+export async function directoryBytes(directory: string): Promise<number> {
+  const entries = await readdir(directory, { withFileTypes: true }).catch(() => []);
   const sizes = entries.map(async (entry) => {
-    const path = join(folder, entry.name);
+    const path = join(directory, entry.name);
     return entry.isDirectory()
       ? directoryBytes(path)
       : stat(path).then(

@@ -44,12 +44,12 @@ export class PendingReplies {
    * Appends a request to the queue. `note` holds any request data needed to build the reply. `error` is the result code if the front end
    * replies without the engine.
    */
-  push(xid: number, type: number, answerer: number, error: number, size: number, atMs: number, note: Uint8Array | null): void {
+  push(xid: number, type: number, source: number, error: number, size: number, atMs: number, note: Uint8Array | null): void {
     if (this.length === this.xids.length) this.grow();
     const slot = this.tail & (this.xids.length - 1);
     this.xids[slot] = xid;
     this.types[slot] = type;
-    this.sources[slot] = answerer;
+    this.sources[slot] = source;
     this.errors[slot] = error;
     this.sizes[slot] = size;
     this.times[slot] = atMs;

@@ -6,19 +6,19 @@ const present = [
   { id: 3, voter: true, peerAddress: 'h3:7420', clientAddress: 'h3:7410' },
   { id: 4, voter: false, peerAddress: 'h4:7420', clientAddress: 'h4:7410' },
 ];
-const asked = (of: Partial<Reconfig>) =>
+const changeFor = (of: Partial<Reconfig>) =>
   membershipChangeOf({ joining: null, leaving: null, members: null, configId: -1n, ...of }, DISTANCE, present);
 const four = { replica: 4, peerAddress: 'h4:7420', clientAddress: 'h4:7410' };
 const five = { replica: 5, peerAddress: '[::1]:7421', clientAddress: 'c5:7411' };
 
 test("converts the joining and leaving server lists, and maps ZooKeeper ports to Grove's ports", () => {
-  expect(asked({ joining: 'server.4=h4:7420:7999:participant;2181', leaving: '2, 3' })).toEqual({
+  expect(changeFor({ joining: 'server.4=h4:7420:7999:participant;2181', leaving: '2, 3' })).toEqual({
     version: null,
     joining: [four],
     leaving: [2, 3],
     members: null,
   });
-  expect(asked({ joining: 'server.4=h4:7420:7999;0.0.0.0:2181,server.5=[::1]:7421:1;c5:2182', configId: 0x64n })).toEqual({
+  expect(changeFor({ joining: 'server.4=h4:7420:7999;0.0.0.0:2181,server.5=[::1]:7421:1;c5:2182', configId: 0x64n })).toEqual({
     version: 100,
     joining: [four, five],
     leaving: [],
@@ -28,13 +28,13 @@ test("converts the joining and leaving server lists, and maps ZooKeeper ports to
 
 test('converts a complete member list in /zookeeper/config format', () => {
   const members = 'server.4=h4:7420:7421:participant;h4:2181\nserver.5=[::1]:7421:7422:participant;c5:2182\nversion=6c';
-  expect(asked({ members, leaving: '1' })).toEqual({ version: null, joining: [], leaving: [], members: [four, five] });
+  expect(changeFor({ members, leaving: '1' })).toEqual({ version: null, joining: [], leaving: [], members: [four, five] });
 });
 
 test('accepts the unchanged text of /zookeeper/config while a member is a learner', () => {
   const text = zooKeeperConfig(present, 108, DISTANCE);
   expect(text).toContain('server.4=h4:7420:7421:observer;');
-  expect(asked({ members: text })).toEqual({
+  expect(changeFor({ members: text })).toEqual({
     version: null,
     joining: [],
     leaving: [],
@@ -44,11 +44,11 @@ test('accepts the unchanged text of /zookeeper/config while a member is a learne
 
 test('a server added as an observer becomes a permanent observer', () => {
   const joining = 'server.4=h4:7420:7999:observer;2181,server.5=h5:7420:7999;2181';
-  expect(asked({ joining })).toMatchObject({ joining: [{ replica: 5 }], observing: [{ replica: 4, peerAddress: 'h4:7420' }] });
+  expect(changeFor({ joining })).toMatchObject({ joining: [{ replica: 5 }], observing: [{ replica: 4, peerAddress: 'h4:7420' }] });
 });
 
 test('an out-of-range version is not treated as "any version"', () => {
-  for (const configId of [-2n, 1n << 62n]) expect(asked({ leaving: '3', configId })).toMatchObject({ version: -2 });
+  for (const configId of [-2n, 1n << 62n]) expect(changeFor({ leaving: '3', configId })).toMatchObject({ version: -2 });
 });
 
 test.each([
@@ -57,8 +57,8 @@ test.each([
   ['several addresses', { joining: 'server.4=h4:7420:7999|h5:7420:7999;2181' }],
 ] satisfies [string, Partial<Reconfig>][])(
   '%s: an unsupported change that ZooKeeper would accept is rejected only after the permission check',
-  (_what, of) => {
-    expect(asked(of)).toBe(UNSUPPORTED_CHANGE);
+  (_description, of) => {
+    expect(changeFor(of)).toBe(UNSUPPORTED_CHANGE);
   },
 );
 
@@ -69,6 +69,6 @@ test.each([
   ['no server ID', { joining: 'h4:7420:7999;2181' }],
   ['a non-numeric leaving ID', { leaving: 'server.3' }],
   ['no members', { members: '' }],
-] satisfies [string, Partial<Reconfig>][])('%s: returns an error message', (_what, of) => {
-  expect(asked(of)).toEqual(expect.any(String));
+] satisfies [string, Partial<Reconfig>][])('%s: returns an error message', (_description, of) => {
+  expect(changeFor(of)).toEqual(expect.any(String));
 });

@@ -42,11 +42,11 @@ function listening(overrides: Partial<FrameListener>): FrameListener {
 /** Translates an engine response into the reply to a request of the given type. */
 function replyTo(
   type: number,
-  answer: Uint8Array,
+  response: Uint8Array,
   note: Uint8Array | null = null,
 ): { zxid: number; error: number; result: ZooKeeperResult | null } {
   const builder = new SessionResponseBuilder();
-  builder.answer(5, answer);
+  builder.answer(5, response);
   // Add a trailing item, to check that parsing continues after the response.
   builder.event(1, '/behind', 9);
   const writer = new JuteWriter();
@@ -206,8 +206,8 @@ describe('replies', () => {
 
   test('a failed multi has no error in its header and a code per operation', () => {
     const results = [ErrorCode.OK, ErrorCode.BADVERSION, ErrorCode.RUNTIMEINCONSISTENCY].map((code) => ({ code, result: null }));
-    const answer = encodeAnswer({ zxid: 8, code: ErrorCode.BADVERSION, result: { type: 'multi', results } });
-    expect(replyTo(OpCode.multi, answer, Uint8Array.of(1, 5, 2))).toEqual({
+    const response = encodeAnswer({ zxid: 8, code: ErrorCode.BADVERSION, result: { type: 'multi', results } });
+    expect(replyTo(OpCode.multi, response, Uint8Array.of(1, 5, 2))).toEqual({
       zxid: 8,
       error: 0,
       result: { type: 'multi', results: [{ error: 0 }, { error: -103 }, { error: -2 }] },
@@ -225,14 +225,14 @@ describe('replies', () => {
     ['container', {}, 0],
     ['ttl', { ttlMs: 2 ** 40 - 1 }, 0],
   ])('ephemeralOwner of a %s znode is its owning session, if any', (kind, stat, owner) => {
-    const answer = encodeAnswer({ zxid: 1, code: 0, result: { type: 'exists', stat: { ...STAT, ...stat, kind } } });
-    const { result } = replyTo(OpCode.exists, answer);
+    const response = encodeAnswer({ zxid: 1, code: 0, result: { type: 'exists', stat: { ...STAT, ...stat, kind } } });
+    const { result } = replyTo(OpCode.exists, response);
     expect(result?.type === 'exists' && result.stat.ephemeralOwner).toBe(owner);
   });
 
   test("/zookeeper/config is returned in ZooKeeper's format with a matching length", () => {
-    const answer = encodeAnswer({ zxid: 1, code: 0, result: { type: 'getData', data: DATA, stat: STAT } });
-    const { result } = replyTo(OpCode.getData, answer, CONFIG_NOTE);
+    const response = encodeAnswer({ zxid: 1, code: 0, result: { type: 'getData', data: DATA, stat: STAT } });
+    const { result } = replyTo(OpCode.getData, response, CONFIG_NOTE);
     const data = Uint8Array.from(Buffer.from(`version=${(2 ** 41).toString(16)}`));
     expect(result).toEqual({ type: 'getData', data, stat: { ...WIRE_STAT, dataLength: data.length } });
   });
@@ -253,19 +253,19 @@ test('the items of a frame are delivered in order', () => {
   builder.bookmark(5, new Uint8Array(3));
   builder.pong(2, 6, 100);
   builder.ended(ErrorCode.SESSIONMOVED, 'moved');
-  const told: unknown[] = [];
+  const events: unknown[] = [];
   const replies = new ReplyTranslation(
     new JuteWriter(),
     {
-      onStarted: ({ sessionId, timeoutMs, zxid, secret, readOnly }) => told.push([sessionId, timeoutMs, zxid, secret.length, readOnly]),
-      onAnswer: ({ id, zxid, code }) => told.push(['answer', id, zxid, code]),
-      onPong: (id, zxid) => told.push(['pong', id, zxid]),
-      onEnded: (code) => told.push(['ended', code]),
+      onStarted: ({ sessionId, timeoutMs, zxid, secret, readOnly }) => events.push([sessionId, timeoutMs, zxid, secret.length, readOnly]),
+      onAnswer: ({ id, zxid, code }) => events.push(['answer', id, zxid, code]),
+      onPong: (id, zxid) => events.push(['pong', id, zxid]),
+      onEnded: (code) => events.push(['ended', code]),
     },
     () => new Uint8Array(0),
   );
   replies.translate(builder.take());
-  expect(told).toEqual([
+  expect(events).toEqual([
     [2 ** 44, 9_000, 4, 16, false],
     ['answer', 1, 5, 0],
     ['pong', 2, 6],

@@ -33,7 +33,7 @@ export interface StartedSession {
 export interface FrameListener {
   onStarted(started: StartedSession): void;
   /** Called for each response in the frame. The listener writes the ZooKeeper reply by calling `ReplyTranslation.reply`. */
-  onAnswer(answer: AnswerHead): void;
+  onAnswer(response: AnswerHead): void;
   onPong(id: number, zxid: number): void;
   onEnded(code: number): void;
 }
@@ -44,7 +44,7 @@ export interface FrameListener {
  */
 export class ReplyTranslation {
   private readonly reader = new ByteReader();
-  private readonly answer: AnswerHead = { id: 0, zxid: 0, code: 0, resultStart: 0, resultEnd: 0 };
+  private readonly responseHead: AnswerHead = { id: 0, zxid: 0, code: 0, resultStart: 0, resultEnd: 0 };
   private readonly results: ResultTranslation;
 
   constructor(
@@ -81,7 +81,7 @@ export class ReplyTranslation {
     const outer = reader.enter();
     switch (field) {
       case ItemField.answer:
-        this.onAnswer(reader);
+        this.readResponse(reader);
         break;
       case ItemField.event:
         this.event(reader);
@@ -116,8 +116,8 @@ export class ReplyTranslation {
     reader.leave(outer);
   }
 
-  private onAnswer(reader: ByteReader): void {
-    const { answer } = this;
+  private readResponse(reader: ByteReader): void {
+    const { responseHead: answer } = this;
     answer.id = 0;
     answer.zxid = 0;
     answer.code = 0;
@@ -171,19 +171,19 @@ export class ReplyTranslation {
    * in the current frame.
    * If the reply is too long and `reportsTooLong` is false, it writes nothing and returns false.
    */
-  reply(xid: number, type: number, answer: AnswerHead, note: Uint8Array | null, reportsTooLong = true): boolean {
+  reply(xid: number, type: number, response: AnswerHead, note: Uint8Array | null, reportsTooLong = true): boolean {
     const { writer } = this;
-    if (answer.code === ErrorCode.LISTTOOLONG && !reportsTooLong) return false;
+    if (response.code === ErrorCode.LISTTOOLONG && !reportsTooLong) return false;
     const isMulti = type === OpCode.multi || type === OpCode.multiRead;
-    if (answer.code !== 0 && !(isMulti && answer.resultEnd > answer.resultStart)) {
-      writeBareReply(writer, xid, answer.zxid, zooKeeperErrorOf(answer.code, this.enforcesQuota));
+    if (response.code !== 0 && !(isMulti && response.resultEnd > response.resultStart)) {
+      writeBareReply(writer, xid, response.zxid, zooKeeperErrorOf(response.code, this.enforcesQuota));
       return true;
     }
     const at = writer.beginPacket();
     // A failed multi reports errors per operation, so its header has no error.
-    writeReplyHeader(writer, xid, answer.zxid, 0);
-    const reader = this.reader.reset(this.reader.buffer, answer.resultStart, answer.resultEnd);
-    this.results.write(reader, type, answer.code !== 0, note);
+    writeReplyHeader(writer, xid, response.zxid, 0);
+    const reader = this.reader.reset(this.reader.buffer, response.resultStart, response.resultEnd);
+    this.results.write(reader, type, response.code !== 0, note);
     writer.endPacket(at);
     if (writer.position - at - PACKET_LENGTH_BYTES <= this.responseBytesMax && !this.results.isIncomplete) return true;
     // The reply is too large or incomplete, so discard it: a client that receives an oversized packet disconnects and retries. If the
@@ -191,7 +191,7 @@ export class ReplyTranslation {
     writer.position = at;
     if (!isMulti && !reportsTooLong) return false;
     // Report CONNECTIONLOSS for a multi, because clients that batch their reads react to that error by retrying with smaller batches.
-    writeBareReply(writer, xid, answer.zxid, isMulti ? ErrorCode.CONNECTIONLOSS : ErrorCode.MARSHALLINGERROR);
+    writeBareReply(writer, xid, response.zxid, isMulti ? ErrorCode.CONNECTIONLOSS : ErrorCode.MARSHALLINGERROR);
     return true;
   }
 }

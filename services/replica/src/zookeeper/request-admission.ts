@@ -79,8 +79,8 @@ export class RequestAdmission {
     }
     writer.truncate(start);
     // As in ZooKeeper, an unknown request type closes the connection.
-    const answerer = error === ErrorCode.UNIMPLEMENTED ? ReplySource.hereAtLast : ReplySource.here;
-    pending.push(view.xid, view.type, answerer, error, size, nowMs, null);
+    const source = error === ErrorCode.UNIMPLEMENTED ? ReplySource.hereAtLast : ReplySource.here;
+    pending.push(view.xid, view.type, source, error, size, nowMs, null);
     return true;
   }
 
@@ -90,10 +90,10 @@ export class RequestAdmission {
    */
   private reconfig(distance: number, size: number, nowMs: number, isReadOnly: boolean): void {
     const { requests, pending } = this;
-    const asked = requests.reconfig();
-    const change = asked === null ? null : membershipChangeOf(asked, distance, this.host.engine.status().config.members);
+    const reconfigRequest = requests.reconfig();
+    const change = reconfigRequest === null ? null : membershipChangeOf(reconfigRequest, distance, this.host.engine.status().config.members);
     if (change === null || typeof change === 'string' || isReadOnly) {
-      const error = asked === null ? ErrorCode.MARSHALLINGERROR : isReadOnly ? ErrorCode.NOTREADONLY : ErrorCode.BADARGUMENTS;
+      const error = reconfigRequest === null ? ErrorCode.MARSHALLINGERROR : isReadOnly ? ErrorCode.NOTREADONLY : ErrorCode.BADARGUMENTS;
       pending.push(requests.view.xid, OpCode.reconfig, ReplySource.here, error, size, nowMs, null);
       return;
     }
@@ -107,12 +107,12 @@ export class RequestAdmission {
    */
   private saslStep(writer: ByteWriter, size: number, nowMs: number): void {
     const { requests, pending } = this;
-    const isWhole = requests.read() === 0;
+    const isWellFormed = requests.read() === 0;
     const { xid, data } = requests.view;
-    if (isWhole && this.sasl !== null) {
+    if (isWellFormed && this.sasl !== null) {
       requests.credential(writer, pending.nextId, 'sasl');
       pending.push(xid, OpCode.sasl, ReplySource.engine, 0, size, nowMs, null);
-    } else if (isWhole && data.start === data.end && this.host.engine.policyZxid !== 0) {
+    } else if (isWellFormed && data.start === data.end && this.host.engine.policyZxid !== 0) {
       this.sasl = new DigestMd5();
       pending.push(xid, OpCode.sasl, ReplySource.here, 0, size, nowMs, null);
     } else pending.push(xid, OpCode.sasl, ReplySource.hereAtLast, ErrorCode.AUTHFAILED, size, nowMs, null);

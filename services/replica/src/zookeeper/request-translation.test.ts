@@ -39,45 +39,45 @@ function translated(request: ZooKeeperRequest, translation = new RequestTranslat
 describe('requests', () => {
   const data300 = new Uint8Array(300).fill(9);
   const create = { type: 'create', data: DATA, acl: OPEN } as const;
-  const made = { type: 'create', data: DATA, sequential: false } as const;
+  const expectedCreate = { type: 'create', data: DATA, sequential: false } as const;
   const cases: readonly [string, ZooKeeperRequest, Operation][] = [
-    ['a create', { ...create, path: '/a', flags: 0 }, { ...made, path: '/a', kind: 'persistent' }],
+    ['a create', { ...create, path: '/a', flags: 0 }, { ...expectedCreate, path: '/a', kind: 'persistent' }],
     [
       'a create with 300 bytes of data',
       { ...create, path: '/a', data: data300, flags: 0 },
-      { ...made, path: '/a', data: data300, kind: 'persistent' },
+      { ...expectedCreate, path: '/a', data: data300, kind: 'persistent' },
     ],
     [
       'a create without data',
       { ...create, path: '/a', data: null, flags: 0 },
-      { ...made, path: '/a', data: new Uint8Array(0), kind: 'persistent', noData: true },
+      { ...expectedCreate, path: '/a', data: new Uint8Array(0), kind: 'persistent', noData: true },
     ],
-    ['an ephemeral', { ...create, path: '/a', flags: CreateFlag.ephemeral }, { ...made, path: '/a', kind: 'ephemeral' }],
+    ['an ephemeral', { ...create, path: '/a', flags: CreateFlag.ephemeral }, { ...expectedCreate, path: '/a', kind: 'ephemeral' }],
     [
       'a sequential znode',
       { ...create, type: 'create2', path: '/a-', flags: CreateFlag.persistentSequential },
-      { ...made, path: '/a-', kind: 'persistent', sequential: true },
+      { ...expectedCreate, path: '/a-', kind: 'persistent', sequential: true },
     ],
     [
       'a sequential ephemeral',
       { ...create, path: '/a-', flags: CreateFlag.ephemeralSequential },
-      { ...made, path: '/a-', kind: 'ephemeral', sequential: true },
+      { ...expectedCreate, path: '/a-', kind: 'ephemeral', sequential: true },
     ],
     [
       'a container',
       { ...create, type: 'createContainer', path: '/c', flags: CreateFlag.container },
-      { ...made, path: '/c', kind: 'container' },
+      { ...expectedCreate, path: '/c', kind: 'container' },
     ],
     [
       'a znode with a time to live',
       { ...create, type: 'createTtl', path: '/t', flags: CreateFlag.ttl, ttlMs: 2 ** 40 - 1 },
-      { ...made, path: '/t', kind: 'ttl', ttlMs: 2 ** 40 - 1 },
+      { ...expectedCreate, path: '/t', kind: 'ttl', ttlMs: 2 ** 40 - 1 },
     ],
     [
       'an ACL with two entries',
       { ...create, path: '/a', flags: 0, acl: [...OPEN, { rights: 1, scheme: 'digest', id: 'bob:x' }] },
       {
-        ...made,
+        ...expectedCreate,
         path: '/a',
         kind: 'persistent',
         acl: [
@@ -181,7 +181,7 @@ describe('requests', () => {
       {
         type: 'multi',
         parts: [
-          { ...made, path: '/a', kind: 'persistent' },
+          { ...expectedCreate, path: '/a', kind: 'persistent' },
           { type: 'setData', path: '/a', data: DATA, version: 0 },
           { type: 'check', path: '/a', version: 1 },
           { type: 'delete', path: '/a', version: null },
@@ -238,7 +238,7 @@ describe('requests', () => {
     // This request crashes ZooKeeper 3.9.5.
     ['a negative TTL for a non-TTL mode', { ...create, type: 'createTtl', path: '/a', flags: CreateFlag.container, ttlMs: -1 }],
   ])('a create with %s is passed on for the tree to reject', (_name, request) => {
-    expect(translated(request)).toEqual({ ...made, path: '/a', kind: 'ttl' });
+    expect(translated(request)).toEqual({ ...expectedCreate, path: '/a', kind: 'ttl' });
   });
 
   test('a TTL beyond the safe integer range is treated as too long', () => {
@@ -257,7 +257,7 @@ describe('requests', () => {
 
   test('an empty ACL becomes an invalid ACL, not an open one', () => {
     const operation = translated({ ...create, path: '/a', flags: 0, acl: [] });
-    expect(operation).toEqual({ ...made, path: '/a', kind: 'persistent', acl: [{ rights: 0, identity: { scheme: '', id: '' } }] });
+    expect(operation).toEqual({ ...expectedCreate, path: '/a', kind: 'persistent', acl: [{ rights: 0, identity: { scheme: '', id: '' } }] });
   });
 
   test.each([
@@ -265,10 +265,10 @@ describe('requests', () => {
     [1, [31, 0, 1], [31, 1]],
     [1, [0, 32], [0, 0]],
     [2, [31, 0, 1], [31, 0, 1]],
-  ])('at feature level %i, the permissions %j become %j', (level, given, passed) => {
+  ])('at feature level %i, the permissions %j become %j', (level, original, passed) => {
     const translation = new RequestTranslation();
     translation.featureLevel = () => level;
-    const acl = given.map((rights) => ({ rights, scheme: 'ip', id: '::1' }));
+    const acl = original.map((permissions) => ({ rights: permissions, scheme: 'ip', id: '::1' }));
     const operation = translated({ type: 'setAcl', path: '/a', acl, version: -1 }, translation);
     if (typeof operation === 'number' || operation.type !== 'setAcl') throw new Error('no list');
     expect(operation.acl.map(({ rights }) => rights)).toEqual(passed);

@@ -32,7 +32,7 @@ const NodeKindNumber = { persistent: 1, ephemeral: 2, container: 3, ttl: 4 } as 
 
 /** Maps ZooKeeper's AddWatchMode to Grove's WatchMode. */
 const WATCH_MODES: Readonly<Record<number, number>> = { [AddWatchMode.persistent]: 1, [AddWatchMode.persistentRecursive]: 2 };
-const RIGHTS_ALL = 31;
+const PERMISSIONS_ALL = 31;
 const ANY_VERSION = -1;
 export const CONFIG_PATH = '/zookeeper/config';
 const NOTHING = new Uint8Array(0);
@@ -297,17 +297,17 @@ export class RequestTranslation {
     const dropsEmptyEntries = view.aclCount > 1 && this.shouldDropEmptyEntries();
     for (let left = view.aclCount; left > 0; left -= 1) {
       readAcl(reader, acl);
-      const rights = acl.rights & RIGHTS_ALL;
-      if (view.aclCount === 1 && field === CreateField.acl && rights === RIGHTS_ALL && this.isAnyone()) return;
-      if (rights === 0 && dropsEmptyEntries) continue;
+      const permissions = acl.rights & PERMISSIONS_ALL;
+      if (view.aclCount === 1 && field === CreateField.acl && permissions === PERMISSIONS_ALL && this.isAnyone()) return;
+      if (permissions === 0 && dropsEmptyEntries) continue;
       const entry = writer.beginMessage(field);
-      writer.integerField(1, rights);
+      writer.integerField(1, permissions);
       const identity = writer.beginMessage(2);
       this.range(writer, 1, acl.scheme);
       this.range(writer, 2, acl.id);
       writer.endMessage(identity);
       // If the entry grants no permissions, set the flag that marks the empty permission set as intentional.
-      writer.booleanField(3, rights === 0);
+      writer.booleanField(3, permissions === 0);
       writer.endMessage(entry);
     }
   }
@@ -326,7 +326,7 @@ export class RequestTranslation {
     let empty = 0;
     for (let left = view.aclCount; left > 0; left -= 1) {
       readAcl(reader, acl);
-      if ((acl.rights & RIGHTS_ALL) === 0) empty += 1;
+      if ((acl.rights & PERMISSIONS_ALL) === 0) empty += 1;
     }
     aclReader.reset(this.reader.buffer, view.aclStart, this.reader.end);
     return empty > 0 && empty < view.aclCount && this.featureLevel() < Feature.emptyRights;

@@ -169,14 +169,14 @@ export class ResultTranslation {
     while (reader.next()) {
       if (reader.key === FIRST_MESSAGE) {
         const outer = reader.enter();
-        const rightsAt = writer.reserveInt32();
-        let rights = 0;
+        const permissionsAt = writer.reserveInt32();
+        let permissions = 0;
         while (reader.next()) {
-          if (reader.key === 1 << 3) rights = reader.int32();
+          if (reader.key === 1 << 3) permissions = reader.int32();
           else if (reader.key === SECOND_MESSAGE) this.identity(reader);
           else reader.skip();
         }
-        writer.putInt32(rightsAt, rights);
+        writer.putInt32(permissionsAt, permissions);
         reader.leave(outer);
         count += 1;
       } else if (reader.key === SECOND_MESSAGE) this.readStat(reader);
@@ -251,10 +251,10 @@ export class ResultTranslation {
     writeMultiEnd(writer);
   }
 
-  private partResult(reader: ByteReader, multi: number, failed: boolean, asked: number): void {
+  private partResult(reader: ByteReader, multi: number, failed: boolean, requestedType: number): void {
     const { writer } = this;
-    const isConfig = asked === CONFIG_PART;
-    const type = isConfig ? OpCode.getData : asked;
+    const isConfig = requestedType === CONFIG_PART;
+    const type = isConfig ? OpCode.getData : requestedType;
     let code = 0;
     let start = reader.position;
     let end = start;

@@ -8,7 +8,7 @@ import { FakeEngine } from '../testing/fake-engine.testkit';
 import { ZooKeeperServer } from './server';
 
 const authority = new TestAuthority('CN=Clients');
-const strangers = new TestAuthority('CN=Strangers');
+const untrustedCa = new TestAuthority('CN=Strangers');
 const serverTls = authority.issue('CN=server', authority.cert);
 const files = writeTempFiles({ 'server.pem': serverTls.cert, 'server.key': serverTls.key, 'clients.pem': authority.cert });
 const { file } = files;
@@ -50,7 +50,7 @@ afterAll(() => files.remove());
 
 test.each([
   ['a trusted certificate authenticates its subject', authority, 'O=Example,CN=alice', ['ip:127.0.0.1', 'x509:CN=alice,O=Example']],
-  ['an untrusted certificate is accepted without an identity', strangers, 'CN=mallory', ['ip:127.0.0.1']],
+  ['an untrusted certificate is accepted without an identity', untrustedCa, 'CN=mallory', ['ip:127.0.0.1']],
   ['a certificate is optional', authority, null, ['ip:127.0.0.1']],
 ])('over TLS %s', async (_name, issuer, subject, identities) => {
   await serve();
@@ -72,13 +72,13 @@ test.each([
   builder.started(started);
   stream?.sink.send(builder.take());
   expect((await connected).sessionId).toBe(7n);
-  const proof = await client.request({ type: 'auth', scheme: 'x509', proof: new Uint8Array(0) });
-  expect(proof?.error).toBe(identities.length > 1 ? 0 : -115);
+  const authReply = await client.request({ type: 'auth', scheme: 'x509', proof: new Uint8Array(0) });
+  expect(authReply?.error).toBe(identities.length > 1 ? 0 : -115);
 });
 
 test('--client-tls-require rejects clients without a trusted certificate', async () => {
   await serve('--client-tls-require');
-  for (const client of [dial(authority, null), dial(strangers, 'CN=mallory')]) {
+  for (const client of [dial(authority, null), dial(untrustedCa, 'CN=mallory')]) {
     await expect(client.connect()).rejects.toThrow('closed');
   }
   void dial(authority, 'CN=alice')
@@ -91,11 +91,11 @@ test('a TLS port rejects plaintext and times out a missing handshake', async () 
   await serve('--session-timeout-min-ms', '100');
   for (const words of ['srvr', '']) {
     const socket = connectTcp(port, '127.0.0.1', () => socket.write(words));
-    let heard = '';
-    socket.on('data', (piece) => (heard += piece.toString('latin1')));
+    let received = '';
+    socket.on('data', (piece) => (received += piece.toString('latin1')));
     socket.on('error', () => undefined);
     await new Promise((resolve) => socket.once('close', resolve));
-    expect(heard).not.toContain('Zookeeper');
+    expect(received).not.toContain('Zookeeper');
   }
   expect(engine.streams).toHaveLength(0);
   expect(refused).toEqual(['tls_handshake', 'tls_handshake']);
