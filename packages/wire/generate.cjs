@@ -1,7 +1,7 @@
 'use strict';
 /**
- * Generates, from proto/, the static protobuf code in src/generated/ and the descriptors of the client protocol, which replicas need for
- * JSON.
+ * Generates two things from proto/: the static protobuf code in src/generated/, and the descriptors of the client protocol, which replicas
+ * need to serve JSON requests.
  *
  * `node packages/wire/generate.cjs` writes the files.
  * `node packages/wire/generate.cjs --check` writes nothing, and exits with 1 if the committed files are out of date.
@@ -36,7 +36,8 @@ function run(tool, args) {
 function generate(target) {
   const javascript = path.join(target, 'grove.js');
   const types = path.join(target, 'grove.d.ts');
-  // Use a separate root, so that these types do not mix with other protobufjs users in the process.
+  // Put the generated types in their own protobufjs root, so that they do not collide with the types of other protobufjs users in the
+  // process.
   const options = [
     '-t',
     'static-module',

@@ -18,13 +18,13 @@ export interface WriteLoadOptions {
 }
 
 /**
- * Writes continuously and records the acknowledged writes. A failed call has an unknown outcome, so it is not checked and its path is never
- * reused.
+ * A workload that writes continuously and records the acknowledged writes. A failed call has an unknown outcome, so it is not checked and
+ * its path is never reused.
  */
 export class WriteLoad {
   /** Maps each path to its acknowledged data. */
   readonly acknowledged = new Map<string, string>();
-  /** The time (performance.now) and path of the last acknowledged write. */
+  /** The time at which the last write was acknowledged, from `performance.now()`. */
   lastAcknowledgedAtMs = 0;
   /** Counts of failed calls, by gRPC status and reason. */
   readonly failures = new Map<string, number>();

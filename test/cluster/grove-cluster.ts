@@ -43,7 +43,7 @@ export interface GroveClusterOptions {
   /** The number of replicas. Default: 3. */
   readonly replicas?: number;
   /**
-   * The number of initial members, which `startAll` starts. Every other replica is configured with the initial members plus itself.
+   * The number of initial members, which `startAll` starts. Each additional replica is configured with the initial members plus itself.
    * Default: all replicas.
    */
   readonly founders?: number;
@@ -186,7 +186,7 @@ export class GroveCluster {
       name: `replica ${id}`,
       file,
       args,
-      // Same value as in deploy/Dockerfile and packages/local-cluster.
+      // Set MALLOC_ARENA_MAX to the same value as deploy/Dockerfile and packages/local-cluster do.
       env: { MALLOC_ARENA_MAX: '2', ...this.options.env, ...this.options.envOf?.(this.dataFolder(id), id) },
       logFile: this.logFile(id),
     });
@@ -260,7 +260,10 @@ export class GroveCluster {
     return asked.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : []));
   }
 
-  /** Waits until all replicas have applied the same entries and report the same digest at the same zxid (P11). Returns that digest. */
+  /**
+   * Waits until all replicas have applied the same entries and report the same state checksum at the same zxid (property P11). Returns the
+   * checksum and its zxid.
+   */
   waitSameDigest(timeoutMs = START_MS): Promise<{ readonly digest: string; readonly digestZxid: number }> {
     return until('all replicas report the same digest at the same zxid', timeoutMs, async () => {
       const statuses = await Promise.all(this.ids.map((id) => this.status(id)));
@@ -274,7 +277,7 @@ export class GroveCluster {
     });
   }
 
-  /** Aborted when the cluster closes, so that background work stops even if its test has failed. */
+  /** A signal that is aborted when the cluster closes, so that background work stops even if its test has failed. */
   get closed(): AbortSignal {
     return this.closing.signal;
   }

@@ -8,13 +8,13 @@ const PORT_MIN = 12_000;
 const PORT_MAX = 31_000;
 
 /**
- * Ports are reserved in blocks. A process owns a block while it listens on the block's last port, so two test processes never use the same
- * port, even while a replica is down.
+ * The number of ports that a process reserves at a time. A process owns a block of ports while it listens on the block's last port, so two
+ * test processes never use the same port, even while a replica is down.
  */
 const BLOCK = 64;
 const BLOCKS = Math.floor((PORT_MAX - PORT_MIN) / BLOCK);
 
-/** The unused range of this process's latest port block. */
+/** `next` and `end` delimit the unused ports of the block that this process reserved most recently. */
 let next = 0;
 let end = 0;
 
@@ -34,7 +34,7 @@ export async function freePorts(count: number): Promise<number[]> {
   }
 }
 
-/** Reserves an unowned port block and returns its last port. */
+/** Reserves a block of ports that no other test process owns, and returns the last port of the block. */
 async function reserveBlock(): Promise<number> {
   const start = Math.floor(Math.random() * BLOCKS);
   for (let block = 0; block < BLOCKS; block++) {

@@ -25,11 +25,15 @@ export interface ShimFiles {
   readonly fault: string;
 }
 
-/** Compiles the library. If that is not possible on this machine, prints the reason to stderr and returns null. */
+/**
+ * Compiles the fsync shim library and returns its path. If it cannot be compiled on this machine, prints the reason to stderr and returns
+ * null.
+ */
 export function buildShim(): string | null {
   if (process.platform !== 'linux') return reportSkipped('Linux is required');
   mkdirSync(dirname(LIBRARY), { recursive: true });
-  // Build under a temporary name. A replica of a concurrent run would silently ignore a partially written library.
+  // Build under a temporary name and then rename. Otherwise a replica in a concurrent test run could find a partially written library,
+  // which the loader would silently ignore.
   const made = `${LIBRARY}.${process.pid}`;
   const built = spawnSync('cc', ['-shared', '-fPIC', '-O2', '-Wall', '-Werror', '-o', made, SOURCE], { encoding: 'utf8' });
   if (built.status !== 0) return reportSkipped(`the C compiler is missing or failed: ${built.error?.message ?? built.stderr}`);
@@ -42,12 +46,12 @@ function reportSkipped(why: string): null {
   return null;
 }
 
-/** Returns the paths of a replica's sync record and fault injection file. */
+/** Returns the paths of a replica's two shim files: the record of its syncs, and the file that selects the fault to inject. */
 export function shimFiles(dataFolder: string): ShimFiles {
   return { record: `${dataFolder}.synced`, fault: `${dataFolder}.fault` };
 }
 
-/** Returns the environment variables that preload the library into a replica. */
+/** Returns the environment variables that preload the fsync shim library into a replica. */
 export function shimEnvironment(library: string, { record, fault }: ShimFiles): Record<string, string> {
   return { LD_PRELOAD: library, GROVE_SHIM_RECORD: record, GROVE_SHIM_FAULT: fault };
 }
@@ -66,12 +70,18 @@ export function clearFault({ fault }: ShimFiles): void {
   rmSync(fault, { force: true });
 }
 
-/** Clears the sync record. Call this after deleting all files of a stopped replica, because their inodes will be reused. */
+/**
+ * Clears the shim's record of synced files. Call this after deleting all files of a stopped replica, because the record identifies files by
+ * inode and the inodes will be reused.
+ */
 export function forgetSynced({ record }: ShimFiles): void {
   writeFileSync(record, '');
 }
 
-/** Removes a file of a stopped replica and notes that in the sync record, because its inode will be reused. */
+/**
+ * Removes a file of a stopped replica and notes the removal in the shim's record of synced files. The record identifies files by inode, and
+ * the inode will be reused.
+ */
 export function removeFile({ record }: ShimFiles, file: string): void {
   const { dev, ino } = statSync(file);
   appendFileSync(record, `${dev} ${ino} -1\n`);
@@ -102,7 +112,10 @@ export function losePower(dataFolder: string, { record }: ShimFiles): number {
   return lost;
 }
 
-/** Undoes overwrites newest first, because the oldest saved bytes are the synced ones. */
+/**
+ * Restores the bytes that unsynced writes overwrote, and returns their number. The writes are undone newest first, so that the oldest saved
+ * bytes, which are the synced contents, end up in the file.
+ */
 function undoOverwrites(file: string, overwritten: SyncedState['overwritten']): number {
   if (overwritten.length === 0) return 0;
   const descriptor = openSync(file, 'r+');

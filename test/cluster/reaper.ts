@@ -27,7 +27,7 @@ export function registerProcess(pid: number): void {
   sendToReaper(`+${pid}`);
 }
 
-/** Unregisters a process that has exited, because its pid may be reused. */
+/** Unregisters a process that has exited. Otherwise the reaper could kill an unrelated process that reuses the pid. */
 export function unregisterProcess(pid: number): void {
   sendToReaper(`-${pid}`);
 }

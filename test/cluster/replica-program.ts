@@ -2,7 +2,9 @@ import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { repositoryRoot } from './repository';
 
-/** The bundled replica. Servers under test are real processes, so they run the build output. */
+/**
+ * The path of the bundled replica program. Tests start replicas as real processes, so they need the build output rather than the source.
+ */
 export const REPLICA_PROGRAM = join(repositoryRoot, 'services', 'replica', 'dist', 'replica.js');
 
 /** The unbundled entry point, for tests that replace a module. */

@@ -18,7 +18,7 @@ export interface ServerCommand {
   readonly logFile: string;
 }
 
-/** A server under test, running as a child process. It is only ever signalled by pid. */
+/** A server under test, running as a child process. Signals are sent only to its pid. */
 export class ServerProcess {
   readonly ended: Promise<ExitStatus>;
   private readonly child: ChildProcess;
@@ -61,7 +61,7 @@ export class ServerProcess {
     if (this.end === null && this.child.pid !== undefined) this.child.kill(signal);
   }
 
-  /** Sends a signal and waits for the process to exit. After `graceMs`, kills it and throws. */
+  /** Sends a signal and waits for the process to exit. If the process is still running after `graceMs`, kills it and throws. */
   async stop(signal: NodeJS.Signals, graceMs: number): Promise<ExitStatus> {
     this.signal(signal);
     let killed = false;
@@ -92,7 +92,7 @@ export class ServerProcess {
 export function processUsage(pid: number, only?: 'main thread'): { readonly cpuMs: number; readonly residentBytes: number } | null {
   try {
     const stat = readFileSync(only === undefined ? `/proc/${pid}/stat` : `/proc/${pid}/task/${pid}/stat`, 'utf8');
-    // The command name, in parentheses, may contain spaces, so count fields after it.
+    // The command name in /proc/PID/stat is in parentheses and may contain spaces, so split only the text that follows it.
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
     const CLOCK_TICK_MS = 10;
     const PAGE_BYTES = 4096;

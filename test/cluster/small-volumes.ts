@@ -7,7 +7,7 @@ import { until } from './until';
 const START_MS = 10_000;
 const PIECE = Buffer.alloc(256 * 1024);
 const FILLER = 'filler';
-/** Ways to create a mount namespace: as root, or as root of a user namespace. */
+/** The two methods of creating a mount namespace: as the real root user, or as root inside a user namespace. */
 const NAMESPACE_METHODS = [
   { unshare: ['--mount'], enter: ['--mount'] },
   { unshare: ['--user', '--map-root-user', '--mount'], enter: ['--user', '--preserve-credentials', '--mount'] },
@@ -17,7 +17,7 @@ export type NamespaceMethod = (typeof NAMESPACE_METHODS)[number];
 
 /**
  * Mounts small tmpfs file systems that are visible only to processes started with `launcher`. The mounts are in a private mount namespace,
- * so they disappear even if the test run is killed. The test process accesses them through /proc.
+ * so they disappear even if the test run is killed. The test process accesses the file systems through /proc.
  */
 export class SmallVolumes {
   private constructor(

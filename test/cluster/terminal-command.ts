@@ -15,9 +15,12 @@ export interface TerminalOptions {
 export interface TerminalCommand {
   /** Returns all terminal output so far. */
   readonly screen: () => string;
-  /** Types the keys, then waits for `shown` to appear after the previous match. Colours and cursor movements are ignored. */
+  /**
+   * Types the keys, then waits for `shown` to appear in the output that follows the previous match. Colours and cursor movements are
+   * ignored.
+   */
   type(keys: string, shown: RegExp | string): Promise<void>;
-  /** The exit code. */
+  /** Resolves with the exit code when the program exits. */
   readonly ended: Promise<number | null>;
   kill(): void;
 }

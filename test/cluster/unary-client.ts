@@ -6,7 +6,10 @@ import { repositoryRoot } from './repository';
 
 const CALL_MS = 10_000;
 
-/** Loaded from proto/ as a third-party client would, so that the tests share no code with the system under test. */
+/**
+ * The service definitions are loaded from proto/, as a third-party client would load them, so that the tests share no code with the system
+ * under test.
+ */
 const definitions = loadSync(['grove/v1/coordination.proto', 'grove/v1/maintenance.proto'], {
   includeDirs: [join(repositoryRoot, 'proto')],
   keepCase: true,
@@ -91,8 +94,8 @@ export class UnaryClient {
   }
 
   /**
-   * Resolves once the channel is connected. After an outage the channel backs off before reconnecting, and fails calls immediately during
-   * the backoff even if the replica is up again.
+   * Resolves once the channel is connected. After an outage, a gRPC channel backs off before it reconnects. During the backoff it fails
+   * calls immediately, even if the replica is up again.
    */
   connected(timeoutMs = CALL_MS): Promise<void> {
     return new Promise((resolve, reject) => {

@@ -2,13 +2,13 @@ import { GroveCluster, type GroveClusterOptions } from './grove-cluster';
 
 const open = new Set<GroveCluster>();
 
-// A test that times out keeps running, so close its cluster before the next test starts.
+// Jest does not stop a test that times out, so close that test's cluster before the next test starts.
 afterEach(async () => {
   for (const cluster of open) await cluster.close({ keepData: true });
   open.clear();
 });
 
-/** Runs `body` against a ready cluster. On failure, keeps the data and logs and prints their location. */
+/** Starts a cluster and runs `body` once it is ready. If `body` fails, keeps the data and logs and prints their location. */
 export async function withCluster(options: GroveClusterOptions, body: (cluster: GroveCluster) => Promise<void>): Promise<void> {
   const cluster = await GroveCluster.make(options);
   open.add(cluster);

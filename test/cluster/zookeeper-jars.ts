@@ -10,7 +10,10 @@ const FETCH_MS = 180_000;
 /** A class path, or a message that names the missing dependency and how to install it. */
 export type ClassPath = { readonly classPath: string } | { readonly missing: string };
 
-/** Defaults to Debian's jar, whose manifest lists its dependencies. The variable may also hold a class path with several entries. */
+/**
+ * The class path of the installed ZooKeeper. It defaults to Debian's jar, whose manifest lists its dependencies. The environment variable
+ * may also contain a class path with several entries.
+ */
 const INSTALLED_CLASS_PATH = process.env['GROVE_BENCH_ZOOKEEPER_JAR'] ?? '/usr/share/java/zookeeper.jar';
 
 /** Returns the class path of the locally installed ZooKeeper (server and CLI only). */
@@ -26,7 +29,10 @@ export function fetchedZooKeeper(): ClassPath {
   return fetchedJars('zookeeper', POM);
 }
 
-/** Returns the ZooKeeper to benchmark. In order of preference: GROVE_BENCH_ZOOKEEPER_JAR, the newest from Maven, the installed one. */
+/**
+ * Returns the class path of the ZooKeeper to benchmark. In order of preference, it uses GROVE_BENCH_ZOOKEEPER_JAR, the newest release from
+ * Maven, or the locally installed version.
+ */
 export function newestZooKeeper(): ClassPath {
   if (process.env['GROVE_BENCH_ZOOKEEPER_JAR'] !== undefined) return installedZooKeeper();
   const fetched = fetchedJars('zookeeper', join(repositoryRoot, 'test', 'bench', 'targets', 'pom.xml'));

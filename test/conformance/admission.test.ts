@@ -5,13 +5,13 @@ import { createFixtureTree } from './fixture-tree';
 import { samples, streamOnly, writes } from './samples';
 import { ConformanceHarness, type Session } from './harness';
 
-/** Admission checks and stream-level errors, which apply to every operation. */
+/** Tests the checks that a replica makes before it accepts a request, and the errors that end a stream. Both apply to every operation. */
 const operations = Object.entries(samples) as [OperationType, Operation][];
 const unaryOperations = operations.filter(([type]) => !streamOnly.includes(type));
 const isWrite = (type: OperationType): boolean => writes.includes(type);
 const writing = operations.filter(([type]) => isWrite(type));
 const asking = operations.filter(([type]) => !isWrite(type));
-/** Stream operations that act on the session itself. */
+/** Builds an addAuth operation, which is available only on the stream and acts on the session itself. */
 const addAuth = (credential = 'ann:secret', scheme = 'digest'): Operation => ({
   type: 'addAuth',
   credential: { scheme, credential: new TextEncoder().encode(credential) },
@@ -158,7 +158,7 @@ describe('OUTCOMEUNKNOWN', () => {
     const session = world.session();
     const first = session.do(encoded(operation, 's'), { sequence: 1 });
     session.acknowledge(1);
-    // The next write discards acknowledged responses.
+    // The server discards the acknowledged response when it applies the session's next write.
     expect(session.do(encodeOperation(create('/next-', { sequential: true })), { sequence: 2 }).code).toBe('OK');
     const again = session.do(encoded(operation, 's'), { sequence: 1 });
     expect(again).toMatchObject({ code: 'OUTCOMEUNKNOWN', ended: false });

@@ -2,24 +2,25 @@ import { encodeOperation, type Acl, type MultiPart, type Operation, type Operati
 import type { Code } from './codes';
 
 /**
- * The expected result of an operation. There is one case per error and one per pair of competing errors. All cases run as an anonymous
- * caller against the same fixture tree (fixture-tree.ts). A failed operation changes nothing, so cases are independent.
+ * A test case: an operation and its expected result. There is one case for each error, and one for each pair of errors that can apply to
+ * the same request. All cases run as an anonymous caller against the same fixture tree (fixture-tree.ts). A failed operation changes
+ * nothing, so the cases are independent.
  */
 export interface Case {
   readonly operation: OperationType;
-  /** Description of the case. */
+  /** A description of the case, used in the test's title. */
   readonly what: string;
   readonly call: Operation;
   readonly stream: Code;
   readonly unary: Code;
-  /** Other errors that apply to the request but are checked later. */
+  /** Other errors that also apply to the request, but that the server checks for after the expected error. */
   readonly before: readonly Code[];
   /** If true, the unary call is made in a new session. */
   readonly inSession: boolean;
 }
 
 const NO_DATA = new Uint8Array(0);
-/** One byte more than the limit. */
+/** Znode data that is one byte larger than the size limit. */
 export const TOO_LARGE = new Uint8Array(1024 * 1024);
 export const DATA_LIMIT = TOO_LARGE.length - 1;
 
@@ -65,7 +66,10 @@ export function line(call: Operation, stream: Code, what: string, more: More = {
   };
 }
 
-/** Encodes the request. Each `$` in its paths is replaced with `way`, so that the stream and unary variants use different znodes. */
+/**
+ * Encodes the request. Each `$` in its paths is replaced with the given prefix, so that the stream and unary variants of a test case use
+ * different znodes.
+ */
 export function encoded(call: Operation, way: string): Uint8Array {
   const named = <T extends object>(value: T): T =>
     Object.fromEntries(

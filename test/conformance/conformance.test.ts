@@ -8,10 +8,10 @@ import { znodeCases } from './znode-cases';
 
 const table: readonly Case[] = [...znodeCases, ...extensionCases];
 
-/** All cases share one cluster, so the last test detects any damage that they cause. */
+/** All cases share this cluster, so that the last test can detect any damage that an earlier case caused. */
 const world = new ConformanceHarness();
 createFixtureTree(world);
-// Fixtures for the cases that succeed.
+// Create the znodes that the successful cases modify: one set for stream requests (prefix `s`) and one for unary calls (prefix `u`).
 for (const way of ['s', 'u']) {
   for (const path of [`/${way}delete`, `/${way}set`, `/${way}tree`, `/${way}tree/child`]) world.unary(encodeOperation(create(path)));
 }

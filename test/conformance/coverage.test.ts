@@ -5,11 +5,11 @@ import { samples, streamOnly, writes } from './samples';
 import { znodeCases } from './znode-cases';
 
 /**
- * Checks that every pair of operation and error is covered: by a table case, by a situation test (situations.test.ts), or by a reason here
- * why it cannot occur.
+ * Checks that every combination of operation and error is accounted for. Each combination needs a case in the tables, a test that depends
+ * on cluster or session state (such as those in situations.test.ts), or a reason in this file why it cannot occur.
  */
 const table = [...znodeCases, ...extensionCases];
-/** Stream writes that act on the session itself. Tested in admission.test.ts. */
+/** Writes that are available only on the stream and act on the session itself. They are tested in admission.test.ts. */
 const ofSession: readonly OperationType[] = ['addAuth', 'close'];
 const operations = [...(Object.keys(samples) as OperationType[]), ...ofSession];
 
@@ -30,35 +30,39 @@ const inStream =
  * Errors caused by the state of the cluster or session, and the operations that they apply to. The comments name the files that test them.
  */
 const situations: Partial<Record<Code, readonly Applies[]>> = {
-  // Tested in situations.test.ts; for addAuth and close, in admission.test.ts.
+  // SESSIONEXPIRED is tested in situations.test.ts, and for addAuth and close in admission.test.ts.
   SESSIONEXPIRED: [() => true],
   SESSIONMOVED: [(_, way) => way === 'stream'],
   GAP: [(operation, way) => way === 'stream' && isWrite(operation)],
   MARSHALLINGERROR: [(operation) => operation !== 'sync' && operation !== 'close'],
   THROTTLEDOP: [(operation, way) => way === 'stream' || isWrite(operation)],
-  // On a stream, this occurs after the response was acknowledged. Tested in admission.test.ts.
+  // On a stream, OUTCOMEUNKNOWN occurs if a client resends a write after acknowledging its response. Tested in admission.test.ts.
   OUTCOMEUNKNOWN: [(operation) => isWrite(operation) && operation !== 'close'],
   OPERATIONTIMEOUT: [(operation, way) => way === 'unary' && !isWrite(operation)],
-  // Unary calls: admission.test.ts.
+  // For unary calls, CONNECTIONLOSS is tested in admission.test.ts.
   CONNECTIONLOSS: [() => true],
   AUTHFAILED: [(_, way) => way === 'unary', inStream('addAuth')],
   NOTREADONLY: [(_, way) => way === 'stream'],
-  // Tested in permissions.test.ts; for quota operations, in situations.test.ts.
+  // NOAUTH is tested in permissions.test.ts, and for quota operations in situations.test.ts.
   NOAUTH: [
     oneOf('create', 'delete', 'setData', 'multi', 'exists', 'getData', 'getChildren', 'getAllChildrenNumber', 'setAcl', 'getAcl'),
     oneOf('setQuota', 'removeQuota', 'listQuotas'),
   ],
-  // oversized-responses.test.ts
+  // LISTTOOLONG is tested in oversized-responses.test.ts.
   LISTTOOLONG: [oneOf('getChildren', 'getEphemerals', 'listQuotas')],
-  // resumption.test.ts
+  // COMPACTED is tested in resumption.test.ts.
   COMPACTED: [inStream('setWatches')],
-  // request-ids.test.ts and resumption.test.ts. For an unreachable minZxid, misplaced options and too many identities: admission.test.ts.
+  // BADARGUMENTS is tested in request-ids.test.ts and resumption.test.ts. admission.test.ts covers an unreachable minZxid, misplaced call
+  // options and too many identities.
   BADARGUMENTS: [(operation) => operation !== 'close'],
-  // admission.test.ts
+  // DATATOOLARGE is tested in admission.test.ts.
   DATATOOLARGE: [(operation, way) => way === 'unary' && isWrite(operation)],
 };
 
-/** Errors caused by the request or the tree. Each needs a table case for every call type that supports the operation. */
+/**
+ * The errors that the request itself or the contents of the tree can cause, by operation. Each error needs a test case for every call type
+ * (stream or unary) that supports the operation.
+ */
 const given: Partial<Record<OperationType, readonly Code[]>> = {
   create: ['BADARGUMENTS', 'DATATOOLARGE', 'INVALIDACL', 'NONODE', 'NOAUTH', 'NODEEXISTS', 'NOCHILDRENFOREPHEMERALS', 'QUOTAEXCEEDED'],
   delete: ['BADARGUMENTS', 'NONODE', 'NOAUTH', 'BADVERSION', 'NOTEMPTY'],
@@ -96,7 +100,7 @@ const given: Partial<Record<OperationType, readonly Code[]>> = {
   close: [],
 };
 
-/** Pairs that cannot occur, with the reason. */
+/** The combinations of error and operation that cannot occur, each with the reason. */
 const unreachable: Partial<Record<Code, readonly (readonly [why: string, of: Applies])[]>> = {
   RUNTIMEINCONSISTENCY: [['reported only for sub-operations after the one that failed', () => true]],
   DATAINCONSISTENCY: [['kept for ZooKeeper’s numbering: damage ends the process or is repaired from peers', () => true]],
@@ -173,10 +177,11 @@ const pairs = operations.flatMap((operation) =>
     .flatMap((way) => (Object.keys(codes) as Code[]).map((code) => [operation, code, way] as const)),
 );
 
-/** A combination needs either a test case or a reason why it cannot occur, but not both. */
+/** Returns true if a combination of operation, error and call type has either a test or a reason why it cannot occur, but not both. */
 function isAccountedFor([operation, code, way]: (typeof pairs)[number]): boolean {
   const hasCase = table.some((line) => line.operation === operation && line[way] === code);
-  // These succeed in situations.test.ts, resumption.test.ts and admission.test.ts.
+  // The operations listed here have no successful case in the tables. Their success is tested in situations.test.ts, resumption.test.ts and
+  // admission.test.ts.
   if (code === 'OK') return hasCase || ['removeQuota', 'setWatches', ...ofSession].includes(operation);
   if (given[operation]?.includes(code) === true && !hasCase) return false;
   const isSituation = situations[code]?.some((applies) => applies(operation, way)) === true;

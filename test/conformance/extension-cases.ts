@@ -27,7 +27,7 @@ const INVALID_ACLS: readonly (readonly [string, readonly Acl[]])[] = [
 ];
 
 export const extensionCases: readonly Case[] = [
-  // Kinds of znodes.
+  // Cases for creating each kind of znode.
   line(create('/$container', { kind: 'container' }), 'OK', 'a container'),
   line(create('/$ttl', { kind: 'ttl', ttlMs: DAY_MS }), 'OK', 'a TTL znode'),
   line(create('/$ttl-', { kind: 'ttl', ttlMs: 1, sequential: true }), 'OK', 'the shortest TTL, sequential'),
@@ -38,7 +38,7 @@ export const extensionCases: readonly Case[] = [
     before: ['INVALIDACL', 'NONODE'],
   }),
 
-  // Access control lists.
+  // Cases for invalid access control lists.
   ...INVALID_ACLS.flatMap(([what, list]) => [
     line(create('/none/x', { acl: list }), 'INVALIDACL', `ACL: ${what}`, { before: ['NONODE'] }),
     line(multi(create('/none/x', { acl: list })), 'INVALIDACL', `ACL of a sub-operation: ${what}`, { before: ['NONODE'] }),
@@ -51,14 +51,14 @@ export const extensionCases: readonly Case[] = [
   ),
   line(create('/$sealed', { acl: [acl('world', 'anyone', 0)] }), 'OK', 'an ACL that grants nothing'),
 
-  // Creating missing parents.
+  // Cases for creating a znode along with its missing parents.
   line(create('/$a/b/c', { parents: true }), 'OK', 'missing parents are created'),
   line(create('/$a-/b/c-', { parents: true, sequential: true }), 'OK', 'parents of a sequential znode'),
   line(create('/p/c', { parents: true }), 'NODEEXISTS', 'parents: the target already exists'),
   line(create('/e/x/y', { parents: true }), 'NOCHILDRENFOREPHEMERALS', 'creating parents below an ephemeral znode'),
   line(create('/zookeeper/config/x/y', { parents: true }), 'NOAUTH', 'creating parents below /zookeeper/config'),
 
-  // Subtrees.
+  // Cases for deleting a subtree.
   line({ ...remove('/$tree', 7), subtree: true }, 'BADVERSION', 'subtree: wrong version of the subtree root'),
   line({ ...remove('/$tree', 0), subtree: true }, 'OK', 'subtree: with all descendants'),
   line({ ...remove('/none'), subtree: true }, 'NONODE', 'subtree: znode missing'),
@@ -66,7 +66,7 @@ export const extensionCases: readonly Case[] = [
   line({ ...remove('/'), subtree: true }, 'BADARGUMENTS', 'subtree: the root'),
   line({ ...remove('/zookeeper'), subtree: true }, 'BADARGUMENTS', 'subtree: a reserved znode'),
 
-  // Multi.
+  // Cases for multi (atomic transactions).
   line(multi({ type: 'checkNotExists', path: '/none' }), 'OK', 'missing znode'),
   line(multi({ type: 'checkNotExists', path: '/leaf' }), 'NODEEXISTS', 'existing znode'),
   line(multi({ type: 'checkNotExists', path: '/none/x' }), 'OK', 'missing parent'),
@@ -86,7 +86,7 @@ export const extensionCases: readonly Case[] = [
   ),
   line(multi(create('/lost/a/b', { parents: true }), check('/p', 0)), 'BADVERSION', 'created parents are rolled back'),
 
-  // setACL and getACL.
+  // Cases for setACL and getACL.
   line({ type: 'setAcl', path: '/leaf', acl: OPEN, aversion: 0 }, 'OK', 'matching ACL version', { unary: 'BADVERSION' }),
   line({ type: 'setAcl', path: '/leaf', acl: OPEN, aversion: null }, 'OK', 'any ACL version'),
   line({ type: 'setAcl', path: '/leaf', acl: OPEN, aversion: 99 }, 'BADVERSION', 'wrong ACL version'),
@@ -108,7 +108,7 @@ export const extensionCases: readonly Case[] = [
   line({ type: 'getAcl', path: 'leaf' }, 'BADARGUMENTS', 'path without a leading slash'),
   line({ type: 'whoAmI' }, 'OK', 'any caller'),
 
-  // Child listings and counts.
+  // Cases for listing and counting children.
   line({ ...read('getChildren', '/p'), pageSize: 1 }, 'OK', 'a page'),
   line({ ...read('getChildren', '/p'), withData: true, withStat: true }, 'OK', 'with data and Stat'),
   line({ ...read('getChildren', '/p'), pageSize: 1, pageToken: Uint8Array.of(1, 2, 3) }, 'BADARGUMENTS', 'invalid page token'),
@@ -146,7 +146,7 @@ export const extensionCases: readonly Case[] = [
     'too many sub-operations',
   ),
 
-  // Watch operations, which require a session stream.
+  // Cases for watch operations, which require a session stream.
   line({ type: 'addWatch', path: '/$w', mode: 'persistent' }, 'OK', 'missing znode', { unary: 'UNIMPLEMENTED' }),
   line({ type: 'addWatch', path: '/$w', mode: 'persistentRecursive' }, 'OK', 'recursive', { unary: 'UNIMPLEMENTED' }),
   line({ type: 'addWatch', path: 'x', mode: 'persistent' }, 'BADARGUMENTS', 'path without a leading slash', { unary: 'UNIMPLEMENTED' }),
@@ -158,7 +158,7 @@ export const extensionCases: readonly Case[] = [
   line({ type: 'removeWatches', path: '/$w' }, 'NOWATCHER', 'no watches remain', { unary: 'UNIMPLEMENTED' }),
   line({ type: 'checkWatches', path: '/$w' }, 'NOWATCHER', 'no watches remain', { unary: 'UNIMPLEMENTED' }),
 
-  // Quotas.
+  // Cases for quotas.
   line(create('/full/x'), 'QUOTAEXCEEDED', 'hard limit on the znode count'),
   line(create('/full/c'), 'NODEEXISTS', 'existence is checked before the quota', { before: ['QUOTAEXCEEDED'] }),
   line(create('/full/x/y', { parents: true }), 'QUOTAEXCEEDED', 'hard limit on the znode count, when creating parents'),

@@ -8,18 +8,18 @@ const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 export function createFixtureTree(world: ConformanceHarness): Session {
   const owner = world.session();
   const operations: Operation[] = [
-    // This znode has version 1 and a child, so a check or delete with version 0 fails.
+    // /p ends up with version 1 and a child, so a check or delete with version 0 fails.
     create('/p', { data: bytes('zero') }),
     create('/p/c'),
     setData('/p', null, bytes('one')),
     create('/leaf'),
     create('/e', { kind: 'ephemeral' }),
-    // Two children were created; one remains.
+    // /q gets two sequential children, and the first child is then deleted.
     create('/q'),
     create('/q/n-', { sequential: true }),
     create('/q/n-', { sequential: true }),
     remove('/q/n-0000000000'),
-    // This subtree is at its quota.
+    // /full contains as many znodes as its quota allows.
     create('/full'),
     create('/full/c'),
     { type: 'setQuota', path: '/full', quota: QUOTA },

@@ -242,7 +242,7 @@ function resultOf(bytes: Uint8Array, answer: AnswerView): OperationResult | null
   return type === undefined ? null : decodeResult(type, bytes.slice(answer.resultStart, answer.resultEnd));
 }
 
-/** Reads an encoded Answer without its id. */
+/** Decodes an Answer message that has no ID field. */
 function outcomeOf(bytes: Uint8Array): Outcome {
   const reader = new ByteReader(bytes);
   let code = 0;

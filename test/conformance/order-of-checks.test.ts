@@ -5,8 +5,9 @@ import { createFixtureTree } from './fixture-tree';
 import { ConformanceHarness } from './harness';
 
 /**
- * If several errors apply to a request, it must return the first one in the specified order of checks. The caller is anonymous, and locked
- * znodes belong to `ann`. Sub-operations of a multi follow the same order as standalone operations.
+ * If several errors apply to a request, the server must return the error that comes first in the specified order of checks. The caller is
+ * anonymous, and only `ann` has access to the locked znodes. The operations in a multi are checked in the same order as standalone
+ * operations.
  */
 const ANN = 'CN=ann';
 const locked: readonly Acl[] = [{ rights: 31, identity: { scheme: 'x509', id: ANN } }];
@@ -23,11 +24,11 @@ for (const operation of [
   create('/locked/c'),
   create('/locked/c/d'),
   create('/locked-e', { kind: 'ephemeral', acl: locked }),
-  // The quota of two znodes is used up, and the child is ephemeral.
+  // /tight has used up its quota of two znodes, and its child is ephemeral.
   create('/tight'),
   create('/tight/e', { kind: 'ephemeral' }),
   { type: 'setQuota', path: '/tight', quota: QUOTA },
-  // Restricted by an ACL and at its quota.
+  // /strict has a restrictive ACL and has also used up its quota.
   create('/strict', { acl: locked }),
   create('/strict/c'),
   { type: 'setQuota', path: '/strict', quota: QUOTA },
@@ -46,10 +47,11 @@ const setAcl = (path: string, acl: readonly Acl[]): Operation => ({ type: 'setAc
 const notExists = (path: string): MultiPart => ({ type: 'checkNotExists', path });
 const pages = (path: string, pageSize: number, pageToken = new Uint8Array(0)) => ({ ...read('getChildren', path), pageSize, pageToken });
 
-/** Tested both standalone and inside a multi. */
+/** Cases that are tested both as standalone operations and inside a multi. */
 const asPartToo: readonly (readonly [told: Code, before: readonly Code[], call: MultiPart & Operation])[] = [
-  // create: TTL → path → ACL → parent → NOAUTH → NODEEXISTS → NOCHILDRENFOREPHEMERALS → QUOTAEXCEEDED. Two pairs never compete: a missing
-  // parent has no ACL, and a child of an ephemeral znode cannot exist.
+  // The order of checks for create is: TTL, path, ACL, parent exists, NOAUTH, NODEEXISTS, NOCHILDRENFOREPHEMERALS, QUOTAEXCEEDED. Two pairs
+  // of errors never apply together: a missing parent has no ACL that could deny access, and a child of an ephemeral znode cannot already
+  // exist.
   ['BADARGUMENTS', ['NOAUTH', 'NODEEXISTS'], ttl('/locked/c')],
   ['BADARGUMENTS', ['NODEEXISTS', 'QUOTAEXCEEDED'], ttl('/full/c')],
   ['BADARGUMENTS', ['NOCHILDRENFOREPHEMERALS', 'QUOTAEXCEEDED'], ttl('/tight/e/x')],
@@ -73,12 +75,12 @@ const asPartToo: readonly (readonly [told: Code, before: readonly Code[], call: 
   ['NOCHILDRENFOREPHEMERALS', ['QUOTAEXCEEDED'], create('/tight/e/x')],
   ['NOCHILDRENFOREPHEMERALS', ['QUOTAEXCEEDED'], create('/tight/e/x-', sequential)],
   ['NOCHILDRENFOREPHEMERALS', ['QUOTAEXCEEDED'], create('/tight/e/x/y', parents)],
-  // Oversized requests are rejected at admission.
+  // The replica rejects an oversized request on arrival, before any other check.
   ['DATATOOLARGE', ['BADARGUMENTS'], create('/none/./x', { data: TOO_LARGE })],
   ['DATATOOLARGE', ['INVALIDACL', 'NODEEXISTS'], create('/leaf', { data: TOO_LARGE, acl: invalid })],
   ['DATATOOLARGE', ['NOAUTH', 'QUOTAEXCEEDED'], create('/strict/x', { data: TOO_LARGE })],
 
-  // delete: path → parent → NOAUTH → znode → BADVERSION → NOTEMPTY.
+  // The order of checks for delete is: path, parent exists, NOAUTH, znode exists, BADVERSION, NOTEMPTY.
   ['BADARGUMENTS', ['NONODE', 'BADVERSION'], remove('/none/x/', WRONG_VERSION)],
   ['BADARGUMENTS', ['NOAUTH', 'BADVERSION', 'NOTEMPTY'], remove('/locked/c/', WRONG_VERSION)],
   ['BADARGUMENTS', ['BADVERSION', 'NOTEMPTY'], remove('/zookeeper', WRONG_VERSION)],
@@ -92,7 +94,7 @@ const asPartToo: readonly (readonly [told: Code, before: readonly Code[], call: 
   ['NOAUTH', ['BADVERSION'], subtree('/locked/c', WRONG_VERSION)],
   ['BADVERSION', ['NOAUTH'], subtree('/locked', WRONG_VERSION)],
 
-  // setData: size (at admission) → path → NONODE → NOAUTH → QUOTAEXCEEDED → BADVERSION.
+  // The order of checks for setData is: size (on arrival), path, NONODE, NOAUTH, QUOTAEXCEEDED, BADVERSION.
   ['DATATOOLARGE', ['NOAUTH', 'BADVERSION'], setData('/locked', WRONG_VERSION, TOO_LARGE)],
   ['DATATOOLARGE', ['QUOTAEXCEEDED', 'BADVERSION'], setData('/full', WRONG_VERSION, TOO_LARGE)],
   ['BADARGUMENTS', ['NONODE', 'BADVERSION'], setData('/none/', WRONG_VERSION)],
@@ -102,34 +104,35 @@ const asPartToo: readonly (readonly [told: Code, before: readonly Code[], call: 
   ['NOAUTH', ['QUOTAEXCEEDED', 'BADVERSION'], setData('/strict', WRONG_VERSION, TOO_MUCH)],
   ['QUOTAEXCEEDED', ['BADVERSION'], setData('/full', WRONG_VERSION, TOO_MUCH)],
 
-  // Reads: path → NONODE → NOAUTH.
+  // The order of checks for reads is: path, NONODE, NOAUTH.
   ['BADARGUMENTS', ['NONODE'], { type: 'getData', path: '/none/', watch: false }],
   ['BADARGUMENTS', ['NOAUTH'], { type: 'getData', path: '/locked/', watch: false }],
 ];
 
 const alone: readonly Row[] = [
-  // setACL: path → ACL → NONODE → NOAUTH → BADVERSION.
+  // The order of checks for setACL is: path, ACL, NONODE, NOAUTH, BADVERSION.
   ['BADARGUMENTS', ['INVALIDACL', 'NOAUTH', 'BADVERSION'], setAcl('/locked/', invalid)],
   ['INVALIDACL', ['NONODE', 'BADVERSION'], setAcl('/none', [])],
   ['INVALIDACL', ['NOAUTH', 'BADVERSION'], setAcl('/locked', [])],
   ['INVALIDACL', ['BADVERSION'], setAcl('/leaf', invalid)],
   ['NONODE', ['BADVERSION'], setAcl('/none', OPEN)],
   ['NOAUTH', ['BADVERSION'], setAcl('/locked', OPEN)],
-  // getChildren: path → NONODE → NOAUTH → paging arguments.
+  // The order of checks for getChildren is: path, NONODE, NOAUTH, paging arguments.
   ['NONODE', ['BADARGUMENTS'], pages('/none', -1)],
   ['NONODE', ['BADARGUMENTS'], pages('/none', 1, Uint8Array.of(1, 2, 3))],
   ['NOAUTH', ['BADARGUMENTS'], pages('/locked', -1)],
   ['NOAUTH', ['BADARGUMENTS'], pages('/locked', 1, Uint8Array.of(1, 2, 3))],
-  // check and check-not-exists.
+  // Cases for the `check` and `checkNotExists` operations of a multi.
   ['BADARGUMENTS', ['NOAUTH', 'BADVERSION'], multi(check('/locked/', WRONG_VERSION))],
   ['NONODE', ['BADVERSION'], multi(check('/none', WRONG_VERSION))],
   ['NOAUTH', ['BADVERSION'], multi(check('/locked', WRONG_VERSION))],
   ['BADARGUMENTS', ['NOAUTH', 'NODEEXISTS'], multi(notExists('/locked/c/'))],
   ['NOAUTH', ['NODEEXISTS'], multi(notExists('/locked/c'))],
-  // Admission checks all sub-operations first. After that, the first failing sub-operation sets the error.
+  // The checks on arrival, such as the data size, cover all operations of a multi before any is executed. After those checks, the first
+  // operation that fails determines the error.
   ['DATATOOLARGE', ['NONODE'], multi(create('/none/x'), setData('/leaf', null, TOO_LARGE))],
   ['NONODE', ['BADARGUMENTS'], multi(create('/none/x'), check('x'))],
-  // Quotas: path and limits → NONODE → NOAUTH → nested.
+  // The order of checks for quota operations is: path and limits, NONODE, NOAUTH, nested quotas.
   ['BADARGUMENTS', ['NONODE', 'NOAUTH'], { type: 'setQuota', path: '/none', quota: NO_LIMITS }],
   ['BADARGUMENTS', ['NOAUTH'], { type: 'setQuota', path: '/leaf', quota: { ...QUOTA, bytesSoft: -2 } }],
   ['NONODE', ['NOAUTH'], { type: 'setQuota', path: '/none', quota: QUOTA }],
@@ -142,7 +145,7 @@ const alone: readonly Row[] = [
 const rows: readonly Row[] = [
   ...asPartToo.flatMap(([told, before, call]): Row[] => [
     [told, before, call],
-    // After a successful sub-operation.
+    // Also run the operation inside a multi, after a check that succeeds.
     [told, before, multi(check('/p'), call)],
   ]),
   ...alone,
@@ -164,7 +167,10 @@ test.each(named)('unary: %s', (_, [told, , call]) => {
 });
 
 const writing = named.filter(([, [, , { type }]]) => !['getChildren', 'getData', 'listQuotas'].includes(type));
-/** Admission errors precede the session check. An out-of-range TTL is excluded because it is checked both before and after. */
+/**
+ * Returns true if the server checks for the case's error only after it checks the session. DATATOOLARGE is detected on arrival, before the
+ * session check. TTL cases are excluded because the TTL is checked both before and after the session.
+ */
 const isBehindSession = ([told, , call]: Row): boolean => told !== 'DATATOOLARGE' && !(call.type === 'create' && call.ttlMs !== undefined);
 
 test.each(writing.filter(([, row]) => row[2].type !== 'multi' && isBehindSession(row)))(
@@ -172,7 +178,7 @@ test.each(writing.filter(([, row]) => row[2].type !== 'multi' && isBehindSession
   (_, [, , call]) => {
     const ending = world.session();
     const { engine } = world.cluster.replica(1);
-    // Both requests are in flight together, in this order.
+    // Close the session without waiting for the response, so that the write below is in flight directly behind the close request.
     engine?.closeSession({ sessionId: ending.id, sessionSecret: ending.secret }, () => undefined);
     expect(world.unary(encodeOperation(call), { session: ending }).code).toBe('SESSIONEXPIRED');
   },

@@ -2,10 +2,12 @@ import { encodeOperation, type Operation, type OperationResult } from '@grove/wi
 import { create, multi, read } from './cases';
 import { ConformanceHarness } from './harness';
 
-/** Responses that exceed the message size. A listing over 3 MiB requires paging; multi and multiRead have their own limits. */
+/**
+ * Tests responses that exceed the maximum message size. A listing over 3 MiB requires paging; multi and multiRead have their own limits.
+ */
 const world = new ConformanceHarness();
 const owner = world.session();
-/** The listing uses few names, each just below the path length limit. */
+/** The length of each child's name. It is just below the path length limit, so that few children are needed to make a listing too large. */
 const LONG_NAME_BYTES = 16_000;
 const NAMES = 200;
 const QUOTA_NAME_BYTES = 3_900;
@@ -21,7 +23,7 @@ function must(operation: Operation): void {
 must(create('/many'));
 must(create('/big'));
 for (const name of longNames) must(create(`/many/${name}`, { kind: 'ephemeral' }));
-// Quota paths have a lower length limit, so more of them are needed.
+// Paths with a quota have a lower length limit than other paths, so more of them are needed to make the listing too large.
 must(create('/quotas'));
 for (let n = 0; n < QUOTAS; n += 1) {
   const path = `/quotas/${n}-${'q'.repeat(QUOTA_NAME_BYTES)}`;
@@ -77,7 +79,7 @@ describe.each(ways)('%s', (way) => {
     const bigs = ['a', 'b', 'c', 'd'].map((name) => ({ type: 'getData', path: `/big/${name}` }) as const);
     const { code, result } = ask(way, { type: 'multiRead', parts: [...bigs, read('getChildren', '/many'), read('exists', '/big')] });
     expect(code).toBe('OK');
-    // Two reads fit. The third exceeds 3 MiB minus the reserved overhead.
+    // The first two reads fit in the response. The third read would exceed the limit of 3 MiB minus the reserved overhead.
     expect(codesOf(result)).toEqual([0, 0, -1005, -1005, -1004, 0]);
   });
 

@@ -12,11 +12,11 @@ export interface Rule {
   readonly name: string;
   /** Any one of these permissions on the znode is sufficient. */
   readonly needs: readonly Right[];
-  /** `znode` carries the ACL under test and has a child `c` with the open ACL. */
+  /** Builds the request to test. `znode` has the ACL under test, and a child `c` with the open ACL. */
   call(znode: string): Operation;
-  /** The result for an authorized caller. No request changes the tree, so all rules can share it. */
+  /** The result code that an authorized caller receives. None of the requests changes the tree, so all rules can share one tree. */
   readonly allowed: Code;
-  /** Set if the response is `OK` and each sub-operation has its own code. */
+  /** Set if the overall response is always `OK` and each sub-operation has its own result code. */
   readonly byPart?: true;
 }
 
@@ -80,7 +80,7 @@ export const rules: readonly Rule[] = [
   { name: 'getAcl', needs: ['READ', 'ADMIN'], call: (znode) => ({ type: 'getAcl', path: znode }), allowed: 'OK' },
 ];
 
-/** One ACL identity per scheme. `auth` expands to the authenticated identities of the creator, `ann`. */
+/** The ACL identities to test, covering each scheme. `auth` expands to the authenticated identities of the znode's creator, `ann`. */
 export const grants = [
   { name: 'world', scheme: 'world', id: 'anyone' },
   { name: 'auth', scheme: 'auth', id: '' },
@@ -97,9 +97,9 @@ export interface CallerKind {
   readonly name: string;
   /** Identities authenticated by the connection. */
   readonly connection: readonly string[];
-  /** `user:password`; empty for none. */
+  /** The caller's credential as `user:password`, or empty if the caller has none. */
   readonly password: string;
-  /** The grants that match this caller. */
+  /** The names of the ACL identities (from `grants`) that match this caller. */
   readonly is: readonly GrantName[];
   readonly isSuper: boolean;
 }

@@ -43,7 +43,10 @@ function codeOf(rule: Rule, { code, result }: Outcome): Code | number {
   return nameOf(result.results[0]?.code ?? -1);
 }
 
-/** Checks one rule and caller against all schemes and permissions in one assertion, so that the diff shows every mismatch. */
+/**
+ * Checks one rule and caller against every combination of scheme and permission. It uses a single assertion, so that the diff shows every
+ * mismatch.
+ */
 function compare(rule: Rule, caller: CallerKind, call: (operation: Uint8Array) => Outcome): void {
   const table: string[] = [];
   const seen: string[] = [];

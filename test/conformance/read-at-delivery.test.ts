@@ -2,7 +2,10 @@ import { decodeWatchResponse, encodeOperation, type Acl, type Operation } from '
 import { OPEN, create, read, remove, setData } from './cases';
 import { ConformanceHarness, type Session } from './harness';
 
-/** A znode event requires READ permission on the znode at the time of the change. A child event requires READ on the parent. */
+/**
+ * A client receives a watch event for a znode only if it has READ permission on the znode at the time of the change. A child event requires
+ * READ on the parent.
+ */
 const ANN = 'CN=ann';
 const anns: readonly Acl[] = [{ rights: 31, identity: { scheme: 'x509', id: ANN } }];
 const world = new ConformanceHarness(3);

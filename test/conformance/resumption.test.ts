@@ -9,7 +9,10 @@ import {
 import { create, read, remove, setData } from './cases';
 import { ConformanceHarness, type Session } from './harness';
 
-/** Tests watch events for automatic deletions, values in events, and resuming from before the retained history. */
+/**
+ * Tests watch events for automatically deleted znodes, znode data in events, and resuming a watch from a position older than the retained
+ * history.
+ */
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 const text = (value: Uint8Array | undefined): string | undefined => (value === undefined ? undefined : new TextDecoder().decode(value));
 const SYNC = encodeOperation({ type: 'sync', path: '/' });
@@ -179,7 +182,7 @@ describe('values in events', () => {
     fresh.cluster.clock.run(41_000);
     const session = fresh.session(undefined, 2);
     must(session, create('/x', { data: bytes('one') }));
-    // Other replicas may apply the write after the session receives its response.
+    // Wait for all replicas, because some may apply the write only after the session has received its response.
     fresh.cluster.untilConverged();
     const startCursor = openWatch(fresh, 1, { path: '/x' }).cursor;
     must(session, setData('/x', null, bytes('two')));

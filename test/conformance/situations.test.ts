@@ -74,7 +74,7 @@ describe('SESSIONMOVED', () => {
     const taken = { id: session.id, secret: session.secret };
     Object.assign(old, taken);
     old.attach(2);
-    // The previous replica learns of the move when it applies the same entry.
+    // Wait until the session's previous replica has applied the attach entry, which is how it learns that the session has moved.
     world.cluster.untilConverged();
     expect(session.do(encoded(operation, 's'))).toMatchObject({ code: 'SESSIONMOVED', ended: true });
     expect(old.do(encodeOperation({ type: 'sync', path: '/' })).code).toBe('OK');
@@ -182,7 +182,7 @@ describe('THROTTLEDOP', () => {
 
   test.each(operations)('stream: %s over the outstanding request limit is rejected with a retry delay', (_, operation) => {
     const session = world.session();
-    // Each of these waits for the leader's disk.
+    // These two writes stay outstanding until the leader has written them to disk, so the session is at its limit for the next request.
     const waiting = [0, 1].map(() => session.send(encodeOperation(create('/wait-', { sequential: true }))));
     const refused = session.send(encoded(operation, 's'));
     expect(waiting.map((id) => session.answerTo(id).code)).toEqual(['OK', 'OK']);
@@ -193,7 +193,7 @@ describe('THROTTLEDOP', () => {
     expect(session.do(encodeOperation(create('/after-', { sequential: true }))).code).toBe('OK');
   });
 
-  /** Fills the pending byte limit with unary writes. */
+  /** Sends unary writes until the replica reaches its limit on the total size of pending requests. */
   function fill(): () => void {
     const done: string[] = [];
     for (let n = 0; n < 2; n += 1) world.startUnary(large, {}, ({ code }) => done.push(String(code)));
@@ -229,7 +229,7 @@ describe('THROTTLEDOP', () => {
     }
     // Setting the same watch again does not count against the limit.
     expect(watch('/1').code).toBe('OK');
-    // Clients ignore a failed setWatches, so it ends the stream instead.
+    // A setWatches request over the limit ends the stream instead of returning an error, because clients ignore a failed setWatches.
     const none = { dataPaths: [], existsPaths: [], childPaths: [], persistentRecursivePaths: [] };
     const restored = session.do(encodeOperation({ type: 'setWatches', relativeZxid: 0, ...none, persistentPaths: ['/3'] }));
     expect(restored).toMatchObject({ code: 'THROTTLEDOP', ended: true });
@@ -310,7 +310,7 @@ describe('NOAUTH for quota operations', () => {
   test.each(quotas.map((operation) => [operation.type, operation] as const))('stream and unary: %s with permission', (_, operation) => {
     const bytes = encodeOperation(operation);
     expect(world.session(ann).do(bytes).code).toBe('OK');
-    // The stream request has already removed the quota.
+    // A second removeQuota fails with NONODE, because the stream request above has already removed the quota.
     expect(world.unary(bytes, { caller: ann }).code).toBe(operation.type === 'removeQuota' ? 'NONODE' : 'OK');
   });
 });
@@ -351,7 +351,7 @@ describe('without a leader', () => {
 
   test.each(operations)('stream: %s ends the stream with CONNECTIONLOSS before the session can expire', (type, operation) => {
     const behind = cutOffSession();
-    // A request that needs a leader fails with the stream, so the client can try another replica.
+    // If a request needs a leader, the replica ends the whole stream, so that the client can try another replica.
     expect(behind.do(encoded(operation, 's'), { linearizable: !isWrite(type) })).toMatchObject({ code: 'CONNECTIONLOSS', ended: true });
   });
 

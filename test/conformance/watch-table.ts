@@ -1,4 +1,7 @@
-/** The event that each kind of watch receives for each change to the znode /p/n. `n` is the znode, `p` its parent and `above` the root. */
+/**
+ * The event that each kind of watch receives for each change to the znode /p/n. A watch is set on `n` (the znode), `p` (its parent) or
+ * `above` (the root).
+ */
 export type Change = 'create' | 'setData' | 'delete' | 'setAcl' | 'the session ends' | 'its time is over' | 'its last child goes';
 export type WatchKind = 'data' | 'exists' | 'child' | 'persistent' | 'recursive';
 export type WatchLocation = 'n' | 'p' | 'above';
@@ -7,7 +10,7 @@ export interface Cell {
   readonly change: Change;
   readonly kind: WatchKind;
   readonly on: WatchLocation;
-  /** The expected event as `type place`, or empty if the watch does not fire. */
+  /** The expected event as its type and location, such as `deleted n`. Empty if the watch does not fire. */
   readonly told: string;
 }
 
@@ -59,7 +62,8 @@ export const cells: readonly Cell[] = [
   }),
   ...row('delete', deletion),
   ...row('the session ends', deletion),
-  // Automatic deletion of TTL znodes and containers. A child watch on the container has already fired for its last child.
+  // Automatic deletion of TTL znodes and containers. The container case omits the child watch on the container, because that watch has
+  // already fired when the last child was deleted.
   ...row('its time is over', deletion),
   ...row('its last child goes', Object.fromEntries(Object.entries(deletion).filter(([watch]) => watch !== 'child n'))),
   ...row('setAcl', {

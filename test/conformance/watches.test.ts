@@ -17,7 +17,7 @@ let trees = 0;
 class WatchFixture {
   readonly root = `/t${++trees}`;
   readonly owner: Session;
-  /** The zxid of the setup write, whose events are ignored. */
+  /** The zxid of the write that prepares for the change under test. The events of that write are ignored. */
   private before = 0;
 
   constructor(private readonly change: Change) {
@@ -25,7 +25,7 @@ class WatchFixture {
     this.must(writer, create(this.root));
     this.must(writer, create(this.at('p')));
     if (change !== 'create') this.must(this.owner, this.creation());
-    // Other replicas may apply the write after the owner receives its response.
+    // Wait for all replicas, because some may apply the write only after the owner has received its response.
     world.cluster.untilConverged();
   }
 
@@ -69,7 +69,7 @@ class WatchFixture {
     }
   }
 
-  /** Waits for the leader to delete the znode. Returns the zxid of the deletion, taken from the parent. */
+  /** Waits for the leader to delete the znode automatically. Returns the zxid of the deletion, which it reads from the parent's `pzxid`. */
   private untilGone(): number {
     for (let tries = 0; tries < 20; tries += 1) {
       world.cluster.clock.run(REAP_MS);
@@ -88,7 +88,7 @@ class WatchFixture {
     return zxid;
   }
 
-  /** Returns the events as `type place`, and their zxids. */
+  /** Returns each event as its type and location, such as `deleted n`, along with the zxids of the events. */
   named(all: readonly { readonly type: string; readonly path: string; readonly zxid: number }[]): { told: string[]; zxids: number[] } {
     const events = all.filter(({ zxid }) => zxid !== this.before);
     const places: readonly WatchLocation[] = ['n', 'p', 'above'];
@@ -110,7 +110,7 @@ function setWatch(session: Session, { kind, on }: Cell, stage: WatchFixture): vo
 /** Builds the setWatches request that a client sends after reconnecting, with its last seen zxid. */
 function againAfter(zxid: number, { kind, on, change }: Cell, stage: WatchFixture): SetWatchesOperation {
   const paths = [stage.at(on)];
-  // An exists watch on an existing znode is a data watch.
+  // An exists watch on a znode that already exists is restored as a data watch.
   const isData = kind === 'data' || (kind === 'exists' && !(change === 'create' && on === 'n'));
   return {
     type: 'setWatches',
@@ -140,7 +140,7 @@ describe('live events on a session stream', () => {
     const zxid = stage.perform();
     expect(watcher.do(SYNC).code).toBe('OK');
     expectTold(stage, watcher.events, cell, zxid);
-    // Only persistent watches fire again.
+    // Repeat the change if it can be repeated. Only persistent watches should fire a second time.
     if (cell.change === 'setData' || cell.change === 'setAcl') {
       const stays = cell.kind === 'persistent' || cell.kind === 'recursive';
       const again = stage.perform();

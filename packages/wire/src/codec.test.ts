@@ -50,7 +50,7 @@ test('the random values cover every operation and result in the protocol', () =>
       .map(({ type }) => type)
       .sort(),
   ).toEqual(types);
-  // The generated code has a request field and a result field for each type.
+  // Check that the generated code has a request field and a result field for each operation type.
   const members = (message: { fieldsArray?: unknown; prototype: object }) => Object.keys(message.prototype);
   for (const type of types) expect([...members(v1.Request), ...members(v1.Answer)].filter((name) => name === type)).toHaveLength(2);
 });
@@ -70,7 +70,7 @@ test('an unusual Stat decodes as in the generated code, and a truncated one is r
     const expected = { ...usual, ...more };
     const read = readStat(new ByteReader(bytes));
     expect(read).toMatchObject('kind' in expected ? { ...expected, kind: 'unknown' } : expected);
-    // A field from a later version, placed before and after the known fields.
+    // An unknown field, as a later protocol version might send. The test places it before and after the known fields.
     const later = Uint8Array.of(((20 << 3) & 0x7f) | 0x80, 1, 7);
     expect(readStat(new ByteReader(Buffer.concat([later, bytes, later])))).toEqual(read);
     const cut = new ByteReader(Buffer.concat([bytes, Uint8Array.of(13 << 3, 0x80)]));
@@ -367,7 +367,7 @@ describe('block bodies', () => {
       onEntry: (_origin, { caller }) => (seen = caller.length),
     });
     expect(seen).toBe(callers.length);
-    // This takes about 20 ms. Quadratic copying would take many seconds.
+    // The code above normally uses about 20 ms of CPU time. If its copying were quadratic, it would take many seconds.
     expect(process.cpuUsage(before).user / 1000).toBeLessThan(2_000);
   });
 
@@ -449,7 +449,7 @@ describe('block bodies', () => {
     const intact = walk(body, 3).entries;
     expect(intact.map(({ origin }) => origin[2])).toEqual([5, 6, 7]);
     const damaged = body.slice();
-    // Set the continuation bit in the first entry's sequence number.
+    // Corrupt the message by setting the varint continuation bit in the first entry's sequence number.
     damaged[damaged.indexOf(0x2a) + 3] = 0x80;
     const walked = walk(damaged, 3).entries;
     expect(walked[0]?.entry[0]).toBe(wire.EntryKind.noop);

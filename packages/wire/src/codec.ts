@@ -1,4 +1,5 @@
-// This path must resolve from both src/ and dist/, because the compiler does not copy JavaScript.
+// The import goes through ../src so that it resolves from both src/ and dist/. The compiler does not copy the generated JavaScript to
+// dist/.
 import { grove } from '../src/generated/grove';
 import type { WatchRequest } from './client/watch';
 import { WatchEventTypeNumber, eventTypeName } from './client/watch';
@@ -49,8 +50,8 @@ export function encodeWatchRequest(request: WatchRequest): Uint8Array {
 }
 
 /**
- * Returns null if the input is malformed or has an unknown event type. Ignoring such a type could leave the list empty, which means all
- * types.
+ * Decodes a WatchRequest. Returns null if the input is malformed or has an unknown event type. Ignoring an unknown type could leave the
+ * list of types empty, and an empty list subscribes to all types.
  */
 export function decodeWatchRequest(bytes: Uint8Array): WatchRequest | null {
   return orNull(() => {
@@ -174,7 +175,7 @@ export interface ServerInfo {
   readonly maxDataBytes: number;
   /** The maximum size of a message to or from a client, in bytes. */
   readonly maxFrameBytes: number;
-  /** The maximum number of parts in a multi. */
+  /** The maximum number of operations in a multi. */
   readonly maxMultiParts: number;
   /** The minimum session timeout, in milliseconds. */
   readonly minSessionTimeoutMs: number;
@@ -271,7 +272,7 @@ export interface ReplicaStatus {
   readonly commitIndex: number;
   /** The highest log index applied. */
   readonly appliedIndex: number;
-  /** The digest of the replicated state at `digestZxid`, as 16 hexadecimal digits. */
+  /** A checksum of the replicated state at `digestZxid`, as 16 hexadecimal digits. */
   readonly digest: string;
   /** The zxid at which `digest` was computed. */
   readonly digestZxid: number;
@@ -287,7 +288,7 @@ export interface ReplicaStatus {
   readonly connections: number;
   /** The version of Grove. */
   readonly version: string;
-  /** The ID of the replica's process. */
+  /** The operating system's process ID of the replica. */
   readonly pid: number;
   /** The cluster's feature level, as applied by this replica. */
   readonly featureLevel: number;

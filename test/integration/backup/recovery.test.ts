@@ -66,7 +66,7 @@ describe('permanent loss of two of three replicas', () => {
       const states = await Promise.all(cluster.ids.map((id) => cluster.status(id)));
       return new Set(states.map(({ appliedIndex }) => appliedIndex)).size === 1;
     });
-    // An idle cluster persists its progress within two seconds.
+    // Wait before killing the replicas, because an idle cluster takes up to two seconds to persist its progress.
     await new Promise((done) => setTimeout(done, 2_500));
     await cluster.killAll();
     cluster.startReplica(2);
@@ -148,7 +148,7 @@ test('a backup bootstraps a new cluster without affecting the old cluster, which
 
     rmSync(fresh.dataFolder(1), { recursive: true, force: true });
     const first = await recover(fresh, 1, '--from', backup);
-    // Recover again from the same file. The zxids that the first attempt may have issued must not be reused.
+    // Recover a second time from the same file. The new cluster must not reuse any zxid that the first recovered cluster may have issued.
     const ended = await recover(fresh, 1, '--from', backup);
     expect(ended).toMatchObject({ code: 0 });
     expect(beginningOf(ended)).toBeGreaterThan(beginningOf(first));

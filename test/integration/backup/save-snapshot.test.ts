@@ -45,7 +45,7 @@ function save(endpoint: string, call: object): Promise<Part[]> {
   }).finally(() => client.close());
 }
 
-/** Loads the saved state and verifies its digest. */
+/** Loads the saved snapshot into a tree and verifies its state checksum. */
 function loaded(parts: readonly Part[]): TreeApi {
   const loader = new SnapshotLoader({ maxDataBytes: 1e9, maxMultiParts: 1e6, historyMaxBytes: 1e7 });
   const chunks = parts.flatMap(({ chunk }) => (chunk === undefined ? [] : [chunk]));

@@ -82,7 +82,10 @@ test(
 );
 
 describe.each(['without a terminal', 'at a terminal'])('grove lock %s', (where) => {
-  /** Starts a shell job whose worker, once signalled, delays its exit until the file `go` exists. Returns the pid of `grove`. */
+  /**
+   * Starts a shell job that runs a worker script under `grove lock`. When the worker receives a signal, it delays its exit until the file
+   * `go` exists. The result includes the pid of `grove`.
+   */
   async function startJob(
     path: string,
     worker = 'sh worker',

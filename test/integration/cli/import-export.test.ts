@@ -20,7 +20,8 @@ describe('grove import and grove export', () => {
       const importing = grove(['--endpoints', cluster.endpoints().join(','), 'import', source, '/tree']);
       await until('the import is in progress', 20_000, async () => (await cluster.status(1)).znodes > before + 10);
       await cluster.kill(3);
-      // Without a quorum the import cannot finish before replica 3 restarts, which guarantees that the kill interrupts it.
+      // Kill a second replica too. Without a quorum the import cannot finish before the replicas restart, so the outage is certain to
+      // interrupt it.
       if (leader !== 3) await cluster.kill(leader);
       else await cluster.kill(2);
       cluster.startReplica(3);

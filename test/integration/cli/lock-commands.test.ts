@@ -90,7 +90,7 @@ test('a failed lock attempt names the holder, and Ctrl-C releases the lock to th
     holder.process.kill('SIGINT');
     expect((await holder.ended).code).toBe(130);
     expect((await next.ended).code).toBe(0);
-    // Well below the session timeout of 10 s.
+    // The lock must pass to the next waiter well before the holder's session would time out (10 s).
     expect(performance.now() - startMs).toBeLessThan(7_000);
     expect((await grove(cluster, 'holders', '/locks/a').ended).out).toBe('no holders or waiters\n');
   });
@@ -109,8 +109,8 @@ test('a command is terminated if the session that holds its lock is lost, and gr
       const runsOf = (name: string): number => linesOf(log).filter((line) => line.startsWith(`${name} `)).length;
       const leader = grove(cluster, 'elect', '/leader', '--', ...script('leader'));
       await until('the candidate is the leader', WAIT_MS, () => runsOf('leader') > 0);
-      // On a busy machine, the leader can stall at any time, and each stall makes it run the command again. Force one stall here, so that
-      // later waits cannot depend on an exact number of runs.
+      // On a busy machine, the elected `grove` process can stall at any time. After each stall it is elected again and reruns its command.
+      // Force one stall here, so that the rest of the test cannot rely on an exact number of runs.
       leader.process.kill('SIGSTOP');
       await grove(cluster, 'lock', '/leader', '--', 'true').ended;
       leader.process.kill('SIGCONT');

@@ -91,7 +91,7 @@ describe('completion in bash and fish', () => {
     ['grove mem', 'member '],
     ['grove get /t', String.raw`/two\ words`],
     [`grove get '/t`, '/two words'],
-    // bash starts a new word after a colon.
+    // Bash treats a colon as a word separator, so the completion contains only the text after the colon.
     ['grove get /a:b/', 'b/c=d'],
   ])('bash: %s', (line, found) => {
     const script = `grove() { ${groveCommand} "$@"; }; eval "$(grove completion bash)"; COMP_LINE=$LINE; COMP_POINT=\${#LINE}; _grove grove; printf '%s\\n' "\${COMPREPLY[@]}"`;

@@ -18,12 +18,14 @@ const fail = (error) => {
   process.exit(1);
 };
 
-/** The maximum size of a journal record, and the number of record slots in the file. */
+/** The size of each record, which equals the maximum size of a replica's journal record, and the number of record slots in the file. */
 const PLACE_BYTES = 16384;
 const PLACES = 4;
 const pages = fs.openSync(path.join(folder, 'pages'), fs.constants.O_RDWR | fs.constants.O_CREAT | fs.constants.O_DSYNC);
 
-/** Fills the record up to its last byte, so that the test can detect a partial restore. */
+/**
+ * Writes record `n` to its slot. The record's number is at both ends of the slot, so that the test can detect a partially restored record.
+ */
 const writePage = (n, next) => {
   const text = Buffer.alloc(PLACE_BYTES, n & 0xff);
   text.write(String(n).padStart(8, '0'), 0);

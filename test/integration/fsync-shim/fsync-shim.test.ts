@@ -43,8 +43,8 @@ async function run(folder: string, count: number, onDone?: (n: number) => void, 
 type Found = { readonly keys: number; readonly unsynced: number; readonly slot: number; readonly pages: readonly number[] };
 
 /**
- * Returns the record numbers in the overwritten file, oldest first. Checks that each record is in the correct slot and has its number at
- * both its start and its end.
+ * Returns the record numbers in the `pages` file, oldest first. Checks that each record is in the correct slot and has its number at both
+ * its start and its end.
  */
 function readPages(folder: string): number[] {
   const bytes = readFileSync(join(folder, 'pages'));
@@ -93,7 +93,7 @@ onThisMachine('the fsync shim', () => {
     expect(output.put).toBeGreaterThanOrEqual(300);
     expect(found.keys).toBeGreaterThanOrEqual(output.put);
     expect(found.slot).toBeGreaterThanOrEqual(output.slot);
-    // The newest record may not have been acknowledged yet.
+    // The newest record in the file may be one ahead of the last record that the writer acknowledged.
     expect(found.pages[3]).toBeGreaterThanOrEqual(output.page);
     expect(found.pages[3]).toBeLessThanOrEqual(output.page + 1);
     expect(found.pages).toEqual([3, 2, 1, 0].map((n) => (found.pages[3] ?? 0) - n));
@@ -194,7 +194,8 @@ test('a power loss keeps a synchronous write and undoes adjacent unsynced overwr
   const lines = ['10', `0 ${hex('abcdefgh')}`, '2 +3', `3 ${hex('xyz')}`, '4 +1'];
   const files = shimFiles(folder);
   writeFileSync(files.record, lines.map((line) => `${dev} ${ino} ${line}\n`).join(''));
-  // Bytes 2 to 4 of "abcdefgh" were made durable, as was the middle byte of the later "xyz".
+  // The shim's record says that bytes 2 to 4 of "abcdefgh" were overwritten synchronously, as was the middle byte of the later "xyz". Only
+  // those writes survive the power loss.
   losePower(folder, files);
   expect(readFileSync(file, 'utf8')).toBe('abCxEfghIJ');
 });

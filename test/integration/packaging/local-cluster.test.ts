@@ -165,7 +165,7 @@ describe('a program that never calls stop', () => {
       const pids = await new Promise<number[]>((resolve) => {
         child.stdout.once('data', (line: Buffer) => resolve(JSON.parse(line.toString()) as number[]));
       });
-      // The program either exits by itself or is killed.
+      // In the `hang` case the program never exits by itself, so kill it.
       if (how === 'hang') child.kill('SIGKILL');
       expect(await ended).toBe(how === 'hang' ? 'SIGKILL' : 0);
       await until('the replicas exit', 10_000, () => !pids.some(isAlive));

@@ -47,7 +47,7 @@ class LocalCluster {
     return child;
   }
 
-  /** A port within the reserved range. */
+  /** The web console's port, which is within the port range that is reserved for this cluster. */
   get consolePort(): number {
     return this.basePort + 49;
   }
@@ -108,7 +108,7 @@ describe('npm start', () => {
     const client = cluster.client(2);
     await client.create('/kept', Buffer.from('value'));
     client.close();
-    // The ZooKeeper protocol is served too.
+    // Check that the replicas also serve the ZooKeeper protocol.
     expect(await askZooKeeper(cluster.basePort + 40 + 3, 'isro')).toBe('rw');
 
     const pid = await cluster.pid(3);
@@ -211,7 +211,7 @@ describe('immediate exit of a replica', () => {
     const folder = newDataDirectory('exit');
     const fifo = join(folder, 'fifo');
     spawnSync('mkfifo', [fifo]);
-    // Opening a FIFO without a writer blocks a thread, just like a hung fsync.
+    // The script opens a FIFO that has no writer. That blocks a thread indefinitely, which simulates a hung fsync.
     const script = (exit: string): string => `
       require('node:fs').open(${JSON.stringify(fifo)}, 'r', () => undefined);
       setTimeout(() => { ${exit} }, 100);`;

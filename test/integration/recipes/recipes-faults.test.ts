@@ -11,7 +11,10 @@ import { overlaps, tokensOutOfOrder, type HoldRecord, type RecipeRecord, type Wr
 /** For a longer manual run: `RECIPE_ROUNDS=50 npm run test:long -- test/integration/recipes-faults`. */
 const ROUNDS = Number(process.env['RECIPE_ROUNDS'] ?? 4);
 const SESSION_MS = 1_000;
-/** Long enough for any session to expire, even if its replica dies and the leader changes. */
+/**
+ * How long a fault suspends a process. This is long enough for any session to expire, even if its replica dies and the leader
+ * changes.
+ */
 const STOPPED_MS = 3 * SESSION_MS;
 const NAMES = ['a', 'b', 'c'];
 const KEYS = ['x', 'y', 'z'];
@@ -93,7 +96,8 @@ test(
           await cluster.waitReady();
           await waitUntilSettled(`round ${round}: ${title}`, workers, written, value, jobs);
         }
-        // Workers that gave up or died must leave no znodes behind.
+        // Kill all workers, then check that no lock nodes remain, neither from the killed workers nor from attempts that were abandoned
+        // earlier.
         for (const worker of workers) await worker.stop('SIGKILL', 5_000);
         const queues = ['lock', 'leader', 'rw', 'permits', 'together', 'impatient'];
         await until('the lock nodes of killed workers are removed', 20_000, async () => {
@@ -190,7 +194,7 @@ function verifyRecords(
   const counts = of('count').map(({ outcome }) => outcome);
   const sure = counts.filter((outcome) => outcome === 'counted').length;
   expect(counted).toBeGreaterThanOrEqual(sure);
-  // Each process may have been killed before it recorded its last increment.
+  // Allow one extra increment per process, because each process may have been killed before it recorded its last increment.
   expect(counted).toBeLessThanOrEqual(sure + counts.filter((outcome) => outcome === 'unknown').length + NAMES.length);
 
   expect(of('cache').filter(({ isOlder }) => isOlder)).toEqual([]);
@@ -207,7 +211,7 @@ function verifyRecords(
 }
 
 function recordsOf(text: string): WrittenRecord[] {
-  // The last line may be incomplete.
+  // Drop any text after the last newline, because the last line may be incomplete.
   const lines = text.slice(0, text.lastIndexOf('\n') + 1).split('\n');
   return lines.filter((line) => line.startsWith('{"by"')).map((line) => JSON.parse(line) as WrittenRecord);
 }

@@ -44,7 +44,7 @@ test(
             next.semaphore('/h/permits', 1, taken('permit')),
             next.elect('/h/leader', taken('leader')),
             next.once(`/h/once/${round}`, taken('once')),
-            // Keep the item in the queue for the next round.
+            // The handler throws, so that the item stays in the queue for the next round.
             next
               .queue('/h/jobs')
               .take(() => {

@@ -2,15 +2,16 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { connectRecipes } from '@grove/recipes';
 
 /**
- * Acquires one hold of every kind (lock, leadership and so on), reports that it has them, and then checks them in a loop that rarely yields
- * to timers. After losing all of them, prints the last time at which each appeared to be held, and starts over.
+ * Acquires one resource from every recipe (a lock, leadership and so on), reports that it has them, and then checks that it still holds
+ * them in a loop that rarely yields to timers. After losing all of them, prints the last time at which each resource appeared to be held,
+ * and starts over.
  *
  * Usage: node recipes-holder.js ENDPOINTS SESSION_TIMEOUT_MS
  */
 const [endpoints = '', sessionTimeoutMs = ''] = process.argv.slice(2);
 
 export interface HolderRecord {
-  /** The last time at which each hold appeared to be valid, or null if all are currently held. */
+  /** The last time at which each resource (lock, leadership and so on) appeared to be held, or null if all of them are currently held. */
   readonly lastHeldMs: Readonly<Record<string, number>> | null;
   readonly round: number;
 }
@@ -36,7 +37,7 @@ async function main(): Promise<void> {
       grove.doubleBarrier('/h/member', 1, keep('member')),
       grove.once(`/h/once/${round}`, keep('once')),
     ];
-    // `elect` campaigns again automatically, but one term is enough here.
+    // `elect` campaigns again after it loses leadership. This test needs only one term, so this signal is used to stop it.
     const resigning = new AbortController();
     all.push(grove.elect('/h/leader', keep('leader'), { signal: resigning.signal }));
     const ends = Promise.allSettled(all);

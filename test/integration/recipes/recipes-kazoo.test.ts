@@ -109,14 +109,17 @@ describeWithKazoo('compatibility with kazoo', () => {
   });
 
   describe('queue', () => {
-    /** Waits until the leader has deleted three nested containers. By then, it has also deleted any empty container of a queue. */
+    /**
+     * Waits for the leader's cleanup of empty container znodes, by creating three nested containers and waiting until they are deleted. By
+     * then, the leader has also deleted any empty container that belongs to a queue.
+     */
     async function reaping(): Promise<void> {
       for (const path of ['/reap', '/reap/a', '/reap/a/b', '/reap/a/b/c']) await grove.client.create(path, null, { container: true });
       await grove.client.delete('/reap/a/b/c');
       await until('empty containers are reaped', 10_000, async () => (await grove.client.exists('/reap')) === null);
     }
 
-    /** Creates a queue with container directories, as release 0.1.0 does. */
+    /** Creates a queue whose parent znodes are containers, as release 0.1.0 does. */
     async function createContainerQueue(path: string): Promise<void> {
       for (const each of [path, `${path}/entries`, `${path}/taken`]) await grove.client.create(each, null, { container: true });
     }

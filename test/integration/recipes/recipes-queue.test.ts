@@ -25,7 +25,9 @@ const childrenOf = async (path: string) => (await grove.client.getChildren(path)
 const kindOf = async (path: string) => (await grove.client.exists(path))?.kind;
 
 describe('retries', () => {
-  /** Takes `count` items without backoff and returns their texts. Items named `bad…` fail. */
+  /**
+   * Takes `count` items from the queue without backoff and returns their texts. Processing fails for items whose text starts with `bad`.
+   */
   async function takeInOrder(queue: Queue, count: number): Promise<string[]> {
     const seen: string[] = [];
     const work = ({ text }: TakenItem): void => {

@@ -7,7 +7,7 @@ export interface HoldRecord {
   readonly kind: 'lock' | 'leader' | 'reader' | 'writer' | 'permit' | 'member' | 'impatient' | `item ${string}`;
   readonly token: number;
   readonly beganMs: number;
-  /** Time of the last check that found the hold valid, or 0 if none did. */
+  /** The time of the last check at which the process still held the lock or other resource, or 0 if no check succeeded. */
   readonly heldMs: number;
   readonly isLost: boolean;
 }
@@ -33,7 +33,10 @@ export type WrittenRecord = RecipeRecord & { readonly by: string };
 const name = (hold: HoldRecord & { readonly by: string }): string =>
   `${hold.by}: ${hold.kind} ${hold.token} from ${hold.beganMs} to ${hold.heldMs}`;
 
-/** Returns violations of mutual exclusion: holds that began while conflicting holds still appeared valid to their owners. */
+/**
+ * Returns the violations of mutual exclusion: each acquisition that began while conflicting owners still believed that they held the
+ * resource.
+ */
 export function overlaps(
   holds: readonly (HoldRecord & { readonly by: string })[],
   permits: number,

@@ -6,7 +6,7 @@ import * as api from '@grove/client';
 import { startReplica, type LocalCluster } from '@grove/local-cluster';
 import { Recipes, Sessions, connectRecipes } from '@grove/recipes';
 
-/** Returns the outcome of `promise` as text, or `pending` after `ms`. */
+/** Returns the outcome of `promise` as text, or `pending` if it has not settled after `ms` milliseconds. */
 async function outcomeOf(promise: Promise<unknown>, ms = 5_000): Promise<string> {
   let timer: NodeJS.Timeout | undefined;
   const pending = new Promise<string>((resolve) => (timer = setTimeout(resolve, ms, 'pending')));
@@ -114,7 +114,7 @@ const waits: [string, Wait, string][] = [
 
 let replica: LocalCluster;
 let grove: Recipes;
-/** A token issuer that is down. */
+/** Simulates a token issuer that is down, by responding to every request with 503. */
 const issuer = createServer((_request, response) => response.writeHead(503).end());
 const issuerUrl = (): string => `http://127.0.0.1:${(issuer.address() as AddressInfo).port}`;
 

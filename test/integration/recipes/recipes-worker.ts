@@ -15,13 +15,13 @@ const [endpoints = '', name = '', sessionTimeoutMs = '1000'] = process.argv.slic
 const nowMs = (): number => Number(process.hrtime.bigint() / 1_000n) / 1_000;
 const emit = (record: RecipeRecord): void => void process.stdout.write(`${JSON.stringify({ by: name, ...record })}\n`);
 
-/** Repeatedly checks that the hold is still valid, as an application would between steps. */
+/** Repeatedly checks that the lock or other resource is still held, as an application would between the steps of its work. */
 async function workWhileHeld(kind: HoldRecord['kind'], hold: { readonly token: number; readonly signal: AbortSignal }): Promise<void> {
   const beganMs = nowMs();
   let heldMs = 0;
   let isLost = false;
   for (const endMs = beganMs + 5 + Math.random() * 20; heldMs < endMs;) {
-    // Read the clock before the check: if the check passes, the hold was valid at this time.
+    // Read the clock before the check, so that a successful check proves that the resource was still held at this time.
     const atMs = nowMs();
     isLost = hold.signal.aborted;
     if (isLost) break;

@@ -56,7 +56,7 @@ describe('a follower that is further behind than the retained log', () => {
   }, 180_000);
 });
 
-/** Creates a few thousand znodes and updates their data, `writes` operations in total, from one deeply pipelined session. */
+/** Creates a few thousand znodes and updates their data, `writes` operations in total, from one session with many requests in flight. */
 async function flood(endpoint: string, writes: number): Promise<void> {
   const ZNODES = 2_000;
   const WINDOW = 1_000;

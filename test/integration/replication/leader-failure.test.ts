@@ -118,7 +118,7 @@ async function openSessions(cluster: GroveCluster): Promise<{ expectAlive(): Pro
     }
   };
   const keepers = Promise.all(sessions.map(({ handle }) => keepAlive(handle)));
-  // Awaited in closeAll. This prevents an unhandled rejection before then.
+  // `closeAll` awaits this promise later. The empty handler prevents an unhandled rejection in the meantime.
   keepers.catch(() => undefined);
   return {
     async expectAlive() {

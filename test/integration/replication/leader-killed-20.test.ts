@@ -6,7 +6,7 @@ const KILLS = 20;
 const SESSIONS = 10;
 /** Number of in-flight writes per session, for each of the three kinds of write. */
 const IN_FLIGHT = 6;
-/** Delay between a session's batches. The test checks outcomes, not throughput. */
+/** The delay between a session's batches of writes. The load can be light, because the test checks outcomes rather than throughput. */
 const PACE_MS = 100;
 const SESSION_TIMEOUT_MS = 20_000;
 const READS_UNDER_WAY = 200;
@@ -18,13 +18,13 @@ interface WriteResult {
   readonly code: number;
   /** For a create, the created path. */
   readonly path: string;
-  /** For a setData, the expected version and the resulting version. */
+  /** For a setData, `expected` is the version that the request required, and `version` is the version after the write. */
   readonly expected: number;
   readonly version: number;
 }
 
 class Writer {
-  /** Results, in the order in which the writes were sent. */
+  /** The results of this session's writes, in the order in which the writes were sent. */
   readonly creates: WriteResult[] = [];
   readonly own: WriteResult[] = [];
   readonly contended: WriteResult[] = [];
@@ -52,7 +52,8 @@ class Writer {
       for (let n = 0; n < IN_FLIGHT; n++) {
         batch.push(this.record(this.creates, -1, this.client.create('/jobs/n-', Buffer.from(String(this.number)), { sequential: true })));
         batch.push(this.record(this.own, version + n, this.client.setData(this.ownPath, Buffer.from('x'), { version: version + n })));
-        // Only the first write of the batch can match the version that was read. The others must be rejected.
+        // Only the batch's first write to the shared znode expects the version that was read. The later writes expect an impossible version
+        // and must be rejected.
         const expected = stat.version + (n === 0 ? 0 : 1_000_000 + n);
         batch.push(this.record(this.contended, expected, this.client.setData('/contended', Buffer.from('x'), { version: expected })));
       }
@@ -65,7 +66,7 @@ class Writer {
     return `/own/${this.number}`;
   }
 
-  /** Records the result at the write's position in send order, whenever the response arrives. */
+  /** Records the result of a write at its position in send order, regardless of when the response arrives. */
   private async record(
     list: WriteResult[],
     expected: number,
@@ -100,7 +101,7 @@ describe(`the leader is killed ${KILLS} times while ${SESSIONS} sessions write`,
       await Promise.all(writers.map((writer) => writer.prepare()));
       let stopped = false;
       const load = Promise.all(writers.map((writer) => writer.run(() => stopped || cluster.closed.aborted)));
-      // Awaited below. This prevents an unhandled rejection before then.
+      // This promise is awaited below. The empty handler prevents an unhandled rejection in the meantime.
       load.catch(() => undefined);
 
       for (let kill = 0; kill < KILLS; kill++) {
@@ -140,7 +141,7 @@ async function checkResults(reader: GroveClient, writers: readonly Writer[]): Pr
     }
   }
 
-  // Sequence numbers have no gaps or duplicates, follow zxid order, and match the tree.
+  // The sequence numbers of the created znodes have no gaps or duplicates, follow zxid order, and match the znodes in the tree.
   const creates = writers.flatMap((writer) => writer.creates).sort((one, other) => one.zxid - other.zxid);
   expect(creates.map(({ path }) => path)).toEqual(creates.map((_, n) => `/jobs/n-${String(n).padStart(10, '0')}`));
   const { children } = await reader.getChildren('/jobs');

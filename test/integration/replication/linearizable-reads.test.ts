@@ -23,7 +23,7 @@ describe('reads while the leader is suspended (SIGSTOP) and resumed', () => {
       let value = 0;
       for (let round = 0; round < ROUNDS; round++) {
         const leader = await cluster.leader();
-        // These clients use only this replica, and connect before it is suspended.
+        // These clients use only the current leader, and connect before it is suspended.
         const old = new UnaryClient(cluster.endpoint(leader));
         const session = await connect({ endpoints: [cluster.endpoint(leader)], sessionTimeoutMs: SESSION_TIMEOUT_MS });
         await old.sync();
@@ -32,7 +32,7 @@ describe('reads while the leader is suspended (SIGSTOP) and resumed', () => {
 
         cluster.pause(leader);
         local.move();
-        // The suspended leader receives these reads when it resumes and still considers itself leader.
+        // The suspended leader receives these reads when it resumes, while it still considers itself the leader.
         const early = Array.from({ length: READS_BEFORE }, () => [readUnary(old), readInSession(session)]).flat();
         // The other replicas elect a new leader, which acknowledges writes that the old leader has not seen.
         await writer.setData('/value', bytesOf(++value));
@@ -63,7 +63,7 @@ describe('reads while the leader is suspended (SIGSTOP) and resumed', () => {
   }, 120_000);
 });
 
-/** An error is acceptable, but a stale value is not. */
+/** Asserts that a read did not return a value older than `floor`. A read that failed with an error is acceptable. */
 function expectNotBefore(seen: ReadResult, floor: number): void {
   if (typeof seen === 'number') expect(seen).toBeGreaterThanOrEqual(floor);
   else expect(['OPERATIONTIMEOUT', 'CONNECTIONLOSS', 'NOTREADONLY', 'UNAVAILABLE']).toContain(seen);
@@ -103,7 +103,7 @@ class LocalReader {
     private readonly closed: AbortSignal,
   ) {
     this.loop = this.run();
-    // Awaited in `stop`. This prevents an unhandled rejection before then.
+    // `stop` awaits this promise later. The empty handler prevents an unhandled rejection in the meantime.
     this.loop.catch(() => undefined);
   }
 

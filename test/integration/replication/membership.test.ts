@@ -68,7 +68,7 @@ test('writes on an unaffected replica never fail while a fourth replica is added
     await cluster.waitReady();
     await writesGoOn();
 
-    // Send the request through the new replica, whose --members lists all replicas.
+    // Send the request through the new replica, whose `--members` flag lists all replicas.
     const before = await listMembers([cluster.endpoint(ADDED)]);
     const change = { version: before.version, joining: [], leaving: [leader], members: null };
     const after = await changeMembers([cluster.endpoint(ADDED)], change, { auth });
@@ -79,7 +79,8 @@ test('writes on an unaffected replica never fail while a fourth replica is added
     await until('the removed replica is no longer ready', 10_000, async () => !(await cluster.status(leader)).ready);
     await cluster.stopReplica(leader);
 
-    // With two of three voters up, the quorum depends on the new replica.
+    // Kill one of the original replicas. With only two of three voters up, writes succeed only if the new replica counts towards the
+    // quorum.
     await cluster.kill(dies);
     await writesGoOn();
     await removeByZooKeeper(cluster, stays, dies);

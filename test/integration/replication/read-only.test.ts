@@ -32,7 +32,7 @@ describe('a replica without a quorum', () => {
       await expect(client.create('/no', Buffer.alloc(0))).rejects.toMatchObject({ name: 'NOTREADONLY' });
       await expect(client.sync()).rejects.toMatchObject({ name: 'NOTREADONLY' });
       await expect(client.getData('/kept', { consistency: 'linearizable' })).rejects.toMatchObject({ name: 'NOTREADONLY' });
-      // A client that did not opt in never receives potentially stale data.
+      // A client that did not set `allowReadOnly` must not enter read-only mode, in which it could receive stale data.
       expect(strict.state).not.toBe('CONNECTED_READ_ONLY');
       const fresh = await connect({ ...options, allowReadOnly: true });
       expect(fresh.state).toBe('CONNECTED_READ_ONLY');

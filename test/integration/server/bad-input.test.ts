@@ -7,7 +7,7 @@ import { until } from '../../cluster/until';
 const SESSION_METHOD = '/grove.v1.CoordinationService/Session';
 const identity = (bytes: Buffer): Buffer => bytes;
 
-/** All cases share one cluster, so that the last test detects any damage they cause. */
+/** All cases share one cluster, so that the last test can detect any damage that an earlier case caused. */
 describe('bad input', () => {
   let cluster: GroveCluster;
   let client: UnaryClient;

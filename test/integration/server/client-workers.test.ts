@@ -83,7 +83,8 @@ onLinux(
     writeFileSync(preload, '');
     const flags = { 'client-workers': 2, 'client-connections-max': 2 };
     await withCluster({ name: 'full-workers', replicas: 1, flags, nodeArgs: ['--require', preload] }, async (cluster) => {
-      // Worker threads inherit the replica's Node.js options, which refer to this directory, so no worker can start after it is removed.
+      // Remove the preload script's directory, so that no new worker thread can start. Worker threads inherit the replica's `--require`
+      // option, and fail if the script is missing.
       rmSync(folder, { recursive: true });
       const [host = '', port] = cluster.endpoint(1).split(':');
       const sockets = [1, 2].map(() => createConnection(Number(port), host).on('error', () => undefined));

@@ -1,7 +1,10 @@
 import { withCluster } from '../../cluster/with-cluster';
 import { describeSocketFinding, SOCKET_FLAGS, SocketFuzz } from '../../fuzz/socket-fuzz';
 
-/** The number of seeds is small because this test runs in every test run. Use `npm run fuzz -- --target sockets` for more. */
+/**
+ * The number of random seeds. It is small because this test is part of every test run. Use `npm run fuzz -- --target sockets` to try more
+ * seeds.
+ */
 const SEEDS = 2;
 const INPUTS_EACH = 16;
 

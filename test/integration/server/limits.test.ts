@@ -10,7 +10,9 @@ const flags = {
   'session-watches-max': 4,
   'outstanding-max-requests': 50,
 };
-/** This limit is not configurable, because all replicas must reject the same requests. */
+/**
+ * The maximum number of znodes in one subtree deletion. The limit is not configurable, because all replicas must reject the same requests.
+ */
 const SUBTREE_MAX = 10_000;
 
 interface ServerInfo {

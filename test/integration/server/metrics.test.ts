@@ -3,7 +3,7 @@ import { UnaryClient } from '../../cluster/unary-client';
 import { until } from '../../cluster/until';
 import { withCluster } from '../../cluster/with-cluster';
 
-/** promtool is in the Debian package `prometheus`. */
+/** Skip the test if promtool is not installed. It is in the Debian package `prometheus`. */
 const withPromtool = spawnSync('promtool', ['--version']).status === 0 ? test : test.skip;
 
 describe('monitoring endpoints', () => {

@@ -29,7 +29,7 @@ const stallFile = (dataFolder: string): string => `${dataFolder}.stalls`;
 function longestStalls(cluster: GroveCluster, since: number): number[] {
   return cluster.ids.map((id) => {
     const file = stallFile(cluster.dataFolder(id));
-    // Throws if the file is missing, which means that stalls were not monitored.
+    // Reading the file throws if it is missing. That fails the test, because a missing file means that stalls were not monitored.
     const lines = readFileSync(file, 'utf8').trim().split('\n');
     const stalls = lines.filter((line) => line !== '').map((line) => JSON.parse(line) as Stall);
     return Math.max(0, ...stalls.filter(({ at }) => at >= since).map(({ ms, waitedMs }) => ms - waitedMs));
@@ -109,7 +109,7 @@ describe(`${EPHEMERALS} ephemeral znodes in one session`, () => {
           const creates: Promise<unknown>[] = [];
           for (let n = 0; n < EPHEMERALS; n += 1) {
             creates.push(owner.create(`/e/n${n}`, Buffer.alloc(0), { ephemeral: true }));
-            // Yield, because all clients share this process and one long iteration would delay their pings.
+            // Yield to the event loop, because all clients share this process and one long iteration would delay their pings.
             if (n % CALLS_PER_TICK === 0) await setImmediate();
           }
           await Promise.all(creates);
@@ -123,7 +123,7 @@ describe(`${EPHEMERALS} ephemeral znodes in one session`, () => {
         const unary = new UnaryClient(cluster.endpoint(1));
         const session = await unary.openSession(SESSION_TIMEOUT_MS);
         const call = { session_id: session.session_id, session_secret: session.session_secret };
-        // Send keep-alives, because one transaction may outlast the session timeout on a busy machine.
+        // Send keep-alives, because on a busy machine one transaction may take longer than the session timeout.
         const alive = setInterval(() => void unary.keepAlive(session).catch(() => undefined), SESSION_TIMEOUT_MS / 3).unref();
         await phase('created in transactions', 'created', async () => {
           for (let first = 0; first < EPHEMERALS; first += PARTS) {

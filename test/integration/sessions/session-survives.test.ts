@@ -36,7 +36,7 @@ describe('a TypeScript client session while each replica is killed once', () => 
         }
       });
       const all = Promise.all(lanes);
-      // Awaited below. This prevents an unhandled rejection before then.
+      // This promise is awaited below. The empty handler prevents an unhandled rejection in the meantime.
       all.catch(() => undefined);
 
       for (const id of cluster.ids) {

@@ -43,7 +43,7 @@ describe(`a recursive watcher that is disconnected, loses its replica and fails 
       const reading = (async () => {
         for await (const event of stream) streamed.push(event);
       })();
-      // Awaited below. This prevents an unhandled rejection before then.
+      // This promise is awaited below. The empty handler prevents an unhandled rejection in the meantime.
       reading.catch(() => undefined);
 
       const made: Change[] = [];
@@ -75,8 +75,8 @@ describe(`a recursive watcher that is disconnected, loses its replica and fails 
 });
 
 /**
- * Drops the watcher's connection, kills the replica that it reconnects to, and blocks the next one, so that it fails over twice. Returns
- * the killed replica, which is restarting.
+ * Forces the watching client to fail over: drops its connection, kills the replica that it reconnects to, and in odd rounds also blocks
+ * the next replica. Returns the ID of the killed replica, which is restarting.
  */
 async function injectFaults(
   cluster: GroveCluster,
@@ -109,7 +109,8 @@ async function change(client: GroveClient, writer: number, count: number, made: 
   const lane = async (): Promise<void> => {
     while (begun < count) {
       const n = begun++;
-      // Create, update and delete one znode in sequence within one loop. The remaining changes update a parent znode.
+      // Some iterations create, update and delete one znode in sequence, which counts as three changes. The other iterations update a
+      // parent znode.
       if (n + 3 <= count && n % 4 === 0) {
         begun += 2;
         const path = `/tree/f${n % FOLDERS}/w${writer}-${made.length}-${n}`;

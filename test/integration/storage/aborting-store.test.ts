@@ -10,7 +10,7 @@ import { withCluster } from '../../cluster/with-cluster';
 
 const WAIT_MS = 30_000;
 
-/** Flips one bit in a property name of every table, so that RocksDB fails an assertion when it opens the store. */
+/** Flips one bit in a property name of every RocksDB table file, so that RocksDB fails an assertion when it opens the database. */
 function corruptTables(folder: string): void {
   const tables = readdirSync(folder).filter((name) => name.endsWith('.sst'));
   expect(tables).not.toEqual([]);
@@ -30,7 +30,7 @@ async function write(cluster: GroveCluster, id: number): Promise<Map<string, str
   return acknowledged;
 }
 
-/** Restarts the replica, which flushes the write-ahead logs to tables, and then kills it. */
+/** Restarts the replica, so that RocksDB flushes its write-ahead logs to table files, and then kills the replica. */
 async function flushAndKill(cluster: GroveCluster, id: number): Promise<void> {
   await cluster.kill(id);
   cluster.startReplica(id);
@@ -57,7 +57,7 @@ test('a corrupted store that crashes RocksDB is moved aside and rebuilt from the
     const marker = join(folder, 'log', 'OPENING');
     expect(existsSync(marker)).toBe(false);
     cluster.startReplica(victim);
-    // Polls without yielding: the marker exists for a short time only.
+    // Poll for the OPENING marker file without yielding to the event loop, because the file exists only briefly.
     for (const endMs = Date.now() + WAIT_MS; !existsSync(marker) && Date.now() < endMs;);
     await cluster.kill(victim);
     expect(existsSync(marker)).toBe(true);

@@ -21,7 +21,8 @@ async function startLoad(cluster: GroveCluster): Promise<WriteLoad> {
 }
 
 /**
- * Verifies that the replica exits in time and logs the cause, that the other replicas keep serving, and that it restarts with all writes.
+ * Verifies that the failed replica exits in time and logs the cause, that the other replicas keep serving, and that the failed replica has
+ * all writes after it restarts.
  */
 async function expectExitAndRecovery(cluster: GroveCluster, id: number, load: WriteLoad, why: RegExp, repair: () => void): Promise<void> {
   const rocksDbLog = join(cluster.dataFolder(id), 'log', 'LOG');
@@ -69,7 +70,8 @@ test('S63 if a compaction reads a corrupted byte, the replica logs the cause and
     const victim = await cluster.follower();
     const log = join(cluster.dataFolder(victim), 'log');
     const load = await startLoad(cluster);
-    // A compaction may already have read a table and be about to delete it, so keep corrupting further tables.
+    // Keep corrupting more table files until the replica fails. Corrupting one file is not enough, because a compaction may already have
+    // read that file and be about to delete it.
     const flipped = new Set<string>();
     const flipping = setInterval(() => {
       const table = readdirSync(log).find((name) => name.endsWith('.sst') && !flipped.has(name));

@@ -5,7 +5,7 @@ import { UnaryClient } from '../../cluster/unary-client';
 import { pause, until } from '../../cluster/until';
 import { withCluster } from '../../cluster/with-cluster';
 
-/** Upper bound for a process to start. */
+/** The maximum time to wait for a process to start. */
 const WAIT_MS = 30_000;
 
 /** Simulates an operator testing a file-level backup: copies the data directories of running replicas into a cluster on other ports. */
@@ -42,7 +42,8 @@ test('S61: replicas started from copies of live data directories log the cause a
       }
       await writes('/after');
 
-      // A copy must not replace a stopped replica. The other two replicas still form a quorum.
+      // A replica that is started from a copied data directory must not take the place of the stopped original. The other two replicas
+      // still form a quorum.
       const stopped = await cluster.follower();
       await cluster.stopReplica(stopped);
       const other = await copied([stopped]);
@@ -70,7 +71,7 @@ test('S61: a voter restored from an older copy of its data directory detects the
     const client = new UnaryClient(cluster.endpoint(leader));
     await client.create('/first');
     cpSync(cluster.dataFolder(voter), backup, { recursive: true });
-    // The leader checks the other replicas' progress once per second.
+    // Keep writing for a few seconds, because the leader checks the other replicas' progress only once per second.
     for (let n = 0; n < 10; n++) {
       await client.create(`/later-${n}`);
       await pause(500);

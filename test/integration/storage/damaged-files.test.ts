@@ -10,7 +10,7 @@ import { until } from '../../cluster/until';
 import { withCluster } from '../../cluster/with-cluster';
 
 const READY_MS = 30_000;
-/** Enough writes to trigger a snapshot. */
+/** The number of writes, which is large enough to trigger a snapshot. */
 const WRITES = 55;
 const STARTS_MAX = 3;
 
@@ -43,7 +43,7 @@ const DAMAGES: readonly (readonly [string, (dataFolder: string) => void])[] = [
 
 /**
  * Restarts the replica, as a supervisor would, until it is ready and caught up. A replica exits when it detects corruption, possibly after
- * becoming ready, and the next start repairs it.
+ * becoming ready, and repairs the corruption on its next start.
  */
 async function startUntilCaughtUp(cluster: GroveCluster, id: number, other: number): Promise<void> {
   const { commitIndex } = await cluster.status(other);
@@ -77,7 +77,7 @@ test('S23 a replica recovers from its peers after each kind of file corruption, 
     };
     const start = (): Promise<void> => startUntilCaughtUp(cluster, victim, others[0] ?? 0);
     await write('before');
-    // On startup, RocksDB flushes its write-ahead log to tables.
+    // Restart the replica so that there are table files to corrupt: RocksDB flushes its write-ahead log to table files on startup.
     await cluster.kill(victim);
     await start();
     for (const [at, [what, damage]] of DAMAGES.entries()) {
@@ -92,7 +92,7 @@ test('S23 a replica recovers from its peers after each kind of file corruption, 
       expect({ what, missing }).toEqual({ what, missing: [] });
     }
     await client.close();
-    // The repaired replica votes again: with another replica down, it is needed for the quorum.
+    // Check that the repaired replica votes again: kill another replica, so that the quorum depends on the repaired replica.
     await cluster.kill(others[1] ?? 0);
     const last = await connect({ endpoints: cluster.endpoints([others[0] ?? 0, victim]) });
     await last.create('/counted', Buffer.from('x'));
@@ -106,13 +106,19 @@ test('S23 a replica recovers from its peers after each kind of file corruption, 
 const library = buildShim();
 const onThisMachine = library === null ? describe.skip : describe;
 
-/** Number of sequential writes. Each becomes one journal record. */
+/**
+ * The number of sequential writes. Each write becomes one record in the journal, the file that makes log entries durable before RocksDB
+ * syncs them.
+ */
 const SEQUENTIAL_WRITES = 20;
 /** How long to wait before concluding that the cluster will never form a quorum. */
 const REFUSED_MS = 6_000;
 const RECORD_MAGIC = 'GRVR';
 
-/** Returns the offsets of the journal records written since the log store was last synced, oldest first. */
+/**
+ * Returns the offsets of the records that were written to the journal (write-ahead file) since the RocksDB log store was last synced,
+ * oldest first.
+ */
 function recordsOf(file: string): number[] {
   const bytes = readFileSync(file);
   const places: number[] = [];
@@ -131,8 +137,8 @@ function recordsOf(file: string): number[] {
 const nth = (places: readonly number[], n: number): number => places.at(n) ?? 0;
 
 /**
- * Each case has a name, a function that corrupts the journal, and the message expected at startup. Null means that the damage is
- * indistinguishable from an unacknowledged write.
+ * Each case has a name, a function that corrupts the journal (write-ahead file), and the message expected at startup. The message is null
+ * if the replica cannot distinguish the corruption from an unacknowledged write.
  */
 const JOURNAL_DAMAGES: readonly (readonly [string, (file: string, otherJournal: string) => void, RegExp | null])[] = [
   ['the newest record', (file) => flip(file, nth(recordsOf(file), -1) + 100), null],
@@ -194,7 +200,7 @@ onThisMachine('journal corruption while the newest writes are only in the journa
         });
         expect({ what, missing: await missingWrites(cluster.endpoint(victim), acknowledged) }).toEqual({ what, missing: [] });
       }
-      // The repaired replica votes again and uses its journal again.
+      // Check that the repaired replica votes again and writes to its journal (write-ahead file) again.
       await cluster.kill(others[1] ?? 0);
       await writeSequentially(cluster.endpoint(victim), 'counted', acknowledged);
       await killAndLosePower(cluster, victim);

@@ -6,10 +6,13 @@ import { UnaryClient } from '../../cluster/unary-client';
 import { until } from '../../cluster/until';
 
 const MIB = 1024 * 1024;
-/** Large enough for RocksDB's preallocated write-ahead logs (two replicas' worth) plus the reserve. */
+/**
+ * The size of the test file system. It has room for the write-ahead logs that RocksDB preallocates for two replicas, plus the free space
+ * that a replica keeps in reserve.
+ */
 const VOLUME_BYTES = 320 * MIB;
 const RESERVE_BYTES = 32 * MIB;
-/** Replicas check free disk space every 2 s. */
+/** How long to wait for a replica to notice a change in free disk space, which it checks every 2 s. */
 const NOTICED_MS = 10_000;
 
 const way = SmallVolumes.detectMethod();
@@ -79,7 +82,7 @@ onThisMachine('full disks (needs a mount namespace: root or user namespaces, wit
     const client = new UnaryClient(cluster.endpoint(full));
     await client.create('/taken');
     client.close();
-    // The other replicas keep committing, and the full replica keeps up with them.
+    // The other replicas keep committing writes, and the replica whose disk is nearly full keeps up with them.
     await waitForMoreWrites(100);
     const { commitIndex } = await cluster.status(await cluster.leader());
     await until('the old leader catches up', NOTICED_MS, async () => (await cluster.status(full)).appliedIndex >= commitIndex);

@@ -17,7 +17,7 @@ describe('all replicas killed at once', () => {
         client.close();
         const load = new WriteLoad({ endpoints: cluster.endpoints(), closed: cluster.closed, root, workers: 24, dataBytes: 300 });
         await until('writes are acknowledged', 20_000, () => load.acknowledged.size >= WRITES_A_ROUND);
-        // Kill under load, so that there are writes at every stage between the client and the disk.
+        // Kill the replicas under load, so that there are writes in flight at every stage between the client and the disk.
         await cluster.killAll();
         await load.stop();
         for (const [path, data] of load.acknowledged) acknowledged.set(path, data);

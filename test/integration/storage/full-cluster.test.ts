@@ -15,8 +15,8 @@ async function isRefused(cluster: GroveCluster, why: Shortage): Promise<readonly
 }
 
 /**
- * Writes until all replicas reject writes, then deletes and writes again. Verifies that no replica restarts and no acknowledged write is
- * lost.
+ * Writes until all replicas reject writes for lack of space, then deletes data and writes again. Verifies that no replica restarts and no
+ * acknowledged write is lost.
  */
 async function expectFillAndRecovery(cluster: GroveCluster, why: Shortage, dataBytes: number): Promise<void> {
   await cluster.waitReady();

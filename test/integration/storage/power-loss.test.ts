@@ -24,7 +24,10 @@ const SHORT_STRETCHES = { 'snapshot-every-bytes': 256 * 1024 };
 const library = buildShim();
 const onThisMachine = library === null ? describe.skip : describe;
 
-/** Killing a process leaves the page cache intact and so does not test fsync. These tests also truncate files to their last sync. */
+/**
+ * Killing a process leaves the page cache intact, so it does not test fsync. These tests therefore also truncate each file to its length at
+ * the last sync.
+ */
 onThisMachine('power loss of all replicas at once', () => {
   test(`every acknowledged write survives (${ROUNDS} rounds on the same data)`, async () => {
     await withPreloadedCluster(
@@ -49,7 +52,8 @@ onThisMachine('power loss of all replicas at once', () => {
         await writeAndLosePower(cluster, `/round${round}`, acknowledged, LONE);
         const newest = [...acknowledged.keys()].pop() ?? '';
         const holders = cluster.ids.map((id) => storesContaining(newest, cluster.dataFolder(id)));
-        // The write is in the journal of a majority, and not in RocksDB, which has not synced it yet.
+        // On a majority of replicas, the write must be in the journal (write-ahead file). It is not in RocksDB, which has not synced it
+        // yet.
         expect(holders.filter((places) => places.includes('journal')).length).toBeGreaterThan(cluster.ids.length / 2);
         expect(holders.filter((places) => places.includes('log'))).toEqual([]);
         await checkAfterRestart(cluster, acknowledged, READY_MS);
@@ -120,12 +124,12 @@ onThisMachine('disk failure', () => {
       setFault(files, 'eio');
       await until('the replica with the failed disk exits', 5_000, () => !cluster.isRunning(leader));
       clearFault(files);
-      // The error refers to a write rather than a sync of RocksDB or the tail marker. It must come from the journal, which is the only file
-      // written with O_DSYNC.
+      // The logged error is for a write, whereas RocksDB and the tail marker (the file that records the end of the log) would report a
+      // failed sync. The error therefore comes from the journal, which is the only file written with O_DSYNC.
       expect(readFileSync(cluster.logFile(leader), 'utf8')).toMatch(/EIO: i\/o error, write/);
       const before = load.acknowledged.size;
       await until('writes continue', 10_000, () => load.acknowledged.size > before + 20);
-      // Data that the failed write left in the page cache is not on disk, and recovery must not depend on it.
+      // Simulate a power loss too. Any data that the failed write left in the page cache is not on disk, so recovery must not depend on it.
       losePower(cluster.dataFolder(leader), files);
       cluster.startReplica(leader);
       await cluster.waitReady();
@@ -189,7 +193,7 @@ async function checkAfterRestart(cluster: GroveCluster, acknowledged: ReadonlyMa
   await cluster.waitSameDigest();
 }
 
-/** Returns which of the journal and the log store currently contain the text. */
+/** Returns the stores that currently contain the text: the journal (write-ahead file), the RocksDB log store, or both. */
 function storesContaining(text: string, dataFolder: string): readonly ('journal' | 'log')[] {
   const log = join(dataFolder, 'log');
   const isIn = (file: string): boolean => readFileSync(file).includes(text);
@@ -199,7 +203,7 @@ function storesContaining(text: string, dataFolder: string): readonly ('journal'
   ];
 }
 
-/** Erases all journal records but keeps the header, as if no record had ever been written. */
+/** Erases all records in the journal (write-ahead file) but keeps its header, as if no record had ever been written. */
 function emptyJournal(dataFolder: string): void {
   const file = join(dataFolder, 'journal');
   const bytes = readFileSync(file);

@@ -9,7 +9,7 @@ import { until } from '../../cluster/until';
 import { withCluster } from '../../cluster/with-cluster';
 
 const PRELOAD = join(repositoryRoot, 'test', 'integration', 'storage', 'planted-difference.cjs');
-/** More writes than the interval between two digest checkpoints. */
+/** The number of writes. It exceeds the interval at which replicas compute and compare state checksums. */
 const WRITES = 1_100;
 const WRITES_WITHOUT = 100;
 const NOTICED_MS = 20_000;

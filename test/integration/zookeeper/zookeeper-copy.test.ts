@@ -26,7 +26,7 @@ describe('grove import --from and grove export --to', () => {
       expect(copy.errors()).toBe('skipped 1 ephemeral znodes; their clients recreate them after migrating\n');
       expect(await contents(client, '/new/place')).toEqual(await contents(client, '/old'));
 
-      // The next sequence number follows those of both deleted and existing children.
+      // The copy must assign the same next sequence number as the original, which counts deleted children as well as existing children.
       expect(await nextNames(client, '/new/place')).toEqual(await nextNames(client, '/old'));
 
       await change(client, 'one');
@@ -41,7 +41,7 @@ describe('grove import --from and grove export --to', () => {
       expect(await copy.code).toBe(0);
       expect(copy.out()).toContain('\nstopped in sync at zxid 0x');
 
-      // The export copies later writes back, and copies deletions if requested.
+      // Exporting copies later writes back to the source, and also copies deletions if that is requested.
       await client.setData('/new/place/folder-1/znode-1', Buffer.from('since'));
       await client.delete('/new/place/folder-2', { subtree: true });
       const back = grove([...endpoints, 'export', '--to', `${servers}/old`, '/new/place', '--once', '--delete'], cluster.closed);
@@ -67,7 +67,7 @@ async function fill(client: GroveClient): Promise<void> {
     made.push(client.create(`/old/folder-${n % 4}/znode-${n}`, Buffer.alloc(n, n), { acl: n % 3 === 0 ? BOBS : openAcl }));
   }
   await Promise.all(made);
-  // A queue from which most items have been consumed.
+  // Build a queue from which most items have been consumed.
   const taken = await Promise.all(Array.from({ length: 9_000 }, () => client.create('/old/folder-1/job-', '', { sequential: true })));
   await Promise.all(taken.map(({ path }) => client.delete(path)));
 }

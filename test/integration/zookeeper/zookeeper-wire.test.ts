@@ -97,11 +97,12 @@ describe("ZooKeeper's wire protocol", () => {
         persistentRecursive: ['/'],
       };
       expect(await moved.client.request({ type: 'setWatches2', relativeZxid: zxid, ...lists })).toMatchObject({ error: 0, xid: -8 });
-      // The recursive watch reports the change, which also triggers the other watches on that znode. As in ZooKeeper, a restored exists
-      // watch fires for any existing znode, even one that existed before.
+      // The recursive watch reports the missed change, which also triggers the other watches on the same znode. As in ZooKeeper, a restored
+      // exists watch fires for any existing znode, even if the znode existed before the disconnect.
       expect(eventsOf(moved.client).sort()).toEqual(['1 /mine', '2 /gone', '3 /theirs']);
 
-      // A zxid that the cluster has not reached must come from another cluster.
+      // The replica rejects a client that has seen a zxid that the cluster has not reached, because such a zxid must come from another
+      // cluster.
       await expect(session(third, resumeRequest(response, 2 ** 50))).rejects.toThrow('closed');
 
       expect(await moved.client.request({ type: 'closeSession' })).toMatchObject({ error: 0 });
@@ -110,7 +111,7 @@ describe("ZooKeeper's wire protocol", () => {
       expect((await session(third, resumeRequest(response))).response.timeoutMs).toBe(0);
       await grove.close();
 
-      // A silent session expires, whichever protocol it uses.
+      // A session that sends nothing expires, whichever protocol it uses.
       const silent = await session(third, { timeoutMs: 500 });
       expect((await create(silent.client, '/silent', EPHEMERAL)).error).toBe(0);
       await silent.client.until(({ what }) => what === 'closed');
@@ -147,7 +148,8 @@ describe("ZooKeeper's wire protocol", () => {
       await until('writes continue without the killed replica', 15_000, () => paths.length > atKill + UNDER_WAY);
       stopped = true;
       await all;
-      // A lost or duplicated request would leave a gap, and out-of-order responses would not be sorted.
+      // Check that the created paths are numbered consecutively. A lost or duplicated request would leave a gap, and reordered responses
+      // would break the order.
       expect(paths).toEqual(paths.map((_, n) => `/queue/n-${String(n).padStart(10, '0')}`));
       const count = await client.request({ type: 'getAllChildrenNumber', path: '/queue' });
       expect(count?.result).toEqual({ type: 'getAllChildrenNumber', count: paths.length });

@@ -10,8 +10,8 @@ export const POLICY_PATH = '/zookeeper/access';
 /** The role whose members are superusers. */
 export const ADMIN_ROLE = 'admin';
 /**
- * The ACL that marks the znode at POLICY_PATH as the policy. Earlier feature levels reject this ACL, so a pre-existing znode cannot become
- * the policy.
+ * The ACL that marks the znode at POLICY_PATH as the access policy. Clusters at a feature level without access policies reject this ACL, so
+ * a znode that was created at such a level cannot be mistaken for the policy.
  */
 export const POLICY_ACL: readonly Acl[] = [{ rights: Right.all, identity: { scheme: 'role', id: ADMIN_ROLE } }];
 /** The realm and server name that ZooKeeper clients use in DIGEST-MD5. */
@@ -49,7 +49,10 @@ export interface AccessRole {
 export interface AccessUser {
   /** The user name: 1 to 128 letters, digits or `_ . @ / -`. */
   readonly name: string;
-  /** A random ID. Logins are bound to it, so old logins do not become valid again if a removed user is recreated. */
+  /**
+   * A random ID for this user. Each login records the ID, so old logins do not become valid again if the user is removed and then recreated
+   * with the same name.
+   */
   readonly id: string;
   /** The password hash, as `$scrypt$ln=…,r=8,p=…$SALT$HASH`. */
   readonly password: string;
@@ -59,19 +62,19 @@ export interface AccessUser {
 
 /** The cluster's users, roles and path rules. See docs/operations/access-control.md. */
 export interface AccessPolicy {
-  /** Whether unauthenticated callers are served. */
+  /** Whether the cluster accepts requests from unauthenticated callers. */
   readonly anonymous: boolean;
   /** The users that can authenticate with a password. */
   readonly users: readonly AccessUser[];
   /** The roles. Members of `admin` are superusers. */
   readonly roles: readonly AccessRole[];
-  /** The rules, at most 10,000. */
+  /** The rules that grant or deny permissions on subtrees. A policy has at most 10,000 rules. */
   readonly rules: readonly AccessRule[];
 }
 
 /**
- * Matches a password hash and captures the log2 cost, parallelism, salt and hash. The accepted ranges limit one verification to 64 MiB of
- * memory.
+ * Matches an scrypt password hash and captures the log2 cost, parallelism, salt and hash. The pattern restricts the parameters so that
+ * verifying a password needs at most 64 MiB of memory.
  */
 export const PASSWORD_HASH = /^\$scrypt\$ln=(1[0-6]),r=8,p=([1-5])\$([A-Za-z0-9+/]{22})\$([A-Za-z0-9+/]{43})$/;
 /** The scrypt parameters for new hashes: 32 MiB of memory and three passes. */
@@ -86,7 +89,8 @@ export function encodePolicy(policy: AccessPolicy): Uint8Array {
 }
 
 /**
- * Returns the policy, or its first validation error as ASCII text of under 128 characters. Paths and identities are validated by the tree.
+ * Parses and validates an access policy. Returns the policy, or its first validation error as an ASCII string of under 128 characters. The
+ * paths and identities in the policy are validated separately, in packages/tree.
  */
 export function decodePolicy(bytes: Uint8Array): AccessPolicy | string {
   let value: unknown;
@@ -159,7 +163,7 @@ function rightOf(value: unknown, at: string): RightName {
   return right;
 }
 
-/** Rejects unknown fields, so that a misspelled `deny` is not silently ignored. */
+/** Returns the fields of a JSON object. Rejects unknown fields, so that a misspelled `deny` is not silently ignored. */
 function fields<Name extends string>(value: unknown, at: string, names: readonly Name[]): Partial<Record<Name, unknown>> {
   const isObject = typeof value === 'object' && value !== null && !Array.isArray(value);
   if (isObject && Object.keys(value).every((key) => names.some((name) => name === key))) return value;

@@ -9,7 +9,8 @@ export const Right = { read: 1, write: 2, create: 4, delete: 8, admin: 16, all: 
 /** Identifies a caller within an authentication scheme. */
 export interface Identity {
   /**
-   * `world`, `auth`, `digest`, `ip`, `x509`, `spiffe`, `user`, `sasl`, `oidc`, `group`, `k8s` or `role`. `whoAmI` may also return `super`.
+   * The authentication scheme: `world`, `auth`, `digest`, `ip`, `x509`, `spiffe`, `user`, `sasl`, `oidc`, `group`, `k8s` or `role`.
+   * `whoAmI` may also return `super`.
    */
   readonly scheme: string;
   /** The ID, in a format that depends on the scheme. */
@@ -25,9 +26,9 @@ export interface Acl {
 }
 
 export interface Credential {
-  /** `password`, `bearer` or `digest`. */
+  /** The authentication scheme: `password`, `bearer` or `digest`. */
   readonly scheme: string;
-  /** `user:password` in UTF-8, or the bearer token. */
+  /** The secret in UTF-8: `user:password`, or the token for the `bearer` scheme. */
   readonly credential: Uint8Array;
 }
 
@@ -56,7 +57,8 @@ export function writeAcl(writer: ByteWriter, field: number, acl: Acl): void {
   const begin = writer.beginMessage(field);
   writer.integerField(1, acl.rights);
   writeIdentity(writer, 2, acl.identity);
-  // Set `no_rights` to show that a value of 0 is intentional. Protobuf cannot otherwise distinguish 0 from an omitted field.
+  // If the entry grants no permissions, set the `no_rights` field to show that this is intentional. Protobuf cannot distinguish a
+  // permission mask of 0 from an omitted field.
   writer.booleanField(3, acl.rights === 0);
   writer.endMessage(begin);
 }
@@ -82,7 +84,7 @@ export function writeCredential(writer: ByteWriter, field: number, credential: C
   writer.endMessage(begin);
 }
 
-/** Reads the Credential message at the reader's current field. The credential is a view of the input. */
+/** Reads the Credential message at the reader's current field. The credential bytes are a view of the input buffer, not a copy. */
 export function readCredential(reader: ByteReader): Credential {
   let scheme = '';
   let credential = reader.buffer.subarray(0, 0);

@@ -32,8 +32,8 @@ export class SessionRequestBuilder {
   }
 
   /**
-   * Appends a request. `operation`[start, end) is the encoded oneof field, including its tag, and is copied. `consistency` is 0 or 1 for
-   * local, 2 for linearizable.
+   * Appends a request to the frame. The bytes of `operation` from `start` to `end` are the encoded oneof field, including its tag, and are
+   * copied. `consistency` is 0 or 1 for a local read and 2 for a linearizable read.
    */
   request(
     id: number,
@@ -87,9 +87,14 @@ export interface SessionStarted {
 /** Receives the items of a server frame, in order. */
 export interface SessionResponseVisitor {
   onStarted(started: SessionStarted): void;
-  /** The result is frame[answer.resultStart, answer.resultEnd): see `decodeResult`. */
+  /**
+   * Called for each response to a request. The encoded result is in `frame`, from `answer.resultStart` to `answer.resultEnd`; decode it
+   * with `decodeResult`.
+   */
   onAnswer(frame: Uint8Array, answer: AnswerView): void;
-  /** `details` contains views of the frame, and is omitted if the event has none. */
+  /**
+   * Called for each watch event. `details` is omitted if the event carries no details. Its byte fields are views of the frame, not copies.
+   */
   onEvent(type: WatchEventType, path: string, zxid: number, details?: EventDetails): void;
   onPong(id: number, zxid: number, confirmedMsAgo: number): void;
   onBookmark(zxid: number, cursor: Uint8Array, accessChanged: boolean): void;
@@ -191,12 +196,18 @@ function readItem(reader: ByteReader, frame: Uint8Array, answer: AnswerView, vis
   }
 }
 
-/** Visits a SessionResponse. Returns false if it is malformed, in which case some items may already have been visited. */
+/**
+ * Decodes a SessionResponse and passes each item to `visitor`. Returns false if the frame is malformed, in which case some items may
+ * already have been visited.
+ */
 export function visitSessionResponse(frame: Uint8Array, visitor: SessionResponseVisitor): boolean {
   return visitSessionResponseFrom(frame, 0, visitor, neverHeld) === frame.length;
 }
 
-/** Lets a visitor pause. If `isHeld` is true after an item, the visitor has not consumed that item. */
+/**
+ * Lets a visitor pause the decoding of a frame. If `isHeld` is true after the visitor is given an item, decoding stops and that item counts
+ * as not consumed.
+ */
 export interface ItemHold {
   readonly isHeld: boolean;
 }
@@ -204,11 +215,12 @@ export interface ItemHold {
 const neverHeld: ItemHold = { isHeld: false };
 
 /**
- * Visits a SessionResponse from offset `start` until an item is held. Returns the offset of the held item, the frame's length if all items
- * were consumed, or −1 if the frame is malformed.
+ * Passes the items of a SessionResponse to `visitor`, from offset `start` until the visitor pauses by setting `hold.isHeld`. Returns the
+ * offset of the item at which it paused, the frame's length if all items were consumed, or −1 if the frame is malformed.
  */
 export function visitSessionResponseFrom(frame: Uint8Array, start: number, visitor: SessionResponseVisitor, hold: ItemHold): number {
-  // Allocate a reader and view per frame, because the visitor runs user code that may re-enter this function.
+  // Allocate a new reader and AnswerView for each frame instead of sharing them, because the visitor runs user code that may re-enter this
+  // function.
   const reader = new ByteReader(frame, start);
   const answer = newAnswerView();
   while (reader.next()) {

@@ -88,7 +88,7 @@ const grpcStatusByName: Readonly<Record<ErrorName, number>> = {
   QUOTAEXCEEDED: GrpcStatus.RESOURCE_EXHAUSTED,
   THROTTLEDOP: GrpcStatus.RESOURCE_EXHAUSTED,
   COMPACTED: GrpcStatus.OUT_OF_RANGE,
-  // Not UNAVAILABLE, which middleware retries automatically: the write may have been applied.
+  // Do not map this to UNAVAILABLE: gRPC middleware retries that status automatically, and the write may already have been applied.
   OUTCOMEUNKNOWN: GrpcStatus.UNKNOWN,
   GAP: GrpcStatus.ABORTED,
   LISTTOOLONG: GrpcStatus.RESOURCE_EXHAUSTED,
@@ -114,7 +114,7 @@ export function grpcStatusOf(code: number): number {
 }
 
 /**
- * The BADARGUMENTS message for a request ID that another operation has already used. It is stored in replicated results, so it must not
- * change.
+ * The message of the BADARGUMENTS error that is returned if a request ID was already used for a different operation. The message is stored
+ * in replicated state, so it must not change.
  */
 export const REQUEST_ID_REUSED = 'the request id was used for another operation';

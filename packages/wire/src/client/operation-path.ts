@@ -12,7 +12,10 @@ const withoutPath: ReadonlySet<number> = new Set([
   OperationField.whoAmI,
 ]);
 
-/** Returns the path of an encoded operation (including its tag), or the first path of a multi. Empty if it has none. */
+/**
+ * Returns the path that an encoded operation refers to, or the first path of a multi. Returns an empty string if the operation has no path.
+ * The range from `start` to `end` includes the operation's tag.
+ */
 export function pathOfOperation(field: number, buffer: Uint8Array, start: number, end: number): string {
   if (withoutPath.has(field)) return '';
   const reader = new ByteReader(buffer, start, end);

@@ -9,7 +9,10 @@ import { readQuota } from './quota';
 import { NodeKindNumber, nodeKindOf } from './stat';
 import { readAddWatch, readSetWatches, readWatcher } from './watch-operations';
 
-/** Decodes operations into domain types. The apply path does not use this: packages/tree has its own decoder. */
+/**
+ * Decodes protobuf operations into the `Operation` types. Committed log entries are not decoded here: packages/tree has its own decoder for
+ * applying them.
+ */
 
 function readPath(reader: ByteReader): string {
   let path = '';
@@ -94,7 +97,7 @@ function readSetData(reader: ByteReader): SetDataOperation {
   return { type: 'setData', path, data, version: version === -1 ? null : version, ...(noData && { noData }) };
 }
 
-/** Indexed by MultiPart field number minus 1. */
+/** The decoder for each kind of operation in a multi, indexed by its MultiPart field number minus 1. */
 const multiPartReaders: readonly ((reader: ByteReader) => MultiPart)[] = [
   readCreate,
   readDelete,
@@ -106,7 +109,7 @@ const multiPartReaders: readonly ((reader: ByteReader) => MultiPart)[] = [
   (reader) => ({ type: 'exists', path: readPath(reader) }),
 ];
 
-/** Indexed by MultiReadPart field number minus 1. */
+/** The decoder for each kind of read in a multiRead, indexed by its MultiReadPart field number minus 1. */
 const multiReadPartReaders: readonly ((reader: ByteReader) => ReadPart)[] = [
   (reader) => ({ type: 'getData', path: readPath(reader) }),
   (reader) => ({ type: 'getChildren', path: readPath(reader) }),
@@ -114,8 +117,8 @@ const multiReadPartReaders: readonly ((reader: ByteReader) => ReadPart)[] = [
 ];
 
 /**
- * Reads the repeated parts in field 1. Decoding fails if a part has no known operation. If a part has several operations, the last one is
- * used.
+ * Reads the sub-operations (parts) of a multi or multiRead from repeated field 1. Decoding fails if a part has no known operation. If a
+ * part sets several operations, the last one is used.
  */
 function readParts<Part>(reader: ByteReader, readers: readonly ((reader: ByteReader) => Part)[]): Part[] {
   const parts: Part[] = [];
@@ -274,8 +277,8 @@ function readBody(field: number, reader: ByteReader): Operation | null {
 }
 
 /**
- * Decodes the operation in buffer[start, end), including its tag. Byte fields are views of the input. Returns null if it is malformed or
- * has an unknown type, kind or mode.
+ * Decodes the operation in buffer[start, end), including its tag. Byte fields are views of the input. Returns null if the operation is
+ * malformed or has an unknown type, kind or mode.
  */
 export function decodeOperation(buffer: Uint8Array, start = 0, end: number = buffer.length): Operation | null {
   const reader = new ByteReader(buffer, start, end);

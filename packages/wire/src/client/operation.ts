@@ -10,8 +10,8 @@ import { writeWatchOperation } from './watch-operations';
 import type { WatchOperation } from './watch-operations';
 
 /**
- * Operation types and their encoding as the oneof field of a Request. Those bytes are forwarded, logged and applied unchanged. An absent
- * optional field means the protocol's zero value, and decoding omits zero values.
+ * Operation types and their encoding as the oneof field of a Request. Replicas forward, log and apply the encoded bytes without re-encoding
+ * them. An absent optional field is equivalent to the protobuf zero value, and decoding omits fields with zero values.
  */
 
 export interface CreateOperation {
@@ -22,20 +22,20 @@ export interface CreateOperation {
   readonly sequential: boolean;
   /** For kind `ttl`: the time to live in milliseconds, 1 to 2^40 − 1. */
   readonly ttlMs?: number;
-  /** If absent or empty, `world:anyone` has all permissions. */
+  /** The ACL of the new znode. If absent or empty, `world:anyone` has all permissions. */
   readonly acl?: readonly Acl[];
-  /** Also create missing parents. */
+  /** If true, missing parent znodes are also created. */
   readonly parents?: boolean;
-  /** Store null data, which is distinct from empty data. `data` must be empty. */
+  /** If true, the znode stores null data, which is distinct from empty data. `data` must then be empty. */
   readonly noData?: boolean;
 }
 
 export interface DeleteOperation {
   readonly type: 'delete';
   readonly path: string;
-  /** The expected version; null for any. */
+  /** The version that the znode must have, or null to accept any version. */
   readonly version: number | null;
-  /** Also delete all descendants. */
+  /** If true, all descendants of the znode are also deleted. */
   readonly subtree?: boolean;
 }
 
@@ -43,9 +43,9 @@ export interface SetDataOperation {
   readonly type: 'setData';
   readonly path: string;
   readonly data: Uint8Array;
-  /** The expected version; null for any. */
+  /** The version that the znode must have, or null to accept any version. */
   readonly version: number | null;
-  /** Store null data, which is distinct from empty data. `data` must be empty. */
+  /** If true, the znode stores null data, which is distinct from empty data. `data` must then be empty. */
   readonly noData?: boolean;
 }
 
@@ -88,7 +88,7 @@ export interface SetAclOperation {
   readonly type: 'setAcl';
   readonly path: string;
   readonly acl: readonly Acl[];
-  /** The expected ACL version; null for any. */
+  /** The ACL version that the znode must have, or null to accept any version. */
   readonly aversion: number | null;
 }
 
@@ -116,7 +116,7 @@ export type Operation =
 
 export type OperationType = Operation['type'];
 
-/** Operations with a lower field number are writes. */
+/** The lowest protobuf field number of a read operation. Operations with a lower field number are writes. */
 export const FIRST_READ_FIELD = 32;
 
 /** Returns true for operations that change replicated state and take a sequence number. */
@@ -133,7 +133,7 @@ export interface OperationSlice {
 
 /** Operations are encoded back to back into shared buffers, because allocating one buffer each costs more than the encoding. */
 const SHARED_BYTES = 64 * 1024;
-/** The space reserved for an operation's fields other than data. The writer grows if more is needed. */
+/** The number of bytes reserved for an operation's fields other than `data`. The writer grows its buffer if the fields need more. */
 const FIELDS_BYTES = 1024;
 const operationWriter = new ByteWriter(SHARED_BYTES);
 
@@ -254,11 +254,15 @@ function writeBody(writer: ByteWriter, operation: Exclude<Operation, { readonly 
   }
 }
 
-/** Encodes an operation, including its tag, into a shared buffer and stores its location. Those bytes are never overwritten. */
+/**
+ * Encodes an operation, including its tag, into a shared buffer and stores its location in `slice`. The encoded bytes are never
+ * overwritten.
+ */
 export function encodeOperationInto(operation: Operation, slice: OperationSlice): void {
   const writer = operationWriter;
   const bytes = FIELDS_BYTES + ('data' in operation ? operation.data.length : 0);
-  // Also replace an oversized buffer, so that small operations do not keep it alive.
+  // Start a new buffer if the operation does not fit. Also do so if the current buffer is oversized, so that small operations do not
+  // prevent it from being garbage collected.
   if (writer.byteLength + bytes > SHARED_BYTES || writer.bufferSize > SHARED_BYTES) writer.renew(Math.max(bytes, SHARED_BYTES));
   // Start at the end of the buffer, after any partial output left by an operation that failed to encode.
   const start = writer.byteLength;

@@ -19,7 +19,7 @@ export interface Quota {
 export interface QuotaUse {
   /** The root of the subtree. */
   readonly path: string;
-  /** The limits. */
+  /** The limits that are set on the subtree. */
   readonly quota: Quota;
   /** The current number of znodes. */
   readonly count: number;

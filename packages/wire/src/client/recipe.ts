@@ -5,7 +5,7 @@ import { readCallOptions, writeCallOptions } from './unary';
 
 /** Codecs for proto/grove/v1/recipe.proto. */
 
-/** The protocol values of `HoldKind`. 0 also means exclusive. */
+/** The protobuf enum value of each kind of lock. The value 0 (unspecified) is also treated as exclusive. */
 export const HoldKindNumber = { exclusive: 1, read: 2, write: 3, semaphore: 4, instance: 5 } as const;
 export type HoldKind = keyof typeof HoldKindNumber;
 
@@ -14,34 +14,34 @@ const holdKinds: readonly (HoldKind | undefined)[] = ['exclusive', 'exclusive', 
 export interface HoldRequest {
   readonly path: string;
   readonly id: string;
-  /** Null for a kind that this version does not know. */
+  /** The kind of lock, or null if this version of Grove does not know the requested kind. */
   readonly kind: HoldKind | null;
   readonly permits: number;
-  /** 0 selects the server's default. */
+  /** The lock znode expires after this many milliseconds without a call. 0 selects the server's default. */
   readonly timeoutMs: number;
-  /** Null if the field was not set. */
+  /** The data to store in the caller's lock znode, or null if the request did not set the field. */
   readonly data: Uint8Array | null;
   /** The fencing token from the previous response; 0 in the first call. */
   readonly token: number;
-  /** 0 selects the default of one second. */
+  /** How long the call may wait for the lock, in milliseconds. 0 selects the default of one second. */
   readonly waitMs: number;
   readonly release: boolean;
   readonly credentials: readonly Credential[];
 }
 
-/** The protocol values of `HoldState`. */
+/** The protobuf enum value of each state of a lock request. */
 const HoldStateNumber = { queued: 1, held: 2, lost: 3 } as const;
 
 export type HoldResponse =
   /** `ahead` is the number of callers that must leave the queue before the lock is granted. `holder` is the first holder's data. */
   | { readonly state: 'queued'; readonly token: number; readonly ahead: number; readonly holder: Uint8Array; readonly znode: string }
-  /** `validMs` counts from when the request was sent. */
+  /** The lock is valid for `validMs` milliseconds, counted from when the caller sent the request. */
   | { readonly state: 'held'; readonly token: number; readonly validMs: number; readonly znode: string }
   | { readonly state: 'lost'; readonly reason: string };
 
 export interface FollowHoldersRequest {
   readonly path: string;
-  /** 0 means no limit. */
+  /** The maximum number of lock holders to list. 0 means no limit. */
   readonly limit: number;
   readonly minZxid: number;
   readonly credentials: readonly Credential[];

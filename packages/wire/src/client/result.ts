@@ -28,9 +28,9 @@ export interface GetChildrenResult {
   /** The names of the children. Empty if `entries` is present. */
   readonly children: readonly string[];
   readonly stat: Stat;
-  /** Present if data or Stats were requested and there are children. */
+  /** The children with their data or Stats. Present only if data or Stats were requested and the znode has children. */
   readonly entries?: readonly Child[];
-  /** Absent on the last page. */
+  /** The token for requesting the next page of children. Absent on the last page. */
   readonly nextPageToken?: Uint8Array;
 }
 
@@ -47,11 +47,11 @@ export type MultiPartSuccess =
   | { readonly type: 'setData'; readonly stat: Stat }
   | ReadPartSuccess;
 
-/** The outcome of one part of a multi. */
+/** The outcome of one operation in a multi. */
 export interface MultiPartResult {
   /** An {@link ErrorCode}; 0 on success. */
   readonly code: number;
-  /** The part's result. Null for a check, or if the multi failed. */
+  /** The result of this operation. Null if the operation is a check, or if the multi failed. */
   readonly result: MultiPartSuccess | null;
 }
 
@@ -195,9 +195,9 @@ function readAclResult(reader: ByteReader): ResultOf<'getAcl'> {
   return { type: 'getAcl', acl, stat: stat ?? emptyStat(reader) };
 }
 
-/** Indexed by MultiPartResult field number minus 2. */
+/** The operation type of each result in a multi, indexed by its MultiPartResult field number minus 2. */
 const multiPartTypes = ['create', 'delete', 'setData', 'getData', 'getChildren', 'exists'] as const;
-/** Indexed by MultiReadPartResult field number minus 2. */
+/** The operation type of each result in a multiRead, indexed by its MultiReadPartResult field number minus 2. */
 const multiReadPartTypes = ['getData', 'getChildren', 'exists'] as const;
 
 function readPartResult<Type extends (typeof multiPartTypes)[number]>(
@@ -285,7 +285,7 @@ export function readResult(type: OperationType, reader: ByteReader): OperationRe
   }
 }
 
-/** Shared by all calls, which is safe because decoding is synchronous and not re-entrant. */
+/** This reader is shared by all calls to `decodeResult`, which is safe because decoding is synchronous and not re-entrant. */
 const resultReader = new ByteReader();
 const noBytes = new Uint8Array(0);
 
@@ -369,7 +369,7 @@ function writePartResult(writer: ByteWriter, part: MultiPartResult, types: reado
 
 const answerWriter = new ByteWriter(1024);
 
-/** Encodes the fields of an Answer except its ID, which is the form that the tree and the engine pass around. */
+/** Encodes all fields of an Answer message except its ID. The tree and the replica's engine pass responses around in this form. */
 export function encodeAnswer(answer: {
   readonly zxid: number;
   readonly code: number;
@@ -387,16 +387,18 @@ export function encodeAnswer(answer: {
   return writer.take();
 }
 
-/** An Answer whose result is not decoded yet. The object is reused, so visitors must copy what they keep. */
+/**
+ * An Answer message whose result is not decoded yet. The decoder reuses this object, so a visitor must copy any values that it needs later.
+ */
 export interface AnswerView {
   id: number;
   zxid: number;
   code: number;
   message: string;
   retryAfterMs: number;
-  /** An OperationField value; 0 if there is no result. */
+  /** The protobuf field number of the result (an OperationField value), or 0 if there is no result. */
   resultField: number;
-  /** The range of the result message, excluding its tag. */
+  /** The offset at which the encoded result message starts, excluding its tag. The message ends at `resultEnd`. */
   resultStart: number;
   resultEnd: number;
 }
@@ -405,7 +407,7 @@ export function newAnswerView(): AnswerView {
   return { id: 0, zxid: 0, code: 0, message: '', retryAfterMs: 0, resultField: 0, resultStart: 0, resultEnd: 0 };
 }
 
-/** Reads an Answer up to the reader's end. Errors set `reader.failed`. */
+/** Reads an Answer message into `answer`, up to the reader's end. Sets `reader.failed` if the input is malformed. */
 export function readAnswer(reader: ByteReader, answer: AnswerView): void {
   answer.id = 0;
   answer.zxid = 0;

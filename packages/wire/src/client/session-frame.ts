@@ -9,8 +9,8 @@ import type { EncodedEventDetails } from './watch';
 /** The server side of the Session stream: decodes request frames and encodes response frames. */
 
 /**
- * One request in a frame. The object is reused, so visitors must copy what they keep. The operation, including its tag, is
- * frame[operationStart, operationEnd).
+ * One request in a frame. The decoder reuses this object, so a visitor must copy any values that it needs later. The encoded operation,
+ * including its tag, is frame[operationStart, operationEnd).
  */
 export interface RequestView {
   id: number;
@@ -18,7 +18,7 @@ export interface RequestView {
   /** The read consistency: 0 or 1 for local, 2 for linearizable. */
   consistency: number;
   minZxid: number;
-  /** An OperationField value; 0 if the operation is missing or unknown. */
+  /** The protobuf field number of the operation (an OperationField value), or 0 if the operation is missing or unknown. */
   operationField: number;
   operationStart: number;
   operationEnd: number;
@@ -35,12 +35,12 @@ export interface SessionRequestVisitor {
 
 const EMPTY = new Uint8Array(0);
 
-/** Indexed by field number; true for the values of OperationField. */
+/** A lookup table indexed by protobuf field number. An entry is true if the number is a value of OperationField. */
 const knownOperation: readonly boolean[] = Array.from({ length: 64 }, (_, field) =>
   (Object.values(OperationField) as number[]).includes(field),
 );
 
-// Shared between calls to avoid allocation. A re-entrant call allocates its own readers.
+// These readers are shared between calls to avoid allocation. A re-entrant call allocates its own readers.
 const sharedReader = new ByteReader();
 const sharedInner = new ByteReader();
 const sharedRequest: RequestView = {
@@ -173,8 +173,9 @@ function visit(frame: Uint8Array, visitor: SessionRequestVisitor, reader: ByteRe
 }
 
 /**
- * Visits a SessionRequest. An acknowledgement of 0 is not reported. If a field or the `start` oneof is repeated, the last value wins.
- * Returns false if the frame is malformed, in which case some parts may already have been visited. Never throws.
+ * Decodes a SessionRequest and passes its contents to `visitor`. An acknowledgement of 0 is not passed on. If a singular field or the
+ * `start` oneof occurs more than once, the last value wins. Returns false if the frame is malformed, in which case some of its contents may
+ * already have been visited. Never throws.
  */
 export function visitSessionRequest(frame: Uint8Array, visitor: SessionRequestVisitor): boolean {
   if (sharedInUse) {
@@ -191,14 +192,14 @@ export function visitSessionRequest(frame: Uint8Array, visitor: SessionRequestVi
   }
 }
 
-/** Shared by all builders, each of which borrows a writer while it has pending items. */
+/** The pool of writers that all response builders share. A builder borrows a writer only while it has unsent items. */
 const writerPool = new WriterPool();
 
 /** Builds frames of ordered items; see SessionResponse in proto/grove/v1/coordination.proto. */
 export class SessionResponseBuilder {
   /**
-   * Borrowed from the pool; null while the builder is empty. A server can have 10,000 builders, but only a few have pending items at any
-   * time.
+   * The writer that is borrowed from the pool, or null while the builder is empty. Writers are pooled because a server can have 10,000
+   * builders, but only a few of them have unsent items at any time.
    */
   private writer: ByteWriter | null = null;
 

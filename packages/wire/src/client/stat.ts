@@ -7,7 +7,7 @@ import type { ByteWriter } from '../encoding/byte-writer';
  */
 export type NodeKind = 'persistent' | 'ephemeral' | 'container' | 'ttl';
 
-/** The protocol values of `NodeKind`. 0 also means persistent. */
+/** The protobuf enum value of each `NodeKind`. The value 0 (unspecified) is also treated as persistent. */
 export const NodeKindNumber = { persistent: 1, ephemeral: 2, container: 3, ttl: 4 } as const;
 
 const nodeKinds: readonly (NodeKind | undefined)[] = [undefined, 'persistent', 'ephemeral', 'container', 'ttl'];
@@ -47,7 +47,10 @@ export interface Stat {
   readonly numChildren: number;
 }
 
-/** A varint is decoded in two parts of whole 7-bit groups. Each part fits an int32, and together they fit a safe integer. */
+/**
+ * The number of bits in the low half of a varint. A varint is decoded in two halves, each a whole number of 7-bit groups, so that each half
+ * fits in an int32 and the combined value is a safe integer.
+ */
 const LOW_BITS = 28;
 const HIGH_BITS = 21;
 const TWO_POW_28 = 0x10000000;
@@ -58,8 +61,8 @@ export function readStat(reader: ByteReader): Stat {
 }
 
 /**
- * Fast path with inlined varint decoding, because Stats dominate the cost of decoding responses. Returns null without consuming input if it
- * finds a negative or very large number, an unknown field or malformed bytes.
+ * A fast path for reading a Stat, with inlined varint decoding, because Stats dominate the cost of decoding responses. Returns null without
+ * consuming input if it finds a negative or very large number, an unknown field or malformed bytes.
  */
 function readStatFast(reader: ByteReader): Stat | null {
   const { buffer, end } = reader;
@@ -92,7 +95,7 @@ function readStatFast(reader: ByteReader): Stat | null {
         byte = buffer[position++] ?? 0;
         high |= (byte & 0x7f) << bits;
       }
-      // Leave large and negative int32 values to the general path, which truncates them to 32 bits.
+      // Give up on large or negative values of int32 fields. The caller then uses the general decoder, which truncates them to 32 bits.
       if (byte >= 0x80 || (key >= 6 << 3 && key !== 10 << 3 && key !== 11 << 3)) return null;
       value += high * TWO_POW_28;
     }

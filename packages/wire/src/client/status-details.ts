@@ -18,7 +18,7 @@ export interface StatusDetails {
   readonly path: string;
   readonly zxid: number;
   readonly retryAfterMs: number;
-  /** The zero-based index of the failing part of a multi; null for other calls. */
+  /** The zero-based index of the operation that failed in a multi; null for other calls. */
   readonly part: number | null;
   /** The encoded MultiResponse of a failed multi. Null for other calls, or if it was too large for a trailer. */
   readonly multiResponse: Uint8Array | null;

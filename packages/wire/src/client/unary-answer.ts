@@ -9,11 +9,14 @@ export interface UnaryAnswer<Kind extends UnaryKind> {
   readonly code: number;
   readonly message: string;
   readonly retryAfterMs: number;
-  /** Null if the operation failed. */
+  /** The result of the operation, or null if the operation failed. */
   readonly result: ResultOf<Kind> | null;
 }
 
-/** Decodes an Answer (without an ID) for an in-process caller. Returns null if it is malformed or belongs to another operation type. */
+/**
+ * Decodes an Answer message (without an ID) for an in-process caller. Returns null if the message is malformed or its result is not of type
+ * `kind`.
+ */
 export function decodeUnaryAnswer<Kind extends UnaryKind>(kind: Kind, bytes: Uint8Array): UnaryAnswer<Kind> | null {
   const reader = new ByteReader(bytes);
   const { zxid, code, message, retryAfterMs, resultField, resultStart, resultEnd } = viewOf(reader);

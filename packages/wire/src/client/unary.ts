@@ -41,14 +41,14 @@ const CALL_FIELD = 15;
 const ZXID_FIELD = 15;
 
 export interface CallOptions {
-  /** 0 for a call without a session. */
+  /** The ID of the session that the call belongs to, or 0 for a call without a session. */
   readonly sessionId: number;
   readonly sessionSecret: Uint8Array;
   readonly linearizable: boolean;
   readonly minZxid: number;
-  /** Allow arbitrarily stale reads if the replica has no fresh state. */
+  /** If true, a replica whose state may be out of date still serves the read, however stale the result. */
   readonly allowReadOnly?: boolean;
-  /** The 16-byte idempotency key; empty or absent for none. */
+  /** The 16-byte idempotency key. Empty or absent if the call has no key. */
   readonly requestId?: Uint8Array;
   readonly credentials?: readonly Credential[];
 }
@@ -60,8 +60,8 @@ export interface SplitUnaryRequest extends Required<CallOptions> {
 
 const NO_CREDENTIALS: readonly Credential[] = [];
 /**
- * The maximum number of credentials decoded. It exceeds every server limit, so a list truncated to this length is still rejected as too
- * long.
+ * The maximum number of credentials that are decoded from one request. This is higher than any limit that a server enforces, so the server
+ * still rejects a list that was truncated to this length.
  */
 const CREDENTIALS_READ_MAX = 1_000;
 
@@ -110,7 +110,7 @@ export function writeCallOptions(writer: ByteWriter, field: number, call: CallOp
   writer.endMessage(begin);
 }
 
-/** Splits a unary request into its operation and call options, without decoding the operation. Returns null if it is malformed. */
+/** Splits a unary request into its operation and call options, without decoding the operation. Returns null if the request is malformed. */
 export function splitUnary(kind: UnaryKind, bytes: Uint8Array): SplitUnaryRequest | null {
   const reader = new ByteReader(bytes);
   const writer = new ByteWriter(bytes.length + 16);
@@ -165,7 +165,9 @@ export function answerToUnaryResponse(
   return { code: answer.code, message: answer.message, retryAfterMs: answer.retryAfterMs, zxid: answer.zxid, response: writer.take() };
 }
 
-/** Returns the index of the first part with a nonzero code in an encoded MultiResponse, or null if there is none. */
+/**
+ * Returns the index of the first operation with a nonzero error code in an encoded MultiResponse, or null if there is no such operation.
+ */
 export function failingPart(multiResponse: Uint8Array): number | null {
   const reader = new ByteReader(multiResponse);
   let part = 0;
@@ -187,7 +189,7 @@ export function failingPart(multiResponse: Uint8Array): number | null {
   return null;
 }
 
-/** Returns the path of one part of an encoded MultiRequest; empty if it has none. */
+/** Returns the path of the operation at index `part` in an encoded MultiRequest, or an empty string if that operation has no path. */
 export function pathOfPart(request: Uint8Array, part: number): string {
   const reader = new ByteReader(request);
   let left = part;

@@ -7,13 +7,16 @@ import type { WatchEventType } from './watch';
 
 export type WatchMode = 'persistent' | 'persistentRecursive';
 
-/** The protocol values of `WatchMode`. */
+/** The protobuf enum value of each `WatchMode`. */
 export const WatchModeNumber = { persistent: 1, persistentRecursive: 2 } as const;
 
-/** Selects among a session's watches on a path. `data` (from `getData` and `exists`) and `children` are one-shot watches. */
+/**
+ * Selects which of a session's watches on a path an operation applies to. `data` (set by `getData` and `exists`) and `children` are
+ * one-shot watches.
+ */
 export type WatcherType = 'children' | 'data' | 'any' | 'persistent' | 'persistentRecursive';
 
-/** The protocol values of `WatcherType`. 0 also means `any`. */
+/** The protobuf enum value of each `WatcherType`. The value 0 (unspecified) is treated as `any`. */
 export const WatcherTypeNumber = { children: 1, data: 2, any: 3, persistent: 4, persistentRecursive: 5 } as const;
 
 const watcherTypes: readonly WatcherType[] = ['any', 'children', 'data', 'any', 'persistent', 'persistentRecursive'];
@@ -22,7 +25,7 @@ export interface AddWatchOperation {
   readonly type: 'addWatch';
   readonly path: string;
   readonly mode: WatchMode;
-  /** The event types to report; absent or empty for all. */
+  /** The event types to report. If absent or empty, all types are reported. */
   readonly types?: readonly WatchEventType[];
   /** Include the new data and Stat in events. */
   readonly withData?: boolean;
@@ -33,14 +36,14 @@ export interface AddWatchOperation {
 export interface RemoveWatchesOperation {
   readonly type: 'removeWatches';
   readonly path: string;
-  /** Default: `any`. */
+  /** The type of watch that the operation applies to. Default: `any`. */
   readonly watcherType?: WatcherType;
 }
 
 export interface CheckWatchesOperation {
   readonly type: 'checkWatches';
   readonly path: string;
-  /** Default: `any`. */
+  /** The type of watch that the operation applies to. Default: `any`. */
   readonly watcherType?: WatcherType;
 }
 
@@ -52,11 +55,17 @@ export interface SetWatchesOperation {
   readonly childPaths: readonly string[];
   readonly persistentPaths: readonly string[];
   readonly persistentRecursivePaths: readonly string[];
-  /** The position from which to resume if only some events of a zxid were delivered. If absent, resume after `relativeZxid`. */
+  /**
+   * The position from which to resume the watches, used if the client received only some of the events of one zxid. If absent, the watches
+   * resume after `relativeZxid`.
+   */
   readonly cursor?: Uint8Array;
-  /** Persistent watches with options, in addition to those listed by path. */
+  /**
+   * The persistent watches to restore that have options, such as an event filter. They are restored in addition to the watches that the
+   * other fields list by path.
+   */
   readonly persistentWatches?: readonly AddWatchOperation[];
-  /** Use ZooKeeper's replay semantics, for ZooKeeper clients. */
+  /** If true, missed events are replayed as ZooKeeper would replay them. Set for ZooKeeper clients. */
   readonly asZooKeeper?: boolean;
 }
 
@@ -112,7 +121,7 @@ export function readAddWatch(reader: ByteReader): AddWatchOperation {
   const types: WatchEventType[] = [];
   const addType = (): void => {
     const name = eventTypeName(reader.int32());
-    // Reject an unknown event type. Ignoring it could leave the list empty, which means all types.
+    // Reject an unknown event type. Ignoring it could leave the list of types empty, and an empty list subscribes to all types.
     if (name === undefined) reader.fail();
     else types.push(name);
   };

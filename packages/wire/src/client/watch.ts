@@ -9,7 +9,7 @@ import type { Stat } from './stat';
 /** The type of change that a watch event reports. */
 export type WatchEventType = 'created' | 'deleted' | 'dataChanged' | 'childrenChanged';
 
-/** The protocol values of `EventType`. */
+/** The protobuf enum value (`EventType`) of each type of watch event. */
 export const WatchEventTypeNumber = { created: 1, deleted: 2, dataChanged: 3, childrenChanged: 4 } as const;
 
 const eventTypeNames: readonly (WatchEventType | undefined)[] = [undefined, 'created', 'deleted', 'dataChanged', 'childrenChanged'];
@@ -64,15 +64,18 @@ export interface WatchResponse {
 export interface WatchRequest {
   readonly path: string;
   readonly recursive: boolean;
-  /** If empty, the watch starts now. */
+  /** The position in the event history after which the watch starts. If empty, the watch starts at the current state. */
   readonly startCursor: Uint8Array;
-  /** If empty, all event types are reported. */
+  /** The event types to report. If empty, all types are reported. */
   readonly types: readonly WatchEventType[];
   /** Include the new data and Stat in events. */
   readonly withData?: boolean;
   /** Include the previous data in events. */
   readonly withPreviousData?: boolean;
-  /** The maximum interval between responses; 0 or absent for the server's default. */
+  /**
+   * The maximum interval between responses on the stream, in milliseconds, even if there are no events. 0 or absent selects the server's
+   * default.
+   */
   readonly bookmarkIntervalMs?: number;
   /** Allow the watch on a replica that has no leader or has not caught up since it started. */
   readonly allowReadOnly?: boolean;
@@ -95,7 +98,7 @@ export function writeWatchEvent(writer: ByteWriter, type: number, path: string, 
   writer.integerField(3, zxid);
   if (details === undefined) return;
   if (details.cursor !== undefined) writer.bytesField(4, details.cursor);
-  // Write empty data too, to distinguish it from data that was not requested.
+  // Write the data field even if it is empty, so that the client can distinguish empty data from data that was not requested.
   if (details.data !== undefined) presentBytes(writer, 5, details.data);
   if (details.stat !== undefined) presentBytes(writer, 6, details.stat);
   if (details.previousData !== undefined) presentBytes(writer, 7, details.previousData);

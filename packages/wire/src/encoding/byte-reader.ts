@@ -1,7 +1,7 @@
 import { decodeUtf8 } from './utf8';
 
 const TWO_POW_28 = 0x10000000;
-/** Equals 2^53 / 2^28. If bits 28 to 55 of a varint are at least this value, it is not a safe integer. */
+/** 2^53 / 2^28. If bits 28 to 55 of a varint, read as a number, are at least this limit, the varint is too large to be a safe integer. */
 const MIDDLE_LIMIT = 0x2000000;
 const TWO_POW_32 = 0x100000000;
 
@@ -18,9 +18,9 @@ export class ByteReader {
   position: number;
   end: number;
   failed = false;
-  /** Key of the field that `next` found. */
+  /** The key (field number × 8 + wire type) of the field that `next` last found. */
   key = 0;
-  /** The offset at which that key starts. */
+  /** The offset in the buffer at which the current field's key starts. */
   keyStart = 0;
 
   constructor(buffer: Uint8Array = new Uint8Array(0), start = 0, end: number = buffer.length) {
@@ -42,7 +42,7 @@ export class ByteReader {
     this.position = this.end;
   }
 
-  /** Reads the next field's key; false at the end of the message and after a failure. */
+  /** Reads the next field's key. Returns false at the end of the message or after a failure. */
   next(): boolean {
     if (this.failed || this.position >= this.end) return false;
     this.keyStart = this.position;
@@ -69,7 +69,7 @@ export class ByteReader {
         this.advance(8);
         return;
       case 2: {
-        // `position += length()` would read `position` before `length()` advances it.
+        // Use a temporary variable, because `position += length()` would read `position` before `length()` advances it.
         const length = this.length();
         this.position += length;
         return;
@@ -78,7 +78,7 @@ export class ByteReader {
         this.advance(4);
         return;
       default:
-        // Groups do not exist in proto3.
+        // The remaining wire types are invalid or denote groups, which do not exist in proto3.
         this.fail();
     }
   }

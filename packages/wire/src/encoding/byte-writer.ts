@@ -3,7 +3,7 @@ import { encodeUtf8Into } from './utf8';
 const TWO_POW_7 = 128;
 const TWO_POW_28 = 0x10000000;
 const TWO_POW_31 = 0x80000000;
-/** Up to this length, a byte loop is faster than creating a view for `set`. */
+/** Up to this length in bytes, copying with a loop is faster than creating a subarray and calling `set`. */
 const COPY_LOOP_MAX = 32;
 /** The buffer shrinks to its initial size after SHRINK_AFTER consecutive `take` calls that each used less than 1/SHRINK_BELOW of it. */
 const SHRINK_BELOW = 8;
@@ -20,7 +20,7 @@ export function varintLength(value: number): number {
   return length;
 }
 
-/** Returns the encoded length of `integerField`, for field numbers up to 15 and non-negative values. */
+/** Returns the number of bytes that `integerField` writes for `value`. Valid only for field numbers up to 15 and non-negative values. */
 export function integerFieldLength(value: number): number {
   return value === 0 ? 0 : 1 + varintLength(value);
 }
@@ -62,8 +62,8 @@ export class ByteWriter {
   /** Returns a copy of the written bytes and resets the writer. */
   take(): Uint8Array {
     const bytes = this.buffer.slice(0, this.position);
-    // There can be one writer per client, so oversized buffers must shrink. They shrink only after a delay, because large and small batches
-    // often alternate.
+    // Shrink a buffer that is mostly unused, because a server can have one writer per client. Wait for several consecutive underused
+    // batches first, because large and small batches often alternate.
     this.underusedCount =
       this.buffer.length > this.capacity && this.position * SHRINK_BELOW < this.buffer.length ? this.underusedCount + 1 : 0;
     if (this.underusedCount === SHRINK_AFTER) {
@@ -74,12 +74,15 @@ export class ByteWriter {
     return bytes;
   }
 
-  /** The underlying buffer, which is replaced when it grows. A caller that retains it must use `renew` instead of `take` or `reset`. */
+  /**
+   * The underlying buffer. The writer replaces it with a larger one when it is full. A caller that keeps a reference to the buffer must
+   * call `renew` instead of `take` or `reset`, which would let later writes overwrite it.
+   */
   get bytes(): Uint8Array {
     return this.buffer;
   }
 
-  /** Switches to a new buffer. The old one is never written again. */
+  /** Switches to a new buffer. The old buffer is never written again. */
   renew(capacity = this.capacity): void {
     this.buffer = new Uint8Array(capacity);
     this.position = 0;
@@ -175,7 +178,7 @@ export class ByteWriter {
     this.signed(value);
   }
 
-  /** Like `integerField`, but also writes zero. For `optional` fields and oneof members. */
+  /** Like `integerField`, but also writes zero. Use it for `optional` fields and oneof members. */
   presentIntegerField(field: number, value: number): void {
     this.tag(field, 0);
     this.signed(value);
@@ -203,7 +206,7 @@ export class ByteWriter {
     if (value.length > 0) this.presentBytesField(field, value);
   }
 
-  /** Writes a length-delimited field even if it is empty. For messages, repeated elements and oneof members. */
+  /** Writes a length-delimited field even if it is empty. Use it for messages, repeated elements and oneof members. */
   presentBytesField(field: number, value: Uint8Array, start = 0, end = value.length): void {
     this.tag(field, 2);
     this.varint(end - start);
@@ -215,7 +218,7 @@ export class ByteWriter {
     if (text.length > 0) this.presentStringField(field, text);
   }
 
-  /** Writes a string even if it is empty. For repeated elements. */
+  /** Writes a string field even if the string is empty. Use it for the elements of a repeated field. */
   presentStringField(field: number, text: string): void {
     this.tag(field, 2);
     this.string(text);
@@ -240,7 +243,8 @@ export class ByteWriter {
       this.position = position;
       return;
     }
-    // Not ASCII: encode after the longest possible length prefix, then move the bytes back to follow the actual prefix.
+    // The text is not ASCII, so its encoded length is not known in advance. Leave room for the longest possible length prefix, encode the
+    // text, then move the bytes back so that they follow the actual prefix.
     const widest = varintLength(length * 3);
     const written = encodeUtf8Into(text, buffer, start + widest);
     this.varint(written);
@@ -251,7 +255,7 @@ export class ByteWriter {
   /** Starts a nested message. Pass the return value to `endMessage`. */
   beginMessage(field: number): number {
     this.tag(field, 2);
-    // Reserve one byte for the length, which usually suffices. `endMessage` shifts the content if it does not.
+    // Reserve one byte for the length prefix, which is usually enough. If the prefix needs more bytes, `endMessage` shifts the content.
     this.byte(0);
     return this.position;
   }

@@ -1,6 +1,6 @@
 /**
- * UTF-8 encoding without Node's Buffer. Paths are short and almost always ASCII, so there is a fast path for that; other text uses
- * TextEncoder and TextDecoder.
+ * UTF-8 encoding without Node's Buffer. Znode paths are short and almost always ASCII, so short ASCII strings take a fast path. Other text
+ * uses TextEncoder and TextDecoder.
  */
 
 declare class TextEncoder {
@@ -13,12 +13,16 @@ declare class TextDecoder {
 }
 
 const encoder = new TextEncoder();
-// `fatal` prevents invalid UTF-8 from decoding to a different, valid path. A byte order mark is kept as data.
+// `fatal` makes invalid UTF-8 an error, because substituting replacement characters would turn it into a different, valid znode path.
+// `ignoreBOM` keeps a byte order mark as data.
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
-/** Above this length the platform's decoder is faster than the loop over ASCII. */
+/** Above this length in bytes, TextDecoder is faster than decoding ASCII in a JavaScript loop. */
 const ASCII_LOOP_MAX = 64;
-/** Scratch arrays of character codes, by length. A string built with `+=` would remain a rope that uses 32 bytes per character. */
+/**
+ * Reusable arrays of character codes, indexed by string length. Strings are built from these arrays because V8 would keep a string built
+ * with `+=` as a rope, which uses 32 bytes per character.
+ */
 const codesByLength = Array.from({ length: ASCII_LOOP_MAX + 1 }, (_, length) => Array.from({ length }, () => 0));
 const { fromCharCode } = String;
 

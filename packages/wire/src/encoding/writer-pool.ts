@@ -2,7 +2,8 @@ import { ByteWriter } from './byte-writer';
 
 const INITIAL_BYTES = 512;
 /**
- * Limits on the number and total buffer size of pooled writers. Large buffers are kept so that repeated large frames need not regrow them.
+ * Limits on the number and total buffer size of pooled writers. The pool keeps large buffers too, so that a writer does not have to grow
+ * again for each large frame.
  */
 const KEPT_MAX = 64;
 const KEPT_BYTES_MAX = 8 * 1024 * 1024;

@@ -10,11 +10,11 @@ import type { CallOptions } from '../client/unary';
 /** Codecs for ListSessions and Examine of proto/grove/v1/diagnostics.proto. */
 
 export interface SessionsQuery {
-  /** 0 selects all sessions. */
+  /** The ID of the session to return, or 0 for all sessions. */
   readonly sessionId: number;
   /** Selects only sessions that own an ephemeral znode at or below this path. If empty, no filter is applied. */
   readonly owningBelow: string;
-  /** 0 requests a full page. */
+  /** The maximum number of sessions to return. 0 selects the server's maximum page size. */
   readonly limit: number;
   readonly afterSessionId: number;
 }
@@ -27,9 +27,12 @@ export interface SessionDetails {
   readonly timeoutMs: number;
   /** The client's `host:port`, or only its host. Empty if unknown. */
   readonly address: string;
-  /** `grpc` or `zookeeper`; empty if the session has no stream to the queried replica. */
+  /** The client's protocol: `grpc` or `zookeeper`. Empty if the session has no stream to the queried replica. */
   readonly protocol: string;
-  /** The time since the session was last active on the queried replica, in milliseconds; null if it never was. */
+  /**
+   * The time since the session was last active on the queried replica, in milliseconds. Null if the session has never been active on that
+   * replica.
+   */
   readonly silentMs: number | null;
   /** The number of outstanding requests on the session's stream to the queried replica. */
   readonly outstandingRequests: number;
@@ -37,19 +40,19 @@ export interface SessionDetails {
   readonly watches: number;
   /** The number of ephemeral znodes that the session owns, limited to the `owningBelow` subtree if that is set. */
   readonly ephemerals: number;
-  /** The paths of the first 100 ephemeral znodes. */
+  /** The paths of the session's first 100 ephemeral znodes. */
   readonly paths: readonly string[];
 }
 
 export interface SessionsPage {
-  /** Sorted by session ID. */
+  /** The sessions in this page, sorted by session ID. */
   readonly sessions: readonly SessionDetails[];
-  /** The `afterSessionId` of the next page; 0 on the last page. */
+  /** The value to pass as `afterSessionId` to request the next page; 0 on the last page. */
   readonly nextAfter: number;
 }
 
 const severities = ['note', 'warning', 'problem'] as const;
-/** The severity of a finding: informational (`note`), likely to become a problem (`warning`), or already one (`problem`). */
+/** The severity of a finding: informational (`note`), likely to become a problem (`warning`), or already a problem (`problem`). */
 export type Severity = (typeof severities)[number];
 
 /** A condition that an operator should review. */
@@ -74,11 +77,11 @@ export interface Examination {
   readonly findings: readonly Finding[];
   /** The replica's wall clock, in milliseconds since the Unix epoch. */
   readonly clockMs: number;
-  /** Integer measurements. Each name ends with its unit. */
+  /** The replica's measurements, as integers keyed by name. Each name ends with the unit of the measurement. */
   readonly figures: Readonly<Record<string, number>>;
   /** The cluster's members, as applied by this replica. */
   readonly members: readonly ClusterMember[];
-  /** On the leader: the IDs of the other members that are reachable and caught up. */
+  /** The IDs of the other members that are reachable and caught up. Only the leader reports this list. */
   readonly inStep: readonly number[];
   /** The highest feature level that the replica's version supports. */
   readonly featureLevelSupported: number;
@@ -294,7 +297,7 @@ function readFigure(reader: ByteReader, figures: Record<string, number>): void {
   figures[name] = value;
 }
 
-/** Reads a packed repeated field, as written by other encoders. */
+/** Reads a repeated field in packed encoding, which other protobuf encoders may produce. */
 function readPacked(reader: ByteReader, into: number[]): void {
   const bytes = reader.bytes();
   const packed = new ByteReader(bytes);

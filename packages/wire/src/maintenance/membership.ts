@@ -23,7 +23,7 @@ export interface ClusterMember extends MemberAddress {
   readonly incarnation: string;
   /** True for an observer, which serves clients but does not vote unless an operator promotes it. */
   readonly observer?: boolean;
-  /** True for a voter that will be removed once its replacements have become voters. */
+  /** True for a voter that will be removed once the members that replace it have become voters. */
   readonly replaced?: boolean;
 }
 
@@ -35,7 +35,7 @@ export interface Membership {
   readonly version: number;
   /** The replicated feature level. */
   readonly featureLevel: number;
-  /** Set only for a dry run, in which case `members` is the proposed membership. */
+  /** The outcome of a dry run. Set only in the response to a dry run, in which case `members` is the proposed membership. */
   readonly dryRun?: DryRun;
 }
 
@@ -59,22 +59,22 @@ export interface MemberState {
   readonly behind: number;
 }
 
-/** A change for {@link changeMembers}. */
+/** A membership change to pass to {@link changeMembers}. */
 export interface MembershipChange {
-  /** The expected membership version; null for any. */
+  /** The membership version that the cluster must have for the change to be applied, or null to accept any version. */
   readonly version: number | null;
-  /** Members to add. For existing members, updates the addresses. */
+  /** Members to add. If a listed replica is already a member, its addresses are updated. */
   readonly joining: readonly MemberAddress[];
   /** The IDs of the members to remove. */
   readonly leaving: readonly number[];
   /** The complete new membership, instead of `joining` and `leaving`. Null or empty for an incremental change. */
   readonly members: readonly MemberAddress[] | null;
   /**
-   * Raises the feature level instead of changing members; -1 for the highest level that the receiving replica supports. This is
-   * irreversible.
+   * The feature level to raise the cluster to, instead of changing members. -1 selects the highest level that the receiving replica
+   * supports. Raising the feature level is irreversible.
    */
   readonly featureLevel?: number;
-  /** Members to add as, or demote to, non-voting observers. */
+  /** Members to add as non-voting observers. A listed replica that is already a member is demoted to observer. */
   readonly observing?: readonly MemberAddress[];
   /** Observers to promote to voters once they have caught up. */
   readonly promoting?: readonly number[];
@@ -105,8 +105,8 @@ const INTEGER = 0;
 const BYTES = 2;
 
 /**
- * The maximum number of list elements decoded. It exceeds the number of valid replica IDs, so a list truncated to this length is still
- * rejected.
+ * The maximum number of elements that are decoded from a list of replicas. This exceeds the number of valid replica IDs, so the server
+ * still rejects a list that was truncated to this length.
  */
 const LIST_LENGTH_MAX = 100;
 
@@ -147,11 +147,11 @@ function readAddress(reader: ByteReader): MemberAddress {
   return { replica, peerAddress, clientAddress };
 }
 
-/** Encodes a ChangeMembersRequest. `call` is null between replicas. */
+/** Encodes a ChangeMembersRequest. `call` is null if one replica is forwarding the request to another. */
 export function encodeMembershipChange(change: MembershipChange, call: CallOptions | null): Uint8Array {
   const writer = new ByteWriter(256);
   if (change.dryRun === true) {
-    // Nest the request, so that a version without dry-run support sees an empty change.
+    // Nest the change inside the dry-run field. An older server without dry-run support then sees an empty change instead of applying it.
     writer.presentBytesField(Field.dryRun, encodeMembershipChange({ ...change, dryRun: false }, null));
     if (call !== null) writeCallOptions(writer, Field.call, call);
     return writer.take();
@@ -216,7 +216,7 @@ export function decodeMembershipChange(
   };
 }
 
-/** Decodes a dry-run request. A dry run nested in another is rejected, which bounds the recursion depth. */
+/** Decodes a dry-run request. Rejects a dry run that is nested inside another dry run, which bounds the recursion depth. */
 function decodeDryRun(bytes: Uint8Array, call: Required<CallOptions>): ReturnType<typeof decodeMembershipChange> {
   const reader = new ByteReader(bytes);
   while (reader.next()) {

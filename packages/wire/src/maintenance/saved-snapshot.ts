@@ -12,7 +12,7 @@ export interface SavedSnapshotHeader {
   readonly zxid: number;
   /** The cluster time at that zxid, in milliseconds since the Unix epoch. */
   readonly timeMs: number;
-  /** The digest of the replicated state, as 16 hexadecimal digits. */
+  /** A checksum of the replicated state, as 16 hexadecimal digits. */
   readonly digest: string;
   /** The number of znodes. */
   readonly znodes: number;
@@ -20,9 +20,9 @@ export interface SavedSnapshotHeader {
   readonly sessions: number;
   /** The cluster's name. */
   readonly cluster: string;
-  /** The ID of a recovered or restored cluster; empty for a bootstrapped cluster. */
+  /** The ID that the cluster was given when it was recovered or restored. Empty if the cluster has never been recovered or restored. */
   readonly clusterId: string;
-  /** The IDs of the clusters that this one was recovered or restored from. */
+  /** The IDs of the earlier clusters from which this cluster was recovered or restored. */
   readonly earlierClusterIds: readonly string[];
   /** The cluster's feature level. */
   readonly featureLevel: number;
@@ -36,7 +36,7 @@ export interface SavedSnapshotHeader {
 
 export type SavedSnapshotPart =
   | { readonly type: 'header'; readonly header: SavedSnapshotHeader }
-  /** `chunk` is a view of the input. */
+  /** One chunk of snapshot data. `chunk` is a view of the decoded message's buffer, not a copy. */
   | { readonly type: 'chunk'; readonly chunk: Uint8Array }
   | { readonly type: 'end'; readonly chunks: number; readonly bytes: number };
 
@@ -61,7 +61,7 @@ const LISTED_MEMBERS = 1;
 const INTEGER = 0;
 const BYTES = 2;
 
-/** Space for a chunk's tag and length. */
+/** The number of bytes reserved for a chunk's protobuf tag and length prefix. */
 const CHUNK_FRAME_BYTES = 8;
 
 function key(field: number, wireType: number): number {
@@ -88,7 +88,7 @@ export function encodeSavedSnapshotHeader(header: SavedSnapshotHeader): Uint8Arr
   writer.integerField(HeaderField.sessions, header.sessions);
   writer.stringField(HeaderField.cluster, header.cluster);
   writer.stringField(HeaderField.clusterId, header.clusterId);
-  // Write empty IDs too, because an empty ID identifies the original, bootstrapped cluster.
+  // Write empty IDs too, because the empty ID stands for the original cluster, before any recovery or restore.
   for (const id of header.earlierClusterIds) writer.presentStringField(HeaderField.earlierClusterIds, id);
   writer.integerField(HeaderField.featureLevel, header.featureLevel);
   const listed = new ByteReader(encodeMembership({ members: header.members, version: 0, featureLevel: 0 }));
@@ -115,7 +115,7 @@ export function encodeSavedSnapshotEnd(chunks: number, bytes: number): Uint8Arra
   return writer.take();
 }
 
-/** Returns null if the input is malformed or the part type is unknown. */
+/** Decodes one message of the SaveSnapshot stream. Returns null if the input is malformed or the message type is unknown. */
 export function decodeSavedSnapshotPart(bytes: Uint8Array): SavedSnapshotPart | null {
   let part: SavedSnapshotPart | null = null;
   const reader = new ByteReader(bytes);
@@ -163,7 +163,10 @@ function readHeader(reader: ByteReader): SavedSnapshotHeader {
   };
 }
 
-/** Only known string fields are decoded as UTF-8, because later versions may add bytes fields. */
+/**
+ * Returns true if the key belongs to a known string field. Only those fields are decoded as UTF-8, because later versions may add fields
+ * that contain arbitrary bytes.
+ */
 function isText(fieldKey: number): boolean {
   const { digest, cluster, clusterId, version } = HeaderField;
   return [digest, cluster, clusterId, version].some((field) => fieldKey === key(field, BYTES));

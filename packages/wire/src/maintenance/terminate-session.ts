@@ -3,7 +3,7 @@ import { ByteWriter } from '../encoding/byte-writer';
 import { readCallOptions, writeCallOptions } from '../client/unary';
 import type { CallOptions } from '../client/unary';
 
-/** TerminateSessionRequest of proto/grove/v1/maintenance.proto. Its response is empty. */
+/** The field numbers of TerminateSessionRequest in proto/grove/v1/maintenance.proto. The response message has no fields. */
 const Field = { sessionId: 1, call: 15 } as const;
 
 export function encodeTerminateSessionRequest(sessionId: number, call: CallOptions): Uint8Array {

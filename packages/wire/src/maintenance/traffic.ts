@@ -5,7 +5,7 @@ import { ByteWriter } from '../encoding/byte-writer';
 
 /** The traffic of one client or path. */
 export interface TrafficShare {
-  /** The client's address, or the path; empty for the total. */
+  /** The client's address or the znode path that these counts belong to. Empty in the entry for the total. */
   readonly name: string;
   /** The number of reads. */
   readonly reads: number;
@@ -15,7 +15,7 @@ export interface TrafficShare {
   readonly requestBytes: number;
   /** The maximum amount by which the sum of `reads` and `writes` may be too low. */
   readonly error: number;
-  /** The client's first ten sessions. Empty for a path. */
+  /** The IDs of the client's first ten sessions. Empty if this entry describes a path. */
   readonly sessionIds: readonly number[];
 }
 
@@ -27,7 +27,7 @@ export interface Traffic {
   readonly clients: readonly TrafficShare[];
   /** The paths, busiest first. */
   readonly paths: readonly TrafficShare[];
-  /** All requests in the window. */
+  /** The totals over all requests in the measurement window. */
   readonly total: TrafficShare;
 }
 

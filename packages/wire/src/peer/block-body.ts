@@ -10,18 +10,22 @@ const GROUP_KEY = (2 << 3) | 2;
 const ENTRY_KEY = (5 << 3) | 2;
 
 /**
- * Reads the entries of a BlockBody incrementally, so that the caller can pause. It yields exactly `count` entries; packages/storage has
- * already checked that count against the body's length.
+ * Reads the entries of a BlockBody (a batch of log entries) incrementally, so that the caller can pause. It yields exactly `count` entries;
+ * packages/storage has already checked that count against the body's length.
  *
- * Unreadable entries become NOOPs, determined only by the bytes, so that all replicas assign the same indexes to later entries. A corrupted
- * entry becomes one NOOP, a truncated group is padded to its count, and everything after an unreadable group header becomes a NOOP.
+ * Unreadable entries are replaced with NOOPs. The replacement depends only on the bytes, so all replicas assign the same indexes to later
+ * entries. A corrupted entry becomes one NOOP, a truncated group is padded with NOOPs to its declared count, and every entry after an
+ * unreadable group header becomes a NOOP.
  */
 export class BlockBodyReader {
-  /** Null if the block has no timestamp, in which case the previous time still applies. */
+  /**
+   * The leader's timestamp for the entries in this block. Null if the block has no timestamp, in which case the previous timestamp still
+   * applies.
+   */
   readonly timeMs: number | null = null;
-  /** Null if the block does not change the clock offset. */
+  /** The new offset that is added to the leader's timestamps, or null if this block does not change the offset. */
   readonly clockOffsetMs: number | null = null;
-  /** The origin and entry of the last `next` call. Both objects are reused. */
+  /** The origin and contents of the entry that `next` last read. Each call to `next` overwrites both objects. */
   readonly origin: Origin = { replica: 0, epoch: 0, number: 0 };
   readonly entry: EntryView;
   private readonly reader: ByteReader;
@@ -67,7 +71,7 @@ export class BlockBodyReader {
     this.reader = reader;
   }
 
-  /** Advances to the next entry. Returns false after the last one. */
+  /** Advances to the next entry. Returns false if there are no more entries. */
   next(): boolean {
     if (this.left <= 0) return false;
     this.left--;
@@ -89,7 +93,8 @@ export class BlockBodyReader {
       break;
     }
     if (--this.leftInGroup === 0) {
-      // The length of a corrupted group is still known, so continue with the next group.
+      // Clear any decoding failure and continue with the next group. Even if this group was corrupted, its length prefix shows where it
+      // ends.
       reader.failed = false;
       reader.leave(this.body.length);
     }
@@ -179,7 +184,7 @@ function readEntry(reader: ByteReader, entry: EntryView): boolean {
   return !reader.failed;
 }
 
-/** Callbacks of `visitBlockBody`. The origin and entry objects are reused. */
+/** The callbacks of `visitBlockBody`. The origin and entry objects are reused between calls, so a visitor must not retain them. */
 export interface BlockBodyVisitor {
   onClockOffset?(offsetMs: number): void;
   onTime(timeMs: number): void;
@@ -194,7 +199,7 @@ export function visitBlockBody(body: Uint8Array, count: number, visitor: BlockBo
   while (reader.next()) visitor.onEntry(reader.origin, reader.entry);
 }
 
-/** Encodes a block body. The already encoded groups are copied only once. */
+/** Encodes the body of a log block (a batch of log entries). The entry groups are already encoded, and are copied only once. */
 export function encodeBlockBody(timeMs: number, groups: readonly Uint8Array[], clockOffsetMs: number | null = null): Uint8Array {
   const time = new ByteWriter(16);
   // The clock offset must precede the timestamp, because the reader stops scanning at the timestamp.

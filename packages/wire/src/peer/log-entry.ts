@@ -24,7 +24,7 @@ const BOOLEAN_FIELD_BYTES = 2;
 /** The maximum encoded size of fields 1 to 4 of an EntryGroup. */
 const GROUP_HEADER_MAX = 2 + 9 + 9 + 6;
 
-/** The envelope fields that are logged with an operation. */
+/** The metadata fields that a log entry stores along with its operation. */
 export interface EntryFields {
   kind: number;
   sessionId: number;
@@ -34,20 +34,25 @@ export interface EntryFields {
   refusalCode: number;
   /** The 16-byte idempotency key, if any. */
   requestId?: Uint8Array;
-  /** The identities of a unary caller, as `scheme:id`. */
+  /** The identities of the client that made the unary call, as `scheme:id`. */
   caller?: readonly string[];
   /** If true, exceeding a hard quota only produces a warning. */
   quotaWarnsOnly?: boolean;
 }
 
-/** The origin of an entry: the replica that received it, that replica's epoch, and the entry's number within the epoch. */
+/**
+ * The origin of a log entry: the replica that received the write from a client, that replica's epoch (which increases on each restart), and
+ * the entry's number within the epoch.
+ */
 export interface Origin {
   replica: number;
   epoch: number;
   number: number;
 }
 
-/** A log entry with only its envelope decoded. The object is reused and must not be retained. */
+/**
+ * A log entry whose metadata fields are decoded but whose operation is not. The decoder reuses this object, so callers must not retain it.
+ */
 export interface EntryView {
   kind: number;
   sessionId: number;
@@ -57,7 +62,7 @@ export interface EntryView {
   refusalCode: number;
   /** The idempotency key of a unary write: 16 bytes, or empty. */
   requestId: Uint8Array;
-  /** The identities (`scheme:id`) of a unary caller, in addition to those of its session. */
+  /** The identities (`scheme:id`) of the client that made the unary call, in addition to the identities of its session. */
   caller: readonly string[];
   /** If true, exceeding a hard quota only produces a warning. */
   quotaWarnsOnly?: boolean;
@@ -153,7 +158,7 @@ interface MutableHeader {
   count: number;
 }
 
-/** Reads fields 1 to 4 and stops before the first entry. */
+/** Reads the header of an EntryGroup (fields 1 to 4) and stops before the first entry. */
 export function readHeader(reader: ByteReader, header: MutableHeader): boolean {
   header.originReplica = 0;
   header.originEpoch = 0;
@@ -185,22 +190,25 @@ export function readHeader(reader: ByteReader, header: MutableHeader): boolean {
     !reader.failed &&
     header.originReplica > 0 &&
     header.count > 0 &&
-    // An entry takes at least two bytes, so a larger count indicates corruption.
+    // An entry takes at least two bytes, so a count above half the remaining bytes means that the header is corrupted.
     header.count * 2 <= reader.end - reader.position &&
     header.firstNumber > 0 &&
     Number.isSafeInteger(header.firstNumber + header.count)
   );
 }
 
-/** Decodes the header of an EntryGroup. Returns null if it has no origin, no entries or out-of-range numbers. Entry numbers start at 1. */
+/**
+ * Decodes the header of an EntryGroup. Returns null if the group has no origin replica, has no entries, or contains a number that is out of
+ * range. Entry numbers start at 1.
+ */
 export function readGroupHeader(bytes: Uint8Array): GroupHeader | null {
   const header = { originReplica: 0, originEpoch: 0, firstNumber: 0, count: 0 };
   return readHeader(new ByteReader(bytes), header) ? header : null;
 }
 
 /**
- * Returns a copy of the group with a different origin epoch. Throws if the group is malformed, which would be a bug because this replica
- * encoded it.
+ * Returns a copy of an encoded EntryGroup with a different origin epoch. Throws if the group is malformed, which would be a bug because
+ * this replica encoded the group itself.
  */
 export function withOriginEpoch(group: Uint8Array, originEpoch: number): Uint8Array {
   const reader = new ByteReader(group);

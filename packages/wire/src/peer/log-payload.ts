@@ -47,9 +47,12 @@ export interface SessionAttached {
   readonly secretHash: Uint8Array;
   /** The new connection's identities, as `scheme:id`. */
   readonly identities?: readonly string[];
-  /** The superuser identity configured on the attaching replica; empty for none. If absent, the session's superuser status is unchanged. */
+  /**
+   * The superuser identity that is configured on the replica to which the session attaches; empty if that replica has none. If the field is
+   * absent, the session's superuser status is unchanged.
+   */
   readonly superuser?: string;
-  /** The expected generation of the session; 0 or absent for any. */
+  /** The generation (a counter that increases on each attach) that the session must have. If 0 or absent, any generation is accepted. */
   readonly generation?: number;
 }
 
@@ -124,7 +127,7 @@ export function decodeSessionAuthenticated(buffer: Uint8Array, start = 0, end: n
   return reader.failed ? null : { identities };
 }
 
-/** Identifies an expired container or TTL znode, in the state in which the leader inspected it. */
+/** Identifies an expired container or TTL znode, and the version of it that the leader found to be expired. */
 export interface ReapedZnode {
   readonly path: string;
   readonly czxid: number;
@@ -170,7 +173,10 @@ export function decodeZnodesReaped(buffer: Uint8Array, start = 0, end: number = 
 
 export interface SessionsExpired {
   readonly sessionIds: readonly number[];
-  /** The expected generation of each session. A session is expired only if its generation still matches. */
+  /**
+   * The expected generation (a counter that increases on each attach) of each session. A session is expired only if its generation still
+   * matches.
+   */
   readonly generations: readonly number[];
 }
 
@@ -221,7 +227,10 @@ export function writePackedIntegers(writer: ByteWriter, field: number, values: r
   writer.endMessage(begin);
 }
 
-/** If the current field is `field`, appends its non-negative values (packed or not) to `values` and returns true. */
+/**
+ * Reads a repeated field of non-negative integers, packed or unpacked. If the reader's current field has number `field`, appends its values
+ * to `values` and returns true.
+ */
 export function readRepeatedInteger(reader: ByteReader, field: number, values: number[]): boolean {
   if (reader.key === field * 8) {
     values.push(reader.unsigned());

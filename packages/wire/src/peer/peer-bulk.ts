@@ -10,13 +10,14 @@ const shared = new ByteWriter(256);
 /** Encodes oneof member `field`. Its content is the bytes in the shared writer, followed by `tailLength` bytes that `tail` writes. */
 function wrap(field: number, tailLength: number, tail: (writer: ByteWriter) => void): Uint8Array {
   const length = shared.byteLength + tailLength;
-  // The extra 16 bytes cover the tag, the length and the writer's reserve for a final varint.
+  // The extra 16 bytes cover the tag, the length prefix, and the spare capacity that the writer reserves before it writes the last varint.
   const writer = new ByteWriter(length + 16);
   writer.tag(field, 2);
   writer.varint(length);
   writer.append(shared.view());
   tail(writer);
-  // Copy small messages: creating a view would force V8 to move the array off its heap, which costs more.
+  // Return a copy of a small message rather than a view. Creating a view would force V8 to move the small array out of its heap, which
+  // costs more than the copy.
   return tailLength === 0 ? writer.take() : writer.view();
 }
 
@@ -25,7 +26,7 @@ function fieldLength(bytes: Uint8Array): number {
 }
 
 function noTail(): void {
-  // Writes nothing.
+  // The message has no payload after its header fields, so there is nothing to write.
 }
 
 export function encodeAppend(message: AppendMessage): Uint8Array {
@@ -147,7 +148,10 @@ function readAppendMember(reader: ByteReader): AppendMessage | null {
   }
 }
 
-/** Returns null if the input is malformed or a number is out of range. Blocks and groups are not validated. */
+/**
+ * Decodes a message of the Append stream. Returns null if the input is malformed or a number is out of range. The log blocks and entry
+ * groups inside the message are not validated.
+ */
 export function decodeAppend(bytes: Uint8Array): AppendMessage | null {
   return decodeOneof(bytes, 5, readAppendMember);
 }

@@ -46,7 +46,7 @@ export function writeHello(writer: ByteWriter, hello: PeerHello): void {
   writer.booleanField(9, hello.joins ?? false);
 }
 
-/** Writes the lineage into fields `field` and `field + 1`. */
+/** Writes the cluster's current ID as field number `field`, and its earlier IDs as field number `field + 1`. */
 function writeLineage(writer: ByteWriter, field: number, { clusterId, earlierClusterIds }: Lineage): void {
   writer.stringField(field, clusterId);
   for (const id of earlierClusterIds) writer.presentStringField(field + 1, id);

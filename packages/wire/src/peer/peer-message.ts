@@ -16,25 +16,28 @@ export interface PeerHello {
   readonly cluster: string;
   readonly incarnation: string;
   readonly featureLevel: number;
-  /** A random ID, generated each time the process starts. Absent or empty in older versions. */
+  /** A random ID that the sender generates each time its process starts. Absent or empty if the sender runs an older version. */
   readonly process?: string;
-  /** Absent or null if unknown. */
+  /** The counters that show how far the sender's data directory has advanced. Absent or null if they are unknown. */
   readonly volumeAge?: VolumeAge | null;
-  /** If absent, the lineage of a bootstrapped cluster is assumed. */
+  /** The current and earlier IDs of the sender's cluster. If absent, the cluster is assumed never to have been recovered or restored. */
   readonly lineage?: Lineage;
   /** True if the data directory does not belong to a cluster yet. */
   readonly joins?: boolean;
 }
 
-/** Distinguishes clusters of the same name across recoveries and restores. */
+/**
+ * The current and earlier IDs of a cluster. Each recovery or restore assigns a new ID, which distinguishes clusters that have the same
+ * name.
+ */
 export interface Lineage {
-  /** The random ID assigned when the cluster was recovered or restored; empty for a bootstrapped cluster. */
+  /** The random ID assigned when the cluster was recovered or restored. Empty if the cluster has never been recovered or restored. */
   readonly clusterId: string;
-  /** The IDs of the clusters that this one was recovered or restored from. The original, bootstrapped cluster has an empty ID. */
+  /** The IDs of the earlier clusters from which this cluster was recovered or restored. The original cluster has an empty ID. */
   readonly earlierClusterIds: readonly string[];
 }
 
-/** The lineage of a bootstrapped cluster. */
+/** The cluster IDs of a cluster that has never been recovered or restored. */
 export const BOOTSTRAP_LINEAGE: Lineage = { clusterId: '', earlierClusterIds: [] };
 
 /** Bit flags for the kinds of resource pressure. */
@@ -80,11 +83,11 @@ export type ControlMessage =
       readonly sessionIds: readonly number[];
       /** True if some watch in the cluster needs znode data in its events. */
       readonly valuesWanted: boolean;
-      /** True if the reporter has no watches, so commit notifications may be delayed slightly. */
+      /** True if the sending replica has no watches, so the leader may slightly delay notifying it of commits. */
       readonly commitsUnhurried: boolean;
-      /** The highest feature level that the reporter supports; 0 in versions without feature levels. */
+      /** The highest feature level that the sending replica supports; 0 if its version predates feature levels. */
       readonly featureLevel: number;
-      /** The reporter's resource pressure, as bit flags. */
+      /** The resources (memory, disk) that the sending replica is short of, as `Shortage` bit flags. */
       readonly shortage: number;
     }
   | {
@@ -93,9 +96,12 @@ export type ControlMessage =
       readonly round: number;
       readonly refusedSessionIds: readonly number[];
       readonly valuesWanted: boolean;
-      /** Cluster-wide resource pressure, as bit flags. While it is set, all replicas reject writes that grow the tree. */
+      /**
+       * Cluster-wide resource pressure (memory, disk), as `Shortage` bit flags. While any flag is set, all replicas reject writes that grow
+       * the tree.
+       */
       readonly shortage: number;
-      /** The members under resource pressure. */
+      /** The IDs of the members that are low on memory or disk space. */
       readonly shortReplicas: readonly number[];
     }
   | {
@@ -104,9 +110,12 @@ export type ControlMessage =
       readonly incarnation: string;
       readonly peerAddress: string;
       readonly clientAddress: string;
-      /** The last challenge received from the recipient; 0 for none. */
+      /**
+       * The last challenge that the sender received from the recipient, echoed to prove that the sender listens on its configured address.
+       * 0 if no challenge has arrived.
+       */
       readonly proof: number;
-      /** The highest feature level that the sender supports; 0 in versions without feature levels. */
+      /** The highest feature level that the sender supports; 0 if its version predates feature levels. */
       readonly featureLevel: number;
     }
   | {
@@ -127,7 +136,7 @@ export type ControlMessage =
       readonly type: 'membershipChange';
       readonly term: number;
       readonly token: number;
-      /** Encoded by `encodeMembershipChange`. */
+      /** The requested membership change, encoded by `encodeMembershipChange`. */
       readonly change: Uint8Array;
     }
   | {
@@ -138,7 +147,7 @@ export type ControlMessage =
       readonly message: string;
       readonly index: number;
       readonly entryTerm: number;
-      /** For a dry run: the encoded Membership. */
+      /** The result of a dry run, as an encoded Membership. Absent if the request was not a dry run. */
       readonly dryRun?: Uint8Array;
     };
 

@@ -39,7 +39,8 @@ export function randomValues(seed: number) {
   const limit = (): number => pick([-1, 0, 1, 2 ** 40, Number.MAX_SAFE_INTEGER], -1);
   const filled = (): Uint8Array => Uint8Array.from({ length: 1 + below(30) }, () => below(256));
   /**
-   * The `noData` flag may be generated together with non-empty data. The codec must preserve that combination, which is validated later.
+   * Randomly sets the `noData` flag, even if the data is not empty. The codec must preserve that invalid combination, because validation
+   * happens after decoding.
    */
   const noData = (): { noData?: true } => some({ noData: true as const });
   const create = () => ({
