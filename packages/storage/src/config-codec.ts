@@ -34,12 +34,12 @@ export function encodeConfig(config: ClusterConfig): Uint8Array {
     flags: flagsOf(member, config.joint),
     texts: [member.incarnation, member.peerAddress, member.clientAddress].map(encodeUtf8),
   }));
-  if (members.length > 0xff) throw new RangeError(`too many members: ${members.length}`);
+  if (members.length > 0xff) throw new RangeError(`too many members in the cluster configuration: ${members.length} (the maximum is 255)`);
   let length = 2;
   for (const { texts } of members) {
     length += 2;
     for (const text of texts) {
-      if (text.length > 0xffff) throw new RangeError(`member incarnation or address is too long: ${text.length} bytes`);
+      if (text.length > 0xffff) throw new RangeError(`a member's address or incarnation (data directory ID) is too long: ${text.length} bytes (the maximum is 65535)`);
       length += 2 + text.length;
     }
   }

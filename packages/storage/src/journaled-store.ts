@@ -314,7 +314,7 @@ function inspectJournal(content: Uint8Array, stored: Uint8Array | null, bootId: 
   const fresh = records.filter(({ sequence }) => sequence > mark.sequence);
   // If a record has a different boot ID than the store, a Grove version without journal support has written to the store since that record
   // was written.
-  if (fresh.some((record) => record.bootId !== bootId)) return { ...stale, lost: 'the log was modified without its journal' };
+  if (fresh.some((record) => record.bootId !== bootId)) return { ...stale, lost: 'the log was modified without its journal, probably by an older version of Grove' };
   return {
     bootId,
     state: { kind: isBroken ? 'stale' : 'active', generation },

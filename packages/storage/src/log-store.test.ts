@@ -103,7 +103,7 @@ test('S10 rejects a non-contiguous block, a truncation inside a block and a decr
   expect(() => store.persist(null, null, [third], none)).toThrow('does not follow');
   expect(() => store.persist(null, second.lastIndex, [], none)).toThrow('inside a block');
   expect(() => store.persist({ term: 0, votedFor: null }, null, [], none)).toThrow('cannot follow term 1');
-  expect(() => store.persist({ term: 1, votedFor: 2 }, null, [], none)).toThrow('vote 1');
+  expect(() => store.persist({ term: 1, votedFor: 2 }, null, [], none)).toThrow('(vote: 1)');
   expect(() => store.persist(null, null, blocksAfter(endOf(third), 2, 1), none)).toThrow('recorded term');
 });
 

@@ -99,7 +99,7 @@ export function verifyLog(
       if (tailMarker !== null && tailMarker.incarnation !== identity.incarnation) {
         return done(null, {
           kind: 'termLost',
-          reason: `the log belongs to incarnation ${identity.incarnation}, but the tail marker file belongs to incarnation ${tailMarker.incarnation}`,
+          reason: `the log (incarnation ${identity.incarnation}) and the tail marker file (incarnation ${tailMarker.incarnation}) come from different data directories`,
         });
       }
       const base = find(records, LogKey.base);
@@ -128,7 +128,7 @@ function verifyEmpty(
 ): void {
   if (records.length > 0) return done(null, { kind: 'termLost', reason: "the data directory's identity record is missing or corrupted" });
   if (tailMarker?.formed === true) {
-    const reason = `the tail marker file belongs to incarnation ${tailMarker.incarnation}, whose log is missing`;
+    const reason = `the log is missing, but the tail marker file shows that this data directory (incarnation ${tailMarker.incarnation}) had a log`;
     // At term 0 the replica has neither voted nor acknowledged anything, and may never have been a member.
     if (tailMarker.hardState.term === 0) return done(null, { kind: 'termLost', reason });
     return kv.scan({ gte: BLOCKS_START, lt: BLOCKS_END, limit: 1 }, (error, rows) => {
@@ -137,7 +137,7 @@ function verifyEmpty(
     });
   }
   if (tailMarker?.replaced === true)
-    return done(null, { kind: 'termLost', reason: 'the data directory lost its term, and reformatting it was interrupted' });
+    return done(null, { kind: 'termLost', reason: 'the data directory lost its Raft term and vote, and an attempt to reformat it was interrupted' });
   kv.scan({ gte: BLOCKS_START, lt: BLOCKS_END, limit: 1 }, (error, rows) => {
     if (error !== null) return done(error, null);
     done(null, rows.length > 0 ? { kind: 'termLost', reason: 'the log has blocks but no identity record' } : { kind: 'empty' });
@@ -269,15 +269,15 @@ function committedIn(blocks: readonly Block[], record: LogBase | null): number {
  * none are missing. A tail marker with a lower truncation count than the log predates the last truncation and is ignored.
  */
 function missingTail(tailMarker: TailMarker, base: LogBase, blocks: readonly Block[]): string | null {
-  if (tailMarker.cuts > base.cuts) return `the log records ${base.cuts} truncations, but the tail marker records ${tailMarker.cuts}`;
+  if (tailMarker.cuts > base.cuts) return `the log is missing recent writes: it records ${base.cuts} truncations, but the tail marker file records ${tailMarker.cuts}`;
   if (tailMarker.cuts < base.cuts) return null;
   const last = blocks[blocks.length - 1];
   const end = last === undefined ? base.start : endOf(last);
   if (end.index < tailMarker.lastIndex)
-    return `the log ends at index ${end.index}, but the tail marker shows that index ${tailMarker.lastIndex} was synced`;
+    return `the log ends at index ${end.index}, but the tail marker file shows that index ${tailMarker.lastIndex} was synced`;
   // The recorded position has since been compacted away.
   if (tailMarker.lastIndex < base.start.index) return null;
   const chain =
     tailMarker.lastIndex === base.start.index ? base.start.chain : blocks.find((block) => block.lastIndex === tailMarker.lastIndex)?.chain;
-  return chain === tailMarker.lastChain ? null : `the log's checksum at index ${tailMarker.lastIndex} does not match the tail marker`;
+  return chain === tailMarker.lastChain ? null : `the log's checksum at index ${tailMarker.lastIndex} does not match the checksum recorded in the tail marker file`;
 }
