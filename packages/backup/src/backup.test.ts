@@ -7,14 +7,14 @@ import { TEST_LIMITS, TreeDriver } from '../../tree/src/testing/tree-driver';
 import { BackupError, openBackup, writeBackup } from './index';
 import type { BackupHeader } from './index';
 
-let folder: string;
+let directory: string;
 let file: string;
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'grove-backup-'));
-  file = join(folder, 'a.backup');
+  directory = mkdtempSync(join(tmpdir(), 'grove-backup-'));
+  file = join(directory, 'a.backup');
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 /** Creates a small tree and backs it up. */
 async function saveTree(): Promise<TreeDriver> {
@@ -74,7 +74,7 @@ test('the first and last lines are human-readable, and only the owner can read t
   );
   expect(bytes.toString('latin1', bytes.length - 85)).toMatch(/^\nEnd of this Grove backup: 0000000001 chunks, /);
   expect(statSync(file).mode & 0o777).toBe(0o600);
-  expect(readdirSync(folder)).toEqual(['a.backup']);
+  expect(readdirSync(directory)).toEqual(['a.backup']);
 });
 
 /** Reads each file and returns the reasons why they were rejected. */
@@ -131,7 +131,7 @@ test('the error for a newer format names the version that wrote it', async () =>
 test.each([
   ['nothing', '', 'is empty'],
   ['something else', 'Grocery list: '.padEnd(300, 'x'), 'is not a Grove backup'],
-])('rejects a file that contains %s', async (_what, text, fault) => {
+])('rejects a file that contains %s', async (_description, text, fault) => {
   writeFileSync(file, text);
   await expect(openBackup(file)).rejects.toThrow(`${file} ${fault}`);
 });
@@ -147,7 +147,7 @@ test('overwrites an existing file only on request, and leaves it unchanged on fa
   })();
   await expect(writeBackup(file, header, failing, { replaces: true })).rejects.toThrow('the replica is lost');
   expect(readFileSync(file)).toEqual(before);
-  expect(readdirSync(folder)).toEqual(['a.backup']);
+  expect(readdirSync(directory)).toEqual(['a.backup']);
   await writeBackup(file, header, [], { replaces: true });
   expect((await openBackup(file)).header.zxid).toBe(1);
 });

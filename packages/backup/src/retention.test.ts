@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { backupName, keepNewest, writeBackup } from './index';
 
-let folder: string;
-beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'grove-backup-'))));
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+let directory: string;
+beforeEach(() => (directory = mkdtempSync(join(tmpdir(), 'grove-backup-'))));
+afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 const first = Date.UTC(2026, 11, 22, 4, 30);
 
@@ -16,16 +16,16 @@ async function save(hour: number, cluster = 'grove', clusterId = '', zxid = 100 
   const name = backupName(header, savedMs);
   jest.spyOn(Date, 'now').mockReturnValue(savedMs);
   const more = { featureLevel: 2, earlierClusterIds: [], members: [], version: '0.1.0' };
-  await writeBackup(join(folder, name), { ...header, ...more }, [Buffer.alloc(100, hour)]);
+  await writeBackup(join(directory, name), { ...header, ...more }, [Buffer.alloc(100, hour)]);
   jest.restoreAllMocks();
   return name;
 }
 
 function damage(name: string): void {
-  const bytes = readFileSync(join(folder, name));
+  const bytes = readFileSync(join(directory, name));
   const at = bytes.length - 90;
   bytes[at] = (bytes[at] ?? 0) ^ 1;
-  writeFileSync(join(folder, name), bytes);
+  writeFileSync(join(directory, name), bytes);
 }
 
 const grove = { cluster: 'grove', clusterId: '' };
@@ -39,30 +39,30 @@ test("keeps the newest backups, unrelated files, other clusters' backups and bac
   const [oldest, second, third, newest] = [await save(0), await save(1), await save(2), await save(3)];
   const others = [await save(0, 'other'), await save(5, 'grove', 'recovered')];
   const foreign = ['notes.txt', 'mine-20261222T043000Z-1.backup', 'grove.backup'];
-  for (const name of foreign) writeFileSync(join(folder, name), 'mine');
-  const { deleted, damaged } = await keepNewest(folder, 2, grove);
+  for (const name of foreign) writeFileSync(join(directory, name), 'mine');
+  const { deleted, damaged } = await keepNewest(directory, 2, grove);
   expect(deleted).toEqual([second, oldest]);
   expect(damaged).toEqual([expect.stringContaining('mine-20261222T043000Z-1.backup is not a Grove backup')]);
-  expect(readdirSync(folder).sort()).toEqual([third, newest, ...others, ...foreign].sort());
+  expect(readdirSync(directory).sort()).toEqual([third, newest, ...others, ...foreign].sort());
 });
 
 test('does not count corrupted backups, so the last valid one is never deleted', async () => {
   const good = await save(0);
   const bad = [await save(1), await save(2)];
   bad.forEach(damage);
-  expect(await keepNewest(folder, 1, grove)).toEqual({
+  expect(await keepNewest(directory, 1, grove)).toEqual({
     deleted: [],
     damaged: bad.reverse().map((name) => expect.stringContaining(name) as string),
   });
-  expect(readdirSync(folder)).toContain(good);
+  expect(readdirSync(directory)).toContain(good);
 });
 
 test('deletes abandoned partial files after a day', async () => {
   const parts = ['grove-20261222T043000Z-1.backup.0123abcd.part', 'grove-20261222T053000Z-2.backup.0123abcd.part', 'movie.part'];
-  for (const name of parts) writeFileSync(join(folder, name), 'x');
-  for (const name of [parts[0], parts[2]]) utimesSync(join(folder, name ?? ''), 0, 0);
-  expect((await keepNewest(folder, 1, grove)).deleted).toEqual([parts[0]]);
-  expect(readdirSync(folder).sort()).toEqual(parts.slice(1).sort());
+  for (const name of parts) writeFileSync(join(directory, name), 'x');
+  for (const name of [parts[0], parts[2]]) utimesSync(join(directory, name ?? ''), 0, 0);
+  expect((await keepNewest(directory, 1, grove)).deleted).toEqual([parts[0]]);
+  expect(readdirSync(directory).sort()).toEqual(parts.slice(1).sort());
 });
 
 test.each<[string, number, [hour: number, zxid: number][], number[]]>([
@@ -128,5 +128,5 @@ test.each<[string, number, [hour: number, zxid: number][], number[]]>([
 ])('only the oldest backups are deleted if %s', async (_, keep, saves, deleted) => {
   const names: string[] = [];
   for (const [hour, zxid] of saves) names.push(await save(hour, 'grove', '', zxid));
-  expect((await keepNewest(folder, keep, grove, names.at(-1))).deleted).toEqual(deleted.map((index) => names[index]));
+  expect((await keepNewest(directory, keep, grove, names.at(-1))).deleted).toEqual(deleted.map((index) => names[index]));
 });

@@ -8,15 +8,15 @@ import { SavedState, openBackup, sizesOf, writeBackup } from './index';
 const bob = [{ rights: 31, identity: { scheme: 'digest', id: `bob:${'a'.repeat(27)}=` } }];
 const text = (data: string): Uint8Array => Buffer.from(data);
 
-let folder: string;
+let directory: string;
 let driver: TreeDriver;
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'grove-backup-'));
+  directory = mkdtempSync(join(tmpdir(), 'grove-backup-'));
   driver = new TreeDriver();
   driver.raiseFeatureLevel(Feature.absentData);
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 async function saved(digest?: string): Promise<SavedState> {
   const { tree } = driver;
@@ -37,8 +37,8 @@ async function saved(digest?: string): Promise<SavedState> {
   const chunks = (function* (): Generator<Uint8Array> {
     for (let chunk = cursor.next(500); chunk !== null; chunk = cursor.next(500)) yield chunk;
   })();
-  await writeBackup(join(folder, 'file'), header, chunks, { replaces: true });
-  return SavedState.load(await openBackup(join(folder, 'file')));
+  await writeBackup(join(directory, 'file'), header, chunks, { replaces: true });
+  return SavedState.load(await openBackup(join(directory, 'file')));
 }
 
 test('a backup preserves data, null data, ACLs with their hashes, znode kinds and creation order', async () => {

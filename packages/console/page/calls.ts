@@ -27,8 +27,8 @@ export interface CallOptions {
  * integers as strings, bytes as base64, and default values omitted. Throws a CallError.
  */
 export async function call<T>(method: string, request: object = {}, options: CallOptions = {}): Promise<T> {
-  const answer = await post(method, request, options);
-  return (await answer.json().catch((error: unknown) => {
+  const response = await post(method, request, options);
+  return (await response.json().catch((error: unknown) => {
     throw interruptedError(error);
   })) as T;
 }
@@ -83,7 +83,7 @@ interface ErrorBody {
 
 async function post(method: string, request: object, { service = 'CoordinationService', replica, signal }: CallOptions): Promise<Response> {
   const prefix = replica === undefined ? '' : `/replica/${replica}`;
-  const answer = await fetch(`${prefix}/grove.v1.${service}/${method}`, {
+  const response = await fetch(`${prefix}/grove.v1.${service}/${method}`, {
     method: 'POST',
     headers: { 'content-type': 'application/json', authorization: `Bearer ${token.get()}` },
     body: JSON.stringify(request),
@@ -94,12 +94,12 @@ async function post(method: string, request: object, { service = 'CoordinationSe
     recordFailure(why, true);
     throw new CallError('unavailable', 'CONNECTIONLOSS', `${why} (${String(error)})`);
   });
-  const endpoint = answer.headers.get('grove-replica');
+  const endpoint = response.headers.get('grove-replica');
   // Record which replica responded, so that the page can show it as the connected replica. Skip this if the caller addressed a specific
   // replica.
   if (endpoint !== null && replica === undefined) recordResponse(endpoint);
-  if (answer.ok) return answer;
-  const error = errorOf((await answer.json().catch(() => ({}))) as ErrorBody);
+  if (response.ok) return response;
+  const error = errorOf((await response.json().catch(() => ({}))) as ErrorBody);
   if (error.reason === 'NOTOKEN') isAuthenticated.set(false);
   if (error.reason === 'CONNECTIONLOSS' && replica === undefined) recordFailure(error.message);
   throw error;

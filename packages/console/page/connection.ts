@@ -18,7 +18,7 @@ const failoverNoticeMs = 15_000;
 export const connection = new Store<Connection>({ replica: '', trouble: '', isConsoleGone: false, lost: '' });
 
 let forget: ReturnType<typeof setTimeout> | undefined;
-let answeredLast = '';
+let lastResponder = '';
 /** Watches that were interrupted and have not resumed. */
 const brokenWatches = new Set<object>();
 
@@ -27,7 +27,7 @@ const brokenWatches = new Set<object>();
  * from the cluster also responds. The connection counts as healthy only after all watches have resumed.
  */
 export function recordResponse(replica: string): void {
-  answeredLast = replica;
+  lastResponder = replica;
   const before = connection.get();
   if (brokenWatches.size > 0) {
     if (before.isConsoleGone) connection.set({ ...before, isConsoleGone: false });
@@ -58,7 +58,7 @@ export function watchInterrupted(watch: object, why: string): void {
 }
 
 export function watchResumed(watch: object): void {
-  if (brokenWatches.delete(watch) && brokenWatches.size === 0) recordResponse(answeredLast);
+  if (brokenWatches.delete(watch) && brokenWatches.size === 0) recordResponse(lastResponder);
 }
 
 /** Forgets a watch that was canceled. */

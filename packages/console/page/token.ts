@@ -23,9 +23,9 @@ function readToken(): string {
 
 /** Picks up a new token after the console URL is opened in this or another tab. */
 function renew(): void {
-  const given = readToken();
-  if (given === token.get()) return;
-  token.set(given);
+  const newToken = readToken();
+  if (newToken === token.get()) return;
+  token.set(newToken);
   isAuthenticated.set(true);
 }
 

@@ -90,11 +90,11 @@ export class ClusterProxy {
       const endpoint = this.endpoints[this.current] ?? '';
       const isLast = performance.now() >= untilMs;
       try {
-        const answer = await this.send(endpoint, call, body, isRepeatable ? responseTimeoutMs : nonRetryableTimeoutMs, signal);
-        const reason = retryReasonOf(answer);
-        if (reason === null || !isRepeatable) return answer;
+        const response = await this.send(endpoint, call, body, isRepeatable ? responseTimeoutMs : nonRetryableTimeoutMs, signal);
+        const reason = retryReasonOf(response);
+        if (reason === null || !isRepeatable) return response;
         wasSent ||= reason === 'OUTCOMEUNKNOWN';
-        if (isLast && (!wasSent || isReadOnly(call.method))) return answer;
+        if (isLast && (!wasSent || isReadOnly(call.method))) return response;
         if (isLast) throw new ReplicaUnavailableError(`${endpoint}: ${reason}`, true);
       } catch (error) {
         if (!(error instanceof ReplicaUnavailableError)) throw error;

@@ -10,16 +10,16 @@ afterEach(async () => {
   for (const each of open.splice(0)) await each.stop();
 });
 
-async function fakeReplica(answer: Parameters<typeof FakeReplica.start>[0]): Promise<FakeReplica> {
-  const made = await FakeReplica.start(answer);
-  open.push(made);
-  return made;
+async function fakeReplica(respond: Parameters<typeof FakeReplica.start>[0]): Promise<FakeReplica> {
+  const replica = await FakeReplica.start(respond);
+  open.push(replica);
+  return replica;
 }
 
 async function consoleFor(replicas: readonly FakeReplica[], options: Partial<ConsoleOptions> = {}): Promise<RunningConsole> {
-  const made = await startConsole({ port: 0, endpoints: replicas.map(({ endpoint }) => endpoint), ...options });
-  open.unshift({ stop: () => made.close() });
-  return made;
+  const started = await startConsole({ port: 0, endpoints: replicas.map(({ endpoint }) => endpoint), ...options });
+  open.unshift({ stop: () => started.close() });
+  return started;
 }
 
 interface Got {
@@ -40,14 +40,14 @@ function post(console: RunningConsole, path: string, body: string, changed: Read
 
 function send(port: number, method: string, path: string, headers: Readonly<Record<string, string>>, body?: string): Promise<Got> {
   return new Promise((resolve, reject) => {
-    const sent = request({ host: '127.0.0.1', port, method, path, headers }, (answer) => {
+    const sent = request({ host: '127.0.0.1', port, method, path, headers }, (response) => {
       let text = '';
-      answer.setEncoding('utf8');
-      answer.on('data', (piece: string) => (text += piece));
-      answer.on('end', () =>
-        resolve({ status: answer.statusCode ?? 0, text, replica: answer.headers['grove-replica'] as string | undefined }),
+      response.setEncoding('utf8');
+      response.on('data', (piece: string) => (text += piece));
+      response.on('end', () =>
+        resolve({ status: response.statusCode ?? 0, text, replica: response.headers['grove-replica'] as string | undefined }),
       );
-      answer.on('error', reject);
+      response.on('error', reject);
     });
     sent.on('error', reject);
     sent.end(body);
@@ -92,9 +92,9 @@ describe('request authentication', () => {
     expect(await send(Number(port), 'GET', '/', { host: `localhost:${port}` })).toMatchObject({ status: 200, text: '<p>the page</p>' });
     expect(await send(Number(port), 'GET', '/', { host: `evil.example:${port}` })).toMatchObject({ status: 421 });
     expect(await send(Number(port), 'OPTIONS', getData, { host: `localhost:${port}` })).toMatchObject({ status: 405 });
-    const answer = await fetch(console.url);
-    expect(answer.headers.get('content-security-policy')).toContain("default-src 'none'; script-src 'self'");
-    expect(answer.headers.get('access-control-allow-origin')).toBeNull();
+    const response = await fetch(console.url);
+    expect(response.headers.get('content-security-policy')).toContain("default-src 'none'; script-src 'self'");
+    expect(response.headers.get('access-control-allow-origin')).toBeNull();
   });
 
   test.each(['[]', 'null', '{', ''])('rejects the body %j with an explanation', async (body) => {
@@ -142,20 +142,20 @@ describe('replica selection', () => {
     const unknown = (_: RecordedRequest, response: Parameters<typeof json>[0]): void =>
       json(response, 500, { code: 'unknown', message: 'OUTCOMEUNKNOWN: no leader answered in time' });
     const lostAtFirst = (): Parameters<typeof FakeReplica.start>[0] => {
-      let asked = 0;
+      let requestCount = 0;
       return (question, response) => {
-        asked += 1;
-        if (asked === 1) response.destroy();
+        requestCount += 1;
+        if (requestCount === 1) response.destroy();
         else notReady(question, response);
       };
     };
-    const told = async (method: string, answer: Parameters<typeof FakeReplica.start>[0]): Promise<string> =>
-      (await post(await consoleFor([await fakeReplica(answer)]), `/grove.v1.CoordinationService/${method}`, '{}')).text;
+    const outcomeOf = async (method: string, respond: Parameters<typeof FakeReplica.start>[0]): Promise<string> =>
+      (await post(await consoleFor([await fakeReplica(respond)]), `/grove.v1.CoordinationService/${method}`, '{}')).text;
     const texts = await Promise.all([
-      told('SetData', lostAtFirst()),
-      told('SetData', unknown),
-      told('SetData', notReady),
-      told('GetData', lostAtFirst()),
+      outcomeOf('SetData', lostAtFirst()),
+      outcomeOf('SetData', unknown),
+      outcomeOf('SetData', notReady),
+      outcomeOf('GetData', lostAtFirst()),
     ]);
     expect(texts.map((text) => /[A-Z]{6,}/.exec(text)?.[0])).toEqual([
       'OUTCOMEUNKNOWN',
@@ -208,12 +208,12 @@ test('forwards a stream message by message and aborts it if the replica disconne
   });
   const console = await consoleFor([replica]);
   const { origin, hash } = new URL(console.url);
-  const answer = await fetch(`${origin}/grove.v1.CoordinationService/Watch`, {
+  const watchResponse = await fetch(`${origin}/grove.v1.CoordinationService/Watch`, {
     method: 'POST',
     headers: { origin, 'content-type': 'application/json', authorization: `Bearer ${hash.slice(1)}` },
     body: '{"path":"/"}',
   });
-  const reader = answer.body?.getReader();
+  const reader = watchResponse.body?.getReader();
   expect(Buffer.from((await reader?.read())?.value as Uint8Array).toString()).toBe('{"zxid":"1"}\n');
   stream.response?.destroy();
   await expect(reader?.read()).rejects.toThrow();

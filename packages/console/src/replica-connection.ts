@@ -57,9 +57,9 @@ export class ReplicaConnections {
         if (!socket.connecting) wasSent = true;
         else socket.once(this.connected, () => (wasSent = true));
       });
-      request.once('response', (answer) => {
+      request.once('response', (response) => {
         clearTimeout(timer);
-        resolve(answer);
+        resolve(response);
       });
       // The request can also emit 'error' after the response has started. In that case the response stream emits its own error, which the
       // reader of the response handles.

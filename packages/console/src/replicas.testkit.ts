@@ -17,15 +17,15 @@ export class FakeReplica {
     private readonly server: Server,
   ) {}
 
-  static async start(answer: (asked: RecordedRequest, response: ServerResponse) => void): Promise<FakeReplica> {
+  static async start(respond: (recorded: RecordedRequest, response: ServerResponse) => void): Promise<FakeReplica> {
     const server = createServer((request, response) => {
       let text = '';
       request.setEncoding('utf8');
       request.on('data', (piece: string) => (text += piece));
       request.on('end', () => {
-        const asked = { url: request.url ?? '', headers: request.headers, body: JSON.parse(text) as Record<string, unknown> };
-        standIn.asked.push(asked);
-        answer(asked, response);
+        const recorded = { url: request.url ?? '', headers: request.headers, body: JSON.parse(text) as Record<string, unknown> };
+        standIn.asked.push(recorded);
+        respond(recorded, response);
       });
     });
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));

@@ -47,10 +47,10 @@ export function withCallOptions(
   body: Readonly<Record<string, unknown>>,
   credentials: readonly Credential[],
 ): Readonly<Record<string, unknown>> {
-  const given = typeof body['call'] === 'object' && body['call'] !== null ? body['call'] : {};
+  const callOptions = typeof body['call'] === 'object' && body['call'] !== null ? body['call'] : {};
   const call = {
     ...(writesWithId.has(method) && { requestId: randomBytes(requestIdBytes).toString('base64') }),
-    ...given,
+    ...callOptions,
     ...(credentials.length > 0 && {
       credentials: credentials.map(({ scheme, credential }) => ({
         scheme,

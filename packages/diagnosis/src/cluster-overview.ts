@@ -30,28 +30,28 @@ export interface ClusterFinding extends Omit<Finding, 'ofCluster'> {
 }
 
 /** Combines the replicas' responses into an overview. The caller finds the lagging replicas (`behind`) by polling a second time. */
-export function overviewOf(asked: readonly ProbedReplica[], behind: readonly Lag[] = []): ClusterOverview {
-  const answering = asked.filter(isResponding);
-  const furthest = [...answering].sort((one, other) => other.status.appliedIndex - one.status.appliedIndex);
+export function overviewOf(probed: readonly ProbedReplica[], behind: readonly Lag[] = []): ClusterOverview {
+  const responding = probed.filter(isResponding);
+  const furthest = [...responding].sort((one, other) => other.status.appliedIndex - one.status.appliedIndex);
   const members = furthest.find(({ examination }) => (examination?.members.length ?? 0) > 0)?.examination?.members ?? [];
-  const newest = answering.filter(({ status }) => status.leader !== 0).sort((one, other) => other.status.term - one.status.term)[0];
+  const newest = responding.filter(({ status }) => status.leader !== 0).sort((one, other) => other.status.term - one.status.term)[0];
   const leader = newest?.status.leader ?? 0;
-  const leading = answering.find(({ status }) => status.role === 'leader' && status.replica === leader);
-  const heard = leading === undefined ? [] : [leader, ...(leading.examination?.inStep ?? [])];
-  return { asked, members, leader, heard, behind };
+  const leading = responding.find(({ status }) => status.role === 'leader' && status.replica === leader);
+  const caughtUp = leading === undefined ? [] : [leader, ...(leading.examination?.inStep ?? [])];
+  return { asked: probed, members, leader, heard: caughtUp, behind };
 }
 
 /** Returns the highest commit index that any replica reports. */
-export function highestCommitIndex(asked: readonly ProbedReplica[]): number {
-  return Math.max(0, ...asked.map(({ status }) => status?.commitIndex ?? 0));
+export function highestCommitIndex(probed: readonly ProbedReplica[]): number {
+  return Math.max(0, ...probed.map(({ status }) => status?.commitIndex ?? 0));
 }
 
 /**
  * Returns the replicas that have not applied the log up to `committed`, a commit index from an earlier poll. Replicas without a leader are
  * excluded, because a separate finding reports them.
  */
-export function laggingReplicas(asked: readonly ProbedReplica[], committed: number): readonly Lag[] {
-  return asked.filter(isResponding).flatMap(({ replica, status }) => {
+export function laggingReplicas(probed: readonly ProbedReplica[], committed: number): readonly Lag[] {
+  return probed.filter(isResponding).flatMap(({ replica, status }) => {
     const entries = committed - status.appliedIndex;
     return status.leader !== 0 && entries > 0 ? [{ replica, entries }] : [];
   });

@@ -32,8 +32,8 @@ function majority({ members }: ClusterOverview): { voters: readonly ClusterMembe
 
 function* leadership(cluster: ClusterOverview): Iterable<ClusterFinding> {
   const { asked, members, leader } = cluster;
-  const answering = asked.filter(isResponding);
-  if (answering.length === 0) {
+  const responding = asked.filter(isResponding);
+  if (responding.length === 0) {
     yield {
       severity: 'problem',
       name: 'nobody-answers',
@@ -46,7 +46,7 @@ function* leadership(cluster: ClusterOverview): Iterable<ClusterFinding> {
   }
   if (leader === 0) {
     const { voters, needed } = majority(cluster);
-    const there = voters.filter(({ replica }) => answering.some((each) => each.replica === replica)).length;
+    const there = voters.filter(({ replica }) => responding.some((each) => each.replica === replica)).length;
     const count = voters.length === 0 ? '' : `: ${there} of ${voters.length} voters are up, and a quorum needs ${needed}`;
     yield {
       severity: 'problem',
@@ -60,7 +60,7 @@ function* leadership(cluster: ClusterOverview): Iterable<ClusterFinding> {
     };
     return;
   }
-  for (const { replica, status } of answering) {
+  for (const { replica, status } of responding) {
     if (status.leader !== 0) continue;
     const isMember = members.length === 0 || members.some((member) => member.replica === replica);
     yield isMember
@@ -218,10 +218,10 @@ function* clockSkew({ asked }: ClusterOverview): Iterable<ClusterFinding> {
 }
 
 function* versions({ asked }: ClusterOverview): Iterable<ClusterFinding> {
-  const answering = asked.filter(isResponding);
-  const known = [...new Set(answering.map(({ status }) => status.version))];
+  const responding = asked.filter(isResponding);
+  const known = [...new Set(responding.map(({ status }) => status.version))];
   if (known.length > 1) {
-    const each = known.map((version) => `${version} on ${numbersOf(answering.filter(({ status }) => status.version === version))}`);
+    const each = known.map((version) => `${version} on ${numbersOf(responding.filter(({ status }) => status.version === version))}`);
     yield {
       severity: 'note',
       name: 'versions-mixed',
@@ -231,9 +231,9 @@ function* versions({ asked }: ClusterOverview): Iterable<ClusterFinding> {
     };
     return;
   }
-  const level = Math.max(...answering.map(({ status }) => status.featureLevel));
-  const supported = Math.min(...answering.map(({ examination, status }) => examination?.featureLevelSupported ?? status.featureLevel));
-  if (answering.length === 0 || supported <= level) return;
+  const level = Math.max(...responding.map(({ status }) => status.featureLevel));
+  const supported = Math.min(...responding.map(({ examination, status }) => examination?.featureLevelSupported ?? status.featureLevel));
+  if (responding.length === 0 || supported <= level) return;
   yield {
     severity: 'note',
     name: 'level-not-raised',

@@ -25,6 +25,6 @@ export interface ProbedReplica {
 
 type RespondingReplica = ProbedReplica & { readonly status: ReplicaStatus; readonly replica: number };
 
-export function isResponding(asked: ProbedReplica): asked is RespondingReplica {
-  return asked.status !== null && asked.replica !== null;
+export function isResponding(probed: ProbedReplica): probed is RespondingReplica {
+  return probed.status !== null && probed.replica !== null;
 }

@@ -16,7 +16,7 @@ const options: ConnectionOptions = {
   keepaliveMs: 60_000,
   keepaliveTimeoutMs: 60_000,
 };
-const answer = [
+const responseHeaders = [
   { name: ':status', value: '200' },
   { name: 'content-type', value: 'application/grpc' },
 ];
@@ -45,9 +45,9 @@ class CallRecorder implements CallEvents {
   }
 }
 
-async function until(what: () => boolean): Promise<void> {
+async function until(condition: () => boolean): Promise<void> {
   const deadline = performance.now() + 10_000;
-  while (!what()) {
+  while (!condition()) {
     if (performance.now() > deadline) throw new Error('timed out waiting for the condition');
     await new Promise((resolve) => setTimeout(resolve, 2));
   }
@@ -82,7 +82,7 @@ class Echo {
             this.calls.push(recorder);
             this.open.push(call);
             this.paths.push(headers.get(':path') ?? '');
-            call.sendHeaders(answer);
+            call.sendHeaders(responseHeaders);
             recorder.onMessage = (message) => {
               recorder.messages.push(message);
               call.sendMessage(message);
@@ -431,7 +431,7 @@ describe('handcrafted frames', () => {
       'RST_STREAM frame on a stream that was never opened',
     ],
     ['reusing a skipped stream ID', Buffer.concat([PREFACE, call(5), call(3)]), 'HEADERS frame on closed stream 3'],
-  ])('%s closes the connection with a reason', async (_what, bytes, reason) => {
+  ])('%s closes the connection with a reason', async (_description, bytes, reason) => {
     const echo = new Echo({ frameBytesMax: 65_536 });
     const client = await raw(await echo.listen());
     client.socket.write(bytes);
@@ -463,7 +463,7 @@ describe('handcrafted frames', () => {
     ['a pseudo-header after a regular header', headers(fields(['a', 'b'], [':authority', 'c'])), errorCode.protocolError],
     ['an unknown pseudo-header', headers(fields([':way', '/'])), errorCode.protocolError],
     ['a field of HTTP/1.1', headers(fields(['connection', 'close'])), errorCode.protocolError],
-  ])('%s resets only its own stream', async (_what, bytes, code) => {
+  ])('%s resets only its own stream', async (_description, bytes, code) => {
     const echo = new Echo();
     const client = await raw(await echo.listen());
     client.socket.write(Buffer.concat([PREFACE, emptySettings, call(1), bytes, call(5)]));
@@ -553,12 +553,12 @@ describe('handcrafted frames', () => {
     ['floods calls', (stream: number) => call(stream, flag.endHeaders | flag.endStream)],
     ['sends pings', () => ping],
     ['sends settings', () => emptySettings],
-  ])('stops reading from a client that %s until it reads the responses', async (_what, frame) => {
+  ])('stops reading from a client that %s until it reads the responses', async (_description, frame) => {
     const client = new BlockedSocket();
     const closed: string[] = [];
     const connection = new Connection(client, 'server', options, {
       onCall: (call) => {
-        call.end(answer);
+        call.end(responseHeaders);
         return new CallRecorder();
       },
       onClosed: (reason) => closed.push(reason),
@@ -654,20 +654,20 @@ describe('handcrafted frames', () => {
   test('a draining connection sends its entire last response even if more input arrives', async () => {
     const client = new BlockedSocket();
     const closed: string[] = [];
-    let answered: ByteCall | null = null;
+    let serverCall: ByteCall | null = null;
     const connection = new Connection(client, 'server', options, {
       onCall: (call) => {
-        answered = call;
+        serverCall = call;
         return new CallRecorder();
       },
       onClosed: (reason) => closed.push(reason),
     });
     toClose.push(() => connection.destroy());
     client.push(Buffer.concat([PREFACE, call(1, flag.endHeaders | flag.endStream)]));
-    await until(() => answered !== null);
+    await until(() => serverCall !== null);
     connection.drain();
-    const last = answered as ByteCall | null;
-    last?.sendHeaders(answer);
+    const last = serverCall as ByteCall | null;
+    last?.sendHeaders(responseHeaders);
     last?.sendMessage(Buffer.alloc(60_000));
     last?.end([{ name: 'grpc-status', value: '0' }]);
     client.push(ping);
@@ -681,7 +681,7 @@ describe('handcrafted frames', () => {
   test('a draining server accepts calls until the client acknowledges the GOAWAY, then reports the last accepted stream', async () => {
     const echo = new Echo();
     const client = await raw(await echo.listen());
-    const farewell = (last: number): Buffer => {
+    const goawayFrame = (last: number): Buffer => {
       const payload = Buffer.alloc(8);
       payload.writeUInt32BE(last, 0);
       return smallFrame(frameType.goaway, 0, 0, payload);
@@ -690,12 +690,12 @@ describe('handcrafted frames', () => {
     await until(() => echo.open.length === 1);
     let isDrained = false;
     echo.connections[0]?.drain(() => (isDrained = true));
-    await until(() => client.received().includes(farewell(2 ** 31 - 1)));
-    const asked = client.received().subarray(-8);
+    await until(() => client.received().includes(goawayFrame(2 ** 31 - 1)));
+    const pingPayload = client.received().subarray(-8);
     client.socket.write(call(3));
     await until(() => echo.open.length === 2);
-    client.socket.write(Buffer.concat([smallFrame(frameType.ping, flag.ack, 0, asked), call(5)]));
-    await until(() => client.received().includes(farewell(3)));
+    client.socket.write(Buffer.concat([smallFrame(frameType.ping, flag.ack, 0, pingPayload), call(5)]));
+    await until(() => client.received().includes(goawayFrame(3)));
     await until(() => client.received().includes(numberFrame(frameType.rstStream, 5, errorCode.refusedStream)));
     expect(echo.open.length).toBe(2);
     const last = smallFrame(frameType.data, flag.endStream, 1, message);
@@ -718,9 +718,9 @@ describe('handcrafted frames', () => {
       {
         onCall: (call) => {
           taken += 1;
-          call.sendHeaders(answer);
+          call.sendHeaders(responseHeaders);
           call.sendMessage(large);
-          call.end(answer);
+          call.end(responseHeaders);
           return new CallRecorder();
         },
         onClosed: () => undefined,

@@ -448,9 +448,9 @@ export class Connection implements FrameEvents, Reader, CallOwner {
   }
 
   /** Rejects a frame on stream 0 or on an idle stream. Only HEADERS can open a stream. */
-  private refuseIdle(stream: number, what: string): void {
+  private refuseIdle(stream: number, frameName: string): void {
     if (stream === 0 || stream > this.lastCall)
-      throw new ProtocolError(errorCode.protocolError, `${what} frame on a stream that was never opened`);
+      throw new ProtocolError(errorCode.protocolError, `${frameName} frame on a stream that was never opened`);
   }
 
   private refuseWithinBlock(): void {
@@ -653,8 +653,8 @@ function fourBytes(payload: Buffer): number {
 }
 
 /** Rejects a connection-level frame that has a stream ID. */
-function refuseStream(stream: number, what: string): void {
-  if (stream !== 0) throw new ProtocolError(errorCode.protocolError, `${what} frame with a non-zero stream ID`);
+function refuseStream(stream: number, frameName: string): void {
+  if (stream !== 0) throw new ProtocolError(errorCode.protocolError, `${frameName} frame with a non-zero stream ID`);
 }
 
 const noopEvents: CallEvents = { onMessage: () => undefined, onEnd: () => undefined, onLost: () => undefined };

@@ -69,7 +69,7 @@ describe('HPACK', () => {
     ['a table of 5,000 bytes', '3fe926', 'table size is too large'],
     ['invalid Huffman padding', '0001 61 81 00', 'invalid Huffman padding'],
     ['an EOS symbol inside a string', '0001 61 84 ffffffff', 'invalid Huffman code'],
-  ])('rejects %s', (_what, hex, message) => {
+  ])('rejects %s', (_description, hex, message) => {
     expect(() => decoded(new HeaderDecoder(), hex)).toThrow(message);
   });
 

@@ -26,9 +26,9 @@ const NO_TABLE = Buffer.of(0x20);
 export function encodeHeaders(fields: readonly HeaderField[]): Buffer {
   const parts: Buffer[] = [NO_TABLE];
   for (const field of fields) {
-    const whole = indexOfField(field);
-    if (whole > 0) {
-      parts.push(Buffer.of(0x80 | whole));
+    const fieldIndex = indexOfField(field);
+    if (fieldIndex > 0) {
+      parts.push(Buffer.of(0x80 | fieldIndex));
       continue;
     }
     const named = indexOfName(field.name);

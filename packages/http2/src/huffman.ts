@@ -54,9 +54,9 @@ export function decodeHuffman(coded: Uint8Array): string {
       code = (code << 1) | one;
       bits += 1;
       if (one === 0) isOnes = false;
-      const place = code - (firstCode[bits] ?? 0);
-      if (place >= 0 && place < (codeCount[bits] ?? 0)) {
-        text.push(bytesByCode[(codeStart[bits] ?? 0) + place] ?? 0);
+      const offset = code - (firstCode[bits] ?? 0);
+      if (offset >= 0 && offset < (codeCount[bits] ?? 0)) {
+        text.push(bytesByCode[(codeStart[bits] ?? 0) + offset] ?? 0);
         code = 0;
         bits = 0;
         isOnes = true;

@@ -6,12 +6,12 @@ import { readClusterLayout } from './data-directory';
 test.each(['{"replicas": "3", "basePort": 7410}', '{"Replicas": 3, "basePort": 7410}', 'null', ''])(
   'rejects a cluster.json that contains %j',
   (text) => {
-    const folder = mkdtempSync(join(tmpdir(), 'grove-local-'));
+    const directory = mkdtempSync(join(tmpdir(), 'grove-local-'));
     try {
-      writeFileSync(join(folder, 'cluster.json'), text);
-      expect(() => readClusterLayout(folder)).toThrow('must be JSON with the integers');
+      writeFileSync(join(directory, 'cluster.json'), text);
+      expect(() => readClusterLayout(directory)).toThrow('must be JSON with the integers');
     } finally {
-      rmSync(folder, { recursive: true });
+      rmSync(directory, { recursive: true });
     }
   },
 );

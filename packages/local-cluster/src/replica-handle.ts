@@ -81,9 +81,9 @@ export class ReplicaHandle implements LocalReplica {
     this.cluster.log(short);
   }
 
-  private failure(what: string): StartError {
+  private failure(reason: string): StartError {
     const lines = this.lastLines.length === 0 ? 'The replica logged nothing.' : `Last log lines:\n${this.lastLines.join('\n')}`;
-    return new StartError(`replica ${this.number} ${what}. ${lines}`);
+    return new StartError(`replica ${this.number} ${reason}. ${lines}`);
   }
 }
 

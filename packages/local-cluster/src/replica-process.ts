@@ -92,11 +92,11 @@ export class ReplicaProcess {
 
 function argumentsOf(replica: number, { shape, dataDir, zooKeeper, settings }: ClusterSetup): readonly string[] {
   const ports = portsOf(shape.basePort, replica);
-  const folder = replicaDataDir(dataDir, replica);
+  const directory = replicaDataDir(dataDir, replica);
   const own: ReplicaSettings = {
     replica,
     members: membersOf(shape),
-    'data-dir': folder,
+    'data-dir': directory,
     'listen-host': host,
     'client-port': ports.client,
     'peer-port': ports.peer,
@@ -104,7 +104,7 @@ function argumentsOf(replica: number, { shape, dataDir, zooKeeper, settings }: C
     'zookeeper-port': ports.zooKeeper,
     zookeeper: zooKeeper,
     // A new single-replica cluster has no peers to discover, so it can bootstrap immediately.
-    form: shape.replicas === 1 && !existsSync(folder),
+    form: shape.replicas === 1 && !existsSync(directory),
   };
   const clash = Object.keys(settings).find((flag) => flag in own);
   if (clash !== undefined) throw new StartError(`settings: '${clash}' is managed by the local cluster and cannot be overridden`);

@@ -10,7 +10,7 @@ const candidates = ['replica', '../replica', '../../replica', '../../../services
 
 /** Returns the path of the bundled replica program. */
 export function replicaProgram(): string {
-  const files = candidates.map((place) => join(__dirname, place, 'dist', 'replica.js'));
+  const files = candidates.map((candidate) => join(__dirname, candidate, 'dist', 'replica.js'));
   const found = files.find((file) => existsSync(file));
   if (found !== undefined) return found;
   throw new StartError(

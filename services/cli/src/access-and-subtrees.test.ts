@@ -5,15 +5,15 @@ import { formatAcl, parseAcl } from './input/acl-text';
 import { newCliFixture, ok } from './run-grove.testkit';
 import type { CliFixture } from './run-grove.testkit';
 
-let made: CliFixture;
-const grove = (...args: string[]): ReturnType<CliFixture['run']> => made.run(args);
+let fixture: CliFixture;
+const grove = (...args: string[]): ReturnType<CliFixture['run']> => fixture.run(args);
 
 beforeEach(async () => {
-  made = await newCliFixture();
+  fixture = await newCliFixture();
 });
 
 afterEach(() => {
-  made.stop();
+  fixture.stop();
 });
 
 const bob = ['--auth', 'digest:bob:secret'];
@@ -44,7 +44,7 @@ describe('ACLs and authentication', () => {
     expect(refused).toMatchObject({ code: 1, out: '' });
     expect(refused.err).toMatch(/^grove: NOAUTH: \/mine \(.*--auth.*\)\n$/);
     expect(await grove(...bob, 'get', '/mine')).toEqual(ok('x'));
-    expect(await made.run(['get', '/mine'], { environment: { GROVE_AUTH: 'digest:eve:x digest:bob:secret' } })).toEqual(ok('x'));
+    expect(await fixture.run(['get', '/mine'], { environment: { GROVE_AUTH: 'digest:eve:x digest:bob:secret' } })).toEqual(ok('x'));
     expect(await grove(...bob, 'getAcl', '/mine')).toEqual(ok(`digest:${digestIdentity('bob', 'secret').id}:cdrwa\n`));
     expect(await grove(...bob, 'setAcl', '/mine', 'world:anyone:r', '-v', '0')).toEqual(ok(''));
     expect(await grove('get', '/mine')).toEqual(ok('x'));
@@ -130,22 +130,22 @@ describe('znode kinds and subtrees', () => {
     await grove('create', '-p', '/d/e/f');
     expect(await grove('deleteall', '/d', '--output', 'json')).toEqual(ok('{\n  "path": "/d",\n  "deleted": 3\n}\n'));
     for (let index = 0; index < 4; index++) await grove('create', '-p', `/d/${index}/below/deep`);
-    made.server.tree.maxSubtreeDeletions = 2;
+    fixture.server.tree.maxSubtreeDeletions = 2;
     expect(JSON.parse((await grove('deleteall', '/d', '--output', 'json')).out)).toEqual({ path: '/d', deleted: 13 });
-    expect(made.server.znodes.size).toBe(1);
+    expect(fixture.server.znodes.size).toBe(1);
     expect((await grove('deleteall', '/d')).err).toContain('NONODE');
   });
 
   test('ls lists children that span several pages', async () => {
     const parts = Array.from({ length: 1_050 }, (_, index) => ({ op: 'create', path: `/n${String(index).padStart(4, '0')}` }));
-    await made.run(['multi', '-'], { stdin: JSON.stringify(parts) });
+    await fixture.run(['multi', '-'], { stdin: JSON.stringify(parts) });
     const names = parts.map(({ path }) => path.slice(1));
     expect((await grove('ls', '/')).out).toBe(names.map((name) => `${name}\n`).join(''));
     expect((await grove('ls', '-R', '/')).out.split('\n')).toHaveLength(1_052);
   });
 
   test('getEphemerals lists ephemeral znodes with their sessions', async () => {
-    const holder = await made.connect();
+    const holder = await fixture.connect();
     await holder.create('/mine', new Uint8Array(0), { ephemeral: true });
     await holder.create('/stays', new Uint8Array(0));
     expect(await grove('getEphemerals')).toEqual(ok(`${holder.sessionId}  /mine\n`));
@@ -164,12 +164,12 @@ describe('znode kinds and subtrees', () => {
       { op: 'exists', path: '/m/t' },
       { op: 'delete', path: '/m', subtree: true },
     ];
-    const file = join(made.folder, 'parts.json');
+    const file = join(fixture.folder, 'parts.json');
     writeFileSync(file, JSON.stringify(parts));
     expect(await grove('multi', file)).toEqual(ok('ok\n/m/n\n/m/t\n"a\\"b"\nn t\nok\nok\n'));
     const { results } = JSON.parse((await grove('--output', 'json', 'multi', file)).out) as { results: { result: object | null }[] };
     expect(results[3]?.result).toMatchObject({ type: 'getData', data: 'a"b', encoding: 'utf8' });
-    expect(made.server.znodes.size).toBe(1);
+    expect(fixture.server.znodes.size).toBe(1);
   });
 
   test.each([
@@ -179,7 +179,7 @@ describe('znode kinds and subtrees', () => {
     [{ op: 'create', path: '/a', acl: [] }, '"acl" must be a string'],
     [{ op: 'frobnicate', path: '/a' }, '"op" must be create'],
   ])('multi rejects the part %j', async (part, line) => {
-    const ran = await made.run(['multi', '-'], { stdin: JSON.stringify([part]) });
+    const ran = await fixture.run(['multi', '-'], { stdin: JSON.stringify([part]) });
     expect(ran.code).toBe(2);
     expect(ran.err).toContain(line);
   });

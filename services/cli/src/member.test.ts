@@ -1,20 +1,20 @@
 import { ErrorCode } from '@grove/client';
 import { newCliFixture, type CliFixture, type RunResult, type RunOptions } from './run-grove.testkit';
 
-let made: CliFixture;
-const grove = (...args: string[]): Promise<RunResult> => made.run(['--auth', 'digest:super:secret', 'member', ...args]);
+let fixture: CliFixture;
+const grove = (...args: string[]): Promise<RunResult> => fixture.run(['--auth', 'digest:super:secret', 'member', ...args]);
 
 beforeEach(async () => {
-  made = await newCliFixture();
+  fixture = await newCliFixture();
 });
-afterEach(() => made.stop());
+afterEach(() => fixture.stop());
 
 const head = 'REPLICA  PART   PEERS    CLIENTS\n';
 
 test('list prints the members and the membership version', async () => {
   const rows = [1, 2, 3].map((n) => `${n}        voter  h${n}:7420  h${n}:7410\n`).join('');
   expect(await grove('list')).toEqual({ code: 0, out: head + rows, err: 'version 7\nfeature level 2\n' });
-  expect(JSON.parse((await made.run(['member', 'list', '--output', 'json'])).out)).toMatchObject({
+  expect(JSON.parse((await fixture.run(['member', 'list', '--output', 'json'])).out)).toMatchObject({
     version: 7,
     members: [{ replica: 1 }, {}, {}],
   });
@@ -24,7 +24,7 @@ test("member add, move and remove send the current membership version and the ca
   expect((await grove('add', '4=h4:7420', '5=[::1]:7421/c5:9000')).out).toContain('4        awaited  h4:7420');
   expect((await grove('move', '3=n3:7420')).code).toBe(0);
   expect((await grove('remove', '4', '5')).code).toBe(0);
-  expect(made.server.changes).toEqual([
+  expect(fixture.server.changes).toEqual([
     {
       version: 7,
       joining: [
@@ -46,22 +46,22 @@ test('adds and promotes observers, demotes voters, and replaces voters', async (
   await grove('add', '4=h4:7420', '--replace', '1', '2');
   await grove('promote', '3');
   await grove('demote', '3');
-  expect(made.server.changes).toMatchObject([
+  expect(fixture.server.changes).toMatchObject([
     { joining: [], observing: [four] },
     { joining: [four], replacing: [1, 2] },
     { joining: [], promoting: [3] },
     { joining: [], observing: [{ replica: 3, peerAddress: 'h3:7420', clientAddress: 'h3:7410' }] },
   ]);
   expect((await grove('add', '5=h5:7420', '--observer', '--replace', '1')).code).toBe(2);
-  made.server.membership = { ...made.server.membership, featureLevel: 1 };
+  fixture.server.membership = { ...fixture.server.membership, featureLevel: 1 };
   expect((await grove('promote', '3')).err).toContain('grove member raise');
-  expect(made.server.changes).toHaveLength(4);
+  expect(fixture.server.changes).toHaveLength(4);
 });
 
 test('at a terminal, member add waits until the replica has caught up, and Ctrl-C stops the wait without undoing the change', async () => {
-  const { server } = made;
+  const { server } = fixture;
   const add = (replica: number, options: RunOptions): Promise<RunResult> =>
-    made.run(['member', 'add', `${replica}=h${replica}:7420`], { person: 'plain', ...options });
+    fixture.run(['member', 'add', `${replica}=h${replica}:7420`], { person: 'plain', ...options });
   const adding = add(4, {});
   while (server.changes.length < 2) await new Promise((resolve) => setTimeout(resolve, 5));
   server.membership = { ...server.membership, members: server.membership.members.map((member) => ({ ...member, voter: true })) };
@@ -73,7 +73,7 @@ test('at a terminal, member add waits until the replica has caught up, and Ctrl-
 
 test('a dry run prints the outcome and the lag, and exits with 1 if the change would be rejected', async () => {
   const states = [1, 2, 3].map((replica) => ({ replica, heard: replica !== 3, behind: replica === 3 ? 40 : 0 }));
-  made.server.dryRun = { code: 0, message: '', members: states };
+  fixture.server.dryRun = { code: 0, message: '', members: states };
   expect(await grove('move', '3=n3:7420', '--dry-run')).toEqual({
     code: 0,
     out: [
@@ -84,37 +84,37 @@ test('a dry run prints the outcome and the lag, and exits with 1 if the change w
     ].join(''),
     err: 'the change would be accepted: 3 voters, a quorum of 2, and 2 voters up\nWARNING: the cluster could not tolerate another failure\nnothing was changed (--dry-run)\n',
   });
-  made.server.dryRun = { code: ErrorCode.NEWCONFIGNOQUORUM, message: 'only 1 is heard', members: states };
+  fixture.server.dryRun = { code: ErrorCode.NEWCONFIGNOQUORUM, message: 'only 1 is heard', members: states };
   expect(await grove('remove', '1', '--dry-run')).toMatchObject({
     code: 1,
     err: 'the change would be rejected: NEWCONFIGNOQUORUM: only 1 is heard\nnothing was changed (--dry-run)\n',
   });
   // Simulate an old server that does not support dry runs and treats the request as an empty membership change.
-  made.server.dryRun = null;
+  fixture.server.dryRun = null;
   expect((await grove('remove', '1', '--dry-run')).err).toContain('does not support dry runs; nothing was changed');
-  expect(made.server.membership.version).toBe(7);
+  expect(fixture.server.membership.version).toBe(7);
 });
 
 test('member raise requests the given feature level, or the highest level by default', async () => {
   expect((await grove('raise', '3')).err).toContain('feature level 3\n');
   await grove('raise');
-  expect(made.server.changes.map(({ featureLevel }) => featureLevel)).toEqual([3, -1]);
+  expect(fixture.server.changes.map(({ featureLevel }) => featureLevel)).toEqual([3, -1]);
 });
 
 test('retries after a concurrent change or an outdated version, and reports other errors', async () => {
-  made.server.changeCodes.push(ErrorCode.RECONFIGINPROGRESS, ErrorCode.BADVERSION);
+  fixture.server.changeCodes.push(ErrorCode.RECONFIGINPROGRESS, ErrorCode.BADVERSION);
   expect((await grove('remove', '3')).code).toBe(0);
-  expect(made.server.changes).toHaveLength(3);
-  made.server.changeCodes.push(ErrorCode.BADVERSION);
+  expect(fixture.server.changes).toHaveLength(3);
+  fixture.server.changeCodes.push(ErrorCode.BADVERSION);
   expect(await grove('remove', '2', '--version', '7')).toMatchObject({ code: 1, err: expect.stringContaining('BADVERSION') as string });
-  made.server.changeCodes.push(ErrorCode.NEWCONFIGNOQUORUM);
+  fixture.server.changeCodes.push(ErrorCode.NEWCONFIGNOQUORUM);
   expect(await grove('remove', '2')).toMatchObject({ code: 1, err: expect.stringContaining('NEWCONFIGNOQUORUM') as string });
-  expect(made.server.changes).toHaveLength(5);
+  expect(fixture.server.changes).toHaveLength(5);
 });
 
 test('fails over if a replica is unreachable', async () => {
-  const endpoints = `127.0.0.1:1,${made.endpoint}`;
-  expect((await made.run(['--timeout', '5', 'member', 'list'], { endpoints })).code).toBe(0);
+  const endpoints = `127.0.0.1:1,${fixture.endpoint}`;
+  expect((await fixture.run(['--timeout', '5', 'member', 'list'], { endpoints })).code).toBe(0);
 });
 
 test.each([
@@ -123,15 +123,15 @@ test.each([
   ['does not respond', null],
 ])(
   'fails over for both listing and changing members if the first replica %s',
-  async (_what, code) => {
+  async (_description, code) => {
     const silent = await newCliFixture();
     try {
       silent.server.listCode = code;
-      const endpoints = `${silent.endpoint},${made.endpoint}`;
-      const asked = ['--timeout', '2', 'member', 'list'];
+      const endpoints = `${silent.endpoint},${fixture.endpoint}`;
+      const args = ['--timeout', '2', 'member', 'list'];
       const change = ['--timeout', '2', '--auth', 'digest:super:secret', 'member', 'remove', '3'];
-      for (const words of [asked, change]) expect((await made.run(words, { endpoints })).code).toBe(0);
-      expect(made.server.changes).toHaveLength(1);
+      for (const words of [args, change]) expect((await fixture.run(words, { endpoints })).code).toBe(0);
+      expect(fixture.server.changes).toHaveLength(1);
       expect(silent.server.changes).toEqual([]);
     } finally {
       silent.stop();
@@ -144,6 +144,6 @@ test.each([['add', '4'], ['add', '10=h:7420'], ['add', '3=h3:7420'], ['move', '4
   'member %s %s is a usage error and changes nothing',
   async (...args) => {
     expect((await grove(...args.filter((arg): arg is string => arg !== undefined))).code).toBe(2);
-    expect(made.server.changes).toEqual([]);
+    expect(fixture.server.changes).toEqual([]);
   },
 );

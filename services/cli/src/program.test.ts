@@ -4,21 +4,21 @@ import type { FakeServer } from '../../../packages/client/src/testing/fake-serve
 import { newCliFixture, ok } from './run-grove.testkit';
 import type { CliFixture, RunResult, RunOptions } from './run-grove.testkit';
 
-let made: CliFixture;
+let fixture: CliFixture;
 let server: FakeServer;
 let endpoint: string;
-let folder: string;
+let directory: string;
 
 beforeEach(async () => {
-  made = await newCliFixture();
-  ({ server, endpoint, folder } = made);
+  fixture = await newCliFixture();
+  ({ server, endpoint, folder: directory } = fixture);
 });
 
 afterEach(() => {
-  made.stop();
+  fixture.stop();
 });
 
-const grove = (args: readonly string[], options?: RunOptions): Promise<RunResult> => made.run(args, options);
+const grove = (args: readonly string[], options?: RunOptions): Promise<RunResult> => fixture.run(args, options);
 
 test('--version prints the package version', async () => {
   const { version } = JSON.parse(readFileSync(join(__dirname, '..', '..', '..', 'package.json'), 'utf8')) as { version: string };
@@ -188,7 +188,7 @@ describe('import and export', () => {
   }
 
   function makeSource(): string {
-    const source = join(folder, 'source');
+    const source = join(directory, 'source');
     mkdirSync(join(source, 'deep', 'er', 'empty folder'), { recursive: true });
     writeFileSync(join(source, 'empty file'), '');
     writeFileSync(join(source, 'deep', 'Größe'), Buffer.from([0, 255, 10, 13]));
@@ -201,7 +201,7 @@ describe('import and export', () => {
     server.breakAfterWrites = 20;
     expect(await grove(['import', source, '/in/here'])).toEqual(ok('imported 42 files and 4 directories (824 bytes) into /in/here\n'));
     expect(server.breaks).toBe(1);
-    const target = join(folder, 'target');
+    const target = join(directory, 'target');
     expect(await grove(['export', '/in/here', target])).toEqual(ok(`exported 42 files and 4 directories (824 bytes) to ${target}\n`));
     expect(contents(target)).toEqual(contents(source));
   });
@@ -229,7 +229,7 @@ describe('import and export', () => {
     writeFileSync(join(source, 'bell\u0007'), '');
     expect(await grove(['import', source, '/s'])).toMatchObject({ code: 1, err: expect.stringContaining('U+0007') as string });
     expect(server.znodes.size).toBe(1);
-    expect((await grove(['import', join(folder, 'none'), '/s'])).code).toBe(2);
+    expect((await grove(['import', join(directory, 'none'), '/s'])).code).toBe(2);
   });
 
   test('rejects a non-empty target without --force', async () => {
@@ -238,7 +238,7 @@ describe('import and export', () => {
     expect(await grove(['import', source, '/s'])).toMatchObject({ code: 1, err: expect.stringContaining('/s is not empty') as string });
     writeFileSync(join(source, 'deep', 'er', 'f0'), 'changed');
     expect((await grove(['import', '--force', source, '/s'])).code).toBe(0);
-    const target = join(folder, 'target');
+    const target = join(directory, 'target');
     mkdirSync(target);
     writeFileSync(join(target, 'mine'), '');
     expect(await grove(['export', '/s', target])).toMatchObject({ code: 1, err: expect.stringContaining('is not empty') as string });
@@ -256,7 +256,7 @@ describe('import and export', () => {
     ]) {
       await grove(['create', path ?? '', data ?? '']);
     }
-    const target = join(folder, 'target');
+    const target = join(directory, 'target');
     expect((await grove(['export', '/both', target])).code).toBe(0);
     const text = (data: string): string => Buffer.from(data).toString('base64');
     const written = {
@@ -274,13 +274,13 @@ describe('import and export', () => {
       expect(server.znodes.get(`/again${path}`)?.data.toString()).toBe(server.znodes.get(`/both${path}`)?.data.toString());
     }
     expect(server.znodes.size).toBe(11);
-    expect((await grove(['export', '/again', join(folder, 'second')])).code).toBe(0);
-    expect(contents(join(folder, 'second'))).toEqual(written);
+    expect((await grove(['export', '/again', join(directory, 'second')])).code).toBe(0);
+    expect(contents(join(directory, 'second'))).toEqual(written);
   });
 
   test('export rejects a znode that would become a single file instead of a directory', async () => {
     await grove(['create', '/file', 'data']);
-    expect(await grove(['export', '/file', join(folder, 'x')])).toMatchObject({
+    expect(await grove(['export', '/file', join(directory, 'x')])).toMatchObject({
       code: 1,
       err: expect.stringContaining('grove get /file') as string,
     });

@@ -40,11 +40,11 @@ export const ok = (out: string): RunResult => ({ code: 0, out, err: '' });
 export async function newCliFixture(): Promise<CliFixture> {
   const server = new FakeServer();
   const endpoint = await server.listen();
-  const folder = mkdtempSync(join(tmpdir(), 'grove-cli-'));
+  const directory = mkdtempSync(join(tmpdir(), 'grove-cli-'));
   return {
     server,
     endpoint,
-    folder,
+    folder: directory,
     run: async (args, options = {}) => {
       let out = '';
       let err = '';
@@ -65,7 +65,7 @@ export async function newCliFixture(): Promise<CliFixture> {
     connect: () => connect({ endpoints: [endpoint] }),
     stop: () => {
       server.stop();
-      rmSync(folder, { recursive: true, force: true });
+      rmSync(directory, { recursive: true, force: true });
     },
   };
 }

@@ -14,16 +14,16 @@ import type { CliFixture, RunResult, RunOptions } from './run-grove.testkit';
 const bob = [{ rights: 31, identity: { scheme: 'digest', id: `bob:${'a'.repeat(27)}=` } }];
 const text = (data: string): Uint8Array => Buffer.from(data);
 
-let made: CliFixture;
+let fixture: CliFixture;
 let file: string;
-const snapshot = (args: readonly string[], options?: RunOptions): Promise<RunResult> => made.run(['snapshot', ...args], options);
+const snapshot = (args: readonly string[], options?: RunOptions): Promise<RunResult> => fixture.run(['snapshot', ...args], options);
 
 beforeEach(async () => {
-  made = await newCliFixture();
-  file = join(made.folder, 'saved');
-  made.server.snapshot = snapshotOf(sample());
+  fixture = await newCliFixture();
+  file = join(fixture.folder, 'saved');
+  fixture.server.snapshot = snapshotOf(sample());
 });
-afterEach(() => made.stop());
+afterEach(() => fixture.stop());
 
 /** A sample tree that covers the features of a backup. */
 function sample(): TreeDriver {
@@ -65,11 +65,11 @@ function snapshotOf({ tree, timeMs }: TreeDriver): FakeSnapshot {
 
 describe('grove snapshot save', () => {
   test("writes a verifiable file that only its owner can read, using the caller's credentials", async () => {
-    const ran = await made.run(['--auth', 'digest:super:secret', 'snapshot', 'save', file]);
+    const ran = await fixture.run(['--auth', 'digest:super:secret', 'snapshot', 'save', file]);
     expect(ran).toEqual(
       ok(expect.stringMatching(/saved: 13 znodes and 1 sessions of cluster grove at zxid 17, \d+ bytes, in [\d.]+ s from 127/) as string),
     );
-    expect(made.server.snapshotUsers).toEqual(['super:secret']);
+    expect(fixture.server.snapshotUsers).toEqual(['super:secret']);
     expect(statSync(file).mode & 0o777).toBe(0o600);
     expect((await snapshot(['verify', file])).out).toContain('saved is intact');
     expect(readFileSync(file, 'latin1').slice(0, 12)).toBe('Grove backup');
@@ -91,10 +91,10 @@ describe('grove snapshot save', () => {
     try {
       follower.server.role = 'follower';
       follower.server.snapshot = { ...snapshotOf(sample()), breaksAfter: 2 };
-      const ran = await snapshot(['save', file], { endpoints: `127.0.0.1:1,${made.endpoint},${follower.endpoint}` });
-      expect(ran).toMatchObject({ code: 0, out: expect.stringContaining(`from ${made.endpoint}`) as string });
+      const ran = await snapshot(['save', file], { endpoints: `127.0.0.1:1,${fixture.endpoint},${follower.endpoint}` });
+      expect(ran).toMatchObject({ code: 0, out: expect.stringContaining(`from ${fixture.endpoint}`) as string });
       expect(ran.err).toBe(`earlier attempts failed: ${follower.endpoint}: CONNECTIONLOSS: broken on purpose\n`);
-      expect(readdirSync(made.folder)).toEqual(['saved']);
+      expect(readdirSync(fixture.folder)).toEqual(['saved']);
     } finally {
       follower.stop();
     }
@@ -103,8 +103,8 @@ describe('grove snapshot save', () => {
   test.each([
     ['that does not support snapshots', null, 'UNIMPLEMENTED'],
     ['that fails midway', { breaksAfter: 1 }, 'CONNECTIONLOSS'],
-  ])('leaves no file behind if the only replica is one %s', async (_what, how, name) => {
-    made.server.snapshot = how === null ? null : { ...snapshotOf(sample()), ...how };
+  ])('leaves no file behind if the only replica is one %s', async (_description, how, name) => {
+    fixture.server.snapshot = how === null ? null : { ...snapshotOf(sample()), ...how };
     const ran = await snapshot(['save', file]);
     expect(ran).toMatchObject({
       code: 1,
@@ -112,17 +112,17 @@ describe('grove snapshot save', () => {
       err: expect.stringContaining('no replica delivered a snapshot, so nothing was written') as string,
     });
     expect(ran.err).toContain(name);
-    expect(readdirSync(made.folder)).toEqual([]);
+    expect(readdirSync(fixture.folder)).toEqual([]);
   });
 
   test('leaves no file behind after Ctrl-C', async () => {
-    made.server.snapshot = { ...snapshotOf(sample()), stopsAfter: 2 };
+    fixture.server.snapshot = { ...snapshotOf(sample()), stopsAfter: 2 };
     let interrupt = (): void => {};
     const saving = snapshot(['save', file], { interrupted: new Promise<void>((resolve) => (interrupt = resolve)) });
-    while (readdirSync(made.folder).length === 0) await new Promise((resolve) => setTimeout(resolve, 5));
+    while (readdirSync(fixture.folder).length === 0) await new Promise((resolve) => setTimeout(resolve, 5));
     interrupt();
     expect(await saving).toMatchObject({ code: 130, out: '' });
-    expect(readdirSync(made.folder)).toEqual([]);
+    expect(readdirSync(fixture.folder)).toEqual([]);
   });
 
   test('with "-" as the file, writes the backup to standard output and the summary to standard error', async () => {
@@ -133,14 +133,14 @@ describe('grove snapshot save', () => {
   });
 
   test('does not append a second backup to a stream after a replica fails midway', async () => {
-    made.server.snapshot = { ...snapshotOf(sample()), breaksAfter: 2 };
-    const ran = await snapshot(['save', '-'], { endpoints: `${made.endpoint},${made.endpoint}` });
+    fixture.server.snapshot = { ...snapshotOf(sample()), breaksAfter: 2 };
+    const ran = await snapshot(['save', '-'], { endpoints: `${fixture.endpoint},${fixture.endpoint}` });
     expect(ran).toMatchObject({ code: 1, err: expect.stringContaining('is incomplete: CONNECTIONLOSS') as string });
     expect(ran.out.match(/^Grove backup/gm)).toHaveLength(1);
   });
 
   test('writes into a FIFO without replacing it, and stops waiting for a reader at Ctrl-C', async () => {
-    const fifo = join(made.folder, 'fifo');
+    const fifo = join(fixture.folder, 'fifo');
     execFileSync('mkfifo', [fifo]);
     expect((await snapshot(['save', fifo], { interrupted: Promise.resolve() })).code).toBe(130);
     const [ran, bytes] = await Promise.all([snapshot(['save', '--force', fifo]), readFile(fifo)]);
@@ -150,7 +150,7 @@ describe('grove snapshot save', () => {
   });
 
   test.each([true, false])('keeps a symbolic link and writes its target (target exists: %s)', async (exists) => {
-    const link = join(made.folder, 'link');
+    const link = join(fixture.folder, 'link');
     symlinkSync('saved', link);
     if (exists) writeFileSync(file, 'old');
     expect((await snapshot(['save', link])).code).toBe(1);
@@ -160,12 +160,12 @@ describe('grove snapshot save', () => {
   });
 
   test('--dir with --keep retains the newest backups', async () => {
-    const folder = join(made.folder, 'daily');
+    const directory = join(fixture.folder, 'daily');
     for (let day = 0; day < 4; day++) {
       const saved = snapshotOf(sample());
-      made.server.snapshot = { ...saved, header: { ...saved.header, cluster: day === 0 ? 'other' : 'grove' } };
+      fixture.server.snapshot = { ...saved, header: { ...saved.header, cluster: day === 0 ? 'other' : 'grove' } };
       jest.spyOn(Date, 'now').mockReturnValue(Date.now() + day * 86_400_000);
-      const ran = await snapshot(['save', '--dir', folder, '--keep', '2', '--output', 'json']);
+      const ran = await snapshot(['save', '--dir', directory, '--keep', '2', '--output', 'json']);
       jest.restoreAllMocks();
       expect(JSON.parse(ran.out)).toMatchObject({
         cluster: day === 0 ? 'other' : 'grove',
@@ -173,7 +173,7 @@ describe('grove snapshot save', () => {
         deleted: day < 3 ? [] : [expect.stringMatching(/^grove-/)],
       });
     }
-    expect(readdirSync(folder).map((name) => name.split('-')[0])).toEqual(['grove', 'grove', 'other']);
+    expect(readdirSync(directory).map((name) => name.split('-')[0])).toEqual(['grove', 'grove', 'other']);
   });
 });
 
@@ -223,7 +223,7 @@ describe('grove snapshot inspect', () => {
 
 describe('grove snapshot restore', () => {
   const saved = (path: string): Record<string, unknown> => {
-    const { data, kind, ttlMs, acl, noData } = made.server.znodes.get(path) ?? {};
+    const { data, kind, ttlMs, acl, noData } = fixture.server.znodes.get(path) ?? {};
     return { data: Buffer.from(data ?? []).toString(), kind, ttlMs, acl, noData };
   };
 
@@ -235,7 +235,7 @@ describe('grove snapshot restore', () => {
     const ran = await snapshot(['restore', file, '/app', '--dry-run']);
     expect(ran).toMatchObject({ code: 0, out: 'nothing was changed (--dry-run)\n' });
     expect(ran.err).toMatch(/^plan for \/app, as of 2023-.*: create 5 znodes with 14 bytes of data; skip 1 ephemeral znodes/);
-    expect(made.server.znodes.size).toBe(1);
+    expect(fixture.server.znodes.size).toBe(1);
   });
 
   test('restores data, null data, ACLs and kinds, at the original path or another', async () => {
@@ -245,7 +245,7 @@ describe('grove snapshot restore', () => {
     expect(saved('/app/none')).toMatchObject({ noData: true });
     expect(saved('/app/box')).toMatchObject({ kind: 'container' });
     expect(saved('/app/short')).toMatchObject({ kind: 'ttl', ttlMs: 60_000 });
-    expect(made.server.znodes.has('/app/alive')).toBe(false);
+    expect(fixture.server.znodes.has('/app/alive')).toBe(false);
     expect((await snapshot(['restore', file, '/app', '/copy', '--output', 'json'])).out).toContain('"created": 5');
     expect(saved('/copy/config')).toMatchObject({ data: '{"port":80}' });
     expect(await snapshot(['restore', file, '/app', '/none/copy'])).toMatchObject({
@@ -256,14 +256,14 @@ describe('grove snapshot restore', () => {
 
   test('restores missing ancestors', async () => {
     expect(await snapshot(['restore', file, '/app/config'])).toMatchObject({ code: 0, out: 'restored /app/config\n' });
-    expect([...made.server.znodes.keys()]).toEqual(['/', '/app', '/app/config']);
+    expect([...fixture.server.znodes.keys()]).toEqual(['/', '/app', '/app/config']);
     expect(saved('/app')).toMatchObject({ data: 'top' });
   });
 
   test('rejects an existing target by default, adds missing znodes with --missing-only, and overwrites with --force', async () => {
-    await made.run(['create', '/app', 'mine']);
-    await made.run(['create', '/app/config', 'mine']);
-    await made.run(['create', '/app/new', 'mine']);
+    await fixture.run(['create', '/app', 'mine']);
+    await fixture.run(['create', '/app/config', 'mine']);
+    await fixture.run(['create', '/app/new', 'mine']);
     expect(await snapshot(['restore', file, '/app'])).toMatchObject({
       code: 1,
       out: '',
@@ -281,7 +281,7 @@ describe('grove snapshot restore', () => {
   });
 
   test('never restores the data of a persistent znode into an ephemeral znode at the same path', async () => {
-    const client = await made.connect();
+    const client = await fixture.connect();
     await client.create('/app', 'mine');
     await client.create('/app/config', 'alive', { ephemeral: true });
     const forced = await snapshot(['restore', file, '/app', '--force']);
@@ -292,17 +292,17 @@ describe('grove snapshot restore', () => {
   });
 
   test('--missing-only skips a subtree if an ephemeral znode exists at its path', async () => {
-    const client = await made.connect();
+    const client = await fixture.connect();
     await client.create('/app', 'alive', { ephemeral: true });
     const completed = await snapshot(['restore', file, '/app', '--missing-only']);
     expect(completed.code).toBe(0);
     expect(completed.err).toContain('/app is skipped');
-    expect(made.server.znodes.has('/app/config')).toBe(false);
+    expect(fixture.server.znodes.has('/app/config')).toBe(false);
     await client.close();
   });
 
   test('fails if an ephemeral znode appears after planning', async () => {
-    const client = await made.connect();
+    const client = await fixture.connect();
     const state = await SavedState.load(await openBackup(file));
     const restoration = { state, path: '/app', target: '/app', mode: 'force' } as const;
     await client.create('/app', 'top');
@@ -324,16 +324,16 @@ describe('grove snapshot restore', () => {
     churn('/hosts');
     churn('/jobs');
     driver.create('/jobs/job-', { sequential: true });
-    made.server.snapshot = snapshotOf(driver);
+    fixture.server.snapshot = snapshotOf(driver);
     await snapshot(['save', '--force', file]);
     expect((await snapshot(['restore', file, '/hosts'])).err).toContain('skip restoring the large sequence counters of 1 znodes');
     expect((await snapshot(['restore', file, '/jobs'])).err).not.toContain('anew');
   }, 30_000);
 
   test('continues after losing the connection midway', async () => {
-    made.server.breakAfterWrites = 1;
+    fixture.server.breakAfterWrites = 1;
     expect((await snapshot(['restore', file, '/queue'])).code).toBe(0);
-    expect(made.server.breaks).toBe(1);
-    expect(made.server.znodes.has('/queue/job-0000000004')).toBe(true);
+    expect(fixture.server.breaks).toBe(1);
+    expect(fixture.server.znodes.has('/queue/job-0000000004')).toBe(true);
   });
 });

@@ -1,14 +1,14 @@
 import { newCliFixture, ok } from './run-grove.testkit';
 import type { CliFixture, RunResult, RunOptions } from './run-grove.testkit';
 
-let made: CliFixture;
+let fixture: CliFixture;
 
 beforeEach(async () => {
-  made = await newCliFixture();
+  fixture = await newCliFixture();
 });
-afterEach(() => made.stop());
+afterEach(() => fixture.stop());
 
-const grove = (args: readonly string[], options?: RunOptions): Promise<RunResult> => made.run(args, options);
+const grove = (args: readonly string[], options?: RunOptions): Promise<RunResult> => fixture.run(args, options);
 
 test('binary data is escaped at a terminal and unchanged in a pipe', async () => {
   await grove(['create', '/a', '-'], { stdin: '\x1b[31mred' });
@@ -33,7 +33,7 @@ describe('ls -l', () => {
     await grove(['create', '/b', 'data']);
     await grove(['create', '/a']);
     await grove(['create', '/a/名']);
-    const client = await made.connect();
+    const client = await fixture.connect();
     await client.create('/a/e', '', { ephemeral: true });
     const time = String.raw`\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z`;
     const head = String.raw`^VERSION +BYTES +CHILDREN +KIND +CHANGED +NAME\n`;
@@ -53,7 +53,7 @@ describe('ls -l', () => {
   });
 
   test('prints many children page by page under one header', async () => {
-    const client = await made.connect();
+    const client = await fixture.connect();
     await Promise.all(Array.from({ length: 2_500 }, (_, number) => client.create(`/n${number}`, '')));
     await client.close();
     const lines = (await grove(['ls', '-l', '/'])).out.trimEnd().split('\n');
@@ -67,12 +67,12 @@ describe('watch', () => {
   const cursor = Uint8Array.of(1);
   const watching = async (options: RunOptions, ...more: string[]): Promise<string> => {
     const ran = grove(['watch', '-d', '-n', '2', '/w', ...more], options);
-    while (made.server.watchStreams.size === 0) await new Promise((resolve) => setTimeout(resolve, 5));
+    while (fixture.server.watchStreams.size === 0) await new Promise((resolve) => setTimeout(resolve, 5));
     const events = [
       { type: 'created', path: '/w', zxid: 30, cursor, data: Uint8Array.of(0x1b, 0xff) },
       { type: 'dataChanged', path: '/w', zxid: 31, cursor, data: Buffer.from('x'.repeat(600)) },
     ] as const;
-    made.server.sendWatchResponse(events, 31, cursor);
+    fixture.server.sendWatchResponse(events, 31, cursor);
     return (await ran).out;
   };
 

@@ -84,11 +84,11 @@ function activityOf(atMs: number, since: readonly Counts[]): Activity {
 /** Estimates a latency quantile by linear interpolation within a histogram bucket. */
 function quantileMs(within: Counts['within'], writes: number, share: number): number | null {
   if (writes === 0 || within.length === 0) return null;
-  const wanted = share * writes;
+  const rank = share * writes;
   let below = { boundMs: 0, count: 0 };
   for (const each of within) {
-    if (each.count >= wanted) {
-      const part = each.count === below.count ? 1 : (wanted - below.count) / (each.count - below.count);
+    if (each.count >= rank) {
+      const part = each.count === below.count ? 1 : (rank - below.count) / (each.count - below.count);
       return below.boundMs + part * (each.boundMs - below.boundMs);
     }
     below = each;

@@ -32,12 +32,12 @@ const hanging = new Set<number>();
 
 /** Sends a request to one specific replica, without failover. */
 export async function queryReplica<T>(replica: number, method: string, request: object, service: string): Promise<ReplicaResponse<T>> {
-  let answer = await queryOnce<T>(replica, method, request, service);
+  let response = await queryOnce<T>(replica, method, request, service);
   // Retry once before reporting a replica as hung, because the first request to a replica can be slow.
-  if (answer.silence?.kind === 'hangs' && !hanging.has(replica)) answer = await queryOnce<T>(replica, method, request, service);
-  if (answer.silence?.kind === 'hangs') hanging.add(replica);
+  if (response.silence?.kind === 'hangs' && !hanging.has(replica)) response = await queryOnce<T>(replica, method, request, service);
+  if (response.silence?.kind === 'hangs') hanging.add(replica);
   else hanging.delete(replica);
-  return answer;
+  return response;
 }
 
 async function queryOnce<T>(replica: number, method: string, request: object, service: string): Promise<ReplicaResponse<T>> {

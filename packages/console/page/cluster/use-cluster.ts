@@ -38,10 +38,10 @@ export function useCluster(): { readonly look: ClusterPoll | null; readonly erro
     POLL_INTERVAL_MS,
     async (signal) => {
       try {
-        const look = await pollCluster(last.current);
+        const poll = await pollCluster(last.current);
         if (signal.aborted) return;
-        last.current = look;
-        setState({ look, error: null });
+        last.current = poll;
+        setState({ look: poll, error: null });
       } catch (error) {
         if (!signal.aborted) setState({ look: last.current, error });
       }
@@ -52,49 +52,49 @@ export function useCluster(): { readonly look: ClusterPoll | null; readonly erro
 }
 
 /** Collects load samples while the Cluster view is closed, so that its charts have history when it opens. */
-export function useLoadCounts(isWanted: boolean): void {
+export function useLoadCounts(isEnabled: boolean): void {
   usePolling(BACKGROUND_POLL_INTERVAL_MS, async () => {
-    if (!isWanted) return;
+    if (!isEnabled) return;
     try {
-      const asked = await examineAll();
+      const probed = await examineAll();
       log.add(
         Date.now(),
-        asked.flatMap(({ examination }) => examination ?? []),
+        probed.flatMap(({ examination }) => examination ?? []),
       );
     } catch {
       // Ignore the error, because the page header already reports connection failures.
     }
-  }, [isWanted]);
+  }, [isEnabled]);
 }
 
 async function pollCluster(before: ClusterPoll | null): Promise<ClusterPoll> {
-  let asked = await examineAll();
-  if (overviewOf(asked).leader === 0 && before?.cluster.leader !== 0 && asked.some(isResponding)) {
+  let probed = await examineAll();
+  if (overviewOf(probed).leader === 0 && before?.cluster.leader !== 0 && probed.some(isResponding)) {
     await new Promise((resolve) => setTimeout(resolve, ELECTION_MS));
     // Poll again, but only the replicas that responded the first time. An unresponsive replica is unlikely to have recovered yet.
-    asked = await Promise.all(asked.map(async (each) => (isResponding(each) ? examine(each.replica, each.endpoint) : each)));
+    probed = await Promise.all(probed.map(async (each) => (isResponding(each) ? examine(each.replica, each.endpoint) : each)));
   }
   const atMs = Date.now();
   // A replica is lagging if it has not applied what was already committed at the previous poll.
-  const cluster = overviewOf(asked, before === null ? [] : laggingReplicas(asked, highestCommitIndex(before.cluster.asked)));
-  const examinations = asked.flatMap(({ examination }) => examination ?? []);
-  const isRefused = examinations.length === 0 && asked.some(({ silence }) => silence?.kind === 'refuses');
+  const cluster = overviewOf(probed, before === null ? [] : laggingReplicas(probed, highestCommitIndex(before.cluster.asked)));
+  const examinations = probed.flatMap(({ examination }) => examination ?? []);
+  const isRefused = examinations.length === 0 && probed.some(({ silence }) => silence?.kind === 'refuses');
   return {
     atMs,
     cluster,
     findings: diagnoseCluster(cluster).filter(({ name }) => !isRefused || name !== 'superuser-differs'),
     isRefused,
     activity: log.add(atMs, examinations),
-    missedSinceMs: missedSince(asked, atMs, before),
+    missedSinceMs: missedSince(probed, atMs, before),
   };
 }
 
-function missedSince(asked: readonly ProbedReplica[], atMs: number, before: ClusterPoll | null): ClusterPoll['missedSinceMs'] {
+function missedSince(probed: readonly ProbedReplica[], atMs: number, before: ClusterPoll | null): ClusterPoll['missedSinceMs'] {
   const since = (replica: number): number | null => {
     if (before === null) return null;
     return before.missedSinceMs.has(replica) ? (before.missedSinceMs.get(replica) ?? null) : atMs;
   };
-  return new Map(asked.flatMap(({ replica, status }) => (replica === null || status !== null ? [] : [[replica, since(replica)] as const])));
+  return new Map(probed.flatMap(({ replica, status }) => (replica === null || status !== null ? [] : [[replica, since(replica)] as const])));
 }
 
 async function examineAll(): Promise<readonly ProbedReplica[]> {
@@ -109,7 +109,7 @@ async function examine(replica: number, endpoint: string): Promise<ProbedReplica
     const clockAheadMs = { least: examination.clockMs - Date.now(), most: examination.clockMs - sentMs };
     return { endpoint, replica, status: examination.status, examination, silence, clockAheadMs };
   }
-  const answers = silence.kind === 'refuses' || silence.kind === 'old';
-  const status = answers ? (await queryReplica<StatusJson>(replica, 'Status', {}, 'MaintenanceService')).answer : null;
+  const isReachable = silence.kind === 'refuses' || silence.kind === 'old';
+  const status = isReachable ? (await queryReplica<StatusJson>(replica, 'Status', {}, 'MaintenanceService')).answer : null;
   return { endpoint, replica, status: status === null ? null : statusOf(status), examination: null, silence, clockAheadMs: null };
 }

@@ -18,9 +18,9 @@ export function useTraffic(): TrafficRates | null {
     POLL_INTERVAL_MS,
     async (signal) => {
       try {
-        const answers = await queryReplicas<TrafficJson>('ListTraffic', { limit: ROWS_PER_REPLICA }, 'DiagnosticsService');
-        const told = answers.flatMap(({ replica, answer }) => (answer === null ? [] : [{ replica, traffic: trafficOf(answer) }]));
-        if (!signal.aborted && told.length > 0) setRates(trafficRates(told));
+        const responses = await queryReplicas<TrafficJson>('ListTraffic', { limit: ROWS_PER_REPLICA }, 'DiagnosticsService');
+        const reports = responses.flatMap(({ replica, answer }) => (answer === null ? [] : [{ replica, traffic: trafficOf(answer) }]));
+        if (!signal.aborted && reports.length > 0) setRates(trafficRates(reports));
       } catch {
         // Ignore the error, because the cluster health poll already reports unreachable replicas.
       }

@@ -24,17 +24,17 @@ export async function busiestLocks(): Promise<BusyLocks> {
   let isCut = false;
   let afterSessionId = '0';
   for (let page = 0; page < PAGES_MAX; page += 1) {
-    const answer = await call<{ readonly sessions?: readonly SessionJson[]; readonly nextAfter?: string }>(
+    const response = await call<{ readonly sessions?: readonly SessionJson[]; readonly nextAfter?: string }>(
       'ListSessions',
       { afterSessionId },
       { service: 'DiagnosticsService' },
     );
-    for (const session of (answer.sessions ?? []).map(sessionOf)) {
+    for (const session of (response.sessions ?? []).map(sessionOf)) {
       paths.push(...session.paths);
       sessions += 1;
       isCut ||= session.ephemerals > session.paths.length;
     }
-    afterSessionId = answer.nextAfter ?? '0';
+    afterSessionId = response.nextAfter ?? '0';
     if (afterSessionId === '0') break;
   }
   return { locks: locksAmong(paths).slice(0, SHOWN_MAX), sessions, isComplete: afterSessionId === '0' && !isCut };

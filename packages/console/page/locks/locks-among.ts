@@ -17,12 +17,12 @@ export function isLockNode(name: string): boolean {
 
 /** Finds the locks among the given ephemeral znode paths, most contended first. */
 export function locksAmong(paths: readonly string[]): readonly BusyLock[] {
-  const places = new Map<string, number>();
+  const lockNodeCounts = new Map<string, number>();
   for (const path of paths) {
     const slash = path.lastIndexOf('/');
     const parent = path.slice(0, slash) || '/';
-    if (isLockNode(path.slice(slash + 1))) places.set(parent, (places.get(parent) ?? 0) + 1);
+    if (isLockNode(path.slice(slash + 1))) lockNodeCounts.set(parent, (lockNodeCounts.get(parent) ?? 0) + 1);
   }
-  const locks = [...places].map(([path, count]) => ({ path, places: count }));
+  const locks = [...lockNodeCounts].map(([path, count]) => ({ path, places: count }));
   return locks.sort((one, other) => other.places - one.places || (one.path < other.path ? -1 : 1));
 }

@@ -13,14 +13,14 @@ export function useAddresses(path: string, queue: Queue | null): ReadonlyMap<num
   const [addresses, setAddresses] = useState<ReadonlyMap<number, string>>(new Map());
   const holders = useRef(queue?.holders ?? []);
   holders.current = queue?.holders ?? [];
-  const asked = useRef({ ids: new Set<number>(), atMs: -Infinity });
+  const lastQuery = useRef({ ids: new Set<number>(), atMs: -Infinity });
   usePolling(
     POLL_INTERVAL_MS,
     async (signal) => {
       const ids = holders.current.map(({ sessionId }) => sessionId).filter((id) => id !== 0);
-      const isDue = Date.now() - asked.current.atMs >= REFRESH_INTERVAL_MS;
-      if (ids.length === 0 || (!isDue && ids.every((id) => asked.current.ids.has(id)))) return;
-      asked.current = { ids: new Set(ids), atMs: Date.now() };
+      const isDue = Date.now() - lastQuery.current.atMs >= REFRESH_INTERVAL_MS;
+      if (ids.length === 0 || (!isDue && ids.every((id) => lastQuery.current.ids.has(id)))) return;
+      lastQuery.current = { ids: new Set(ids), atMs: Date.now() };
       try {
         await readSessions({ owningBelow: path }, signal, ({ sessions, isComplete: isWhole, hasResponse: isTold }) => {
           const found = [...sessions.values()].map(({ sessionId, address }) => [sessionId, address] as const);

@@ -41,15 +41,15 @@ export async function readSessions(
   const missing: SessionsRead['missing'][number][] = [];
   let hasResponse = false;
   let hasAll = false;
-  let asked = (await clusterMembers()).map(({ replica }) => ({ replica, afterSessionId: '0' }));
-  while (asked.length > 0 && !signal.aborted) {
-    const answers = await Promise.all(
-      asked.map(({ replica, afterSessionId }) =>
+  let cursors = (await clusterMembers()).map(({ replica }) => ({ replica, afterSessionId: '0' }));
+  while (cursors.length > 0 && !signal.aborted) {
+    const responses = await Promise.all(
+      cursors.map(({ replica, afterSessionId }) =>
         queryReplica<SessionsJson>(replica, 'ListSessions', { ...filter, afterSessionId }, 'DiagnosticsService'),
       ),
     );
-    asked = [];
-    for (const { replica, answer, silence } of answers) {
+    cursors = [];
+    for (const { replica, answer, silence } of responses) {
       if (answer === null) {
         missing.push({ replica, silence });
         continue;
@@ -61,8 +61,8 @@ export async function readSessions(
       }
       const { nextAfter = '0' } = answer;
       if (nextAfter === '0') hasAll = true;
-      else asked.push({ replica, afterSessionId: nextAfter });
+      else cursors.push({ replica, afterSessionId: nextAfter });
     }
-    if (!signal.aborted) onProgress({ sessions, missing, isComplete: asked.length === 0, hasAll, hasResponse });
+    if (!signal.aborted) onProgress({ sessions, missing, isComplete: cursors.length === 0, hasAll, hasResponse });
   }
 }

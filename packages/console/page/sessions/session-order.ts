@@ -10,16 +10,16 @@ export interface Order {
 
 /** Filters sessions by a substring of their address, ID, protocol or paths, and sorts them. */
 export function selectSessions(sessions: Iterable<KnownSession>, search: string, { by, isDescending }: Order): readonly KnownSession[] {
-  const wanted = search.trim().toLowerCase();
-  const selected = [...sessions].filter((session) => wanted === '' || has(session, wanted));
+  const query = search.trim().toLowerCase();
+  const selected = [...sessions].filter((session) => query === '' || has(session, query));
   const sign = isDescending ? -1 : 1;
   const compare = comparisons[by];
   // Break ties by session ID so that rows do not move between polls.
   return selected.sort((one, other) => sign * compare(one, other) || one.sessionId - other.sessionId);
 }
 
-function has({ address, sessionId, protocol, paths }: KnownSession, wanted: string): boolean {
-  return [address, String(sessionId), protocol, ...paths].some((text) => text.toLowerCase().includes(wanted));
+function has({ address, sessionId, protocol, paths }: KnownSession, query: string): boolean {
+  return [address, String(sessionId), protocol, ...paths].some((text) => text.toLowerCase().includes(query));
 }
 
 const byAddress = new Intl.Collator('en', { numeric: true });

@@ -32,8 +32,8 @@ interface Parent {
  */
 export async function* findZnodes(text: string, signal: AbortSignal): AsyncGenerator<SearchStep> {
   const isPath = text.startsWith('/');
-  const wanted = isPath ? text : text.toLowerCase();
-  const matches = (path: string, name: string): boolean => (isPath ? path.startsWith(wanted) : name.toLowerCase().includes(wanted));
+  const query = isPath ? text : text.toLowerCase();
+  const matches = (path: string, name: string): boolean => (isPath ? path.startsWith(query) : name.toLowerCase().includes(query));
   let parents: Parent[] = [{ path: isPath ? parentOf(text) : '/', children: Infinity }];
   while (parents.length > 0) {
     const next: Parent[] = [];
@@ -66,7 +66,7 @@ async function* pagesOf(parents: readonly Parent[], signal: AbortSignal): AsyncG
     })),
   );
   while (open.length > 0) {
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       open.map(async (each) => {
         const page = await nullIfUnreadable(
           callInOrder<ChildrenPage>('GetChildren', { ...each.request, pageToken: each.pageToken }, signal),
@@ -74,14 +74,14 @@ async function* pagesOf(parents: readonly Parent[], signal: AbortSignal): AsyncG
         return { ...each, page: page ?? {}, pageToken: page?.nextPageToken ?? '' };
       }),
     );
-    for (const { path, page } of answers) {
+    for (const { path, page } of responses) {
       const children = [
         ...(page.children ?? []).map((name) => ({ name, children: 0 })),
         ...(page.entries ?? []).map(({ name, stat }) => ({ name, children: stat?.numChildren ?? 0 })),
       ];
       yield children.map((child) => ({ ...child, path: childOf(path, child.name) }));
     }
-    open = answers.filter(({ pageToken }) => pageToken !== '');
+    open = responses.filter(({ pageToken }) => pageToken !== '');
   }
 }
 
@@ -96,9 +96,9 @@ async function isFlat(path: string, children: number, signal: AbortSignal): Prom
 }
 
 /** Returns null if the znode no longer exists or the caller may not read it, so that the search skips it. */
-async function nullIfUnreadable<T>(answer: Promise<T>): Promise<T | null> {
+async function nullIfUnreadable<T>(response: Promise<T>): Promise<T | null> {
   try {
-    return await answer;
+    return await response;
   } catch (error) {
     if (error instanceof CallError && (error.reason === 'NONODE' || error.reason === 'NOAUTH')) return null;
     throw error;

@@ -9,9 +9,9 @@ let seenZxid = 0;
 /** Calls an RPC like `call`, but guarantees monotonic reads: the response is never older than an earlier response. */
 export async function callInOrder<T extends { readonly zxid?: string }>(method: string, request: object, signal?: AbortSignal): Promise<T> {
   const options = seenZxid > 0 ? { call: { minZxid: String(seenZxid) } } : {};
-  const answer = await call<T>(method, { ...options, ...request }, signal === undefined ? {} : { signal });
-  observeZxid(answer.zxid);
-  return answer;
+  const response = await call<T>(method, { ...options, ...request }, signal === undefined ? {} : { signal });
+  observeZxid(response.zxid);
+  return response;
 }
 
 export function observeZxid(zxid: string | undefined): void {

@@ -17,13 +17,13 @@ export function has(names: readonly string[], name: string): boolean {
 }
 
 export function insert(names: string[], name: string): void {
-  const place = lowerBound(names, name);
-  if (names[place] !== name) names.splice(place, 0, name);
+  const index = lowerBound(names, name);
+  if (names[index] !== name) names.splice(index, 0, name);
 }
 
 export function remove(names: string[], name: string): void {
-  const place = lowerBound(names, name);
-  if (names[place] === name) names.splice(place, 1);
+  const index = lowerBound(names, name);
+  if (names[index] === name) names.splice(index, 1);
 }
 
 /** Returns the sorted union of both arrays. `more` may be unsorted. */

@@ -149,9 +149,9 @@ export class TreeRows {
     let node = this.root;
     for (const name of path.slice(1).split('/')) {
       if (node === null || !has(node.names, name)) return -1;
-      const place = lowerBound(node.names, name);
-      const before = node.openChildren().filter((child) => child.place < place);
-      index += 1 + place + before.reduce((sum, child) => sum + child.node.lines(), 0);
+      const position = lowerBound(node.names, name);
+      const before = node.openChildren().filter((child) => child.place < position);
+      index += 1 + position + before.reduce((sum, child) => sum + child.node.lines(), 0);
       node = node.opened.get(name) ?? null;
     }
     return index;
@@ -164,10 +164,10 @@ export class TreeRows {
     /** Appends the rows of the children in the range [from, to). */
     const add = (to: number, isLastOpen: boolean): void => {
       const passed = Math.min(left, to - from);
-      for (let place = from + passed; place < to && rows.length < count; place += 1) {
-        const name = node.names[place] ?? '';
-        const isOpen = isLastOpen && place === to - 1;
-        rows.push({ path: childOf(path, name), name, level, isOpen, place: place + 1, siblings: node.names.length });
+      for (let position = from + passed; position < to && rows.length < count; position += 1) {
+        const name = node.names[position] ?? '';
+        const isOpen = isLastOpen && position === to - 1;
+        rows.push({ path: childOf(path, name), name, level, isOpen, place: position + 1, siblings: node.names.length });
       }
       left -= passed;
       from = to;

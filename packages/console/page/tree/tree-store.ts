@@ -112,7 +112,7 @@ class TreeStore {
   private async readStats(paths: readonly string[]): Promise<void> {
     if (this.isReadingStats || paths.length === 0) return;
     this.isReadingStats = true;
-    let isNews = false;
+    let hasChanged = false;
     try {
       const request = { parts: paths.map((path) => ({ exists: { path } })) };
       const { results = [], zxid = '0' } = await callInOrder<MultiReadResponse>('MultiRead', request);
@@ -121,7 +121,7 @@ class TreeStore {
         const before = this.stats.get(path);
         const staleSinceZxid = before?.staleSinceZxid ?? 0;
         const stat = results[index]?.exists?.stat ?? null;
-        if (before === undefined || staleSinceZxid > 0 || before.stat?.mzxid !== stat?.mzxid) isNews = true;
+        if (before === undefined || staleSinceZxid > 0 || before.stat?.mzxid !== stat?.mzxid) hasChanged = true;
         if (before !== undefined && before.stat !== null && before.stat.mzxid !== stat?.mzxid)
           this.changedAtMs.set(path, performance.now());
         this.stats.set(path, {
@@ -129,7 +129,7 @@ class TreeStore {
           staleSinceZxid: staleSinceZxid > Number(zxid) ? staleSinceZxid : 0,
         });
       }
-      if (isNews) this.draw();
+      if (hasChanged) this.draw();
     } catch {
       // Ignore the error. The next poll retries the request, and the page header reports connection failures.
     } finally {

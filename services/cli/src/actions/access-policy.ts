@@ -8,7 +8,7 @@ import { editPolicy, withPolicy } from '../client/policy-edit';
 import { withoutRights } from './access-rules';
 import { withPassword, type PasswordOptions } from './access-users';
 
-const EVERYBODY = 'world:anyone';
+const ANYONE = 'world:anyone';
 
 const initFailures: ReadonlyMap<number, string> = new Map([
   [
@@ -38,7 +38,7 @@ export async function initAccess(
           anonymous: isOpen,
           users: password === undefined ? [] : [await newUser(name, password)],
           roles: [{ name: ADMIN_ROLE, members: [password === undefined ? name : `user:${name}`] }],
-          rules: isOpen ? [{ path: '/', who: EVERYBODY, allow: rightNames }] : [],
+          rules: isOpen ? [{ path: '/', who: ANYONE, allow: rightNames }] : [],
         }),
       initFailures,
     );
@@ -63,7 +63,7 @@ export async function showPolicy(context: Context): Promise<void> {
     [['USER', 'LOGS IN BY'], ...users.map(({ name, sasl }) => [name, sasl ? 'password, SASL' : 'password'])],
     [
       ['ROLE', 'MEMBER'],
-      ...policy.roles.flatMap(({ name, members }) => (members.length === 0 ? ['-'] : members).map((who) => [name, who])),
+      ...policy.roles.flatMap(({ name, members }) => (members.length === 0 ? ['-'] : members).map((member) => [name, member])),
     ],
     [
       ['PATH', 'WHO', 'ALLOW', 'DENY'],
@@ -77,13 +77,13 @@ export async function showPolicy(context: Context): Promise<void> {
 
 export async function applyPolicy(context: Context, file: string): Promise<void> {
   const value = parseJsonFile(file === '-' ? await context.terminal.readStdin() : bytesOfFile('the policy', file), file);
-  const given = validatePolicy(typeof value === 'object' ? { ...value, users: [] } : value);
-  if (typeof given === 'string') throw usageError(`${file}: ${given}`);
+  const parsed = validatePolicy(typeof value === 'object' ? { ...value, users: [] } : value);
+  if (typeof parsed === 'string') throw usageError(`${file}: ${parsed}`);
   const listed = userNamesIn(value, file);
   let absent: readonly string[] = [];
   await editPolicy(context, ({ users }) => {
     absent = listed.filter((name) => !users.some((user) => user.name === name));
-    return { ...given, users };
+    return { ...parsed, users };
   });
   if (absent.length > 0)
     context.terminal.note(`"users" in the file is ignored, and some of the users that it lists do not exist; add these users with \`grove access user add\`: ${absent.join(', ')}`);
@@ -101,7 +101,7 @@ function userNamesIn(policy: unknown, file: string): string[] {
 }
 
 export function closeAccess(context: Context): Promise<void> {
-  return editPolicy(context, ({ rules }) => ({ anonymous: false, rules: withoutRights(rules, '/', EVERYBODY, rightNames, []) }));
+  return editPolicy(context, ({ rules }) => ({ anonymous: false, rules: withoutRights(rules, '/', ANYONE, rightNames, []) }));
 }
 
 export function setAnonymous(context: Context, served: 'on' | 'off'): Promise<void> {

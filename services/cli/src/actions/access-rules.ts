@@ -7,26 +7,26 @@ export const grant = ruleAdder('allow');
 export const deny = ruleAdder('deny');
 
 function ruleAdder(effect: 'allow' | 'deny') {
-  return (context: Context, path: string, who: string, text = 'all'): Promise<void> => {
+  return (context: Context, path: string, identity: string, text = 'all'): Promise<void> => {
     checkPath(path);
-    checkWho(who);
-    const rights = parseRights(text);
+    checkIdentity(identity);
+    const permissions = parsePermissions(text);
     return editPolicy(context, ({ rules }) => {
-      const before = rules.find((rule) => rule.path === path && rule.who === who);
-      const joined = rightNames.filter((right) => rights.includes(right) || before?.[effect]?.includes(right));
-      return { rules: [...rules.filter((rule) => rule !== before), { ...before, path, who, [effect]: joined }] };
+      const before = rules.find((rule) => rule.path === path && rule.who === identity);
+      const joined = rightNames.filter((right) => permissions.includes(right) || before?.[effect]?.includes(right));
+      return { rules: [...rules.filter((rule) => rule !== before), { ...before, path, who: identity, [effect]: joined }] };
     });
   };
 }
 
-export function revoke(context: Context, path: string, who: string, text = 'all'): Promise<void> {
-  const rights = parseRights(text);
+export function revoke(context: Context, path: string, identity: string, text = 'all'): Promise<void> {
+  const permissions = parsePermissions(text);
   return editPolicy(context, ({ rules }) => {
-    const left = withoutRights(rules, checkPath(path), who, rights, rights);
+    const left = withoutRights(rules, checkPath(path), identity, permissions, permissions);
     const count = (all: readonly AccessRule[]): number => all.flatMap(({ allow = [], deny = [] }) => [...allow, ...deny]).length;
     if (count(left) === count(rules)) {
       throw new CliError(
-        `no rule at ${path} has these permissions for ${who}; to override a grant that is inherited from a parent path or a role, use \`grove access deny\``,
+        `no rule at ${path} has these permissions for ${identity}; to override a grant that is inherited from a parent path or a role, use \`grove access deny\``,
       );
     }
     return { rules: left };
@@ -37,20 +37,20 @@ export function revoke(context: Context, path: string, who: string, text = 'all'
 export function withoutRights(
   rules: readonly AccessRule[],
   path: string,
-  who: string,
+  identity: string,
   allowed: readonly RightName[],
   denied: readonly RightName[],
 ): AccessRule[] {
   return rules.flatMap((rule) => {
-    if (rule.path !== path || rule.who !== who) return [rule];
+    if (rule.path !== path || rule.who !== identity) return [rule];
     const allow = (rule.allow ?? []).filter((right) => !allowed.includes(right));
     const deny = (rule.deny ?? []).filter((right) => !denied.includes(right));
-    return allow.length + deny.length === 0 ? [] : [{ path, who, ...(allow.length > 0 && { allow }), ...(deny.length > 0 && { deny }) }];
+    return allow.length + deny.length === 0 ? [] : [{ path, who: identity, ...(allow.length > 0 && { allow }), ...(deny.length > 0 && { deny }) }];
   });
 }
 
 export function addToRole(context: Context, name: string, members: readonly string[]): Promise<void> {
-  members.forEach(checkWho);
+  members.forEach(checkIdentity);
   return editPolicy(context, ({ roles }) => {
     const before = roles.find((role) => role.name === name);
     return {
@@ -71,15 +71,15 @@ export function removeFromRole(context: Context, name: string, members: readonly
   });
 }
 
-function checkWho(who: string): void {
-  if (!who.includes(':')) throw usageError(`"${who}" needs a scheme, for example user:${who} or role:${who}; see grove access --help`);
+function checkIdentity(identity: string): void {
+  if (!identity.includes(':')) throw usageError(`"${identity}" needs a scheme, for example user:${identity} or role:${identity}; see grove access --help`);
 }
 
-function parseRights(text: string): RightName[] {
+function parsePermissions(text: string): RightName[] {
   return text.split(',').flatMap((word) => {
-    const rights = rightNames.filter((right) => ['all', right].includes(word.trim().toLowerCase()));
-    if (rights.length === 0)
+    const permissions = rightNames.filter((right) => ['all', right].includes(word.trim().toLowerCase()));
+    if (permissions.length === 0)
       throw usageError(`unknown permission "${word}"; expected a comma-separated list of ${rightNames.join(', ')}, or all`);
-    return rights;
+    return permissions;
   });
 }

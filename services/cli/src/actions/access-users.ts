@@ -60,7 +60,7 @@ export function setPassword(context: Context, name: string, options: PasswordOpt
 }
 
 export function removeUser(context: Context, name: string): Promise<void> {
-  const isOther = (who: string): boolean => who !== `user:${name}` && who !== `sasl:${name}`;
+  const isOther = (identity: string): boolean => identity !== `user:${name}` && identity !== `sasl:${name}`;
   return editPolicy(context, (policy) => {
     const user = userOf(policy, name);
     return {

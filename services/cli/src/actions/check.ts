@@ -22,9 +22,9 @@ export async function check(context: Context): Promise<number> {
 }
 
 /** Throws if no replica returned diagnostics and at least one replica denied the request because the caller is not the superuser. */
-export function requireSuperuser(asked: readonly ProbedReplica[]): void {
-  const refusals = asked.filter(({ silence }) => silence?.kind === 'refuses');
-  if (refusals.length === 0 || asked.some(({ examination }) => examination !== null)) return;
+export function requireSuperuser(probed: readonly ProbedReplica[]): void {
+  const refusals = probed.filter(({ silence }) => silence?.kind === 'refuses');
+  if (refusals.length === 0 || probed.some(({ examination }) => examination !== null)) return;
   throw new CliError(`${refusals[0]?.silence?.reason ?? ''}; authenticate with --auth digest:USER:PASSWORD or GROVE_AUTH`);
 }
 
@@ -33,22 +33,22 @@ export function requireSuperuser(asked: readonly ProbedReplica[]): void {
  * flight are not reported as problems.
  */
 async function pollCluster(context: Context): Promise<ClusterOverview> {
-  let asked = await probeAllReplicas(context);
-  requireSuperuser(asked);
-  const committed = highestCommitIndex(asked);
-  const behind = (): readonly Lag[] => laggingReplicas(asked, committed);
+  let probed = await probeAllReplicas(context);
+  requireSuperuser(probed);
+  const committed = highestCommitIndex(probed);
+  const behind = (): readonly Lag[] => laggingReplicas(probed, committed);
   const again = async (each: ProbedReplica): Promise<ProbedReplica> =>
     isResponding(each) ? probeReplica(context, each.endpoint, each.replica) : each;
   const untilMs = Date.now() + PROBE_TIMEOUT_MS;
   // If any replica failed to respond, always poll again. That replica may have been the leader, and the remaining replicas may have elected
   // a new leader since the first poll.
-  let isNew = asked.every(({ silence }) => silence === null);
-  while (!isNew || ((overviewOf(asked).leader === 0 || behind().length > 0) && Date.now() < untilMs)) {
+  let isNew = probed.every(({ silence }) => silence === null);
+  while (!isNew || ((overviewOf(probed).leader === 0 || behind().length > 0) && Date.now() < untilMs)) {
     if (isNew) await sleep(POLL_INTERVAL_MS);
     isNew = true;
-    asked = await Promise.all(asked.map(again));
+    probed = await Promise.all(probed.map(again));
   }
-  return overviewOf(asked, behind());
+  return overviewOf(probed, behind());
 }
 
 function replicaPrefix(replicas: readonly number[]): string {
@@ -64,11 +64,11 @@ function piecesOf({ severity, name, replicas, problem, remedy }: ClusterFinding)
 function summaryLine(cluster: ClusterOverview, findings: readonly ClusterFinding[]): string {
   const { asked, members } = cluster;
   const isCounted = (replica: number | null): boolean => members.length === 0 || members.some((member) => member.replica === replica);
-  const answering = asked.filter((each) => isResponding(each) && isCounted(each.replica));
+  const responding = asked.filter((each) => isResponding(each) && isCounted(each.replica));
   const count = members.length || asked.length;
   const leader = cluster.leader === 0 ? 'there is no leader' : `replica ${cluster.leader} is the leader`;
   const verdict = findings.length === 0 ? 'healthy: ' : '';
-  return `${verdict}${answering.length} of ${count} replicas are up, ${leader}\n`;
+  return `${verdict}${responding.length} of ${count} replicas are up, ${leader}\n`;
 }
 
 function asJson(cluster: ClusterOverview, findings: readonly ClusterFinding[], isHealthy: boolean): unknown {

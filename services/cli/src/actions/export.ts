@@ -20,20 +20,20 @@ const FILES_AT_A_TIME = 64;
 export async function exportDirectory(
   context: Context,
   path: string,
-  folder: string,
+  directory: string,
   options: { readonly force?: boolean },
 ): Promise<void> {
   checkPath(path);
   const { terminal } = context;
-  await checkDirectory(folder, options.force === true);
+  await checkDirectory(directory, options.force === true);
   const counts = await withClient(context, async (client) => {
     // Sync first, because the replica may lag behind acknowledged writes. A replica without a leader cannot sync.
     if (client.state !== 'CONNECTED_READ_ONLY') await client.sync();
-    const layout = new ExportLayout(folder);
+    const layout = new ExportLayout(directory);
     const { folders, files } = await plan(client, path, layout);
-    await mkdir(folder, { recursive: true });
-    for (const each of folders) await mkdir(join(folder, each), { recursive: true });
-    await inParallel(layout.pathFiles, FILES_AT_A_TIME, ([file, content]) => writeFile(join(folder, file), content));
+    await mkdir(directory, { recursive: true });
+    for (const each of folders) await mkdir(join(directory, each), { recursive: true });
+    await inParallel(layout.pathFiles, FILES_AT_A_TIME, ([file, content]) => writeFile(join(directory, file), content));
     if (layout.pathFiles.size > 0) {
       terminal.note(
         `${layout.pathFiles.size} znodes were written under hashed file names because their names or paths are too long for the file system; \`grove import\` restores the names from the *${PATH_FILE_SUFFIX} files`,
@@ -44,27 +44,27 @@ export async function exportDirectory(
     await inParallel(files, FILES_AT_A_TIME, async ({ file, znode }) => {
       const data = await dataOf(client, path === '/' ? znode || '/' : path + znode);
       if (data === null) return;
-      await writeFile(join(folder, file), data);
+      await writeFile(join(directory, file), data);
       bytes += data.length;
       progress.advance();
     });
     return { files: progress.done, folders: folders.length, bytes };
   });
   terminal.progress('');
-  if (context.output === 'json') terminal.out(json({ path, folder, ...counts }));
-  else terminal.out(`exported ${counts.files} files and ${counts.folders} directories (${counts.bytes} bytes) to ${folder}\n`);
+  if (context.output === 'json') terminal.out(json({ path, folder: directory, ...counts }));
+  else terminal.out(`exported ${counts.files} files and ${counts.folders} directories (${counts.bytes} bytes) to ${directory}\n`);
 }
 
-async function checkDirectory(folder: string, isForced: boolean): Promise<void> {
+async function checkDirectory(directory: string, isForced: boolean): Promise<void> {
   let names: string[];
   try {
-    names = await readdir(folder);
+    names = await readdir(directory);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return;
-    throw new CliError(`${folder} is not a writable directory`);
+    throw new CliError(`${directory} is not a writable directory`);
   }
   if (names.length > 0 && !isForced)
-    throw new CliError(`${folder} is not empty; choose another directory, or use --force to write into it`);
+    throw new CliError(`${directory} is not empty; choose another directory, or use --force to write into it`);
 }
 
 /** A znode that has data, and the file to write it to. The paths are relative to the exported subtree and to the output directory. */
@@ -78,7 +78,7 @@ interface ExportedFile {
  * output directory itself.
  */
 async function plan(client: GroveClient, path: string, layout: ExportLayout): Promise<{ folders: string[]; files: ExportedFile[] }> {
-  const folders: string[] = [];
+  const directories: string[] = [];
   const files: ExportedFile[] = [];
   await walkTree(client, path, ({ path: each, stat }) => {
     // Skip the access policy, which contains password hashes that do not belong in an export.
@@ -87,14 +87,14 @@ async function plan(client: GroveClient, path: string, layout: ExportLayout): Pr
     const znode = below === '/' ? '' : below;
     const kind = znode === '' && stat.dataLength === 0 ? 'folder' : kindOf(stat);
     const location = layout.place(znode);
-    if (kind !== 'file') folders.push(location);
+    if (kind !== 'file') directories.push(location);
     if (kind === 'file') files.push({ znode, file: location });
     else if (kind === 'both') files.push({ znode, file: `${location}/${DATA_FILE}` });
   });
   if (files.some(({ file }) => file === ''))
     throw new CliError(`${path} is a single file (a znode without children) and cannot be exported as a directory; use \`grove get ${path} > FILE\` instead`);
-  folders.sort();
-  return { folders, files };
+  directories.sort();
+  return { folders: directories, files };
 }
 
 /** Returns the data of a znode, or null if the znode has been deleted since the subtree was listed. */

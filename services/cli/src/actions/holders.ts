@@ -45,7 +45,7 @@ type Holder = QueueEntry & { readonly address: string };
 async function readHolders(client: GroveClient, path: string, addresses: HolderAddresses): Promise<readonly Holder[]> {
   const queue = await readQueue(client, path);
   const known = await addresses.of(queue);
-  return queue.map((place) => ({ ...place, address: known.get(place.sessionId ?? 0) ?? '' }));
+  return queue.map((entry) => ({ ...entry, address: known.get(entry.sessionId ?? 0) ?? '' }));
 }
 
 async function follow(
@@ -84,13 +84,13 @@ async function follow(
 
 function textOf(queue: readonly Holder[]): string | Table {
   if (queue.length === 0) return 'no holders or waiters\n';
-  const rows = queue.map((place) => [
-    place.holds ? colored('green', 'holds') : 'waits',
-    shownName(place),
-    place.address || '-',
-    place.sinceMs === null ? '-' : `${new Date(place.sinceMs).toISOString().slice(0, 19)}Z (${duration(Date.now() - place.sinceMs)})`,
-    String(place.token ?? '-'),
-    String(place.sessionId ?? '-'),
+  const rows = queue.map((entry) => [
+    entry.holds ? colored('green', 'holds') : 'waits',
+    shownName(entry),
+    entry.address || '-',
+    entry.sinceMs === null ? '-' : `${new Date(entry.sinceMs).toISOString().slice(0, 19)}Z (${duration(Date.now() - entry.sinceMs)})`,
+    String(entry.token ?? '-'),
+    String(entry.sessionId ?? '-'),
   ]);
   return table([['STATE', 'NAME', 'ADDRESS', 'SINCE', 'TOKEN', 'SESSION'], ...rows]);
 }

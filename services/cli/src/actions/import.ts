@@ -24,19 +24,19 @@ const NO_DATA = new Uint8Array(0);
  */
 export async function importDirectory(
   context: Context,
-  folder: string,
+  directory: string,
   path: string,
   options: { readonly force?: boolean },
 ): Promise<void> {
   checkPath(path);
   const { terminal } = context;
-  const found = await stat(folder).catch(() => null);
-  if (found?.isDirectory() !== true) throw usageError(`${folder} is not a directory`);
-  const { entries, skipped } = await scanDirectory(folder);
+  const found = await stat(directory).catch(() => null);
+  if (found?.isDirectory() !== true) throw usageError(`${directory} is not a directory`);
+  const { entries, skipped } = await scanDirectory(directory);
   for (const line of skipped) terminal.note(`skipped ${line}`);
 
   const files = entries.filter((entry) => !entry.isDirectory);
-  const folders = entries.filter((entry) => entry.isDirectory);
+  const directories = entries.filter((entry) => entry.isDirectory);
   await withClient(context, async (client) => {
     await checkSizes(context, client, files);
     const progress = new Progress(terminal, 'imported', { total: entries.length });
@@ -45,7 +45,7 @@ export async function importDirectory(
     await checkKinds(client, path, entries, znodeOf, terminal.note);
     await makeParents(client, path);
     // A session's requests are applied in order, so pipelined writes still create parents before children.
-    await inParallel(folders, DIRECTORIES_AT_A_TIME, async (entry) => {
+    await inParallel(directories, DIRECTORIES_AT_A_TIME, async (entry) => {
       await putDirectory(client, znodeOf(entry));
       progress.advance();
     });
@@ -57,8 +57,8 @@ export async function importDirectory(
   });
   terminal.progress('');
   const bytes = files.reduce((sum, entry) => sum + entry.byteLength, 0);
-  if (context.output === 'json') terminal.out(json({ path, files: files.length, folders: folders.length, bytes, skipped }));
-  else terminal.out(`imported ${files.length} files and ${folders.length} directories (${bytes} bytes) into ${path}\n`);
+  if (context.output === 'json') terminal.out(json({ path, files: files.length, folders: directories.length, bytes, skipped }));
+  else terminal.out(`imported ${files.length} files and ${directories.length} directories (${bytes} bytes) into ${path}\n`);
 }
 
 /** Checks sizes before the first write, so that an oversized file does not cause a partial import. */

@@ -31,8 +31,8 @@ export async function transferLeader(context: Context, to: number | undefined): 
 }
 
 async function leaderOf(context: Context): Promise<{ readonly replica: number; readonly endpoint: string }> {
-  const asked = await probeAllReplicas(context);
-  const found = asked.find(({ status }) => status?.role === 'leader');
+  const probed = await probeAllReplicas(context);
+  const found = probed.find(({ status }) => status?.role === 'leader');
   if (found?.status === undefined || found.status === null)
     throw new CliError('there is no leader, or the leader is unreachable; run `grove check`');
   return { replica: found.status.replica, endpoint: found.endpoint };

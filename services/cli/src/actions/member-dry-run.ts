@@ -37,9 +37,9 @@ function describeDryRun(
 ): { lines: string[]; isSafe: boolean } {
   if (code !== 0) return { lines: [`the change would be rejected: ${errorName(code)}: ${message}`], isSafe: false };
   const voters = members.filter(({ voter }) => voter);
-  const answering = voters.filter(({ replica }) => states.some((state) => state.replica === replica && state.heard)).length;
-  const spare = answering - majorityOf(voters);
-  const lines = [`the change would be accepted: ${voters.length} voters, a quorum of ${majorityOf(voters)}, and ${answering} voters up`];
+  const votersUp = voters.filter(({ replica }) => states.some((state) => state.replica === replica && state.heard)).length;
+  const spare = votersUp - majorityOf(voters);
+  const lines = [`the change would be accepted: ${voters.length} voters, a quorum of ${majorityOf(voters)}, and ${votersUp} voters up`];
   lines.push(
     spare > 0
       ? `the cluster could tolerate ${spare} more failure${spare === 1 ? '' : 's'}`

@@ -23,12 +23,12 @@ export async function sessions(context: Context, path: string | undefined): Prom
 }
 
 async function everySession(context: Context, path: string | undefined): ReturnType<typeof knownSessions> {
-  const asked = await probeAllReplicas(context);
-  requireSuperuser(asked);
-  const known = await knownSessions(context, asked, path === undefined ? {} : { owningBelow: path });
-  if (known.missing.length === asked.length) {
+  const probed = await probeAllReplicas(context);
+  requireSuperuser(probed);
+  const known = await knownSessions(context, probed, path === undefined ? {} : { owningBelow: path });
+  if (known.missing.length === probed.length) {
     throw new CliError(
-      `could not list sessions from any replica: ${asked.map(({ endpoint, silence }) => `${endpoint} (${silence?.reason ?? 'no response'})`).join(', ')}`,
+      `could not list sessions from any replica: ${probed.map(({ endpoint, silence }) => `${endpoint} (${silence?.reason ?? 'no response'})`).join(', ')}`,
     );
   }
   return known;

@@ -91,7 +91,7 @@ function describePlan(
   target: string,
   asOf: string,
 ): string {
-  const place = path === target ? path : `${path} to ${target}`;
+  const subject = path === target ? path : `${path} to ${target}`;
   const steps = [
     missing.length > 0 && `create ${missing.length} znodes with ${megabytes(missingBytes)} of data`,
     different.length > 0 && `overwrite ${different.length} znodes that differ`,
@@ -100,5 +100,5 @@ function describePlan(
     countersGivenUp > 0 &&
       `skip restoring the large sequence counters of ${countersGivenUp} znodes that have no sequential children, so their sequence numbers restart`,
   ];
-  return `plan for ${place}, as of ${asOf}: ${steps.filter((step) => step !== false).join('; ')}`;
+  return `plan for ${subject}, as of ${asOf}: ${steps.filter((step) => step !== false).join('; ')}`;
 }

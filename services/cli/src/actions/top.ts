@@ -21,7 +21,7 @@ export async function top(context: Context, { count }: { readonly count: number 
   const shown = { clients: clients.slice(0, count), paths: paths.slice(0, count) };
   if (context.output === 'json') {
     terminal.out(
-      json({ all: total === null ? null : figures(total), clients: shown.clients.map(clientJson), paths: shown.paths.map(pathJson) }),
+      json({ all: total === null ? null : rateFields(total), clients: shown.clients.map(clientJson), paths: shown.paths.map(pathJson) }),
     );
   } else {
     terminal.out(`${roundedRate(total?.reads ?? 0)} reads/s and ${roundedRate(total?.writes ?? 0)} writes/s\n\n`);
@@ -37,12 +37,12 @@ async function collectTraffic(context: Context): Promise<{
   readonly reports: readonly { readonly replica: number | null; readonly traffic: Traffic }[];
   readonly missing: readonly { readonly endpoint: string; readonly reason: string }[];
 }> {
-  const asked = await probeAllReplicas(context);
-  requireSuperuser(asked);
+  const probed = await probeAllReplicas(context);
+  requireSuperuser(probed);
   const reports: { replica: number | null; traffic: Traffic }[] = [];
   const missing: { endpoint: string; reason: string }[] = [];
   await Promise.all(
-    asked.map(async ({ endpoint, replica, examination, silence }) => {
+    probed.map(async ({ endpoint, replica, examination, silence }) => {
       if (examination === null) {
         missing.push({ endpoint, reason: silence?.reason ?? 'no response' });
         return;
@@ -71,15 +71,15 @@ function sessionsText(ids: readonly number[]): string {
   return ids.length === 0 ? '-' : `${ids.slice(0, 3).join(' ')}${ids.length > 3 ? ' …' : ''}`;
 }
 
-function figures({ reads, writes, bytes }: Rate): Readonly<Record<string, number>> {
+function rateFields({ reads, writes, bytes }: Rate): Readonly<Record<string, number>> {
   const exact = (value: number): number => Number(value.toFixed(2));
   return { readsPerSecond: exact(reads), writesPerSecond: exact(writes), requestBytesPerSecond: exact(bytes) };
 }
 
 function clientJson(rate: Rate): unknown {
-  return { address: rate.name || null, replica: rate.replica, ...figures(rate), sessions: rate.sessions };
+  return { address: rate.name || null, replica: rate.replica, ...rateFields(rate), sessions: rate.sessions };
 }
 
 function pathJson(rate: Rate): unknown {
-  return { path: rate.name, ...figures(rate) };
+  return { path: rate.name, ...rateFields(rate) };
 }

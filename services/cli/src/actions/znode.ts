@@ -78,8 +78,8 @@ export async function create(context: Context, path: string, argument: string | 
   };
   const { terminal } = context;
   const work = async (client: GroveClient): Promise<void> => {
-    const made = await client.create(path, data, kind);
-    terminal.out(context.output === 'json' ? json(made) : `${made.path}\n`);
+    const created = await client.create(path, data, kind);
+    terminal.out(context.output === 'json' ? json(created) : `${created.path}\n`);
     if (!isEphemeral) return;
     terminal.note('The ephemeral znode exists as long as this session. Press Ctrl-C to close the session and delete it.');
     await heldUntilInterrupted(client, context);

@@ -89,7 +89,7 @@ export async function planRestore(client: GroveClient, restoration: RestoreReque
   const skipped = new Set<string>();
   let missingBytes = 0;
   let ephemerals = 0;
-  let countersGivenUp = 0;
+  let countersSkipped = 0;
   const planZnode = ({ path: each, stat }: SavedZnode, isPresent: boolean): void => {
     if (isReserved(each)) return;
     if (stat.kind === 'ephemeral') {
@@ -111,7 +111,7 @@ export async function planRestore(client: GroveClient, restoration: RestoreReque
       return;
     }
     const counter = counterOf(state, each);
-    if (counter.isSkipped) countersGivenUp += 1;
+    if (counter.isSkipped) countersSkipped += 1;
     else if (counter.count > 0) parents.push(each);
     if (isPresent) {
       same.push(each);
@@ -123,7 +123,7 @@ export async function planRestore(client: GroveClient, restoration: RestoreReque
   for (const above of await missingAbove(client, restoration)) planZnode(above, false);
   for (const each of state.walk(path)) planZnode(each, present.has(targetOf(restoration, each.path)));
   const different = mode === 'force' ? await differences(client, restoration, same) : [];
-  return { missing, missingBytes, different, kept: same.length - different.length, ephemerals, occupied, parents, countersGivenUp };
+  return { missing, missingBytes, different, kept: same.length - different.length, ephemerals, occupied, parents, countersGivenUp: countersSkipped };
 }
 
 async function presentBelow(client: GroveClient, target: string): Promise<ReadonlyMap<string, Stat['kind']>> {

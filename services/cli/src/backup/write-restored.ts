@@ -61,12 +61,12 @@ export async function writeRestored(
       again.push(...paths);
     }
   });
-  const madeByOthers: Difference[] = [];
+  const createdByOthers: Difference[] = [];
   for (const path of again) {
-    if (!(await createOne(client, restoration, path, serverPartsMax))) madeByOthers.push({ path, data: true, acl: true });
+    if (!(await createOne(client, restoration, path, serverPartsMax))) createdByOthers.push({ path, data: true, acl: true });
     advance(1);
   }
-  const overwritten = restoration.mode === 'force' ? [...plan.different, ...madeByOthers] : [];
+  const overwritten = restoration.mode === 'force' ? [...plan.different, ...createdByOthers] : [];
   await inParallel(overwritten, OVERWRITTEN_AT_A_TIME, async (difference) => {
     await overwrite(client, restoration, difference);
     advance(1);
@@ -88,18 +88,18 @@ function* batchesOf(restoration: RestoreRequest, missing: Iterable<string>, serv
   let parts: MultiPart[] = [];
   let bytes = 0;
   for (const path of missing) {
-    const made = createPart(restoration, path);
+    const createOperation = createPart(restoration, path);
     const passing = counterRaisingParts(restoration, path, serverPartsMax);
-    const madeBytes = made.path.length + made.data.length + PART_BYTES;
-    if (parts.length > 0 && (parts.length + passing.length >= partsMax || bytes + madeBytes > BYTES_MAX)) {
+    const createBytes = createOperation.path.length + createOperation.data.length + PART_BYTES;
+    if (parts.length > 0 && (parts.length + passing.length >= partsMax || bytes + createBytes > BYTES_MAX)) {
       yield { paths, parts };
       paths = [];
       parts = [];
       bytes = 0;
     }
     paths.push(path);
-    parts.push(made, ...passing);
-    bytes += madeBytes;
+    parts.push(createOperation, ...passing);
+    bytes += createBytes;
   }
   if (parts.length > 0) yield { paths, parts };
 }

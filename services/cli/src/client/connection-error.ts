@@ -11,7 +11,7 @@ export async function explainNoSession(
 ): Promise<unknown> {
   if (!(error instanceof GroveError) || error.code !== ErrorCode.CONNECTIONLOSS) return error;
   const { endpoints, connection } = context;
-  const answers = await Promise.all(
+  const statuses = await Promise.all(
     endpoints.map((endpoint) =>
       status(endpoint, { timeoutMs: STATUS_TIMEOUT_MS, ...connection }).then(
         ({ leader }) => ({ endpoint, leader }),
@@ -19,7 +19,7 @@ export async function explainNoSession(
       ),
     ),
   );
-  const leaderless = answers.filter((answer) => answer?.leader === 0).map((answer) => answer?.endpoint);
+  const leaderless = statuses.filter((response) => response?.leader === 0).map((response) => response?.endpoint);
   if (leaderless.length === 0) return error;
   return new CliError(
     `no leader: ${leaderless.join(', ')} ${leaderless.length === 1 ? 'is' : 'are'} up, but the cluster needs a quorum. Start the other replicas, or use --read-only for stale reads; ` +

@@ -105,8 +105,8 @@ function authOfFile({ authFile }: GlobalOptions): AuthOptions[] {
 
 function tlsOf(options: GlobalOptions): TlsOptions | null {
   const { tlsCa, tlsCert, tlsKey, tlsServerName } = options;
-  const isWanted = options.tls === true || [tlsCa, tlsCert, tlsKey, tlsServerName].some((each) => each !== undefined);
-  if (!isWanted) return null;
+  const isEnabled = options.tls === true || [tlsCa, tlsCert, tlsKey, tlsServerName].some((each) => each !== undefined);
+  if (!isEnabled) return null;
   if ((tlsCert === undefined) !== (tlsKey === undefined)) throw usageError('--tls-cert and --tls-key must be used together');
   return {
     ...(tlsCa !== undefined && { ca: pemOf('--tls-ca', tlsCa) }),

@@ -6,7 +6,7 @@ import { addUser, removeUser, setPassword } from '../actions/access-users';
 
 /** Declares `grove access` and its subcommands. */
 
-const whoHelp = `
+const identityHelp = `
 An identity is one of:
   user:NAME                 a cluster user, authenticated by password or SASL
   role:NAME                 the members of a role; the role "admin" has full access
@@ -23,7 +23,7 @@ Permissions are "all", or a comma-separated list of read, write, create, delete 
 A rule applies to its path and all descendants. A deny rule overrides every grant, and anything not granted
 is denied. The znode's own ACL must also allow the operation.`;
 
-const accessHelp = `${whoHelp}
+const accessHelp = `${identityHelp}
 
 Examples:
   grove --auth digest:super:SECRET access init alice     create the first administrator and print the password
@@ -69,13 +69,13 @@ export function addAccessCommands(parent: Command, toAction: ToAction): void {
     .option(...passwordFile)
     .addHelpText('after', initHelp);
   add(access, 'show', 'show users, roles and rules', showPolicy);
-  add(access, 'grant <path> <identity> <permissions>', 'grant permissions on a subtree', grant).addHelpText('after', whoHelp);
+  add(access, 'grant <path> <identity> <permissions>', 'grant permissions on a subtree', grant).addHelpText('after', identityHelp);
   add(
     access,
     'deny <path> <identity> [permissions]',
     'deny permissions (default: all) on a subtree, overriding any grant',
     deny,
-  ).addHelpText('after', whoHelp);
+  ).addHelpText('after', identityHelp);
   add(access, 'revoke <path> <identity> [permissions]', 'remove granted or denied permissions (default: all) at a path', revoke);
   add(access, 'close', 'restrict access to what the rules grant: reject anonymous clients and revoke the grant to world:anyone on /', closeAccess);
   add(access, 'anonymous', 'allow (on) or reject (off) unauthenticated clients', setAnonymous).addArgument(
@@ -103,6 +103,6 @@ export function addAccessCommands(parent: Command, toAction: ToAction): void {
   add(user, 'remove <name>', "delete a user, remove the user from all roles and rules, and disconnect the user's sessions", removeUser);
 
   const role = access.command('role').description('manage roles (named sets of identities)');
-  add(role, 'add <name> [identity...]', 'create a role or add members to it', addToRole).addHelpText('after', whoHelp);
+  add(role, 'add <name> [identity...]', 'create a role or add members to it', addToRole).addHelpText('after', identityHelp);
   add(role, 'remove <name> [identity...]', 'remove members from a role; if no members are given, delete the role and its rules', removeFromRole);
 }

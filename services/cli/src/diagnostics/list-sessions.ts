@@ -12,10 +12,10 @@ export interface KnownSessions {
 }
 
 /** Lists the sessions on all replicas in parallel and merges the results. */
-export async function knownSessions(context: Context, asked: readonly ProbedReplica[], filter: SessionsFilter): Promise<KnownSessions> {
+export async function knownSessions(context: Context, probed: readonly ProbedReplica[], filter: SessionsFilter): Promise<KnownSessions> {
   const missing: ProbedReplica[] = [];
   const lists = await Promise.all(
-    asked.map(async (each) => {
+    probed.map(async (each) => {
       try {
         if (each.examination !== null)
           return { replica: each.replica, sessions: await listSessions(each.endpoint, filter, probeOptions(context)) };

@@ -28,8 +28,8 @@ export async function probeReplica(context: Context, endpoint: string, known: nu
     return { endpoint, replica: status.replica, status, examination, silence: null, clockAheadMs };
   } catch (error) {
     const silence = probeFailureOf(error, options.timeoutMs);
-    const answers = silence.kind === 'refuses' || silence.kind === 'old';
-    const status = answers ? await askStatus(endpoint, options).catch(() => null) : null;
+    const isReachable = silence.kind === 'refuses' || silence.kind === 'old';
+    const status = isReachable ? await askStatus(endpoint, options).catch(() => null) : null;
     return { endpoint, replica: status?.replica ?? known, status, examination: null, silence, clockAheadMs: null };
   }
 }
@@ -47,37 +47,37 @@ function probeFailureOf(error: unknown, timeoutMs = PROBE_TIMEOUT_MS): ProbeFail
  * unidentified endpoints last.
  */
 export async function probeAllReplicas(context: Context): Promise<readonly ProbedReplica[]> {
-  const answered: ProbedReplica[] = [];
-  const ask = async (endpoint: string, known: number | null): Promise<void> => {
-    answered.push(await probeReplica(context, endpoint, known));
+  const results: ProbedReplica[] = [];
+  const probeEndpoint = async (endpoint: string, known: number | null): Promise<void> => {
+    results.push(await probeReplica(context, endpoint, known));
   };
   const endpoints = [...new Set(context.endpoints)];
-  const first = endpoints.map((endpoint) => ask(endpoint, null));
-  const hasAnswered = first.map(async (each) => {
+  const first = endpoints.map((endpoint) => probeEndpoint(endpoint, null));
+  const firstResponses = first.map(async (each) => {
     await each;
-    if (answered.every(({ examination }) => examination === null)) throw new Error('no response yet');
+    if (results.every(({ examination }) => examination === null)) throw new Error('no response yet');
   });
   await Promise.race([
     Promise.all(first),
-    Promise.any(hasAnswered).then(
+    Promise.any(firstResponses).then(
       () => sleep(TYPICAL_RESPONSE_MS),
       () => undefined,
     ),
   ]);
-  const members = answered.flatMap(({ examination }) => examination?.members ?? []);
-  const isReached = (replica: number): boolean => answered.some((each) => each.replica === replica);
+  const members = results.flatMap(({ examination }) => examination?.members ?? []);
+  const isReached = (replica: number): boolean => results.some((each) => each.replica === replica);
   const others = new Map(
     members.filter(({ replica }) => !isReached(replica)).map(({ clientAddress, replica }) => [clientAddress, replica]),
   );
-  await Promise.all([...first, ...[...others].filter(([at]) => !endpoints.includes(at)).map(([at, replica]) => ask(at, replica))]);
-  return deduplicate(answered.map((each) => (each.replica === null ? { ...each, replica: others.get(each.endpoint) ?? null } : each)));
+  await Promise.all([...first, ...[...others].filter(([at]) => !endpoints.includes(at)).map(([at, replica]) => probeEndpoint(at, replica))]);
+  return deduplicate(results.map((each) => (each.replica === null ? { ...each, replica: others.get(each.endpoint) ?? null } : each)));
 }
 
 /** Removes duplicate responses. If a replica was reached at several addresses, only its most complete response is kept. */
-function deduplicate(asked: readonly ProbedReplica[]): ProbedReplica[] {
+function deduplicate(probed: readonly ProbedReplica[]): ProbedReplica[] {
   const best = new Map<number | string, ProbedReplica>();
   const worth = ({ status, examination }: ProbedReplica): number => Number(status !== null) + Number(examination !== null);
-  for (const each of asked) {
+  for (const each of probed) {
     const id = each.replica ?? each.endpoint;
     const other = best.get(id);
     if (other === undefined || worth(other) < worth(each)) best.set(id, each);

@@ -39,8 +39,8 @@ export class ExportLayout {
   private readonly locations = new Map([['', '']]);
   private readonly bytesMax: number;
 
-  constructor(folder: string) {
-    this.bytesMax = PATH_BYTES_MAX - RESERVED_BYTES - Buffer.byteLength(resolve(folder));
+  constructor(directory: string) {
+    this.bytesMax = PATH_BYTES_MAX - RESERVED_BYTES - Buffer.byteLength(resolve(directory));
   }
 
   /** Assigns a location in the export to a znode and returns it. Must be called for a parent before its children. */

@@ -52,17 +52,17 @@ export function nameProblem(name: Buffer): string | null {
  * Scans a directory recursively, following symbolic links. Skips cyclic and dangling links, sockets, pipes and devices. Throws on an
  * invalid znode name, so the import fails before its first write.
  */
-export async function scanDirectory(folder: string): Promise<Scan> {
-  const entries: ScannedEntry[] = [{ source: folder, path: '', isDirectory: true, byteLength: 0 }];
+export async function scanDirectory(directory: string): Promise<Scan> {
+  const entries: ScannedEntry[] = [{ source: directory, path: '', isDirectory: true, byteLength: 0 }];
   const skipped: string[] = [];
   const visit = async (source: string, path: string, above: readonly string[]): Promise<void> => {
     const names = await readdir(source, { encoding: 'buffer' });
     names.sort((a, b) => a.compare(b));
     for (const name of names) {
       const text = name.toString('utf8');
-      const ofFolder = text === DATA_FILE ? await fileAt(join(source, text)) : null;
-      if (ofFolder !== null) {
-        entries.push({ source: join(source, text), path, isDirectory: false, isDirectoryData: true, byteLength: ofFolder.size });
+      const directoryData = text === DATA_FILE ? await fileAt(join(source, text)) : null;
+      if (directoryData !== null) {
+        entries.push({ source: join(source, text), path, isDirectory: false, isDirectoryData: true, byteLength: directoryData.size });
         continue;
       }
       if (text.endsWith(PATH_FILE_SUFFIX) && isAlias(text.slice(0, -PATH_FILE_SUFFIX.length))) continue;
@@ -96,7 +96,7 @@ export async function scanDirectory(folder: string): Promise<Scan> {
       }
     }
   };
-  await visit(folder, '', [await realpath(folder)]);
+  await visit(directory, '', [await realpath(directory)]);
   // Sort by depth, because a znode that was exported under a hashed name can be scanned before its parent.
   const depthOf = ({ path }: ScannedEntry): number => path.split('/').length;
   if (entries.some(({ source }) => isAlias(basename(source)))) entries.sort((one, other) => depthOf(one) - depthOf(other));

@@ -13,8 +13,8 @@ const letters = [
   ['a', Right.admin],
 ] as const;
 
-export function formatRights(rights: number): string {
-  return letters.map(([letter, right]) => ((rights & right) === 0 ? '' : letter)).join('');
+export function formatRights(permissions: number): string {
+  return letters.map(([letter, right]) => ((permissions & right) === 0 ? '' : letter)).join('');
 }
 
 export function formatAcl(acl: Acl): string {

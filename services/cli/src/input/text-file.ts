@@ -7,25 +7,25 @@ const marks = [
   { encoding: 'utf-16be', bytes: [0xfe, 0xff] },
 ] as const;
 
-/** Decodes a text file in UTF-8 or UTF-16, with or without a byte order mark. `what` describes the file in error messages. */
-export function textOfFile(bytes: Uint8Array, what: string): string {
+/** Decodes a text file in UTF-8 or UTF-16, with or without a byte order mark. `label` describes the file in error messages. */
+export function textOfFile(bytes: Uint8Array, label: string): string {
   try {
     return new TextDecoder(encodingOf(bytes), { fatal: true }).decode(bytes);
   } catch {
-    throw usageError(`${what} is not UTF-8 or UTF-16 text; save it as UTF-8`);
+    throw usageError(`${label} is not UTF-8 or UTF-16 text; save it as UTF-8`);
   }
 }
 
 const PEM_START = '-----BEGIN ';
 
 /** Normalizes the encoding, line endings and indentation of a PEM file. Text around the PEM blocks may be in any encoding. */
-export function pemOfFile(bytes: Uint8Array, what: string): Uint8Array {
+export function pemOfFile(bytes: Uint8Array, label: string): Uint8Array {
   const encoding = encodingOf(bytes);
   const text = encoding === 'utf-8' ? Buffer.from(bytes).toString('latin1') : new TextDecoder(encoding).decode(bytes);
   const start = text.indexOf(PEM_START);
   if (start < 0)
     throw usageError(
-      `${what} is not a PEM file: "${PEM_START}" is missing. To convert a DER certificate, run \`openssl x509 -inform der -in FILE\``,
+      `${label} is not a PEM file: "${PEM_START}" is missing. To convert a DER certificate, run \`openssl x509 -inform der -in FILE\``,
     );
   return Buffer.from(text.slice(start).replace(/[ \t]*(?:\r\n?|\n)[ \t]*/g, '\n'), 'latin1');
 }

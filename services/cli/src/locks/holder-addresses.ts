@@ -19,9 +19,9 @@ export class HolderAddresses {
     const isNew = queue.some(({ sessionId }) => sessionId !== null && !this.known.has(sessionId));
     if (!isNew || this.isUnavailable) return this.known;
     try {
-      const asked = await probeAllReplicas(this.context);
-      const { sessions, missing } = await knownSessions(this.context, asked, { owningBelow: this.path });
-      this.isUnavailable = missing.length === asked.length;
+      const probed = await probeAllReplicas(this.context);
+      const { sessions, missing } = await knownSessions(this.context, probed, { owningBelow: this.path });
+      this.isUnavailable = missing.length === probed.length;
       this.known = new Map(sessions.map(({ sessionId, address }) => [sessionId, address]));
     } catch {
       this.isUnavailable = true;

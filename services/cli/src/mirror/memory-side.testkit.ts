@@ -137,7 +137,7 @@ class MemorySide implements MirrorSide {
             count: tree.countOf(path),
             children: tree.childrenOf(path).filter((name) => !this.isReserved(`${path}/${name}`)),
           };
-    await this.answer();
+    await this.respond();
     return znode;
   }
 
@@ -178,7 +178,7 @@ class MemorySide implements MirrorSide {
   async count(path: string): Promise<number | null> {
     const found = this.tree.znodes.get(path);
     const count = found === undefined || found.kind === 'ephemeral' ? null : this.tree.countOf(path);
-    await this.answer();
+    await this.respond();
     return count;
   }
 
@@ -188,7 +188,7 @@ class MemorySide implements MirrorSide {
     if (this.tree.raisesAtOnce === 0) return 'refused';
     this.tree.counts.set(path, (this.tree.countOf(path) + count) % COUNTER_MODULUS);
     this.tree.raised.push(`${path} by ${count}`);
-    await this.answer();
+    await this.respond();
     return count;
   }
 
@@ -199,12 +199,12 @@ class MemorySide implements MirrorSide {
   async watch(onChange: (path: string) => void, onLost: (lost: SessionLostError) => void): Promise<boolean> {
     this.onLost = onLost;
     if (this.tree.hasWatches) this.onChange = onChange;
-    await this.answer();
+    await this.respond();
     return this.tree.hasWatches;
   }
 
   async sync(): Promise<string> {
-    await this.answer();
+    await this.respond();
     return String(this.tree.zxid);
   }
 
@@ -217,16 +217,16 @@ class MemorySide implements MirrorSide {
     return Promise.resolve();
   }
 
-  private async write(what: string, path: string, change: () => WriteOutcome): Promise<WriteOutcome> {
+  private async write(operation: string, path: string, change: () => WriteOutcome): Promise<WriteOutcome> {
     this.tree.beforeWrite(path);
     if (this.lost !== null) throw this.lost;
     const outcome = change();
-    if (outcome === 'done') this.tree.writes.push(what);
-    await this.answer();
+    if (outcome === 'done') this.tree.writes.push(operation);
+    await this.respond();
     return outcome;
   }
 
-  private async answer(): Promise<void> {
+  private async respond(): Promise<void> {
     await new Promise((resolve) => setImmediate(resolve));
     if (this.lost !== null) throw this.lost;
   }

@@ -22,10 +22,10 @@ export class Progress {
   private readonly startMs = performance.now();
   private reportedAtMs = this.startMs;
 
-  /** `what` is the label that precedes the amounts in the progress line, such as `imported`. */
+  /** `label` is the text that precedes the amounts in the progress line, such as `imported`. */
   constructor(
     private readonly terminal: Pick<Terminal, 'progress'>,
-    private readonly what: string,
+    private readonly label: string,
     { total, amount = grouped }: ProgressOptions = {},
   ) {
     this.total = total;
@@ -41,7 +41,7 @@ export class Progress {
     const nowMs = performance.now();
     if (nowMs - this.reportedAtMs < EVERY_MS) return;
     this.reportedAtMs = nowMs;
-    this.terminal.progress(`${this.what} ${progressText(this, nowMs - this.startMs)}`);
+    this.terminal.progress(`${this.label} ${progressText(this, nowMs - this.startMs)}`);
   }
 
   end(): void {

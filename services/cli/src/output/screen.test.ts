@@ -78,16 +78,16 @@ test.each([
 
 test('progress shows the amount, rate and time left a few times per second', () => {
   const now = jest.spyOn(performance, 'now').mockReturnValue(0);
-  const told: string[] = [];
-  const progress = new Progress({ progress: (line) => told.push(line) }, 'imported', { total: 10_000 });
+  const lines: string[] = [];
+  const progress = new Progress({ progress: (line) => lines.push(line) }, 'imported', { total: 10_000 });
   for (let at = 1; at <= 5_000; at += 1) {
     now.mockReturnValue(at);
     progress.advance();
   }
   progress.end();
   now.mockRestore();
-  expect(told).toHaveLength(26);
-  expect(told[0]).toBe('imported 200 of 10,000');
-  expect(told[24]).toBe('imported 5,000 of 10,000, 1,000/s, 5 s left');
-  expect(told[25]).toBe('');
+  expect(lines).toHaveLength(26);
+  expect(lines[0]).toBe('imported 200 of 10,000');
+  expect(lines[24]).toBe('imported 5,000 of 10,000, 1,000/s, 5 s left');
+  expect(lines[25]).toBe('');
 });

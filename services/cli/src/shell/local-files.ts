@@ -3,10 +3,10 @@ import type { Completer } from './completion';
 
 /** Completes local files and directories. Hidden entries are offered only after a dot is typed. */
 export const localFiles: Completer = async (beginning) => {
-  const folder = beginning.slice(0, beginning.lastIndexOf('/') + 1);
-  const name = beginning.slice(folder.length);
-  const entries = await readdir(folder === '' ? '.' : folder, { withFileTypes: true }).catch(() => []);
+  const directory = beginning.slice(0, beginning.lastIndexOf('/') + 1);
+  const name = beginning.slice(directory.length);
+  const entries = await readdir(directory === '' ? '.' : directory, { withFileTypes: true }).catch(() => []);
   return entries
     .filter((entry) => entry.name.startsWith(name) && (name !== '' || !entry.name.startsWith('.')))
-    .map((entry) => `${folder}${entry.name}${entry.isDirectory() ? '/' : ''}`);
+    .map((entry) => `${directory}${entry.name}${entry.isDirectory() ? '/' : ''}`);
 };

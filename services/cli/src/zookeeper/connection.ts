@@ -67,7 +67,7 @@ export class ZooKeeperConnection {
   private readonly writer = new JuteWriter(16 * 1024);
   private readonly waiting: PendingRequest[] = [];
   /** Index in `waiting` of the oldest request that has no response yet. */
-  private answered = 0;
+  private oldestPending = 0;
   private nextXid = 1;
   private isFlushing = false;
   private lost: ConnectionLost | null = null;
@@ -190,7 +190,7 @@ export class ZooKeeperConnection {
       else this.onEvent(event);
       return;
     }
-    const waiting = this.waiting[this.answered];
+    const waiting = this.waiting[this.oldestPending];
     if (waiting === undefined || waiting.xid !== xid) {
       this.lose(`received a response with unexpected xid ${xid}`);
       return;
@@ -200,10 +200,10 @@ export class ZooKeeperConnection {
       this.lose(`received a malformed ${waiting.type} response`);
       return;
     }
-    this.answered++;
-    if (this.answered > 1_000 && this.answered * 2 > this.waiting.length) {
-      this.waiting.splice(0, this.answered);
-      this.answered = 0;
+    this.oldestPending++;
+    if (this.oldestPending > 1_000 && this.oldestPending * 2 > this.waiting.length) {
+      this.waiting.splice(0, this.oldestPending);
+      this.oldestPending = 0;
     }
     if (zxid > this.lastZxid) this.lastZxid = zxid;
     waiting.resolve({ zxid, error, result });
@@ -215,7 +215,7 @@ export class ZooKeeperConnection {
     this.lost = lost;
     if (this.timer !== null) clearInterval(this.timer);
     this.socket.destroy();
-    for (const { reject } of this.waiting.splice(this.answered)) reject(lost);
+    for (const { reject } of this.waiting.splice(this.oldestPending)) reject(lost);
     this.onLost(lost);
   }
 }
