@@ -88,13 +88,13 @@ module.exports = {
       to: { path: sourceOf(everyPackage.filter((other) => other !== name && !allowedImports[name].includes(other))) },
     })),
     ...layouts.flatMap(({ source, order, shared }) =>
-      order.map((folder, place) => ({
-        name: `order-of-${source}/${folder}`,
-        comment: `Directories import in one direction (folder-order.cjs). ${folder} may import: ${[...order.slice(0, place), ...shared].join(', ')}.`,
+      order.map((directory, position) => ({
+        name: `order-of-${source}/${directory}`,
+        comment: `Directories import in one direction (folder-order.cjs). ${directory} may import: ${[...order.slice(0, position), ...shared].join(', ')}.`,
         severity: 'error',
-        from: { path: `^${source}/src/${folder}/`, pathNot: [notTests, '[.]testkit[.]ts$'] },
+        from: { path: `^${source}/src/${directory}/`, pathNot: [notTests, '[.]testkit[.]ts$'] },
         to: {
-          path: [`^${source}/src/(${[...order.slice(place + 1), 'testing'].join('|')})/`, `^${source}/src/[^/]+$`],
+          path: [`^${source}/src/(${[...order.slice(position + 1), 'testing'].join('|')})/`, `^${source}/src/[^/]+$`],
           pathNot: `^${source}/src/(${shared.join('|')})[.]ts$`,
         },
       })),

@@ -34,7 +34,7 @@ const shared = {
 
 /** Directories of test/ that need no replica process. */
 const withoutCluster = ['simulation', 'repository', 'conformance', 'chaos/checker', 'bench', 'fuzz', 'compat/state-machine'].map(
-  (folder) => `<rootDir>/test/${folder}`,
+  (directory) => `<rootDir>/test/${directory}`,
 );
 const seeds = '<rootDir>/test/simulation/simulation.test.ts';
 /** Tests that assert on latency or use every core. */
@@ -77,7 +77,7 @@ module.exports = {
         '<rootDir>/packages/*/src/**/*.test.ts',
         '<rootDir>/packages/console/page/**/*.test.ts',
         '<rootDir>/services/*/src/**/*.test.ts',
-        ...withoutCluster.map((folder) => `${folder}/**/*.test.ts`),
+        ...withoutCluster.map((directory) => `${directory}/**/*.test.ts`),
       ],
       testPathIgnorePatterns: ['/node_modules/', seeds],
     },

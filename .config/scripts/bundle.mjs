@@ -63,10 +63,10 @@ export function bundleOptions() {
  * are always compiled before bundling.
  */
 function newestInput() {
-  const folders = [...packages().map((name) => join(repositoryRoot, 'packages', name)), replica].map((folder) => join(folder, 'dist'));
+  const directories = [...packages().map((name) => join(repositoryRoot, 'packages', name)), replica].map((directory) => join(directory, 'dist'));
   const files = [join(repositoryRoot, 'package-lock.json'), fileURLToPath(import.meta.url)];
-  for (const folder of folders) {
-    for (const name of readdirSync(folder, { recursive: true })) if (name.endsWith('.js')) files.push(join(folder, name));
+  for (const directory of directories) {
+    for (const name of readdirSync(directory, { recursive: true })) if (name.endsWith('.js')) files.push(join(directory, name));
   }
   return Math.max(...files.filter((file) => file !== bundle).map((file) => statSync(file).mtimeMs));
 }

@@ -7,11 +7,11 @@ const ofPackage = /^(.*node_modules\/(?:@[^/]+\/)?[^/]+)\//;
 
 /** Writes the licence notices to `file`. `inputs` lists the files that esbuild read, relative to the repository root. */
 export function writeNotices(file, inputs) {
-  const folders = new Set([...inputs].map((path) => ofPackage.exec(path)?.[1]).filter((folder) => folder !== undefined));
-  const texts = [...folders].sort().map((folder) => {
-    const { name, version, license } = JSON.parse(readFileSync(join(repositoryRoot, folder, 'package.json'), 'utf8'));
-    const licenceFile = readdirSync(join(repositoryRoot, folder)).find((entry) => /^licen[cs]e/i.test(entry));
-    const text = licenceFile === undefined ? '' : `\n${readFileSync(join(repositoryRoot, folder, licenceFile), 'utf8').trim()}\n`;
+  const directories = new Set([...inputs].map((path) => ofPackage.exec(path)?.[1]).filter((directory) => directory !== undefined));
+  const texts = [...directories].sort().map((directory) => {
+    const { name, version, license } = JSON.parse(readFileSync(join(repositoryRoot, directory, 'package.json'), 'utf8'));
+    const licenceFile = readdirSync(join(repositoryRoot, directory)).find((entry) => /^licen[cs]e/i.test(entry));
+    const text = licenceFile === undefined ? '' : `\n${readFileSync(join(repositoryRoot, directory, licenceFile), 'utf8').trim()}\n`;
     return `${name} ${version} (${license})\n${text}`;
   });
   writeFileSync(file, `Grove includes code from these libraries.\n\n${texts.join(`\n${'-'.repeat(80)}\n\n`)}`);

@@ -16,20 +16,20 @@ const newestNode = '26.10.0';
 /** Returns the path of the Node binary for `version`, or null if npm has no binary for this platform. */
 function fetchNode(version) {
   const platform = `${process.platform === 'win32' ? 'win' : process.platform}-${process.arch}`;
-  const folder = join(repositoryRoot, 'node_modules', '.cache', 'grove', `node-${version}`);
-  const program = join(folder, 'node_modules', `node-${platform}`, 'bin', process.platform === 'win32' ? 'node.exe' : 'node');
+  const directory = join(repositoryRoot, 'node_modules', '.cache', 'grove', `node-${version}`);
+  const program = join(directory, 'node_modules', `node-${platform}`, 'bin', process.platform === 'win32' ? 'node.exe' : 'node');
   if (existsSync(program)) return program;
-  mkdirSync(folder, { recursive: true });
-  writeFileSync(join(folder, 'package.json'), '{ "private": true }\n');
+  mkdirSync(directory, { recursive: true });
+  writeFileSync(join(directory, 'package.json'), '{ "private": true }\n');
   const args = ['install', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error', `node-${platform}@${version}`];
-  spawnSync('npm', args, { cwd: folder, stdio: 'inherit', shell: process.platform === 'win32' });
+  spawnSync('npm', args, { cwd: directory, stdio: 'inherit', shell: process.platform === 'win32' });
   return existsSync(program) ? program : null;
 }
 
 const noSkips = process.argv.includes('--no-skips') ? ['--no-skips'] : [];
 
 await ensureInstalled();
-const folder = mkdtempSync(join(tmpdir(), 'grove-nodes-'));
+const tempDir = mkdtempSync(join(tmpdir(), 'grove-nodes-'));
 const sum = { passed: 0, failed: 0, failures: [] };
 for (const version of [oldestNode(), newestNode]) {
   if (version.split('.')[0] === process.versions.node.split('.')[0]) continue;
@@ -43,7 +43,7 @@ for (const version of [oldestNode(), newestNode]) {
     }
     continue;
   }
-  const summary = join(folder, `${version}.json`);
+  const summary = join(tempDir, `${version}.json`);
   spawnSync(program, [join('.config', 'scripts', 'test.mjs'), '--sample', ...noSkips, '--summary', summary], {
     cwd: repositoryRoot,
     stdio: 'inherit',
@@ -53,7 +53,7 @@ for (const version of [oldestNode(), newestNode]) {
   sum.failed += failed;
   sum.failures.push(...failures.map((failure) => `${failure} (Node ${version})`));
 }
-rmSync(folder, { recursive: true });
+rmSync(tempDir, { recursive: true });
 const summaryAt = process.argv.indexOf('--summary');
 if (summaryAt > 0) writeFileSync(process.argv[summaryAt + 1], JSON.stringify(sum));
 else console.log(`${sum.passed} passed, ${sum.failed} failed`);

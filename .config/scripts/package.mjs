@@ -29,7 +29,7 @@ async function main() {
   await ensureInstalled();
   const { build } = await import('esbuild');
   await ensureCompiled('packages/recipes', 'packages/local-cluster');
-  for (const folder of [target, clientTarget]) rmSync(folder, { recursive: true, force: true });
+  for (const directory of [target, clientTarget]) rmSync(directory, { recursive: true, force: true });
 
   const inputs = new Set();
   const bundle = async (file, input) => {
@@ -58,9 +58,9 @@ async function main() {
   copyTypes(target, ['client', 'recipes', 'lock-rules', 'local-cluster', 'wire'], exportClient, exportLocal);
   copyTypes(clientTarget, ['client', 'recipes', 'lock-rules', 'wire'], exportClient);
   writeClientPackage();
-  for (const folder of [target, clientTarget]) {
-    cpSync(join(root, 'proto', 'grove', 'v1'), join(folder, 'proto', 'grove', 'v1'), { recursive: true });
-    writeNotices(join(folder, 'NOTICES.txt'), inputs);
+  for (const directory of [target, clientTarget]) {
+    cpSync(join(root, 'proto', 'grove', 'v1'), join(directory, 'proto', 'grove', 'v1'), { recursive: true });
+    writeNotices(join(directory, 'NOTICES.txt'), inputs);
   }
 }
 
@@ -92,20 +92,20 @@ function copyBinding() {
 }
 
 /** Copies the compiled type declarations, and rewrites imports of workspace packages as relative paths. */
-function copyTypes(folder, packages, ...statements) {
+function copyTypes(targetDir, packages, ...statements) {
   for (const name of packages) {
     const source = join(root, 'packages', name, 'dist');
     for (const file of readdirSync(source, { recursive: true })) {
       if (!file.endsWith('.d.ts') || file.startsWith('testing')) continue;
-      const to = join(folder, 'types', name, file);
+      const to = join(targetDir, 'types', name, file);
       const text = readFileSync(join(source, file), 'utf8')
-        .replace(/'@grove\/([\w-]+)'/g, (_, other) => `'${importPath(dirname(to), join(folder, 'types', other, 'index'))}'`)
+        .replace(/'@grove\/([\w-]+)'/g, (_, other) => `'${importPath(dirname(to), join(targetDir, 'types', other, 'index'))}'`)
         .replace(/\n\/\/# sourceMappingURL=.*/, '');
       mkdirSync(dirname(to), { recursive: true });
       writeFileSync(to, text);
     }
   }
-  writeFileSync(join(folder, 'types', 'index.d.ts'), statements.map((statement) => statement((name) => `./${name}/index`)).join(''));
+  writeFileSync(join(targetDir, 'types', 'index.d.ts'), statements.map((statement) => statement((name) => `./${name}/index`)).join(''));
 }
 
 function importPath(from, to) {

@@ -12,17 +12,17 @@ const built = join(repositoryRoot, 'packages', 'console', 'dist', 'page');
 /** Rebuilds the page if any source file is newer than the built page. */
 export async function ensurePageBuilt() {
   const main = join(built, 'main.js');
-  const inputs = [sources, diagnosis].flatMap((folder) => readdirSync(folder, { recursive: true }).map((name) => join(folder, name)));
+  const inputs = [sources, diagnosis].flatMap((directory) => readdirSync(directory, { recursive: true }).map((name) => join(directory, name)));
   inputs.push(join(repositoryRoot, 'package-lock.json'), fileURLToPath(import.meta.url));
   if (!existsSync(main) || inputs.some((file) => statSync(file).mtimeMs >= statSync(main).mtimeMs)) await buildPage(built);
 }
 
-/** Writes the page into `folder`, and returns esbuild's metafile. */
-export async function buildPage(folder) {
+/** Writes the page into `outputDir`, and returns esbuild's metafile. */
+export async function buildPage(outputDir) {
   const { build } = await import('esbuild');
   const { metafile } = await build({
     entryPoints: [join(sources, 'main.tsx'), join(sources, 'style.css')],
-    outdir: folder,
+    outdir: outputDir,
     absWorkingDir: repositoryRoot,
     bundle: true,
     minify: true,
@@ -33,7 +33,7 @@ export async function buildPage(folder) {
     metafile: true,
     logLevel: 'warning',
   });
-  mkdirSync(folder, { recursive: true });
-  copyFileSync(join(sources, 'index.html'), join(folder, 'index.html'));
+  mkdirSync(outputDir, { recursive: true });
+  copyFileSync(join(sources, 'index.html'), join(outputDir, 'index.html'));
   return metafile;
 }

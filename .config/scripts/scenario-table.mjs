@@ -17,7 +17,7 @@ function filesByScenario() {
     cwd: repositoryRoot,
     encoding: 'utf8',
   });
-  const places = new Map();
+  const scenarioFiles = new Map();
   for (const file of files.split('\n').filter((name) => testFile.test(name))) {
     let text;
     try {
@@ -29,14 +29,14 @@ function filesByScenario() {
     for (const [, quoted] of text.matchAll(/['"`]((?:[^'"`\n]*[ (])?S\d{1,2}\b[^'"`\n]*)/g)) {
       for (const [, number] of quoted.matchAll(/\bS(\d{1,2})\b/g)) {
         const scenario = Number(number);
-        places.set(scenario, new Set([...(places.get(scenario) ?? []), file]));
+        scenarioFiles.set(scenario, new Set([...(scenarioFiles.get(scenario) ?? []), file]));
       }
     }
   }
-  return places;
+  return scenarioFiles;
 }
 
-const places = filesByScenario();
+const scenarioFiles = filesByScenario();
 const known = new Set();
 const before = readFileSync(join(repositoryRoot, page), 'utf8');
 const lines = before.split('\n').map((line) => {
@@ -44,11 +44,11 @@ const lines = before.split('\n').map((line) => {
   if (match === null) return line;
   const scenario = Number(match[1]);
   known.add(scenario);
-  const where = [...(places.get(scenario) ?? [])].sort().map((file) => `\`${file}\``);
+  const where = [...(scenarioFiles.get(scenario) ?? [])].sort().map((file) => `\`${file}\``);
   return `| ${match[1]} | ${match[2]} | ${where.length === 0 ? 'not yet' : where.join(', ')} |`;
 });
 const after = lines.join('\n');
-const unlisted = [...places.keys()].filter((scenario) => !known.has(scenario));
+const unlisted = [...scenarioFiles.keys()].filter((scenario) => !known.has(scenario));
 
 if (unlisted.length > 0) {
   console.error(`Test names refer to the scenarios ${unlisted.join(', ')}, but ${page} has no row for them.`);

@@ -21,9 +21,9 @@ export function oldestNode() {
 
 /** Throws a clear error if Node.js is too old. */
 export function ensureNodeVersion() {
-  const wanted = oldestNode();
-  if (compareVersions(process.versions.node, wanted) < 0) {
-    throw new SetupError(`Grove needs Node.js ${wanted} or newer, but the current version is ${process.versions.node}.`);
+  const required = oldestNode();
+  if (compareVersions(process.versions.node, required) < 0) {
+    throw new SetupError(`Grove needs Node.js ${required} or newer, but the current version is ${process.versions.node}.`);
   }
 }
 
@@ -43,9 +43,9 @@ export async function ensureNative() {
 }
 
 /** Incrementally compiles these projects and their dependencies. */
-export async function ensureCompiled(...folders) {
+export async function ensureCompiled(...projects) {
   const compiler = join(repositoryRoot, 'node_modules', 'typescript', 'bin', 'tsc');
-  await run(process.execPath, [compiler, '-b', ...folders.map((folder) => join(repositoryRoot, folder))]);
+  await run(process.execPath, [compiler, '-b', ...projects.map((project) => join(repositoryRoot, project))]);
 }
 
 /** Compiles everything and bundles the replica. */
@@ -67,11 +67,11 @@ export async function ensureAll() {
  * installed packages, because file modification times are unreliable after a git checkout.
  */
 function whyInstallIsNeeded() {
-  const wanted = readJson('package-lock.json').packages;
+  const expected = readJson('package-lock.json').packages;
   const installedLock = join('node_modules', '.package-lock.json');
   if (!existsSync(join(repositoryRoot, installedLock))) return 'first time';
   const installed = readJson(installedLock).packages;
-  for (const [path, entry] of Object.entries(wanted)) {
+  for (const [path, entry] of Object.entries(expected)) {
     if (!path.includes('node_modules/')) continue;
     const have = installed[path];
     if (have === undefined) {

@@ -93,7 +93,7 @@ async function main() {
   if (chosen !== runs) args.splice(args.indexOf(chosen === long ? '--long' : '--sample'), 1);
   await ensureAll();
 
-  const folder = mkdtempSync(join(tmpdir(), 'grove-test-'));
+  const tempDir = mkdtempSync(join(tmpdir(), 'grove-test-'));
   let passed = 0;
   let failed = 0;
   const failures = [];
@@ -101,7 +101,7 @@ async function main() {
   for (const [index, { title, args: ofRun }] of chosen.entries()) {
     console.error(`── ${title}`);
     const startedAt = performance.now();
-    const { hung, results } = await runJest([...ofRun, ...args], join(folder, `${index}.json`));
+    const { hung, results } = await runJest([...ofRun, ...args], join(tempDir, `${index}.json`));
     console.error(`── ${title}: ${((performance.now() - startedAt) / 1000).toFixed(0)} s\n`);
     if (results === null) {
       failed += 1;
@@ -121,7 +121,7 @@ async function main() {
     }
     skipped.push(...testsWithStatus(results, 'pending'), ...testsWithStatus(results, 'todo'));
   }
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(tempDir, { recursive: true, force: true });
   for (const test of forbidsSkips ? unexpectedSkips(skipped) : []) {
     failed += 1;
     failures.push(`${test}: skipped; install the tool that it needs (docs/contributing.md)`);

@@ -68,12 +68,12 @@ const EDITED_NAME_LENGTH_MIN = 5;
  * Returns true if `key` differs from `name` only by letter case, snake case, a missing `Ms` suffix, or one wrong, missing or extra letter.
  */
 function isMisspelling(key: string, name: string): boolean {
-  const given = key.toLowerCase().replaceAll('_', '');
+  const normalizedKey = key.toLowerCase().replaceAll('_', '');
   const known = name.toLowerCase();
-  if (given === known || `${given}ms` === known) return true;
+  if (normalizedKey === known || `${normalizedKey}ms` === known) return true;
   if (known.length < EDITED_NAME_LENGTH_MIN) return false;
   let at = 0;
-  while (at < known.length && given[at] === known[at]) at++;
-  const rest = given.slice(at + 1);
-  return rest === known.slice(at + 1) || rest === known.slice(at) || given.slice(at) === known.slice(at + 1);
+  while (at < known.length && normalizedKey[at] === known[at]) at++;
+  const rest = normalizedKey.slice(at + 1);
+  return rest === known.slice(at + 1) || rest === known.slice(at) || normalizedKey.slice(at) === known.slice(at + 1);
 }

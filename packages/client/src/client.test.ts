@@ -48,15 +48,15 @@ describe('the client over gRPC', () => {
       const failure: unknown = await client.setData('/a', text('x'), { version: 9 }).catch((error: unknown) => error);
       expect(failure).toBeInstanceOf(GroveError);
       expect(failure).toMatchObject({ code: ErrorCode.BADVERSION, name: 'BADVERSION', path: '/a' });
-      const whole: unknown = await client
+      const outcome: unknown = await client
         .multi([
           { type: 'delete', path: '/a', version: null },
           { type: 'check', path: '/none', version: null },
           { type: 'delete', path: '/', version: null },
         ])
         .catch((error: unknown) => error);
-      expect(whole).toBeInstanceOf(MultiError);
-      expect((whole as MultiError).results.map(({ code }) => code)).toEqual([0, ErrorCode.NONODE, ErrorCode.RUNTIMEINCONSISTENCY]);
+      expect(outcome).toBeInstanceOf(MultiError);
+      expect((outcome as MultiError).results.map(({ code }) => code)).toEqual([0, ErrorCode.NONODE, ErrorCode.RUNTIMEINCONSISTENCY]);
       expect(server.znodes.has('/a')).toBe(true);
     });
   });

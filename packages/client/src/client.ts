@@ -565,7 +565,7 @@ export class GroveClient {
     path: string,
     options: ReadOptions,
     outcome: ResultMapper<Type, Value>,
-    taker: AnswerTaker = 'promise',
+    deliveryMode: AnswerTaker = 'promise',
   ): Promise<Value> {
     const promise = new Promise<Value>(captureSettlers);
     const resolve = settlers.resolve as (value: Value) => void;
@@ -573,12 +573,12 @@ export class GroveClient {
     try {
       if (typeof (path as unknown) !== 'string') throw new TypeError(`the path must be a string, not ${typeof path}`);
       if (options !== noOptions) checkReadOptions(options);
-      const made = typeof operation === 'function' ? operation() : operation;
-      const { type } = made;
+      const resolvedOperation = typeof operation === 'function' ? operation() : operation;
+      const { type } = resolvedOperation;
       const { watch } = options;
-      const whenAnswered = typeof watch !== 'function' ? null : (code: number) => this.setOneShot(type, path, code, watch);
-      const request = new PromisedRequest(type, isWrite(type), options, taker, path, outcome, resolve, reject, whenAnswered);
-      encodeOperationInto(made, request);
+      const onResponseCode = typeof watch !== 'function' ? null : (code: number) => this.setOneShot(type, path, code, watch);
+      const request = new PromisedRequest(type, isWrite(type), options, deliveryMode, path, outcome, resolve, reject, onResponseCode);
+      encodeOperationInto(resolvedOperation, request);
       this.core.request(request);
     } catch (error) {
       reject(error as Error);
@@ -611,8 +611,8 @@ export async function connect(options: ConnectOptions): Promise<GroveClient> {
   const credentials = channelCredentials(options);
   const transport = new GrpcTransport(credentials);
   const ports: SessionPorts = { clock: nodeClock, random: nodeRandom, transport };
-  const given = Object.entries(options).filter(([, value]) => value !== undefined);
-  const core = new SessionCore({ ...defaultSessionOptions, ...Object.fromEntries(given), endpoints }, ports);
+  const definedOptions = Object.entries(options).filter(([, value]) => value !== undefined);
+  const core = new SessionCore({ ...defaultSessionOptions, ...Object.fromEntries(definedOptions), endpoints }, ports);
   const connectTimeoutMs = Math.min(options.connectTimeoutMs ?? 10_000, TIMER_MS_MAX);
   const client = new GroveClient(core, { endpoints, ...(credentials !== undefined && { credentials }) }, transport);
   const { signal } = options;

@@ -26,16 +26,16 @@ function nameOf(value: unknown): string {
 }
 
 /**
- * Converts data to bytes without copying. Throws a TypeError for an unsupported type; `what` is the argument's name in the error message.
+ * Converts data to bytes without copying. Throws a TypeError for an unsupported type; `label` is the argument's name in the error message.
  * @internal
  */
-export function bytesOf(data: DataInput, what: string): Uint8Array {
+export function bytesOf(data: DataInput, label: string): Uint8Array {
   if (typeof data === 'string') return Buffer.from(data, 'utf8');
   if (data instanceof Uint8Array) return data;
   if (ArrayBuffer.isView(data)) return new Uint8Array(data.buffer, data.byteOffset, data.byteLength);
   if (isBuffer(data)) return new Uint8Array(data);
   throw new TypeError(
-    `${what} is ${nameOf(data)}; pass a string (stored as UTF-8), a Buffer, another typed array or an ArrayBuffer ('' for empty data, null for no data, JSON.stringify(value) for other values)`,
+    `${label} is ${nameOf(data)}; pass a string (stored as UTF-8), a Buffer, another typed array or an ArrayBuffer ('' for empty data, null for no data, JSON.stringify(value) for other values)`,
   );
 }
 

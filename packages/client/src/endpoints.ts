@@ -8,11 +8,11 @@ const ADDRESS = /^(?!\d+$)(?:\[[0-9a-fA-F:.]+(?:%[\w.-]+)?\]|[\p{L}\p{N}_.-]+)(?
 
 /** Splits, trims and validates addresses. Throws a TypeError if an address is malformed. */
 export function parseEndpoints(endpoints: Endpoints): string[] {
-  const given: unknown = typeof endpoints === 'string' ? [endpoints] : endpoints;
-  if (typeof given !== 'object' || given === null || !(Symbol.iterator in given)) {
+  const input: unknown = typeof endpoints === 'string' ? [endpoints] : endpoints;
+  if (typeof input !== 'object' || input === null || !(Symbol.iterator in input)) {
     throw new TypeError("endpoints must be a string or an array, such as 'host:port,host:port'");
   }
-  return [...(given as Iterable<unknown>)].flatMap((entry) => {
+  return [...(input as Iterable<unknown>)].flatMap((entry) => {
     if (typeof entry !== 'string') throw new TypeError(`an endpoint has type ${typeof entry}; pass 'host:port'`);
     if (GRPC_TARGET.test(entry.trim())) return [entry.trim()];
     const addresses = entry.split(',').map((address) => address.trim());

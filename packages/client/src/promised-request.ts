@@ -25,7 +25,7 @@ export class PromisedRequest<Type extends OperationType, Value> extends PendingR
     type: Type,
     isWrite: boolean,
     options: ReadOptions,
-    taker: AnswerTaker,
+    deliveryMode: AnswerTaker,
     private readonly path: string,
     private readonly outcome: ResultMapper<Type, Value>,
     private readonly resolve: (value: Value) => void,
@@ -33,33 +33,33 @@ export class PromisedRequest<Type extends OperationType, Value> extends PendingR
     /** Called with the response code before the promise is settled. */
     private readonly onResponseCode: ((code: number) => void) | null,
   ) {
-    super(type, isWrite, options.consistency === 'linearizable' ? 2 : 0, options.minZxid ?? 0, taker);
+    super(type, isWrite, options.consistency === 'linearizable' ? 2 : 0, options.minZxid ?? 0, deliveryMode);
   }
 
-  answered(answer: Answer): void {
-    const { code } = answer;
+  answered(response: Answer): void {
+    const { code } = response;
     this.onResponseCode?.(code);
     if (code !== 0) {
-      this.failed(answer);
+      this.failed(response);
       return;
     }
-    const result = answer.resultToKeep();
+    const result = response.resultToKeep();
     if (result === null || result.type !== this.type) {
       this.reject(new GroveError(ErrorCode.MARSHALLINGERROR, this.path, 'the response could not be decoded'));
       return;
     }
-    if (!answer.isKept) detachResult(result);
-    this.resolve(this.outcome.of(result as ResultOf<Type>, answer.zxid));
+    if (!response.isKept) detachResult(result);
+    this.resolve(this.outcome.of(result as ResultOf<Type>, response.zxid));
   }
 
-  private failed(answer: Answer): void {
+  private failed(response: Answer): void {
     const { unless } = this.outcome;
-    if (unless?.code === answer.code) {
+    if (unless?.code === response.code) {
       this.resolve(unless.value);
       return;
     }
-    const error = new GroveError(answer.code, this.path, answer.message, answer.zxid, answer.retryAfterMs);
-    const result = answer.result();
+    const error = new GroveError(response.code, this.path, response.message, response.zxid, response.retryAfterMs);
+    const result = response.result();
     this.reject(result?.type === 'multi' ? new MultiError(error, result.results) : error);
   }
 }

@@ -10,8 +10,8 @@ test.each([
   ['dns:///replica.test:7410', null],
   ['unix:/run/grove', null],
   ['replica.test:99999', null],
-])('parses %s as %j', (endpoint, place) => {
-  expect(hostAndPort(endpoint)).toEqual(place);
+])('parses %s as %j', (endpoint, expected) => {
+  expect(hostAndPort(endpoint)).toEqual(expected);
 });
 
 test('opens a session with endpoints and credentials that only grpc-js supports', async () => {
@@ -33,8 +33,8 @@ test('a small result from a large frame stays valid and retains only a few kilob
   const client = await connect({ endpoints: [await server.listen()] });
   try {
     await client.create('/a', 'x'.repeat(100));
-    const answers = await Promise.all(Array.from({ length: 500 }, () => client.getData('/a')));
-    for (const { data } of answers) {
+    const responses = await Promise.all(Array.from({ length: 500 }, () => client.getData('/a')));
+    for (const { data } of responses) {
       expect(String(data)).toBe('x'.repeat(100));
       expect(data.buffer.byteLength).toBeLessThanOrEqual(8 * 1024);
     }

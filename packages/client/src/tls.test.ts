@@ -9,10 +9,10 @@ import type { TlsOptions } from './index';
 import { FakeServer } from './testing/fake-server';
 import { decodeSniName, sniNameFor } from './tls';
 
-let folder: string;
-const made = (name: string): Buffer => readFileSync(join(folder, name));
+let directory: string;
+const readPem = (name: string): Buffer => readFileSync(join(directory, name));
 const openssl = (...args: string[]): void => {
-  execFileSync('openssl', args, { cwd: folder, stdio: 'pipe' });
+  execFileSync('openssl', args, { cwd: directory, stdio: 'pipe' });
 };
 
 /** Generates a certificate, signed by `ca` if given and self-signed otherwise. */
@@ -27,25 +27,25 @@ let server: FakeServer;
 let endpoint: string;
 
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'grove-tls-'));
+  directory = mkdtempSync(join(tmpdir(), 'grove-tls-'));
   certificate('authority', 'authority');
   certificate('stranger', 'stranger');
   certificate('replica', 'replica.test', 'authority');
   certificate('client', 'client.test', 'authority');
-  const pair = { private_key: made('replica.key'), cert_chain: made('replica.pem') };
-  server = new FakeServer(ServerCredentials.createSsl(made('authority.pem'), [pair], true));
+  const pair = { private_key: readPem('replica.key'), cert_chain: readPem('replica.pem') };
+  server = new FakeServer(ServerCredentials.createSsl(readPem('authority.pem'), [pair], true));
   endpoint = await server.listen();
 });
 
 afterAll(() => {
   server.stop();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 const trusted = (): TlsOptions => ({
-  ca: made('authority.pem'),
-  cert: made('client.pem'),
-  key: made('client.key'),
+  ca: readPem('authority.pem'),
+  cert: readPem('client.pem'),
+  key: readPem('client.key'),
   serverName: 'replica.test',
 });
 
@@ -70,9 +70,9 @@ test('verifies the certificate against the IP address if there is no serverName'
 
 test.each<[string, () => TlsOptions | null]>([
   ['a plaintext client', () => null],
-  ['a client that trusts another CA', () => ({ ...trusted(), ca: made('stranger.pem') })],
+  ['a client that trusts another CA', () => ({ ...trusted(), ca: readPem('stranger.pem') })],
   ['a client that expects another server name', () => ({ ...trusted(), serverName: 'other.test' })],
-  ['a client without the required certificate', () => ({ ca: made('authority.pem'), serverName: 'replica.test' })],
+  ['a client without the required certificate', () => ({ ca: readPem('authority.pem'), serverName: 'replica.test' })],
 ])('%s fails to connect', async (_, options) => {
   const tls = options();
   const attempt = connect({ endpoints: [endpoint], connectTimeoutMs: 700, ...(tls !== null && { tls }) });
@@ -80,7 +80,7 @@ test.each<[string, () => TlsOptions | null]>([
 });
 
 test('rejects a certificate without a key', async () => {
-  await expect(connect({ endpoints: [endpoint], tls: { cert: made('client.pem') } })).rejects.toThrow(TypeError);
+  await expect(connect({ endpoints: [endpoint], tls: { cert: readPem('client.pem') } })).rejects.toThrow(TypeError);
 });
 
 test.each([
@@ -88,10 +88,10 @@ test.each([
   ['[fd00::7]:7410', 'fd00::7'],
   ['[::ffff:10.0.0.1]:7410', '::ffff:10.0.0.1'],
 ])('does not send %s as the SNI name, but verifies the certificate against it', (address, host) => {
-  const made = tlsCredentials({});
-  const name = sniNameFor(address, made) ?? '';
+  const created = tlsCredentials({});
+  const name = sniNameFor(address, created) ?? '';
   expect(isIP(name)).toBe(0);
   expect(decodeSniName(name)).toBe(host);
-  expect(sniNameFor('replica.test:7410', made)).toBeUndefined();
+  expect(sniNameFor('replica.test:7410', created)).toBeUndefined();
   expect(sniNameFor(address, undefined)).toBeUndefined();
 });

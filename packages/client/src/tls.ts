@@ -33,14 +33,14 @@ export function tlsCredentials(options: TlsOptions): ChannelCredentials {
   const [ca, cert, key] = [pem(options.ca), pem(options.cert), pem(options.key)];
   const check: TlsSettings['checkServerIdentity'] = (host, certificate) =>
     checkServerIdentity(serverName ?? decodeSniName(host), certificate);
-  const made = grpcCredentials.createSsl(ca, key, cert, { checkServerIdentity: check });
-  settingsByCredentials.set(made, {
+  const created = grpcCredentials.createSsl(ca, key, cert, { checkServerIdentity: check });
+  settingsByCredentials.set(created, {
     ...(ca !== null && { ca }),
     ...(cert !== null && { cert }),
     ...(key !== null && { key }),
     checkServerIdentity: check,
   });
-  return made;
+  return created;
 }
 
 /**

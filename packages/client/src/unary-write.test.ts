@@ -48,8 +48,8 @@ function failing(grpcCode: StatusObject['code'], reason: string, retryAfterMs = 
 }
 
 const fine: Handler = (done) => {
-  const answer = answerToUnaryResponse('delete', encodeAnswer({ zxid: 7, code: 0, result: { type: 'delete', deleted: 1 } }));
-  done(null, asBuffer(answer?.response ?? new Uint8Array(0)));
+  const response = answerToUnaryResponse('delete', encodeAnswer({ zxid: 7, code: 0, result: { type: 'delete', deleted: 1 } }));
+  done(null, asBuffer(response?.response ?? new Uint8Array(0)));
 };
 
 const removal = { type: 'delete', path: '/a', version: null } as const;

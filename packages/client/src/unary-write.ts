@@ -118,10 +118,10 @@ function send(
       new Metadata(),
       { deadline: deadlineMs },
       (error, response) => {
-        const answer = response === undefined ? null : decodeUnaryResponse(kind, response);
+        const decoded = response === undefined ? null : decodeUnaryResponse(kind, response);
         if (error !== null) reject(toGroveError(error, path));
-        else if (answer === null) reject(new GroveError(ErrorCode.MARSHALLINGERROR, path, 'the response could not be decoded'));
-        else resolve(answer);
+        else if (decoded === null) reject(new GroveError(ErrorCode.MARSHALLINGERROR, path, 'the response could not be decoded'));
+        else resolve(decoded);
       },
     );
   });

@@ -127,11 +127,11 @@ export class BlockLog {
 
   /** Removes the block that starts at `firstIndex` and all later blocks. */
   truncateFrom(firstIndex: number): void {
-    const place = this.slotOf(firstIndex);
-    if (this.held[place]?.firstIndex !== firstIndex) fail(`cannot truncate the log at index ${firstIndex}: it is not the first index of a log block`);
-    for (let at = Math.max(place, this.cachedFrom); at < this.held.length; at++) this.cachedBytes -= this.held[at]?.byteLength ?? 0;
-    this.held.length = place;
-    this.cachedFrom = Math.min(this.cachedFrom, place);
+    const slot = this.slotOf(firstIndex);
+    if (this.held[slot]?.firstIndex !== firstIndex) fail(`cannot truncate the log at index ${firstIndex}: it is not the first index of a log block`);
+    for (let at = Math.max(slot, this.cachedFrom); at < this.held.length; at++) this.cachedBytes -= this.held[at]?.byteLength ?? 0;
+    this.held.length = slot;
+    this.cachedFrom = Math.min(this.cachedFrom, slot);
   }
 
   /** Discards all blocks up to `to`, which must be the end of a block. Does nothing if `to` precedes the start of the log. */
@@ -143,10 +143,10 @@ export class BlockLog {
         `cannot compact the log to index ${to.index} of term ${to.term}: the log has ${own === null ? 'no block boundary' : `term ${own.term}`} at that index`,
       );
     }
-    const place = this.slotOf(to.index) + 1;
-    for (let at = this.cachedFrom; at < place; at++) this.cachedBytes -= this.held[at]?.byteLength ?? 0;
-    this.held = this.held.slice(place);
-    this.cachedFrom = Math.max(0, this.cachedFrom - place);
+    const slot = this.slotOf(to.index) + 1;
+    for (let at = this.cachedFrom; at < slot; at++) this.cachedBytes -= this.held[at]?.byteLength ?? 0;
+    this.held = this.held.slice(slot);
+    this.cachedFrom = Math.max(0, this.cachedFrom - slot);
     this.origin = position(to);
   }
 
@@ -165,11 +165,11 @@ export class BlockLog {
   read(firstIndex: number, maxBytes: number): Block[] | null {
     const blocks: Block[] = [];
     if (firstIndex > this.lastIndex) return blocks;
-    let place = this.slotOf(firstIndex);
-    if (this.held[place]?.firstIndex !== firstIndex) fail(`cannot read the log at index ${firstIndex}: it is not the first index of a log block`);
+    let slot = this.slotOf(firstIndex);
+    if (this.held[slot]?.firstIndex !== firstIndex) fail(`cannot read the log at index ${firstIndex}: it is not the first index of a log block`);
     let bytes = 0;
-    for (; place < this.held.length; place++) {
-      const held = this.held[place];
+    for (; slot < this.held.length; slot++) {
+      const held = this.held[slot];
       if (held === undefined) break;
       if (held.block === null) return blocks.length === 0 ? null : blocks;
       if (blocks.length > 0 && bytes + held.byteLength > maxBytes) break;

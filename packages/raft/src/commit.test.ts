@@ -138,15 +138,15 @@ describe('commit', () => {
   it('is reported in order and without duplicates', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
-    const told: number[] = [];
+    const reported: number[] = [];
     cluster.watch = (replica, effect) => {
-      if (replica.id === 2 && effect.type === 'commit') told.push(effect.index);
+      if (replica.id === 2 && effect.type === 'commit') reported.push(effect.index);
     };
     for (let count = 0; count < 20; count++) cluster.propose(`number ${count}`, 1, 1 + (count % 3));
     cluster.settle();
-    expect(told).toEqual([...told].sort((a, b) => a - b));
-    expect(new Set(told).size).toBe(told.length);
-    expect(told[told.length - 1]).toBe(cluster.at(1).raft.lastIndex);
+    expect(reported).toEqual([...reported].sort((a, b) => a - b));
+    expect(new Set(reported).size).toBe(reported.length);
+    expect(reported[reported.length - 1]).toBe(cluster.at(1).raft.lastIndex);
   });
 
   it('ignores proposals on a replica that is not the leader', () => {

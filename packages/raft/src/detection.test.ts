@@ -89,12 +89,12 @@ describe('a connection reset from the leader', () => {
 
   it('yields to the first candidate, but is not blocked by a candidate that cannot win', () => {
     const cluster = withoutLeader();
-    const asked = { type: 'vote', term: 2, preVote: true, lastIndex: 1, lastTerm: 1, transfer: false } as const;
-    expect(sentOf(cluster.receive(2, 3, asked), 'voteReply')).toMatchObject([{ granted: true }]);
+    const request = { type: 'vote', term: 2, preVote: true, lastIndex: 1, lastTerm: 1, transfer: false } as const;
+    expect(sentOf(cluster.receive(2, 3, request), 'voteReply')).toMatchObject([{ granted: true }]);
     expect(cluster.at(2).raft.nextDeadlineMs).toBeGreaterThanOrEqual(cluster.nowMs + 40);
     expect(cluster.at(2).raft.nextDeadlineMs).toBeLessThan(cluster.nowMs + 60);
     startCampaign(cluster, 2);
-    expect(sentOf(cluster.receive(2, 3, asked), 'voteReply')).toMatchObject([{ granted: true }]);
+    expect(sentOf(cluster.receive(2, 3, request), 'voteReply')).toMatchObject([{ granted: true }]);
     expect(cluster.at(2).raft.nextDeadlineMs).toBeLessThan(cluster.nowMs + 20);
   });
 
@@ -160,11 +160,11 @@ describe('a connection reset from the leader', () => {
     cluster.elect(1);
     cluster.advance(500);
     const { term } = cluster.at(2).raft;
-    const asked = { type: 'vote', term: term + 1, preVote: true, lastIndex: 99, lastTerm: term, transfer: false } as const;
+    const request = { type: 'vote', term: term + 1, preVote: true, lastIndex: 99, lastTerm: term, transfer: false } as const;
     cluster.input(2, { type: 'peerReset', peer: 1 });
-    expect(sentOf(cluster.receive(2, 3, asked), 'voteReply')).toMatchObject([{ granted: true }]);
+    expect(sentOf(cluster.receive(2, 3, request), 'voteReply')).toMatchObject([{ granted: true }]);
     cluster.receive(2, 1, { type: 'heartbeat', term, commitIndex: 1, round: 99 });
-    expect(sentOf(cluster.receive(2, 3, asked), 'voteReply')).toMatchObject([{ granted: false }]);
+    expect(sentOf(cluster.receive(2, 3, request), 'voteReply')).toMatchObject([{ granted: false }]);
     expect(cluster.at(2).raft.nextDeadlineMs).toBeGreaterThanOrEqual(cluster.nowMs + 300);
   });
 

@@ -4,7 +4,7 @@ import { effectsOf, notes } from './testing/expect';
 import type { ClusterConfig, Effect } from './types';
 
 const BEFORE = configOfIds([1, 2, 3], [4, 5]);
-const WANTED = configOfIds([1, 4, 5]);
+const TARGET = configOfIds([1, 4, 5]);
 
 function start(seed = 1): TestCluster {
   const cluster = new TestCluster({ learners: [4, 5], seed });
@@ -13,8 +13,8 @@ function start(seed = 1): TestCluster {
   return cluster;
 }
 
-function change(cluster: TestCluster, wanted: ClusterConfig, by = 1): readonly Effect[] {
-  return cluster.input(by, { type: 'proposeConfig', config: stepTowards(cluster.at(by).raft.config, wanted) });
+function change(cluster: TestCluster, target: ClusterConfig, by = 1): readonly Effect[] {
+  return cluster.input(by, { type: 'proposeConfig', config: stepTowards(cluster.at(by).raft.config, target) });
 }
 
 function voterIds({ members }: ClusterConfig): number[] {
@@ -23,11 +23,11 @@ function voterIds({ members }: ClusterConfig): number[] {
 
 describe('joint consensus (§4.3)', () => {
   it('is used only if more than one voter changes', () => {
-    expect(stepTowards(BEFORE, WANTED)).toEqual({
+    expect(stepTowards(BEFORE, TARGET)).toEqual({
       members: [member(1), member(2, false), member(3, false), member(4), member(5)],
       joint: { votersBefore: [1, 2, 3], leaving: [2, 3] },
     });
-    expect(completed(stepTowards(BEFORE, WANTED))).toEqual(WANTED);
+    expect(completed(stepTowards(BEFORE, TARGET))).toEqual(TARGET);
     const single = configOfIds([1, 2, 3, 4], [5]);
     expect(stepTowards(BEFORE, single)).toBe(single);
     // Replacing a voter with a new incarnation (the same ID, but a new data directory) takes two configuration changes and cannot be done
@@ -43,7 +43,7 @@ describe('joint consensus (§4.3)', () => {
     cluster.watch = ({ id }, effect) => {
       if (id === 1 && effect.type === 'configChanged') steps.push([effect.index, effect.config.joint !== undefined, effect.committed]);
     };
-    expect(notes(change(cluster, WANTED))).toBe('');
+    expect(notes(change(cluster, TARGET))).toBe('');
     expect(cluster.at(1).raft.objectionTo(BEFORE)?.kind).toBe('inProgress');
     cluster.advance(100);
     expect(steps).toEqual([
@@ -57,7 +57,7 @@ describe('joint consensus (§4.3)', () => {
     cluster.propose('x', 1);
     cluster.settle();
     for (const id of [1, 4, 5]) {
-      expect(cluster.at(id).raft.config).toEqual(WANTED);
+      expect(cluster.at(id).raft.config).toEqual(TARGET);
       expect(cluster.at(id).appliedBodies).toEqual(['x']);
     }
   });
@@ -68,16 +68,16 @@ describe('joint consensus (§4.3)', () => {
   ])('cannot commit, read or keep a leader without a majority of the voters %s', (_, silent) => {
     const cluster = start();
     cluster.lose = ({ from, to }) => silent.includes(from) || silent.includes(to);
-    change(cluster, WANTED);
-    const answers: unknown[] = [];
+    change(cluster, TARGET);
+    const results: unknown[] = [];
     cluster.watch = (_replica, effect) => {
-      if (effect.type === 'readReady') answers.push(effect.index);
+      if (effect.type === 'readReady') results.push(effect.index);
     };
     cluster.propose('x', 1);
     cluster.input(1, { type: 'readIndex', token: 7 });
     cluster.settle();
     expect(cluster.at(1).raft.commitIndex).toBe(1);
-    expect(answers).toEqual([]);
+    expect(results).toEqual([]);
     cluster.advance(1_000);
     expect(cluster.leaders).toEqual([]);
     cluster.lose = () => false;
@@ -89,7 +89,7 @@ describe('joint consensus (§4.3)', () => {
     const ends = new Set<string>();
     for (let delivered = 0; delivered < 40; delivered++) {
       const cluster = start(delivered + 1);
-      change(cluster, WANTED);
+      change(cluster, TARGET);
       for (let count = 0; count < delivered; count++) cluster.deliverOne();
       cluster.crash(1);
       cluster.advance(3_000);
@@ -104,17 +104,17 @@ describe('joint consensus (§4.3)', () => {
   });
 
   it.each([
-    ['one of two replacement voters', [4, 5], 5, WANTED],
+    ['one of two replacement voters', [4, 5], 5, TARGET],
     ['the only new voter', [4], 4, configOfIds([1, 2, 3, 4])],
-  ])('elects a new leader if a new voter has not received the change: %s', (_, learners, behind, wanted) => {
+  ])('elects a new leader if a new voter has not received the change: %s', (_, learners, behind, target) => {
     for (let seed = 1; seed <= 10; seed++) {
       const cluster = new TestCluster({ learners, seed });
       cluster.elect(1);
       cluster.advance(100);
       cluster.lose = ({ to, message }) => to === behind && message.type === 'append';
-      change(cluster, wanted);
+      change(cluster, target);
       cluster.settle();
-      expect(cluster.at(1).raft.config).toEqual(wanted);
+      expect(cluster.at(1).raft.config).toEqual(target);
       expect(cluster.at(1).raft.commitIndex).toBe(cluster.at(1).raft.lastIndex);
       cluster.crash(1);
       cluster.lose = () => false;
@@ -128,7 +128,7 @@ describe('joint consensus (§4.3)', () => {
   it('reverts if the joint entry is truncated', () => {
     const cluster = start();
     cluster.lose = ({ from, to }) => from === 1 || to === 1;
-    change(cluster, WANTED);
+    change(cluster, TARGET);
     cluster.elect(2);
     cluster.lose = () => false;
     cluster.advance(1_000);
@@ -230,8 +230,8 @@ describe('S21 the single-server membership change bug (Ongaro, raft-dev, July 20
     cluster.elect(2);
     const { core } = cluster.at(2).raft as unknown as { readonly core: object };
     if (isEarly) Object.defineProperty(core, 'ready', { value: true });
-    const answer = notes(change(cluster, configOfIds([2, 3, 4], [5]), 2));
-    expect(answer).toBe(isEarly ? '' : 'configuration change rejected: the leader has not yet committed an entry in its term');
+    const logged = notes(change(cluster, configOfIds([2, 3, 4], [5]), 2));
+    expect(logged).toBe(isEarly ? '' : 'configuration change rejected: the leader has not yet committed an entry in its term');
     cluster.propose('x', 2);
     cluster.settle();
     apart([2, 3]);

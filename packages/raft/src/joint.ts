@@ -1,23 +1,23 @@
 import type { ClusterConfig, Member } from './types';
 
 /**
- * Returns the next configuration to propose in order to reach `wanted`. If at most one voter changes, the result is `wanted` itself,
+ * Returns the next configuration to propose in order to reach `target`. If at most one voter changes, the result is `target` itself,
  * because any old majority overlaps any new majority (§4.1). Otherwise the result is a joint configuration (§4.3), which the leader
  * completes automatically.
  *
  * Replacing a voter with a new incarnation (the same ID, but a new data directory) takes two separate changes. In that case this function
- * returns `wanted`, and the leader rejects the proposal.
+ * returns `target`, and the leader rejects the proposal.
  */
-export function stepTowards(before: ClusterConfig, wanted: ClusterConfig): ClusterConfig {
-  const { added, removed } = votesChanged(before, wanted);
-  if (added.length + removed.length <= 1) return wanted;
+export function stepTowards(before: ClusterConfig, target: ClusterConfig): ClusterConfig {
+  const { added, removed } = votesChanged(before, target);
+  if (added.length + removed.length <= 1) return target;
   const voters = before.members.filter(({ voter }) => voter);
-  const leaving = voters.filter(({ id }) => wanted.members.every((member) => member.id !== id));
+  const leaving = voters.filter(({ id }) => target.members.every((member) => member.id !== id));
   const joint = {
-    members: [...wanted.members, ...leaving.map((member) => ({ ...member, voter: false }))].sort((a, b) => a.id - b.id),
+    members: [...target.members, ...leaving.map((member) => ({ ...member, voter: false }))].sort((a, b) => a.id - b.id),
     joint: { votersBefore: voters.map(({ id }) => id), leaving: leaving.map(({ id }) => id) },
   };
-  return isJointWith(before, joint) ? joint : wanted;
+  return isJointWith(before, joint) ? joint : target;
 }
 
 /** Returns the configuration that a joint configuration leads to. Any other configuration is returned unchanged. */

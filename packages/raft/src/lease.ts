@@ -30,6 +30,6 @@ export function checkQuorum(core: Core): void {
   if (leading === null || core.nowMs < leading.quorumCheckFromMs) return;
   const since = core.nowMs - core.options.electionTimeoutMsMax;
   if (core.isQuorum((voter) => isActiveSince(core, voter, since))) return;
-  const heard = core.voters.filter((voter) => isActiveSince(core, voter, since)).length;
-  core.stepDown(`only ${heard} of ${core.voters.length} voters responded within ${core.options.electionTimeoutMsMax} ms`);
+  const activeCount = core.voters.filter((voter) => isActiveSince(core, voter, since)).length;
+  core.stepDown(`only ${activeCount} of ${core.voters.length} voters responded within ${core.options.electionTimeoutMsMax} ms`);
 }

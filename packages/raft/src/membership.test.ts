@@ -150,13 +150,13 @@ describe('membership', () => {
   it('reports the commit of a change on every member', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
-    const told: string[] = [];
+    const reported: string[] = [];
     cluster.watch = (replica, effect) => {
-      if (effect.type === 'configChanged') told.push(`${replica.id} ${effect.committed}`);
+      if (effect.type === 'configChanged') reported.push(`${replica.id} ${effect.committed}`);
     };
     cluster.input(1, { type: 'proposeConfig', config: configOfIds([1, 2, 3], [4]) });
     cluster.settle();
-    expect([...told].sort()).toEqual(['1 false', '1 true', '2 false', '2 true', '3 false', '3 true']);
+    expect([...reported].sort()).toEqual(['1 false', '1 true', '2 false', '2 true', '3 false', '3 true']);
   });
 
   it('S21 lets a removed leader lead until the removal is committed, then step down (§4.2.2)', () => {
@@ -287,8 +287,8 @@ describe('membership', () => {
     // the old disk.
     cluster.start(3, emptyDisk(configOfIds([1, 2, 3]), 'second-volume'));
     expect(cluster.at(3).raft).toMatchObject({ role: 'learner', canVote: false });
-    const asked = { type: 'vote', term: 2, preVote: true, lastIndex: 9, lastTerm: 1, transfer: false } as const;
-    expect(sentOf(cluster.receive(3, 2, asked), 'voteReply')).toMatchObject([{ granted: false }]);
+    const request = { type: 'vote', term: 2, preVote: true, lastIndex: 9, lastTerm: 1, transfer: false } as const;
+    expect(sentOf(cluster.receive(3, 2, request), 'voteReply')).toMatchObject([{ granted: false }]);
     cluster.loseMessages(() => true);
     const replaced = change(cluster.at(1).raft.config, (members) =>
       members.map((one) => (one.id === 3 ? member(3, false, 'second-volume') : one)),

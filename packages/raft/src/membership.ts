@@ -29,9 +29,9 @@ export interface ConfigRejection {
 export function proposeConfig(core: Core, config: ClusterConfig): void {
   const { leading } = core;
   if (leading === null) return;
-  const objection = checkConfigChange(core, config);
-  if (objection === null) appendConfig(core, leading, config);
-  else core.note(`configuration change rejected: ${objection.text}`);
+  const rejection = checkConfigChange(core, config);
+  if (rejection === null) appendConfig(core, leading, config);
+  else core.note(`configuration change rejected: ${rejection.text}`);
 }
 
 /**
@@ -101,19 +101,19 @@ function checkQuorumReachable(core: Core, config: ClusterConfig): ConfigRejectio
   const since = core.nowMs - core.options.electionTimeoutMsMax;
   const voters = votersOf(config);
   const isSole = voters.length === 1 && voters[0] === core.options.id;
-  const answers = (id: ReplicaId): boolean => id === core.options.id || core.leading?.peers.get(id)?.hasResponded === true;
+  const hasResponded = (id: ReplicaId): boolean => id === core.options.id || core.leading?.peers.get(id)?.hasResponded === true;
   const isReached = (id: ReplicaId): boolean =>
-    (isSole || (!isMoved(core.config, config, id) && answers(id))) && isActiveSince(core, id, since);
+    (isSole || (!isMoved(core.config, config, id) && hasResponded(id))) && isActiveSince(core, id, since);
   if (isQuorum(electorateOf(config), isReached)) {
     const isSettled = (id: ReplicaId): boolean => isSole || core.moved.isSettled(id, core.options.electionTimeoutMsMax, core.nowMs);
     if (isQuorum(electorateOf(config), (id) => isReached(id) && isSettled(id))) return null;
     return { kind: 'settling', text: 'the address of a member changed recently and has not been confirmed yet; retry shortly' };
   }
   const later = config.members.filter(({ voter }) => voter);
-  const heard = later.filter(({ id }) => isReached(id)).length;
+  const reachableCount = later.filter(({ id }) => isReached(id)).length;
   return {
     kind: 'noQuorum',
-    text: `the new configuration would have no quorum: of its ${later.length} voters, only ${heard} are known to be reachable at their configured addresses`,
+    text: `the new configuration would have no quorum: of its ${later.length} voters, only ${reachableCount} are known to be reachable at their configured addresses`,
   };
 }
 

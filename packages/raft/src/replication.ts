@@ -58,8 +58,8 @@ function sendAppend(core: Core, id: ReplicaId, progress: Progress): void {
 
 function sendBlocks(core: Core, id: ReplicaId, progress: Progress, prev: LogPosition, blocks: readonly Block[]): void {
   const append: Append = { type: 'append', term: core.term, prev, commitIndex: core.commitIndex, blocks };
-  const flaw = validateAppend(append);
-  if (flaw !== null) fail(`invalid append to replica ${id}: ${flaw}`);
+  const problem = validateAppend(append);
+  if (problem !== null) fail(`invalid append to replica ${id}: ${problem}`);
   core.send(id, append);
   progress.sentCommit = core.commitIndex;
   if (progress.state === 'probe') {

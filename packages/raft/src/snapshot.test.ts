@@ -206,8 +206,8 @@ describe('snapshots', () => {
     for (let round = 0; round < 5; round++) expect(raft.step(raft.nextDeadlineMs, { type: 'tick' })).toEqual([]);
     expect(raft).toMatchObject({ role: 'follower', term: 2, commitIndex: 0 });
     step({ type: 'snapshotInstalled', meta: { ...at, config: raft.config }, ok: true });
-    const asked = raft.step(raft.nextDeadlineMs, { type: 'tick' });
-    expect(sentOf(asked, 'vote')).toMatchObject([{ lastIndex: 7 }, { lastIndex: 7 }]);
+    const effects = raft.step(raft.nextDeadlineMs, { type: 'tick' });
+    expect(sentOf(effects, 'vote')).toMatchObject([{ lastIndex: 7 }, { lastIndex: 7 }]);
   });
 
   it('block appends and commits during installation', () => {

@@ -32,13 +32,13 @@ const ROUNDING_MS = 1;
 export const CONFIRMATION_TIMEOUT_MS = 1_500;
 
 /**
- * Renews a session and calls `done` once the leader has recently confirmed that the session is alive. Stops early if `isWanted` returns
- * false.
+ * Renews a session and calls `done` once the leader has recently confirmed that the session is alive. Stops early if `shouldContinue`
+ * returns false.
  */
 export function confirmSession(
   { engine, clock }: RecipeServicePorts,
   session: SessionKey,
-  isWanted: () => boolean,
+  shouldContinue: () => boolean,
   done: (result: Result<Confirmation>) => void,
 ): void {
   const sinceMs = clock.nowMs();
@@ -47,7 +47,7 @@ export function confirmSession(
     if (isDone) return;
     isDone = true;
     clock.clearTimer(limit);
-    if (isWanted()) done(result);
+    if (shouldContinue()) done(result);
   };
   const limit = clock.setTimer(CONFIRMATION_TIMEOUT_MS, () =>
     settle({
@@ -58,7 +58,7 @@ export function confirmSession(
   );
   const poll = (): void => {
     if (isDone) return;
-    if (!isWanted()) {
+    if (!shouldContinue()) {
       isDone = true;
       clock.clearTimer(limit);
       return;

@@ -32,12 +32,12 @@ export class FollowCall implements QueueListener {
   constructor(
     private readonly deps: RecipeServiceDeps,
     private readonly request: FollowHoldersRequest,
-    private readonly who: CallerAuth,
+    private readonly auth: CallerAuth,
     private readonly sink: PartSink,
   ) {}
 
   start(): void {
-    const { request, who, deps: parts } = this;
+    const { request, auth: who, deps: parts } = this;
     const { path, minZxid } = request;
     const readQueue = (): void => {
       parts.queues.read(

@@ -34,7 +34,7 @@ export class HoldCall implements QueueListener {
   private readonly keys: LockNodeKeys;
   private readonly arrivedMs: number;
   private isDone = false;
-  private place: LockNodeRef | null = null;
+  private lockNode: LockNodeRef | null = null;
   private queue: PathQueue | null = null;
   private order: QueueSnapshot | null = null;
   private confirmation: Confirmation | null = null;
@@ -45,7 +45,7 @@ export class HoldCall implements QueueListener {
   constructor(
     private readonly deps: RecipeServiceDeps,
     private readonly request: HoldRequest,
-    private readonly who: CallerAuth,
+    private readonly auth: CallerAuth,
     private readonly reply: (result: Result<HoldResponse>) => void,
   ) {
     this.keys = deriveLockNodeKeys(request.path, request.id);
@@ -77,13 +77,13 @@ export class HoldCall implements QueueListener {
     calls.waitForZxid(
       token,
       path,
-      this.who,
+      this.auth,
       this.onSuccess(() => this.readQueue(token, (seen) => this.onQueueRead(seen))),
     );
   }
 
   private readQueue(zxid: number, then: (seen: QueueView) => void): void {
-    this.deps.queues.read(this.request.path, zxid, this.who, this.onSuccess(then));
+    this.deps.queues.read(this.request.path, zxid, this.auth, this.onSuccess(then));
   }
 
   private onQueueRead({ order }: QueueView): void {
@@ -95,12 +95,12 @@ export class HoldCall implements QueueListener {
       const spent = this.onSuccess((taken: IdAlreadyUsed | null) =>
         taken === null ? this.lose(RELEASED) : this.findExistingNode(taken, RELEASED),
       );
-      parts.nodeCreator.consumeId(request, keys, this.who, spent);
+      parts.nodeCreator.consumeId(request, keys, this.auth, spent);
     } else this.createNode(order);
   }
 
   private createNode(order: QueueSnapshot): void {
-    const { request, keys, who, deps: parts } = this;
+    const { request, keys, auth: who, deps: parts } = this;
     const kind = request.kind ?? 'exclusive';
     const other = order.nodes.find((node) => !canSharePath(kind, node));
     if (other !== undefined) {
@@ -108,15 +108,15 @@ export class HoldCall implements QueueListener {
       this.fail({ ok: false, code: ErrorCode.BADARGUMENTS, message });
       return;
     }
-    const done = this.onSuccess((made: CreatedLockNode | IdAlreadyUsed) =>
-      'place' in made ? this.onCreated(made) : this.findExistingNode(made, ID_ALREADY_USED),
+    const done = this.onSuccess((created: CreatedLockNode | IdAlreadyUsed) =>
+      'place' in created ? this.onCreated(created) : this.findExistingNode(created, ID_ALREADY_USED),
     );
     parts.nodeCreator.make({ request, keys, who, exists: order.exists, isWanted: () => !this.isDone, done });
   }
 
   private onCreated({ place, confirmation }: CreatedLockNode): void {
     this.deps.nodeCache.add(this.keys.prefix, place);
-    this.place = place;
+    this.lockNode = place;
     this.confirmation = confirmation;
     this.waitForLock(place);
   }
@@ -132,29 +132,29 @@ export class HoldCall implements QueueListener {
 
   private readLockNode(name: string): void {
     const znode = childOf(this.request.path, name);
-    this.deps.calls.do({ type: 'getData', path: znode, watch: false }, this.who, ({ code, message, retryAfterMs, result }) => {
+    this.deps.calls.do({ type: 'getData', path: znode, watch: false }, this.auth, ({ code, message, retryAfterMs, result }) => {
       if (this.isDone) return;
       if (result !== null) {
-        const place = { znode, token: result.stat.czxid, sessionId: result.stat.ownerSessionId };
-        this.deps.nodeCache.add(this.keys.prefix, place);
-        this.onNodeFound(place);
+        const lockNode = { znode, token: result.stat.czxid, sessionId: result.stat.ownerSessionId };
+        this.deps.nodeCache.add(this.keys.prefix, lockNode);
+        this.onNodeFound(lockNode);
       } else if (code === ErrorCode.NONODE) this.lose(NODE_GONE);
       else this.fail({ ok: false, code, message, retryAfterMs });
     });
   }
 
-  private onNodeFound(place: LockNodeRef): void {
+  private onNodeFound(lockNode: LockNodeRef): void {
     const { request, deps: parts } = this;
-    if (request.token !== 0 && request.token !== place.token) {
+    if (request.token !== 0 && request.token !== lockNode.token) {
       this.fail({
         ok: false,
         code: ErrorCode.BADARGUMENTS,
-        message: `the lock node for this ID has fencing token ${place.token}, not ${request.token}`,
+        message: `the lock node for this ID has fencing token ${lockNode.token}, not ${request.token}`,
       });
       return;
     }
-    this.place = place;
-    const session = { sessionId: place.sessionId, sessionSecret: this.keys.secret };
+    this.lockNode = lockNode;
+    const session = { sessionId: lockNode.sessionId, sessionSecret: this.keys.secret };
     if (request.release) {
       parts.ports.engine.closeSession(session, (result) => {
         if (this.isDone) return;
@@ -165,11 +165,11 @@ export class HoldCall implements QueueListener {
     }
     // Authenticate before renewing the session, because password verification can be slow and must not count against the time limit for the
     // leader's confirmation.
-    const { caller, credentials } = this.who;
+    const { caller, credentials } = this.auth;
     parts.ports.engine.authenticate(
       caller,
       credentials,
-      this.onSuccess((authenticated) => this.verify(place, asAuthenticated(this.who, authenticated))),
+      this.onSuccess((authenticated) => this.verify(lockNode, asAuthenticated(this.auth, authenticated))),
     );
   }
 
@@ -177,7 +177,7 @@ export class HoldCall implements QueueListener {
    * Verifies that the lock node still exists and is accessible. The first read is linearizable, so that a lagging replica does not miss a
    * deletion or a revoked permission that was acknowledged before this call.
    */
-  private verify(place: LockNodeRef, who: CallerAuth): void {
+  private verify(lockNode: LockNodeRef, auth: CallerAuth): void {
     const { request } = this;
     const { calls, ports } = this.deps;
     this.timer = ports.clock.setTimer(CONFIRMATION_TIMEOUT_MS, () =>
@@ -185,34 +185,34 @@ export class HoldCall implements QueueListener {
     );
     const readNode = (): void => {
       this.clearTimer();
-      calls.do({ type: 'getData', path: place.znode, watch: false }, who, (answer) => {
-        if (!this.succeeded(answer) || answer.result === null) return;
+      calls.do({ type: 'getData', path: lockNode.znode, watch: false }, auth, (response) => {
+        if (!this.succeeded(response) || response.result === null) return;
         // Compare the creation zxid with the caller's fencing token, because a znode that was deleted and recreated under the same name
         // does not belong to this caller.
-        if (answer.result.stat.czxid === place.token) this.storeData(place, answer.result.data);
+        if (response.result.stat.czxid === lockNode.token) this.storeData(lockNode, response.result.data);
         else this.lose(NODE_GONE);
       });
     };
-    const onPathRead = (answer: CallOutcome): void => {
-      if (this.succeeded(answer)) readNode();
+    const onPathRead = (response: CallOutcome): void => {
+      if (this.succeeded(response)) readNode();
     };
-    calls.do({ type: 'exists', path: request.path, watch: false }, who, onPathRead, { linearizable: true });
+    calls.do({ type: 'exists', path: request.path, watch: false }, auth, onPathRead, { linearizable: true });
   }
 
-  private storeData(place: LockNodeRef, stored: Uint8Array): void {
+  private storeData(lockNode: LockNodeRef, stored: Uint8Array): void {
     const { data } = this.request;
     if (data === null || (data.length === stored.length && data.every((byte, at) => byte === stored[at]))) {
-      this.renew(place);
+      this.renew(lockNode);
       return;
     }
-    this.deps.calls.do({ type: 'setData', path: place.znode, data, version: null }, this.who, (answer) => {
-      if (this.succeeded(answer)) this.renew(place);
+    this.deps.calls.do({ type: 'setData', path: lockNode.znode, data, version: null }, this.auth, (response) => {
+      if (this.succeeded(response)) this.renew(lockNode);
     });
   }
 
-  private renew(place: LockNodeRef): void {
+  private renew(lockNode: LockNodeRef): void {
     this.confirm();
-    if (!this.isDone) this.waitForLock(place);
+    if (!this.isDone) this.waitForLock(lockNode);
   }
 
   /**
@@ -226,7 +226,7 @@ export class HoldCall implements QueueListener {
   }
 
   private confirm(): void {
-    const { place } = this;
+    const { lockNode: place } = this;
     if (place === null) return;
     this.confirmation = null;
     const session = { sessionId: place.sessionId, sessionSecret: this.keys.secret };
@@ -237,20 +237,20 @@ export class HoldCall implements QueueListener {
       (result) => {
         if (result.ok) {
           this.confirmation = result.value;
-          this.answer();
+          this.respondIfReady();
         } else if (result.code === ErrorCode.SESSIONEXPIRED) this.lose(NODE_GONE);
         else this.fail(result);
       },
     );
   }
 
-  private waitForLock(place: LockNodeRef): void {
-    if (this.holds || parseLockNode(place.znode)?.kind === 'instance') {
+  private waitForLock(lockNode: LockNodeRef): void {
+    if (this.holds || parseLockNode(lockNode.znode)?.kind === 'instance') {
       this.holds = true;
-      this.answer();
+      this.respondIfReady();
       return;
     }
-    this.readQueue(place.token, ({ queue, order }) => {
+    this.readQueue(lockNode.token, ({ queue, order }) => {
       this.onOrder(order);
       if (this.isDone || this.holds) return;
       this.queue = queue;
@@ -259,7 +259,7 @@ export class HoldCall implements QueueListener {
   }
 
   onOrder(order: QueueSnapshot): void {
-    const { place } = this;
+    const { lockNode: place } = this;
     // Ignore a snapshot of the lock queue that was read before this caller's lock node was created.
     if (this.isDone || place === null || order.zxid < place.token) return;
     const ahead = order.aheadOf(this.keys.prefix);
@@ -269,7 +269,7 @@ export class HoldCall implements QueueListener {
     }
     this.order = order;
     this.holds = ahead === 0;
-    this.answer();
+    this.respondIfReady();
   }
 
   onFailure(failure: Failure): void {
@@ -278,8 +278,8 @@ export class HoldCall implements QueueListener {
   }
 
   /** Responds once the leader has confirmed the session and either the lock is granted or the wait time has elapsed. */
-  private answer(): void {
-    const { confirmation, place, order, request } = this;
+  private respondIfReady(): void {
+    const { confirmation, lockNode: place, order, request } = this;
     if (this.isDone || confirmation === null || place === null) return;
     const { clock } = this.deps.ports;
     const nowMs = clock.nowMs();
@@ -311,7 +311,7 @@ export class HoldCall implements QueueListener {
     const waitMs = Math.min(request.waitMs > 0 ? request.waitMs : DEFAULT_WAIT_MS, timeoutMs / 2);
     this.timer ??= clock.setTimer(Math.max(0, this.arrivedMs + waitMs - nowMs), () => {
       this.hasWaited = true;
-      this.answer();
+      this.respondIfReady();
     });
   }
 

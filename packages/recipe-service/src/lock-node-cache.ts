@@ -31,9 +31,9 @@ export class LockNodeCache {
     return known;
   }
 
-  add(prefix: string, place: LockNodeRef): void {
-    if (place.znode.length > ZNODE_LENGTH_MAX) return;
-    this.entries.set(prefix, { place, holds: false });
+  add(prefix: string, lockNode: LockNodeRef): void {
+    if (lockNode.znode.length > ZNODE_LENGTH_MAX) return;
+    this.entries.set(prefix, { place: lockNode, holds: false });
     const [oldest] = this.entries.size > CACHE_ENTRIES_MAX ? this.entries.keys() : [];
     if (oldest !== undefined) this.entries.delete(oldest);
   }

@@ -72,8 +72,8 @@ export class LockNodeCreator {
     };
     if (creation.exists) this.open(creation, creations, done);
     else {
-      const isWanted = (): boolean => creations.some((each) => each.isWanted());
-      createLockPath(this.calls, creation.request.path, creation.who, isWanted, (failure) =>
+      const shouldContinue = (): boolean => creations.some((each) => each.isWanted());
+      createLockPath(this.calls, creation.request.path, creation.who, shouldContinue, (failure) =>
         failure === null ? this.open(creation, creations, done) : done(failure),
       );
     }
@@ -86,13 +86,13 @@ export class LockNodeCreator {
   consumeId(
     { path }: HoldRequest,
     { requestId }: LockNodeKeys,
-    who: CallerAuth,
+    auth: CallerAuth,
     done: (result: Result<IdAlreadyUsed | null>) => void,
   ): void {
     this.calls.do(
       // The result of this `check` operation is irrelevant. The write is sent only so that the cluster records its request ID as used.
       { type: 'multi', parts: [{ type: 'check', path, version: null }] },
-      who,
+      auth,
       ({ code, message, retryAfterMs, zxid }) => {
         if (UNKNOWN_OUTCOME_CODES.includes(code) || code === ErrorCode.THROTTLEDOP) done({ ok: false, code, message, retryAfterMs });
         else done({ ok: true, value: code === ErrorCode.BADARGUMENTS ? { takenZxid: zxid } : null });
@@ -135,8 +135,8 @@ export class LockNodeCreator {
       who,
       ({ code, message, retryAfterMs, zxid, result }) => {
         if (result !== null) {
-          const place = { znode: result.path, token: result.stat.czxid, sessionId: session.sessionId };
-          done({ ok: true, value: { place, confirmation } });
+          const lockNode = { znode: result.path, token: result.stat.czxid, sessionId: session.sessionId };
+          done({ ok: true, value: { place: lockNode, confirmation } });
           return;
         }
         // Keep the session if the znode may have been created: the caller may already hold the lock through another replica.

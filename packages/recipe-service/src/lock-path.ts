@@ -18,18 +18,18 @@ const TOO_DEEP: Failure = {
 export function createLockPath(
   calls: TreeCalls,
   path: string,
-  who: CallerAuth,
-  isWanted: () => boolean,
+  auth: CallerAuth,
+  shouldContinue: () => boolean,
   done: (failure: Failure | null) => void,
 ): void {
   const create = (each: string, parentsLeft: number, then: typeof done, hasParent = false): void => {
-    if (!isWanted()) {
+    if (!shouldContinue()) {
       then(CALLER_LEFT);
       return;
     }
     calls.do(
       { type: 'create', path: each, data: NO_BYTES, kind: 'container', sequential: false },
-      who,
+      auth,
       ({ code, message, retryAfterMs }) => {
         const isMissing = code === ErrorCode.NONODE;
         if (code === ErrorCode.OK || code === ErrorCode.NODEEXISTS || (isMissing && hasParent)) then(null);
@@ -52,6 +52,6 @@ export function createLockPath(
   if (anchor === '') start();
   else {
     const onRead = ({ code }: { readonly code: number }): void => (code === ErrorCode.NONODE ? done(TOO_DEEP) : start());
-    calls.do({ type: 'exists', path: anchor, watch: false }, who, onRead, { linearizable: true });
+    calls.do({ type: 'exists', path: anchor, watch: false }, auth, onRead, { linearizable: true });
   }
 }

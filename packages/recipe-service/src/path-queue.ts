@@ -58,7 +58,7 @@ export class PathQueue {
   /** `idle` is called when the queue is no longer in use and can be discarded. */
   constructor(
     private readonly path: string,
-    private readonly who: CallerAuth,
+    private readonly auth: CallerAuth,
     /** True if the queue is read on behalf of several callers, using a subset of their identities. */
     private readonly isShared: boolean,
     private readonly ports: RecipeServicePorts,
@@ -100,7 +100,7 @@ export class PathQueue {
       done(this.first?.data ?? NO_BYTES);
       return;
     }
-    this.calls.do({ type: 'getData', path: childOf(this.path, name), watch: false }, this.who, ({ result }) => {
+    this.calls.do({ type: 'getData', path: childOf(this.path, name), watch: false }, this.auth, ({ result }) => {
       const data = result?.data ?? NO_BYTES;
       this.first = { name, data };
       done(data);
@@ -135,7 +135,7 @@ export class PathQueue {
   }
 
   private openWatch(): void {
-    const call = { path: this.path, recursive: false, startCursor: NO_BYTES, types: WATCHED_EVENT_TYPES, minZxid: 0, ...this.who };
+    const call = { path: this.path, recursive: false, startCursor: NO_BYTES, types: WATCHED_EVENT_TYPES, minZxid: 0, ...this.auth };
     let hasEnded = false;
     const watch = this.ports.engine.openWatch(call, {
       send: (response) => {
@@ -254,7 +254,7 @@ export class PathQueue {
         withStat: withDetails,
         ...(pageToken === undefined ? {} : { pageToken }),
       };
-      const answered = ({ code, message, retryAfterMs, zxid, result }: UnaryAnswer<'getChildren'>): void => {
+      const onResponse = ({ code, message, retryAfterMs, zxid, result }: UnaryAnswer<'getChildren'>): void => {
         if (firstZxid === 0) firstZxid = zxid;
         if (result === null) {
           if (code === ErrorCode.NONODE) done({ ok: true, value: { children: [], zxid, exists: false } });
@@ -265,7 +265,7 @@ export class PathQueue {
         if (result.nextPageToken !== undefined) read(result.nextPageToken);
         else done({ ok: true, value: { children, zxid: firstZxid, exists: true } });
       };
-      this.calls.do({ type: 'getChildren', path: this.path, watch: false, ...page }, this.who, answered);
+      this.calls.do({ type: 'getChildren', path: this.path, watch: false, ...page }, this.auth, onResponse);
     };
     read();
   }

@@ -38,13 +38,13 @@ export class PathQueues {
     return this.queues.size;
   }
 
-  read(path: string, zxid: number, who: CallerAuth, done: (result: Result<QueueView>) => void): void {
+  read(path: string, zxid: number, auth: CallerAuth, done: (result: Result<QueueView>) => void): void {
     // Do not use the queue that is shared by anonymous readers if an access policy may apply, because a policy can deny one caller access
     // to a path that everyone else may read.
-    if (this.ports.engine.policyZxid !== 0 || who.caller?.authorization !== undefined) {
+    if (this.ports.engine.policyZxid !== 0 || auth.caller?.authorization !== undefined) {
       // The queue outlives this call and the password may change, so store the verified identities instead of the credentials.
-      this.ports.engine.authenticate(who.caller, who.credentials, (result) => {
-        if (result.ok) this.readAs(ownReader(who, result.value), path, zxid, done);
+      this.ports.engine.authenticate(auth.caller, auth.credentials, (result) => {
+        if (result.ok) this.readAs(ownReader(auth, result.value), path, zxid, done);
         else done(result);
       });
       return;
@@ -52,7 +52,7 @@ export class PathQueues {
     this.readAs(ANONYMOUS, path, zxid, (result) => {
       // Try the caller's own identities only after an anonymous read is denied, which is rare. This avoids hashing the credentials on every
       // call.
-      if (isDenied(result)) this.readAsAny(readersOf(who), path, zxid, result, done);
+      if (isDenied(result)) this.readAsAny(readersOf(auth), path, zxid, result, done);
       else done(result);
     });
   }
@@ -83,11 +83,11 @@ export class PathQueues {
     const name = `${path}\0${key}`;
     let queue = this.queues.get(name);
     if (queue === undefined) {
-      const made = new PathQueue(path, who, !isOwn, this.ports, this.calls, () => {
-        if (this.queues.get(name) === made) this.queues.delete(name);
+      const created = new PathQueue(path, who, !isOwn, this.ports, this.calls, () => {
+        if (this.queues.get(name) === created) this.queues.delete(name);
       });
-      queue = made;
-      this.queues.set(name, made);
+      queue = created;
+      this.queues.set(name, created);
     }
     return queue;
   }
@@ -111,8 +111,8 @@ function readersOf({ caller, credentials }: CallerAuth): Reader[] {
   return readers;
 }
 
-function ownReader(who: CallerAuth, authenticated: readonly string[]): Reader {
-  return { key: `own ${keyOf(authenticated, [])}`, who: asAuthenticated(who, authenticated), isOwn: true };
+function ownReader(auth: CallerAuth, authenticated: readonly string[]): Reader {
+  return { key: `own ${keyOf(authenticated, [])}`, who: asAuthenticated(auth, authenticated), isOwn: true };
 }
 
 function secretsOf(credentials: CallerAuth['credentials']): string[] {

@@ -28,7 +28,7 @@ export class RecipeTestCluster {
     return holding;
   }
 
-  hold(replica: number, request: Partial<HoldRequest>, who = ANONYMOUS_CALLER): { answer: Result<HoldResponse> | null; cancel(): void } {
+  hold(replica: number, request: Partial<HoldRequest>, auth = ANONYMOUS_CALLER): { answer: Result<HoldResponse> | null; cancel(): void } {
     const fullRequest: HoldRequest = {
       path: '/lock',
       id: idOf('a'),
@@ -43,24 +43,24 @@ export class RecipeTestCluster {
       ...request,
     };
     const call = { answer: null as Result<HoldResponse> | null, cancel: () => held.cancel() };
-    const held = this.holding(replica).hold(fullRequest, who, (answer) => {
+    const held = this.holding(replica).hold(fullRequest, auth, (response) => {
       if (call.answer !== null) throw new Error('expected one response to the call, but received two');
-      call.answer = answer;
+      call.answer = response;
     });
     return call;
   }
 
   /** Calls Hold and waits for a successful response. */
-  held(replica: number, request: Partial<HoldRequest>, who = ANONYMOUS_CALLER): HoldResponse {
-    const answer = this.answerOf(this.hold(replica, request, who));
-    if (!answer.ok) throw new Error(`${answer.code}: ${answer.message}`);
-    return answer.value;
+  held(replica: number, request: Partial<HoldRequest>, auth = ANONYMOUS_CALLER): HoldResponse {
+    const response = this.answerOf(this.hold(replica, request, auth));
+    if (!response.ok) throw new Error(`${response.code}: ${response.message}`);
+    return response.value;
   }
 
-  refused(request: Partial<HoldRequest>, who = ANONYMOUS_CALLER): { readonly code: number; readonly message: string } {
-    const answer = this.answerOf(this.hold(1, request, who));
-    if (answer.ok) throw new Error(`expected an error, got ${answer.value.state}`);
-    return answer;
+  refused(request: Partial<HoldRequest>, auth = ANONYMOUS_CALLER): { readonly code: number; readonly message: string } {
+    const response = this.answerOf(this.hold(1, request, auth));
+    if (response.ok) throw new Error(`expected an error, got ${response.value.state}`);
+    return response;
   }
 
   answerOf(call: { readonly answer: Result<HoldResponse> | null }): Result<HoldResponse> {
@@ -74,7 +74,7 @@ export class RecipeTestCluster {
     credential = '',
     session = { sessionId: 0, sessionSecret: NO_BYTES as Uint8Array },
   ): UnaryAnswer<Kind> | null {
-    let answer: UnaryAnswer<Kind> | null = null;
+    let response: UnaryAnswer<Kind> | null = null;
     const credentials = credential === '' ? [] : [{ scheme: 'digest', credential: encodeUtf8(credential) }];
     const call = {
       operation: encodeOperation(operation),
@@ -84,9 +84,9 @@ export class RecipeTestCluster {
       minZxid: 0,
       credentials,
     };
-    this.cluster.replica(1).engine?.call(call, (answered) => (answer = decodeUnaryAnswer(operation.type, answered)));
-    this.cluster.clock.until(() => answer !== null);
-    return answer;
+    this.cluster.replica(1).engine?.call(call, (encoded) => (response = decodeUnaryAnswer(operation.type, encoded)));
+    this.cluster.clock.until(() => response !== null);
+    return response;
   }
 
   children(path: string): readonly string[] {

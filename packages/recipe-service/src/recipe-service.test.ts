@@ -59,10 +59,10 @@ describe('a lock', () => {
   test('creates one lock node and leaks no session if several replicas receive the same first call', () => {
     const world = new RecipeTestCluster();
     const calls = [1, 2, 3, 1].map((replica) => world.hold(replica, {}));
-    const answers = calls.map((call) => world.answerOf(call));
-    const [first] = answers;
+    const responses = calls.map((call) => world.answerOf(call));
+    const [first] = responses;
     expect(first).toMatchObject({ ok: true, value: { state: 'held' } });
-    for (const answer of answers) expect(answer.ok && tokenOf(answer.value)).toBe(first?.ok === true && tokenOf(first.value));
+    for (const response of responses) expect(response.ok && tokenOf(response.value)).toBe(first?.ok === true && tokenOf(first.value));
     expect(world.children('/lock')).toHaveLength(1);
     world.cluster.clock.run(100);
     expect(world.sessions()).toBe(1);
@@ -281,13 +281,13 @@ describe('rejected calls', () => {
   test('callers without READ or CREATE are rejected, and authorized callers share a queue', () => {
     const world = new RecipeTestCluster();
     world.do({ type: 'create', path: '/lock', data: NO_BYTES, kind: 'persistent', sequential: false });
-    const made = world.do(
+    const created = world.do(
       { type: 'setAcl', path: '/lock', acl: [{ rights: 31, identity: { scheme: 'auth', id: '' } }], aversion: null },
       'ann:secret',
     );
-    expect(made?.code).toBe(0);
+    expect(created?.code).toBe(0);
     const ann: CallerAuth = { credentials: [{ scheme: 'digest', credential: bytes('ann:secret') }] };
-    const from = (address: string, who: CallerAuth): CallerAuth => ({ ...who, caller: { identities: [`ip:${address}`] } });
+    const from = (address: string, auth: CallerAuth): CallerAuth => ({ ...auth, caller: { identities: [`ip:${address}`] } });
     expect(world.refused({}, from('10.0.0.1', ANONYMOUS_CALLER))).toMatchObject({ code: ErrorCode.NOAUTH });
     expect(world.held(1, { id: idOf('b') }, from('10.0.0.1', ann))).toMatchObject({ state: 'held' });
     expect(world.held(1, { id: idOf('c') }, from('10.0.0.2', ann))).toMatchObject({ state: 'queued', ahead: 1 });

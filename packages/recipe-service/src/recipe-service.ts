@@ -28,14 +28,14 @@ export class RecipeService {
   }
 
   /** Handles a Hold RPC, which acquires or renews a lock. Calls `reply` once, unless the call is cancelled first. */
-  hold(request: HoldRequest, who: CallerAuth, reply: (result: Result<HoldResponse>) => void): { cancel(): void } {
-    const call = new HoldCall(this.deps, request, who, reply);
+  hold(request: HoldRequest, auth: CallerAuth, reply: (result: Result<HoldResponse>) => void): { cancel(): void } {
+    const call = new HoldCall(this.deps, request, auth, reply);
     call.start();
     return call;
   }
 
-  follow(request: FollowHoldersRequest, who: CallerAuth, sink: PartSink): { cancel(): void } {
-    const call = new FollowCall(this.deps, request, who, sink);
+  follow(request: FollowHoldersRequest, auth: CallerAuth, sink: PartSink): { cancel(): void } {
+    const call = new FollowCall(this.deps, request, auth, sink);
     call.start();
     return call;
   }

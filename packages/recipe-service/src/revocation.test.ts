@@ -74,15 +74,15 @@ test.each<[string, CallerAuth, (closed: Closed) => void, number]>([
     ({ world }) => world.cluster.clock.run(3_000 - world.cluster.clock.nowMs),
     ErrorCode.AUTHFAILED,
   ],
-])('renewals are rejected and the holder loses the lock after %s', (_, who, revoke, code) => {
+])('renewals are rejected and the holder loses the lock after %s', (_, auth, revoke, code) => {
   const closed = restrictedCluster();
   const { world } = closed;
-  const token = tokenOf(world.held(1, {}, who));
-  expect(world.held(1, { token }, who).state).toBe('held');
+  const token = tokenOf(world.held(1, {}, auth));
+  expect(world.held(1, { token }, auth).state).toBe('held');
   revoke(closed);
   const codes = new Set<number>();
   for (const endMs = world.cluster.clock.nowMs + TIMEOUT_MS - 1_000; world.cluster.clock.nowMs < endMs; world.cluster.clock.run(200)) {
-    codes.add(world.refused({ token }, who).code);
+    codes.add(world.refused({ token }, auth).code);
   }
   expect([...codes]).toEqual([code]);
   world.cluster.clock.run(1_500);

@@ -16,8 +16,8 @@ export class TreeCalls {
 
   do<Kind extends UnaryKind>(
     operation: Operation & { readonly type: Kind },
-    who: CallerAuth,
-    done: (answer: UnaryAnswer<Kind>) => void,
+    auth: CallerAuth,
+    done: (response: UnaryAnswer<Kind>) => void,
     { session, requestId, minZxid = 0, linearizable = false }: CallDetails = {},
   ): void {
     const { engine, clock } = this.ports;
@@ -28,29 +28,29 @@ export class TreeCalls {
       linearizable,
       minZxid,
       ...(requestId === undefined ? {} : { requestId }),
-      ...who,
+      ...auth,
     };
     const isDeferred = isWrite(operation.type);
     engine.call(call, (bytes) => {
-      const answer = decodeUnaryAnswer(operation.type, bytes) ?? unreadable;
+      const response = decodeUnaryAnswer(operation.type, bytes) ?? unreadable;
       // A write completes while the rest of its batch of log entries is still being applied. Defer the callback, so that it cannot observe
       // a partly applied batch.
-      if (isDeferred) clock.defer(() => done(answer));
-      else done(answer);
+      if (isDeferred) clock.defer(() => done(response));
+      else done(response);
     });
   }
 
   /** Waits until this replica has applied `zxid`, using a read of `path` whose result is ignored. */
-  waitForZxid(zxid: number, path: string, who: CallerAuth, done: (result: Result<null>) => void): void {
+  waitForZxid(zxid: number, path: string, auth: CallerAuth, done: (result: Result<null>) => void): void {
     if (zxid === 0) {
       done(reached);
       return;
     }
-    const answered = ({ code, message, retryAfterMs }: UnaryAnswer<'exists'>): void => {
+    const onResponse = ({ code, message, retryAfterMs }: UnaryAnswer<'exists'>): void => {
       const isReached = code === ErrorCode.OK || code === ErrorCode.NONODE || code === ErrorCode.NOAUTH;
       done(isReached ? reached : { ok: false, code, message, retryAfterMs });
     };
-    this.do({ type: 'exists', path, watch: false }, who, answered, { minZxid: zxid });
+    this.do({ type: 'exists', path, watch: false }, auth, onResponse, { minZxid: zxid });
   }
 }
 

@@ -35,11 +35,11 @@ export class DeliveryOrder implements ItemHold {
   constructor(private readonly clock: ClientClock) {}
 
   /**
-   * Returns true if the delivery of a response or event must be postponed. A postponed item is visited again later. For events, `taker` is
+   * Returns true if the delivery of a response or event must be postponed. A postponed item is visited again later. For events, `deliveryMode` is
    * `callback`.
    */
-  holds(zxid: number, taker: AnswerTaker): boolean {
-    this.isHeld = this.awaitedZxid !== null && this.awaitedZxid !== zxid && !(this.isSameDepth && taker !== 'callback');
+  holds(zxid: number, deliveryMode: AnswerTaker): boolean {
+    this.isHeld = this.awaitedZxid !== null && this.awaitedZxid !== zxid && !(this.isSameDepth && deliveryMode !== 'callback');
     return this.isHeld;
   }
 
@@ -52,13 +52,13 @@ export class DeliveryOrder implements ItemHold {
   }
 
   /**
-   * Delivers the items of a frame in order. Each time reading starts or resumes, it calls `isWanted` and discards the rest of the frame if
+   * Delivers the items of a frame in order. Each time reading starts or resumes, it calls `shouldContinue` and discards the rest of the frame if
    * the result is false. `done` receives false if the frame is malformed.
    */
-  read(frame: Uint8Array, visitor: SessionResponseVisitor, isWanted: () => boolean, done: (isValid: boolean) => void): void {
+  read(frame: Uint8Array, visitor: SessionResponseVisitor, shouldContinue: () => boolean, done: (isValid: boolean) => void): void {
     let position = 0;
     this.inOrder(() => {
-      if (!isWanted()) return true;
+      if (!shouldContinue()) return true;
       position = visitSessionResponseFrom(frame, position, visitor, this);
       if (this.isHeld) return false;
       done(position === frame.length);

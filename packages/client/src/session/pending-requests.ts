@@ -76,10 +76,10 @@ export class Answer {
 }
 
 /**
- * Called once, with the response or a client-side failure. Must not retain `answer`.
+ * Called once, with the response or a client-side failure. Must not retain `response`.
  * @internal
  */
-export type RequestCallback = (answer: Answer) => void;
+export type RequestCallback = (response: Answer) => void;
 
 /**
  * A request that is waiting for its response. Thousands of requests can be live at once, and they dominate the cost of garbage collection.
@@ -114,8 +114,8 @@ export abstract class PendingRequest implements OperationSlice {
     return this.end - this.start;
   }
 
-  /** Called once, with the response or a client-side failure. Must not retain `answer`. */
-  abstract answered(answer: Answer): void;
+  /** Called once, with the response or a client-side failure. Must not retain `response`. */
+  abstract answered(response: Answer): void;
 }
 
 /** A request whose response is passed to a callback. */
@@ -125,18 +125,18 @@ export class CallbackRequest extends PendingRequest {
     isWrite: boolean,
     consistency: number,
     minZxid: number,
-    taker: AnswerTaker,
+    deliveryMode: AnswerTaker,
     operation: Uint8Array,
     private readonly callback: RequestCallback,
     override readonly isInternal = false,
   ) {
-    super(type, isWrite, consistency, minZxid, taker);
+    super(type, isWrite, consistency, minZxid, deliveryMode);
     this.buffer = operation;
     this.end = operation.length;
   }
 
-  answered(answer: Answer): void {
-    this.callback(answer);
+  answered(response: Answer): void {
+    this.callback(response);
   }
 }
 

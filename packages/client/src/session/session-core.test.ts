@@ -13,10 +13,10 @@ function setUp(options: Partial<SessionOptions> = {}) {
   );
   const states: SessionState[] = [];
   core.onState((state) => states.push(state));
-  const answers: string[] = [];
+  const responses: string[] = [];
   const submit = (operation: Operation, label: string, consistency = 0): void => {
-    core.submit(operation.type, isWrite(operation.type), encodeOperation(operation), consistency, 0, (answer) =>
-      answers.push(`${label}:${answer.code}@${answer.zxid}`),
+    core.submit(operation.type, isWrite(operation.type), encodeOperation(operation), consistency, 0, (response) =>
+      responses.push(`${label}:${response.code}@${response.zxid}`),
     );
   };
   core.start();
@@ -24,7 +24,7 @@ function setUp(options: Partial<SessionOptions> = {}) {
     transport.last.started().flush();
     clock.runDeferred();
   };
-  return { clock, transport, core, states, answers, submit, connect };
+  return { clock, transport, core, states, answers: responses, submit, connect };
 }
 
 const set = (path: string): Operation => ({ type: 'setData', path, data: Uint8Array.of(1), version: null });

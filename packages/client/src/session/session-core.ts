@@ -74,7 +74,7 @@ export class SessionCore implements SessionResponseVisitor {
   readonly accessListeners = new Set<() => void>();
   private readonly pending = new PendingRequests();
   private readonly builder = new SessionRequestBuilder();
-  private readonly answer = new Answer();
+  private readonly response = new Answer();
   private readonly confirmation = new Confirmation();
   private readonly rotation: EndpointRotation;
   private readonly order: DeliveryOrder;
@@ -185,7 +185,7 @@ export class SessionCore implements SessionResponseVisitor {
 
   /**
    * Sends an encoded operation. The callback is called once, with the response or a client-side failure, such as SESSIONEXPIRED (the
-   * operation was not applied) or OUTCOMEUNKNOWN (a write was in flight when the session ended). `taker` specifies how the callback
+   * operation was not applied) or OUTCOMEUNKNOWN (a write was in flight when the session ended). `deliveryMode` specifies how the callback
    * delivers the response to the application: directly, through a promise or through a generator.
    */
   submit(
@@ -195,9 +195,9 @@ export class SessionCore implements SessionResponseVisitor {
     consistency: number,
     minZxid: number,
     callback: RequestCallback,
-    taker: AnswerTaker = 'callback',
+    deliveryMode: AnswerTaker = 'callback',
   ): void {
-    this.request(new CallbackRequest(type, isWrite, consistency, minZxid, taker, operation, callback));
+    this.request(new CallbackRequest(type, isWrite, consistency, minZxid, deliveryMode, operation, callback));
   }
 
   /** Like `submit`, for a request object that handles its own response. */
@@ -228,9 +228,9 @@ export class SessionCore implements SessionResponseVisitor {
       return;
     }
     this.closeRequested = true;
-    this.submit('close', true, closeOperation, 0, 0, (answer) => {
-      const ended = answer.code === ErrorCode.SESSIONEXPIRED || answer.code === 0;
-      const code = ended ? 0 : answer.code;
+    this.submit('close', true, closeOperation, 0, 0, (response) => {
+      const ended = response.code === ErrorCode.SESSIONEXPIRED || response.code === 0;
+      const code = ended ? 0 : response.code;
       this.finish('CLOSED', ErrorCode.SESSIONEXPIRED, 'the session was closed');
       done(code);
     });
@@ -415,16 +415,16 @@ export class SessionCore implements SessionResponseVisitor {
   }
 
   private newSetWatches(request: SetWatchesOperation, isLast: boolean): PendingRequest {
-    const callback: RequestCallback = (answer) => {
-      this.watches.answered(request, answer.zxid);
+    const callback: RequestCallback = (response) => {
+      this.watches.answered(request, response.zxid);
       if (isLast) {
         this.watches.endReplay();
         this.isReplaying = false;
         this.watchedZxid = this.lastZxid;
         this.partialZxid = null;
       }
-      if (answer.code === 0) return;
-      const code = answer.code;
+      if (response.code === 0) return;
+      const code = response.code;
       for (const listener of this.watches.lose(request)) this.guard(() => listener.onLost(code));
     };
     return new CallbackRequest('setWatches', false, 0, 0, 'callback', encodeOperation(request), callback, true);
@@ -453,7 +453,7 @@ export class SessionCore implements SessionResponseVisitor {
     this.observeZxid(view.zxid);
     if (request.sequence > this.acknowledgedSequence) this.acknowledgedSequence = request.sequence;
     if (request.taker !== 'callback') this.order.markDelivered(view.zxid, request.taker === 'promise');
-    this.deliver(request, this.answer.show(frame, view));
+    this.deliver(request, this.response.show(frame, view));
   }
 
   onEvent(type: WatchEventType, path: string, zxid: number, details?: EventDetails): void {
@@ -644,13 +644,13 @@ export class SessionCore implements SessionResponseVisitor {
     for (const request of this.pending.drain()) {
       if (request.isInternal) continue;
       const isUnknown = request.sequence !== 0 && request.type !== 'close';
-      this.deliver(request, this.answer.showFailure(isUnknown ? ErrorCode.OUTCOMEUNKNOWN : code, message));
+      this.deliver(request, this.response.showFailure(isUnknown ? ErrorCode.OUTCOMEUNKNOWN : code, message));
     }
   }
 
-  private deliver(request: PendingRequest, answer: Answer): void {
+  private deliver(request: PendingRequest, response: Answer): void {
     try {
-      request.answered(answer);
+      request.answered(response);
     } catch (error) {
       this.throwLater(error);
     }

@@ -49,9 +49,9 @@ function unionOf(listeners: Iterable<PersistentListener>): PersistentOptions | n
   for (const { options } of listeners) {
     if (options?.withData === true) withData = true;
     if (options?.withPreviousData === true) withPreviousData = true;
-    const wanted = options?.types ?? [];
-    if (wanted.length === 0) types = null;
-    else for (const type of wanted) types?.add(type);
+    const requestedTypes = options?.types ?? [];
+    if (requestedTypes.length === 0) types = null;
+    else for (const type of requestedTypes) types?.add(type);
   }
   if (types === null && !withData && !withPreviousData) return null;
   return { ...(types !== null && { types: [...types] }), ...(withData && { withData }), ...(withPreviousData && { withPreviousData }) };

@@ -126,14 +126,14 @@ export class FakeServer {
     this.server.addService(service, {
       session: (stream: ServerDuplexStream<Buffer, Buffer>) => this.onSession(stream),
       watch: (stream: ServerWritableStream<Buffer, Buffer>) => this.onWatch(stream),
-      serverInfo: (_call: unknown, done: (error: null, answer: Buffer) => void) => done(null, asBuffer(this.info())),
-      status: (_call: unknown, done: (error: null, answer: Buffer) => void) => done(null, asBuffer(this.status())),
-      listMembers: (_call: unknown, done: (error: object | null, answer?: Buffer) => void) => {
+      serverInfo: (_call: unknown, done: (error: null, response: Buffer) => void) => done(null, asBuffer(this.info())),
+      status: (_call: unknown, done: (error: null, response: Buffer) => void) => done(null, asBuffer(this.status())),
+      listMembers: (_call: unknown, done: (error: object | null, response?: Buffer) => void) => {
         if (this.listCode === 0) done(null, asBuffer(encodeMembership(this.membership)));
         else if (this.listCode !== null) done(failure(this.listCode, 'refused'));
       },
       saveSnapshot: (stream: ServerWritableStream<Buffer, Buffer>) => this.onSaveSnapshot(stream),
-      changeMembers: (call: { readonly request: Buffer }, done: (error: object | null, answer?: Buffer) => void) => {
+      changeMembers: (call: { readonly request: Buffer }, done: (error: object | null, response?: Buffer) => void) => {
         const code = this.change(call.request);
         const { dryRun } = this;
         const isDryRun = this.changes[this.changes.length - 1]?.dryRun === true && dryRun !== null;
@@ -168,9 +168,9 @@ export class FakeServer {
   }
 
   private change(request: Buffer): number {
-    const asked = decodeMembershipChange(request);
-    if (asked === null) throw new Error('the client sent a malformed ChangeMembersRequest');
-    const { change, call } = asked;
+    const requestedChange = decodeMembershipChange(request);
+    if (requestedChange === null) throw new Error('the client sent a malformed ChangeMembersRequest');
+    const { change, call } = requestedChange;
     const users = call.credentials.map(({ credential }) => Buffer.from(credential).toString());
     this.changes.push({ ...change, users });
     const code = this.changeCodes.shift() ?? 0;
@@ -252,7 +252,7 @@ export class FakeServer {
         onRequest: (bytes, request) => {
           const operation = decodeOperation(bytes, request.operationStart, request.operationEnd);
           if (operation === null || isBroken) return;
-          builder.answer(request.id, this.answerOnce(sessionId, request.sequence, operation));
+          builder.answer(request.id, this.respondOnce(sessionId, request.sequence, operation));
           if (request.sequence > 0 && ++this.writes === this.breakAfterWrites) isBroken = true;
           if (operation.type === 'close') builder.ended(0, '');
           // Like the real server, close the stream after a rejected credential.
@@ -265,19 +265,19 @@ export class FakeServer {
     });
   }
 
-  private answerOnce(sessionId: number, sequence: number, operation: Operation): Uint8Array {
+  private respondOnce(sessionId: number, sequence: number, operation: Operation): Uint8Array {
     const session = this.sessions.get(sessionId);
     const stored = sequence > 0 ? session?.answers.get(sequence) : undefined;
     if (stored !== undefined) return stored;
     if (sequence > 0) this.tree.zxid++;
     const outcome = this.tree.perform(operation, sessionId);
-    const answer = encodeAnswer({ zxid: this.tree.zxid, ...outcome });
+    const response = encodeAnswer({ zxid: this.tree.zxid, ...outcome });
     if (sequence > 0 && session !== undefined) {
       if (sequence !== session.lastSequence + 1) return encodeAnswer({ zxid: this.tree.zxid, code: ErrorCode.GAP });
       session.lastSequence = sequence;
-      session.answers.set(sequence, answer);
+      session.answers.set(sequence, response);
     }
-    return answer;
+    return response;
   }
 
   private info(): Uint8Array {

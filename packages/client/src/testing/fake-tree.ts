@@ -184,10 +184,10 @@ export class FakeTree {
     }
     const path = part.sequential ? `${part.path}${String(this.names(parent).length).padStart(10, '0')}` : part.path;
     if (this.znodes.has(path)) return { code: ErrorCode.NODEEXISTS };
-    const made = this.newZnode(part.data.slice(), part.kind, part.kind === 'ephemeral' ? sessionId : 0, part.ttlMs ?? 0, acl);
-    if (part.noData === true) made.noData = true;
-    this.znodes.set(path, made);
-    return { code: 0, result: { type: 'create', path, stat: this.stat(path, made) } };
+    const created = this.newZnode(part.data.slice(), part.kind, part.kind === 'ephemeral' ? sessionId : 0, part.ttlMs ?? 0, acl);
+    if (part.noData === true) created.noData = true;
+    this.znodes.set(path, created);
+    return { code: 0, result: { type: 'create', path, stat: this.stat(path, created) } };
   }
 
   private read(part: ReadPart, sessionId: number): Outcome {

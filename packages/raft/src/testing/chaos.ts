@@ -133,25 +133,25 @@ export class Chaos implements TestHost {
 
   private at(atMs: number, run: () => void): void {
     const event: Event = { atMs, order: this.order++, run };
-    let place = this.events.length;
+    let position = this.events.length;
     this.events.push(event);
-    while (place > 0) {
-      const parent = (place - 1) >> 1;
+    while (position > 0) {
+      const parent = (position - 1) >> 1;
       const above = this.events[parent];
       if (above === undefined || !before(event, above)) break;
-      this.events[place] = above;
-      place = parent;
+      this.events[position] = above;
+      position = parent;
     }
-    this.events[place] = event;
+    this.events[position] = event;
   }
 
   private next(): Event | undefined {
     const [first] = this.events;
     const last = this.events.pop();
     if (first === undefined || last === undefined || this.events.length === 0) return first;
-    let place = 0;
+    let position = 0;
     for (;;) {
-      let child = place * 2 + 1;
+      let child = position * 2 + 1;
       const left = this.events[child];
       const right = this.events[child + 1];
       if (left === undefined) break;
@@ -161,10 +161,10 @@ export class Chaos implements TestHost {
         least = right;
       }
       if (!before(least, last)) break;
-      this.events[place] = least;
-      place = child;
+      this.events[position] = least;
+      position = child;
     }
-    this.events[place] = last;
+    this.events[position] = last;
     return first;
   }
 
@@ -217,8 +217,8 @@ export class Chaos implements TestHost {
 
   private afterStep(replica: TestReplica): void {
     if (!this.alive(replica)) return;
-    for (let answer = replica.answers.shift(); answer !== undefined; answer = replica.answers.shift()) {
-      const input = answer;
+    for (let result = replica.answers.shift(); result !== undefined; result = replica.answers.shift()) {
+      const input = result;
       // If a snapshot has superseded a write, confirm that write immediately so that tokens are confirmed in order.
       this.at(this.nowMs + (input.type === 'persisted' ? 0 : this.between(0.1, 3)), () => this.deliver(replica, input));
     }
@@ -526,8 +526,8 @@ export class Chaos implements TestHost {
       .join('; ');
   }
 
-  private violation(what: string): Error {
-    return new Error(`seed ${this.settings.seed}, ${this.settings.voters} voters, at ${this.nowMs.toFixed(1)} ms: ${what}`);
+  private violation(description: string): Error {
+    return new Error(`seed ${this.settings.seed}, ${this.settings.voters} voters, at ${this.nowMs.toFixed(1)} ms: ${description}`);
   }
 
   // --- Random choices ---

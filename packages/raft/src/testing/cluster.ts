@@ -166,8 +166,8 @@ export class TestCluster implements TestHost {
 
   private work(replica: TestReplica): void {
     for (;;) {
-      const answer = replica.answers.shift();
-      if (answer !== undefined) replica.step(this.nowMs, answer);
+      const result = replica.answers.shift();
+      if (result !== undefined) replica.step(this.nowMs, result);
       else if (this.instantDisk && replica.writes.length > 0 && !this.hungDisks.has(replica.id))
         replica.sync(this.nowMs, replica.writes.length);
       else return;

@@ -233,9 +233,9 @@ export class TestReplica {
       if (block.lastIndex > index) break;
       if (block.firstIndex !== this.appliedIndex + 1)
         throw new Error(`replica ${this.id} applied the block at index ${block.firstIndex}, which does not directly follow its applied index ${this.appliedIndex}`);
-      let place = this.disk.blocks.length - 1;
-      while ((this.disk.blocks[place]?.lastIndex ?? 0) > block.lastIndex) place -= 1;
-      if (this.disk.blocks[place]?.chain !== block.chain) {
+      let position = this.disk.blocks.length - 1;
+      while ((this.disk.blocks[position]?.lastIndex ?? 0) > block.lastIndex) position -= 1;
+      if (this.disk.blocks[position]?.chain !== block.chain) {
         throw new Error(`replica ${this.id} applied index ${block.lastIndex}, which is not on its disk`);
       }
       this.appliedIndex = block.lastIndex;
