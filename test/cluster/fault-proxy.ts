@@ -19,7 +19,7 @@ export class FaultProxy {
       server.listen(0, '127.0.0.1', () => {
         const address = server.address();
         if (address === null || typeof address === 'string') {
-          reject(new Error('the proxy has no port'));
+          reject(new Error('the fault proxy started listening but has no TCP port'));
           return;
         }
         const relay = new FaultProxy(server, address.port);

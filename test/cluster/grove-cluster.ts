@@ -220,7 +220,7 @@ export class GroveCluster {
 
   async status(id: number): Promise<ReplicaStatus> {
     const response = await fetch(this.httpUrl(id, '/status'), { signal: AbortSignal.timeout(STATUS_MS) });
-    if (!response.ok) throw new Error(`/status of replica ${id}: ${response.status}`);
+    if (!response.ok) throw new Error(`GET /status on replica ${id} failed with HTTP status ${response.status}`);
     return (await response.json()) as ReplicaStatus;
   }
 
@@ -265,7 +265,7 @@ export class GroveCluster {
    * checksum and its zxid.
    */
   waitSameDigest(timeoutMs = START_MS): Promise<{ readonly digest: string; readonly digestZxid: number }> {
-    return until('all replicas report the same digest at the same zxid', timeoutMs, async () => {
+    return until('all replicas report the same state checksum at the same zxid', timeoutMs, async () => {
       const statuses = await Promise.all(this.ids.map((id) => this.status(id)));
       const lastSeen = statuses.map((status) => `${status.replica}: ${status.digest}@${status.digestZxid}`).join(', ');
       const [first] = statuses;

@@ -43,7 +43,7 @@ async function reserveBlock(): Promise<number> {
     owner?.unref();
     if (owner !== null) return last;
   }
-  throw new Error(`no block of ${BLOCK} free ports between ${PORT_MIN} and ${PORT_MAX}`);
+  throw new Error(`cannot find a block of ${BLOCK} free ports between ${PORT_MIN} and ${PORT_MAX}`);
 }
 
 async function isFree(port: number): Promise<boolean> {

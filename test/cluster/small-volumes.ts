@@ -49,7 +49,7 @@ export class SmallVolumes {
     registerProcess(holder.pid);
     let isThere = false;
     holder.stdout.once('data', () => (isThere = true));
-    await until('the small file systems are mounted', START_MS, () => isThere);
+    await until('the tmpfs file systems are mounted', START_MS, () => isThere);
     return new SmallVolumes(holder, holder.pid, detectMethod.enter);
   }
 

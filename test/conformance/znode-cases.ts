@@ -42,8 +42,8 @@ export const znodeCases: readonly Case[] = [
   line(create('/none/x'), 'NONODE', 'the parent must exist'),
   line(create('/zookeeper/config/x'), 'NOAUTH', '/zookeeper/config is read-only'),
   line(create('/leaf'), 'NODEEXISTS', 'the znode must not exist'),
-  line(create('/'), 'NODEEXISTS', 'the root exists'),
-  line(create('/zookeeper/quota'), 'NODEEXISTS', 'a reserved znode exists'),
+  line(create('/'), 'NODEEXISTS', 'the root znode already exists'),
+  line(create('/zookeeper/quota'), 'NODEEXISTS', 'a reserved znode already exists'),
   line(create('/e/x'), 'NOCHILDRENFOREPHEMERALS', 'a child of an ephemeral znode'),
   line(create('/e/x-', { sequential: true }), 'NOCHILDRENFOREPHEMERALS', 'a sequential child of an ephemeral znode'),
 
@@ -65,7 +65,7 @@ export const znodeCases: readonly Case[] = [
   line(setData('p', WRONG_VERSION, TOO_LARGE), 'DATATOOLARGE', 'the data size is checked before the path', { before: ['BADARGUMENTS'] }),
   line(setData('/none', WRONG_VERSION), 'NONODE', 'existence is checked before the version', { before: ['BADVERSION'] }),
   line(setData('/zookeeper/config', WRONG_VERSION), 'NOAUTH', '/zookeeper/config is read-only', { before: ['BADVERSION'] }),
-  line(setData('/p', 0), 'BADVERSION', 'an older version'),
+  line(setData('/p', 0), 'BADVERSION', 'the expected version is out of date'),
   line(setData('/p', WRONG_VERSION), 'BADVERSION', 'a future version'),
   line(setData('/$set', 0), 'OK', 'matching version'),
   line(setData('/$set', -1), 'OK', 'any version'),
@@ -84,7 +84,7 @@ export const znodeCases: readonly Case[] = [
   line({ type: 'sync', path: '/none' }, 'OK', 'the path is ignored'),
 
   line(multi(), 'OK', 'no sub-operations'),
-  line(multi(create('/$multi'), check('/$multi', 0), setData('/$multi', 0), remove('/$multi', 1)), 'OK', 'sub-operations see earlier ones'),
+  line(multi(create('/$multi'), check('/$multi', 0), setData('/$multi', 0), remove('/$multi', 1)), 'OK', 'sub-operations see the effects of earlier sub-operations'),
   line(multi(check('/p', 1)), 'OK', 'a single check'),
   line(multi(check('/p', 0)), 'BADVERSION', 'check with a wrong version'),
   line(multi(check('/none', 0)), 'NONODE', 'check on a missing znode', { before: ['BADVERSION'] }),
@@ -96,6 +96,6 @@ export const znodeCases: readonly Case[] = [
   line(multi(setData('/p', 0)), 'BADVERSION', 'setData with a wrong version'),
   line(multi(setData('/p', 1, TOO_LARGE)), 'DATATOOLARGE', 'setData with oversized data'),
   line(multi(create('/$multi-e', { kind: 'ephemeral' })), 'OK', 'an ephemeral znode without a session', { unary: 'BADARGUMENTS' }),
-  line(multi(check('/p', 0), create('/leaf')), 'BADVERSION', 'the first failing sub-operation sets the error', { before: ['NODEEXISTS'] }),
-  line(multi(create('/leaf'), check('/p', 0)), 'NODEEXISTS', 'the first failing sub-operation sets the error', { before: ['BADVERSION'] }),
+  line(multi(check('/p', 0), create('/leaf')), 'BADVERSION', 'the first failing sub-operation determines the error', { before: ['NODEEXISTS'] }),
+  line(multi(create('/leaf'), check('/p', 0)), 'NODEEXISTS', 'the first failing sub-operation determines the error', { before: ['BADVERSION'] }),
 ];

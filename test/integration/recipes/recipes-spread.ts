@@ -29,7 +29,7 @@ async function watch(endpoints: readonly string[], count: number, keys: number):
 function nextMessage<T>(child: ChildProcess): Promise<T> {
   return new Promise((resolve, reject) => {
     child.once('message', (message) => resolve(message as T));
-    child.once('exit', (code) => reject(new Error(`a child process exited with ${code}`)));
+    child.once('exit', (code) => reject(new Error(`a child process exited with code ${code}`)));
   });
 }
 

@@ -113,7 +113,7 @@ export class ByteWriter {
     const buffer = this.buffer;
     let position = this.position;
     let rest = value;
-    if (!(rest >= 0 && rest <= Number.MAX_SAFE_INTEGER)) throw new RangeError(`${value} is not an unsigned safe integer`);
+    if (!(rest >= 0 && rest <= Number.MAX_SAFE_INTEGER)) throw new RangeError(`cannot encode ${value} as a varint: it is not an unsigned safe integer`);
     while (rest >= TWO_POW_31) {
       buffer[position++] = (rest % TWO_POW_7) | 0x80;
       rest = Math.floor(rest / TWO_POW_7);
@@ -132,7 +132,7 @@ export class ByteWriter {
       this.varint(value);
       return;
     }
-    if (!Number.isSafeInteger(value)) throw new RangeError(`${value} is not a safe integer`);
+    if (!Number.isSafeInteger(value)) throw new RangeError(`cannot encode ${value} as a varint: it is not a safe integer`);
     // The 64-bit two's complement is the bitwise complement of |value| − 1, computed 7 bits at a time.
     this.reserve(10);
     let rest = -value - 1;

@@ -213,7 +213,7 @@ export function readGroupHeader(bytes: Uint8Array): GroupHeader | null {
 export function withOriginEpoch(group: Uint8Array, originEpoch: number): Uint8Array {
   const reader = new ByteReader(group);
   const header = { originReplica: 0, originEpoch: 0, firstNumber: 0, count: 0 };
-  if (!readHeader(reader, header)) throw new Error('the entry group is malformed');
+  if (!readHeader(reader, header)) throw new Error('cannot change the origin epoch: the entry group is malformed');
   const writer = new ByteWriter(64);
   writer.integerField(1, header.originReplica);
   writer.integerField(2, originEpoch);
