@@ -32,17 +32,17 @@ export class ClosedSegments {
   scan(number: number, range: ScanRange, done: (error: Error | null, rows: readonly KeyValueRow[]) => void): void {
     if (number === FIRST_SEGMENT) return this.first.scan(range, done);
     this.jobs.run((end) => {
-      const answer: typeof done = (error, rows) => {
+      const finish: typeof done = (error, rows) => {
         end();
         done(error, rows);
       };
-      if (this.reader?.number === number) return this.reader.store.scan(range, answer);
+      if (this.reader?.number === number) return this.reader.store.scan(range, finish);
       this.closeReader((closeError) => {
-        if (closeError !== null) return answer(closeError, []);
+        if (closeError !== null) return finish(closeError, []);
         this.directory.read(number, (error, store) => {
-          if (store === null) return answer(error, []);
+          if (store === null) return finish(error, []);
           this.reader = { number, store };
-          store.scan(range, answer);
+          store.scan(range, finish);
         });
       });
     });

@@ -16,7 +16,7 @@ test('records recovered from a corrupted journal do not reappear after a clear',
     let opened: { store: JournaledStore; lost: string | null } | null = null;
     const never = (): void => undefined;
     const newGeneration = (): Uint8Array => new Uint8Array(8).fill(7);
-    JournaledStore.open(disk, journal, { later: never, newGeneration, onFailure: never }, (_, made) => (opened = made));
+    JournaledStore.open(disk, journal, { later: never, newGeneration, onFailure: never }, (_, result) => (opened = result));
     queue.runAll();
     if (opened === null) throw new Error('not opened');
     return opened;

@@ -72,12 +72,12 @@ function open(disk: Disk): Opened {
 }
 
 function write({ kv, queue }: Opened, ops: readonly KeyValueOp[], sync = true): void {
-  let answer: Error | null | undefined;
-  kv.batch(ops, sync, (error) => (answer = error));
-  expect(answer).toBeUndefined();
+  let result: Error | null | undefined;
+  kv.batch(ops, sync, (error) => (result = error));
+  expect(result).toBeUndefined();
   queue.runAll();
-  if (answer === undefined) throw new Error('never called back');
-  if (answer !== null) throw answer;
+  if (result === undefined) throw new Error('never called back');
+  if (result !== null) throw result;
 }
 
 /** Opens a store and activates its journal, which takes two synced batches. */
@@ -217,14 +217,14 @@ test('a synced batch makes earlier unsynced batches durable', () => {
 
 test('callbacks run in call order', () => {
   const opened = withActiveJournal();
-  const answers: string[] = [];
-  opened.kv.batch([put(1)], true, () => answers.push('small'));
-  opened.kv.batch([put(2, 2, 20_000)], true, () => answers.push('large'));
-  opened.kv.batch([put(3)], true, () => answers.push('small again'));
-  opened.kv.clear(key(1), key(2), () => answers.push('clear'));
-  opened.kv.close(() => answers.push('close'));
+  const results: string[] = [];
+  opened.kv.batch([put(1)], true, () => results.push('small'));
+  opened.kv.batch([put(2, 2, 20_000)], true, () => results.push('large'));
+  opened.kv.batch([put(3)], true, () => results.push('small again'));
+  opened.kv.clear(key(1), key(2), () => results.push('clear'));
+  opened.kv.close(() => results.push('close'));
   opened.queue.runAll();
-  expect(answers).toEqual(['small', 'large', 'small again', 'clear', 'close']);
+  expect(results).toEqual(['small', 'large', 'small again', 'clear', 'close']);
 });
 
 test('only writes made after a clear remain, before and after a restart', () => {

@@ -149,11 +149,11 @@ export class JournaledStore implements KeyValueStore {
   }
 
   get(key: Uint8Array, done: (error: Error | null, value: Uint8Array | null) => void): void {
-    this.whole((error) => (error === null ? this.store.get(key, done) : done(error, null)));
+    this.flushBeforeRead((error) => (error === null ? this.store.get(key, done) : done(error, null)));
   }
 
   scan(range: ScanRange, done: (error: Error | null, rows: readonly KeyValueRow[]) => void): void {
-    this.whole((error) => (error === null ? this.store.scan(range, done) : done(error, [])));
+    this.flushBeforeRead((error) => (error === null ? this.store.scan(range, done) : done(error, [])));
   }
 
   /** Waits for earlier writes and flushes the journal to the store, then closes both. Every synced batch is then durable in the store. */
@@ -205,15 +205,15 @@ export class JournaledStore implements KeyValueStore {
     const { state, unflushed: held } = this;
     this.unflushed = [];
     for (const op of ops) if (op.type === 'put' && sameKey(op.key, LogKey.boots)) this.bootId = bootIdOf(op.value);
-    const whole = held.length === 0 ? [...ops] : held.concat(ops);
+    const combinedOps = held.length === 0 ? [...ops] : held.concat(ops);
     // If the journal is empty, a synced batch puts it into use by assigning a new generation ID.
     const generation = state.kind !== 'blank' ? state.generation : sync ? this.options.newGeneration() : null;
     if (generation !== null && (state.kind === 'blank' || this.sequence !== this.markedSequence)) {
-      whole.push(markOf({ generation, sequence: this.sequence }));
+      combinedOps.push(markOf({ generation, sequence: this.sequence }));
       this.markedSequence = this.sequence;
     }
     this.batchesInFlight += 1;
-    this.store.batch(whole, sync, (error) => {
+    this.store.batch(combinedOps, sync, (error) => {
       this.batchesInFlight -= 1;
       if (error !== null || !sync) return end(error);
       if (state.kind === 'active') {
@@ -240,7 +240,7 @@ export class JournaledStore implements KeyValueStore {
   /**
    * Calls back once the underlying store contains every completed write. Reads must wait for this, because they do not consult the journal.
    */
-  private whole(then: Done): void {
+  private flushBeforeRead(then: Done): void {
     if (this.failure !== null) return this.failAsync(this.failure, then);
     if (this.unflushed.length === 0 && this.batchesInFlight === 0) return then(null);
     // If all operations are already being written, this batch is empty and only waits for those writes.

@@ -30,7 +30,7 @@ function never(): never {
 
 const INTACT = written();
 const ROWS = INTACT.kv.dump();
-const WITNESS = INTACT.witness.content() ?? never();
+const TAIL_MARKER = INTACT.witness.content() ?? never();
 
 /** Returns a fresh copy of the data directory that `written()` builds, without repeating the writes. */
 function volume(): Machine {
@@ -42,7 +42,7 @@ function volume(): Machine {
       done,
     ),
   );
-  machine.witness.replace(WITNESS);
+  machine.witness.replace(TAIL_MARKER);
   return machine;
 }
 
@@ -115,7 +115,7 @@ test('S23 corrupting any byte, length or page of any row yields the original sta
 });
 
 test('S23 corrupting any byte, length or page of the tail marker yields reported corruption or a refusal', () => {
-  for (const { name, value } of corruptions(WITNESS)) {
+  for (const { name, value } of corruptions(TAIL_MARKER)) {
     const machine = volume();
     machine.witness.replace(value);
     expect(classify(machine, `witness, ${name}`)).not.toBe('whole');

@@ -163,9 +163,9 @@ function runFor(
 }
 
 const KEEPS = ['none', 'all', 1] as const;
-const WITNESS_KEEPS = ['none', 'all'] as const;
+const FILE_KEEPS = ['none', 'all'] as const;
 /** Every combination of unsynced writes surviving a crash, or not, in the tail marker file and in the journal. */
-const OTHER_KEEPS = WITNESS_KEEPS.flatMap((witness) => WITNESS_KEEPS.map((journal) => [witness, journal] as const));
+const OTHER_KEEPS = FILE_KEEPS.flatMap((tailMarker) => FILE_KEEPS.map((journal) => [tailMarker, journal] as const));
 
 /**
  * The cases with a journal use the short sequence of steps. The long sequence only adds batched deletion, which does not involve the
@@ -231,7 +231,7 @@ test.each([
   'S23 power loss during a startup that detects corruption%s neither clears the corruption flag nor restores later blocks',
   (_, journaled) => {
     for (const keep of ['none', 'all'] as const) {
-      for (const witnessKeep of WITNESS_KEEPS) {
+      for (const tailMarkerKeep of FILE_KEEPS) {
         for (let turn = 0; ; turn++) {
           const { store, ...machine } = formattedMachine(undefined, journaled);
           finish(machine, (done) => store.persist(null, null, LOG, done));
@@ -241,7 +241,7 @@ test.each([
           beginOpen(machine, () => undefined);
           let ran = 0;
           while (ran < turn && machine.queue.runOne()) ran += 1;
-          crash(machine, keep, witnessKeep, keep);
+          crash(machine, keep, tailMarkerKeep, keep);
           const opened = open(machine);
           expect({ turn, damaged: opened.damaged, blocks: opened.blocks.length }).toEqual({ turn, damaged: true, blocks: 3 });
           if (ran < turn) break;
@@ -285,18 +285,18 @@ test.each([
       const opened = open(machine, (error) => unheard.push(error));
       expect(store.logEnd).toEqual(opened.store.logEnd);
       fail(machine, nth);
-      let answered = 0;
+      let acknowledged = 0;
       const refused: string[] = [];
       for (const step of SHORT.steps) {
-        let answers = 0;
+        let callbackCount = 0;
         step.run(opened.store, (error) => {
-          answers += 1;
+          callbackCount += 1;
           if (error !== null) refused.push(error.message);
-          else if (refused.length + unheard.length === 0) answered += 1;
+          else if (refused.length + unheard.length === 0) acknowledged += 1;
           else throw new Error(`${step.name} was acknowledged after a failure`);
         });
         machine.queue.runAll();
-        expect(answers).toBeLessThanOrEqual(1);
+        expect(callbackCount).toBeLessThanOrEqual(1);
         if (refused.length + unheard.length > 0) stoppedAt.add(step.name);
         if (refused.length + unheard.length > 0) break;
       }
@@ -304,7 +304,7 @@ test.each([
       expect([...refused, ...unheard.map(({ message }) => message)]).toEqual(['ENOSPC']);
       crash(machine, 'none', 'none', 'none');
       const again = open(machine);
-      expectOneOf(again, SHORT.contents.slice(answered, answered + 2), `write ${nth}`);
+      expectOneOf(again, SHORT.contents.slice(acknowledged, acknowledged + 2), `write ${nth}`);
     }
     // Check that a failure was injected into each kind of write. A few steps are exempt: the initial configuration and compactions do not
     // write the tail marker file, and some batches are too large for the journal.
@@ -342,18 +342,18 @@ test.each([
 ])('formatting %s either completes or can be repeated after a power loss at any callback', (_, replacing, journaled) => {
   for (let turn = 0; ; turn++) {
     for (const keep of KEEPS) {
-      for (const witnessKeep of WITNESS_KEEPS) {
+      for (const tailMarkerKeep of FILE_KEEPS) {
         const machine = replacing ? withoutIdentity(journaled) : makeMachine(undefined, journaled);
         const opened = tryOpen(machine);
         if (opened.kind !== (replacing ? 'termLost' : 'empty')) throw new Error(opened.kind);
-        let answered = false;
-        opened.store.format('new', CLUSTER, () => (answered = true));
+        let acknowledged = false;
+        opened.store.format('new', CLUSTER, () => (acknowledged = true));
         for (let n = 0; n < turn; n++) machine.queue.runOne();
-        crash(machine, keep, witnessKeep, witnessKeep);
+        crash(machine, keep, tailMarkerKeep, tailMarkerKeep);
         const again = tryOpen(machine);
-        if (answered) {
+        if (acknowledged) {
           expect(again).toMatchObject({ kind: 'formed', incarnation: 'new', replaced: replacing, blocks: [], damaged: false });
-          if (keep === 1 && witnessKeep === 'all') return;
+          if (keep === 1 && tailMarkerKeep === 'all') return;
         } else if (again.kind !== 'formed') {
           // A previously used data directory is never reported as empty.
           expect(again.kind).toBe(replacing ? 'termLost' : 'empty');
@@ -382,11 +382,11 @@ test.each([
     finish(machine, (done) => empty.store.format('one', CLUSTER, done));
     let acknowledged: readonly number[] = [];
     let term = 0;
-    for (let life = 0; life < 12; life++) {
+    for (let boot = 0; boot < 12; boot++) {
       const { store, damage, blocks, hardState } = open(machine);
-      expect({ seed, life, damage }).toEqual({ seed, life, damage: null });
+      expect({ seed, boot, damage }).toEqual({ seed, boot, damage: null });
       const chains = blocks.map((block) => block.chain);
-      expect({ seed, life, chains: chains.slice(0, acknowledged.length) }).toEqual({ seed, life, chains: acknowledged });
+      expect({ seed, boot, chains: chains.slice(0, acknowledged.length) }).toEqual({ seed, boot, chains: acknowledged });
       expect(hardState.term).toBeGreaterThanOrEqual(term);
       acknowledged = chains;
       for (let n = 0; n < 30; n++) {

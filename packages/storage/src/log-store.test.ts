@@ -46,27 +46,27 @@ test('blocks and hard state survive a restart, and blocks can be read in batches
   expect(opened.blocks).toEqual(blocks);
   const [, second, third] = blocks;
   if (second === undefined || third === undefined) throw new Error('expected 12 blocks');
-  const answers: (readonly number[])[] = [];
+  const results: (readonly number[])[] = [];
   const load = (from: number, bytes: number): void =>
-    opened.store.loadBlocks(from, bytes, (error, loaded) => answers.push(error === null ? loaded.map((block) => block.firstIndex) : [-1]));
+    opened.store.loadBlocks(from, bytes, (error, loaded) => results.push(error === null ? loaded.map((block) => block.firstIndex) : [-1]));
   load(second.firstIndex, 1);
   load(second.firstIndex, second.bytes.length + third.bytes.length);
   load(third.lastIndex, 1000);
   load(1000, 1000);
   load(1, 1e9);
   machine.queue.runAll();
-  expect(answers).toEqual([[second.firstIndex], [second.firstIndex, third.firstIndex], [], [], blocks.map((block) => block.firstIndex)]);
+  expect(results).toEqual([[second.firstIndex], [second.firstIndex, third.firstIndex], [], [], blocks.map((block) => block.firstIndex)]);
 });
 
 test('writes queued during an fsync share the next one and complete in order', () => {
   const machine = formattedMachine();
   const blocks = blocksAfter(LOG_ORIGIN, 1, 10);
-  const answered: number[] = [];
+  const acknowledged: number[] = [];
   const before = machine.kv.syncs;
-  blocks.forEach((block, n) => machine.store.persist(n === 4 ? { term: 2, votedFor: null } : null, null, [block], () => answered.push(n)));
+  blocks.forEach((block, n) => machine.store.persist(n === 4 ? { term: 2, votedFor: null } : null, null, [block], () => acknowledged.push(n)));
   machine.queue.runAll();
   expect(machine.kv.syncs - before).toBe(2);
-  expect(answered).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8, 9]);
+  expect(acknowledged).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8, 9]);
   expect(open(machine).blocks).toEqual(blocks);
 });
 
@@ -191,16 +191,16 @@ test.each([
 ])('S08 S09 S54 a disk failure at %s is reported once to every caller and stops all writes', (_, nth) => {
   const machine = formattedMachine();
   const blocks = blocksAfter(LOG_ORIGIN, 1, 6);
-  const heard: string[] = [];
+  const results: string[] = [];
   machine.kv.failWrite(nth, new Error('EIO'));
-  blocks.forEach((block, n) => machine.store.persist(null, null, [block], (error) => heard.push(`${n} ${error?.message ?? 'ok'}`)));
+  blocks.forEach((block, n) => machine.store.persist(null, null, [block], (error) => results.push(`${n} ${error?.message ?? 'ok'}`)));
   machine.queue.runAll();
-  expect(heard).toEqual(nth === 1 ? [0, 1, 2, 3, 4, 5].map((n) => `${n} EIO`) : ['0 ok', ...[1, 2, 3, 4, 5].map((n) => `${n} EIO`)]);
+  expect(results).toEqual(nth === 1 ? [0, 1, 2, 3, 4, 5].map((n) => `${n} EIO`) : ['0 ok', ...[1, 2, 3, 4, 5].map((n) => `${n} EIO`)]);
   const writes = machine.kv.writes;
-  machine.store.persist(null, null, blocksAfter(endOf(blocks[5] ?? fail()), 1, 1), () => heard.push('late'));
+  machine.store.persist(null, null, blocksAfter(endOf(blocks[5] ?? fail()), 1, 1), () => results.push('late'));
   machine.queue.runAll();
   expect(machine.kv.writes).toBe(writes);
-  expect(heard).not.toContain('late');
+  expect(results).not.toContain('late');
   // All acknowledged blocks survive, without gaps.
   machine.kv.crash('none');
   machine.witness.crash('none');
@@ -209,25 +209,25 @@ test.each([
 
 test('S08 a vote is not acknowledged if the tail marker write fails', () => {
   const machine = formattedMachine();
-  const heard: string[] = [];
+  const results: string[] = [];
   machine.witness.failWrite(1, new Error('ENOSPC'));
-  machine.store.persist({ term: 2, votedFor: 3 }, null, [], (error) => heard.push(error?.message ?? 'ok'));
+  machine.store.persist({ term: 2, votedFor: 3 }, null, [], (error) => results.push(error?.message ?? 'ok'));
   machine.queue.runAll();
-  expect(heard).toEqual(['ENOSPC']);
+  expect(results).toEqual(['ENOSPC']);
 });
 
 test('S54 reports a failed background write', () => {
   const machine = formattedMachine();
   machine.kv.crash('all');
   machine.witness.crash('all');
-  const heard: string[] = [];
-  const { store } = open(machine, (error) => heard.push(error.message));
+  const results: string[] = [];
+  const { store } = open(machine, (error) => results.push(error.message));
   machine.queue.runAll();
   // The append succeeds. Only the unsynced background write of the tail marker (the file that records the end of the log) fails.
   machine.witness.failWrite(1, new Error('EIO'));
-  store.persist(null, null, blocksAfter(LOG_ORIGIN, 1, 1), (error) => heard.push(error?.message ?? 'ok'));
+  store.persist(null, null, blocksAfter(LOG_ORIGIN, 1, 1), (error) => results.push(error?.message ?? 'ok'));
   machine.queue.runAll();
-  expect(heard).toEqual(['ok', 'EIO']);
+  expect(results).toEqual(['ok', 'EIO']);
 });
 
 test.each([false, true])('graceful shutdown finishes queued writes and ignores later ones (journal: %s)', (journaled) => {
@@ -237,27 +237,27 @@ test.each([false, true])('graceful shutdown finishes queued writes and ignores l
   machine.witness.crash('all');
   machine.journal?.crash('all');
   const { store } = open(machine, (error) => failures.push(error.message));
-  const heard: string[] = [];
+  const results: string[] = [];
   const [first, second, third] = blocksAfter(LOG_ORIGIN, 1, 3).map((block) => [block]) as [Block[], Block[], Block[]];
   // Close with one write in flight and one queued.
-  store.persist(null, null, first, () => heard.push('first'));
-  store.persist(null, null, second, () => heard.push('second'));
-  store.close((error) => heard.push(error?.message ?? 'closed'));
-  store.persist(null, null, third, () => heard.push('third'));
+  store.persist(null, null, first, () => results.push('first'));
+  store.persist(null, null, second, () => results.push('second'));
+  store.close((error) => results.push(error?.message ?? 'closed'));
+  store.persist(null, null, third, () => results.push('third'));
   machine.queue.runAll();
-  expect([heard, failures]).toEqual([['first', 'second', 'closed'], []]);
+  expect([results, failures]).toEqual([['first', 'second', 'closed'], []]);
 });
 
 test('S24 acknowledges nothing while the disk hangs', () => {
   const machine = formattedMachine();
-  const heard: string[] = [];
+  const results: string[] = [];
   machine.kv.hang();
-  machine.store.persist(null, null, blocksAfter(LOG_ORIGIN, 1, 1), () => heard.push('ok'));
+  machine.store.persist(null, null, blocksAfter(LOG_ORIGIN, 1, 1), () => results.push('ok'));
   machine.queue.runAll();
-  expect(heard).toEqual([]);
+  expect(results).toEqual([]);
   machine.kv.resume();
   machine.queue.runAll();
-  expect(heard).toEqual(['ok']);
+  expect(results).toEqual(['ok']);
 });
 
 describe('data loss detection', () => {
@@ -422,9 +422,9 @@ describe('data loss detection', () => {
   test('reading a block that was corrupted after startup fails with an error', () => {
     const { machine, blocks } = filled();
     machine.kv.flipByte(blockKey(blocks[3]?.firstIndex ?? 0), 41);
-    const heard: string[] = [];
-    machine.store.loadBlocks(1, 1e9, (error) => heard.push(error?.message ?? 'ok'));
+    const results: string[] = [];
+    machine.store.loadBlocks(1, 1e9, (error) => results.push(error?.message ?? 'ok'));
     machine.queue.runAll();
-    expect(heard[0]).toContain('cannot read the log block');
+    expect(results[0]).toContain('cannot read the log block');
   });
 });

@@ -40,9 +40,9 @@ export function makeMachine(random = (): number => 0.5, journaled = false): Mach
 }
 
 /** Simulates a power loss. The arguments select which unsynced writes survive; the default is random. */
-export function crash(machine: Machine, keep?: number | 'all' | 'none', witnessKeep?: 'all' | 'none', journalKeep?: 'all' | 'none'): void {
+export function crash(machine: Machine, keep?: number | 'all' | 'none', tailMarkerKeep?: 'all' | 'none', journalKeep?: 'all' | 'none'): void {
   machine.kv.crash(keep);
-  machine.witness.crash(witnessKeep);
+  machine.witness.crash(tailMarkerKeep);
   machine.journal?.crash(journalKeep);
 }
 
@@ -97,11 +97,11 @@ export function open(machine: Machine, onFailure?: (error: Error) => void): Form
 
 /** Runs all pending callbacks and checks that `call` completed without an error. */
 export function finish(machine: Machine, call: (done: (error: Error | null) => void) => void): void {
-  let answer: Error | null | undefined;
-  call((error) => (answer = error));
+  let result: Error | null | undefined;
+  call((error) => (result = error));
   machine.queue.runAll();
-  if (answer === undefined) throw new Error('the operation never called back');
-  if (answer !== null) throw answer;
+  if (result === undefined) throw new Error('the operation never called back');
+  if (result !== null) throw result;
 }
 
 /** Returns a machine with an open, formatted log at term 1. */

@@ -297,23 +297,23 @@ export class LogStore {
    */
   loadBlocks(fromIndex: number, maxBytes: number, done: (error: Error | null, blocks: readonly Block[]) => void): void {
     const first = this.index.countBefore(fromIndex);
-    const wanted: IndexedBlock[] = [];
+    const toRead: IndexedBlock[] = [];
     let bytes = 0;
     for (let n = first; ; n++) {
       const block = this.index.at(n);
       if (block === undefined || !block.synced) break;
       if (n === first && block.firstIndex !== fromIndex) break;
       bytes += block.byteLength;
-      if (wanted.length > 0 && bytes > maxBytes) break;
-      wanted.push(block);
+      if (toRead.length > 0 && bytes > maxBytes) break;
+      toRead.push(block);
     }
-    const last = wanted[wanted.length - 1];
+    const last = toRead[toRead.length - 1];
     // Scan even if there is nothing to read, so that the callback is never synchronous.
     const lt = blockKey(last === undefined ? fromIndex : last.firstIndex + 1);
-    this.kv.scan({ gte: blockKey(fromIndex), lt, limit: Math.max(1, wanted.length) }, (error, rows) => {
+    this.kv.scan({ gte: blockKey(fromIndex), lt, limit: Math.max(1, toRead.length) }, (error, rows) => {
       if (error !== null) return done(error, []);
       const blocks: Block[] = [];
-      for (const [n, expected] of wanted.entries()) {
+      for (const [n, expected] of toRead.entries()) {
         // Stop if this block was truncated or compacted away during the scan. The blocks read so far are still valid.
         const held = this.index.at(this.index.countBefore(expected.firstIndex));
         if (held === undefined || held.firstIndex !== expected.firstIndex || held.chain !== expected.chain) break;

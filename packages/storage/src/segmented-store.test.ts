@@ -20,7 +20,7 @@ class SegmentedLogFixture {
   readonly machine;
   readonly segments = new Map<number, MemoryKeyValueStore>();
   hasRoom = true;
-  private life = 0;
+  private boot = 0;
 
   constructor(
     private readonly random = seededRandom(1),
@@ -34,7 +34,7 @@ class SegmentedLogFixture {
   /** Simulates a power loss and reopens the log. */
   restart(): Formed {
     const { kv, witness, journal, queue } = this.machine;
-    this.life += 1;
+    this.boot += 1;
     crash(this.machine);
     for (const segment of this.segments.values()) segment.crash();
     const results: (OpenedLog | null)[] = [];
@@ -42,10 +42,10 @@ class SegmentedLogFixture {
       LogStore.open(store, witness, { clusterName: CLUSTER, levelMax: LEVEL, lost, onFailure: unexpected }, (_, opened) =>
         results.push(opened),
       );
-    SegmentedStore.open(kv, this.folder(), { segmentBytes: 300, level: LEVEL, onFailure: unexpected }, (error, store) => {
+    SegmentedStore.open(kv, this.segmentDirectory(), { segmentBytes: 300, level: LEVEL, onFailure: unexpected }, (error, store) => {
       if (store === null) return unexpected(error);
       if (journal === null) return openLog(store, null);
-      const options = { later: this.later, newGeneration: () => new Uint8Array(8).fill(this.life), onFailure: unexpected };
+      const options = { later: this.later, newGeneration: () => new Uint8Array(8).fill(this.boot), onFailure: unexpected };
       JournaledStore.open(store, journal, options, (failure, opened) =>
         opened === null ? unexpected(failure) : openLog(opened.store, opened.lost),
       );
@@ -63,15 +63,15 @@ class SegmentedLogFixture {
   }
 
   private readonly later = (run: () => void): void => {
-    const { life } = this;
+    const { boot } = this;
     this.machine.queue.schedule({ kind: 'get', sync: false, bytes: 0 }, () => {
-      if (life !== this.life) return;
+      if (boot !== this.boot) return;
       if (this.random() < 0.5) this.later(run);
       else run();
     });
   };
 
-  private folder(): SegmentDirectory {
+  private segmentDirectory(): SegmentDirectory {
     const { segments: stretches, later, random } = this;
     const read: SegmentDirectory['read'] = (number, done) =>
       later(() => {
@@ -107,12 +107,12 @@ test.each([false, true])(
       const below = (bound: number): number => Math.floor(random() * bound);
       const volume = new SegmentedLogFixture(random, { journaled });
       let possible = [contentOf(LOG_ORIGIN, [])];
-      for (let life = 0; life < 30; life++) {
+      for (let boot = 0; boot < 30; boot++) {
         const { store, damage, logStart, ...opened } = volume.restart();
         let { blocks } = opened;
-        expect({ seed, life, damage, isKnown: possible.includes(contentOf(logStart, blocks)) }).toEqual({
+        expect({ seed, boot, damage, isKnown: possible.includes(contentOf(logStart, blocks)) }).toEqual({
           seed,
-          life,
+          boot,
           damage: null,
           isKnown: true,
         });

@@ -173,15 +173,15 @@ test('S04 S14 power loss at any callback of any operation keeps acknowledged sna
       machine.kv.crash(keep);
       const store = open(machine);
       const at = `turn ${turn}, keep ${keep}, ${acknowledged} acknowledged`;
-      const whole = intactSnapshots(machine, store, at);
+      const intact = intactSnapshots(machine, store, at);
       // Every listed snapshot is complete.
-      expect({ at, listed: store.list().map(({ meta }) => meta.index) }).toEqual({ at, listed: whole });
+      expect({ at, listed: store.list().map(({ meta }) => meta.index) }).toEqual({ at, listed: intact });
       const before = STEPS[acknowledged - 1]?.newest ?? 0;
       const newest = Math.min(before, STEPS[acknowledged]?.newest ?? before);
-      expect({ at, newest: (whole[0] ?? 0) >= newest }).toEqual({ at, newest: true });
-      for (const { gone } of STEPS.slice(0, acknowledged)) expect(whole).not.toContain(gone);
+      expect({ at, newest: (intact[0] ?? 0) >= newest }).toEqual({ at, newest: true });
+      for (const { gone } of STEPS.slice(0, acknowledged)) expect(intact).not.toContain(gone);
       // Two snapshots are retained, plus a third until it is pruned. Leftovers from the crash are deleted.
-      expect(whole.length).toBeLessThanOrEqual(3);
+      expect(intact.length).toBeLessThanOrEqual(3);
       finish(machine, (done) => take(store, 90, done));
       machine.kv.crash('none');
       expect(intactSnapshots(machine, open(machine), at)[0]).toBe(90);
@@ -202,10 +202,10 @@ test('power loss at any callback of crash recovery keeps intact snapshots and ex
       machine.kv.crash(openTurn % 2 === 0 ? 'none' : 'all');
       const store = open(machine);
       const at = `turn ${turn}, turn ${openTurn} of the start`;
-      const whole = intactSnapshots(machine, store, at);
-      expect({ at, listed: store.list().map(({ meta }) => meta.index) }).toEqual({ at, listed: whole });
+      const intact = intactSnapshots(machine, store, at);
+      expect({ at, listed: store.list().map(({ meta }) => meta.index) }).toEqual({ at, listed: intact });
       const before = STEPS[acknowledged - 1]?.newest ?? 0;
-      expect({ at, newest: (whole[0] ?? 0) >= Math.min(before, STEPS[acknowledged]?.newest ?? before) }).toEqual({ at, newest: true });
+      expect({ at, newest: (intact[0] ?? 0) >= Math.min(before, STEPS[acknowledged]?.newest ?? before) }).toEqual({ at, newest: true });
       if (ran < openTurn) break;
     }
   }
@@ -248,40 +248,40 @@ test('S08 any failed write is reported to the caller, stops acknowledgements and
   const stoppedAt = new Set<number>();
   for (let nth = 1; nth <= writes; nth++) {
     const machine = makeMachine();
-    const told: string[] = [];
-    const tell = (error: Error | null): boolean => {
-      if (error !== null) told.push(error.message);
+    const errors: string[] = [];
+    const recordError = (error: Error | null): boolean => {
+      if (error !== null) errors.push(error.message);
       return error !== null;
     };
     let store: SnapshotStore | null = null;
-    SnapshotStore.open(machine.kv, { kept: 2, onError: tell }, (error, opened) => {
-      if (!tell(error)) store = opened;
+    SnapshotStore.open(machine.kv, { kept: 2, onError: recordError }, (error, opened) => {
+      if (!recordError(error)) store = opened;
     });
     machine.queue.runAll();
     if (store === null) throw new Error('nothing was written yet');
     machine.kv.failWrite(nth, new Error('ENOSPC'));
     let acknowledged = 0;
     for (const [number, step] of STEPS.entries()) {
-      let answer: Error | null | undefined;
+      let result: Error | null | undefined;
       try {
-        step.run(store, (error) => (answer = error));
+        step.run(store, (error) => (result = error));
         machine.queue.runAll();
       } catch (error) {
         // If a chunk callback receives an error, the step throws that error instead of passing it to its own callback.
-        answer = error as Error;
+        result = error as Error;
       }
-      if (answer !== undefined && !tell(answer)) acknowledged += 1;
-      if (told.length > 0) stoppedAt.add(number);
-      if (told.length > 0) break;
+      if (result !== undefined && !recordError(result)) acknowledged += 1;
+      if (errors.length > 0) stoppedAt.add(number);
+      if (errors.length > 0) break;
     }
-    expect([nth, told]).toEqual([nth, ['ENOSPC']]);
+    expect([nth, errors]).toEqual([nth, ['ENOSPC']]);
     machine.kv.crash('none');
     const again = open(machine);
-    const whole = intactSnapshots(machine, again, `write ${nth}`);
-    expect(again.list().map(({ meta }) => meta.index)).toEqual(whole);
+    const intact = intactSnapshots(machine, again, `write ${nth}`);
+    expect(again.list().map(({ meta }) => meta.index)).toEqual(intact);
     // The failed step may still have taken effect.
     expect(STEPS.slice(Math.max(0, acknowledged - 1), acknowledged + 1).map(({ newest }) => newest)).toContain(
-      whole[0] ?? STEPS[0]?.newest,
+      intact[0] ?? STEPS[0]?.newest,
     );
   }
   expect([...stoppedAt]).toEqual([...STEPS.keys()]);

@@ -88,15 +88,15 @@ test('a finished snapshot is durable and can be read back', () => {
 
 test('S05 power loss at any step of taking a snapshot leaves a complete snapshot or nothing', () => {
   for (let turn = 0; ; turn++) {
-    let answered = false;
+    let completed = false;
     for (const keep of ['none', 'all', 1, 2] as const) {
       const machine = makeMachine();
       const store = open(machine);
       take(machine, store, 10);
       const writer = store.begin(metaAt(20), 'digest-20');
-      answered = false;
+      completed = false;
       const next = (n: number): void => {
-        if (n === 3) return writer?.finish(() => (answered = true));
+        if (n === 3) return writer?.finish(() => (completed = true));
         writer?.add(payload(20, n));
         writer?.write(() => next(n + 1));
       };
@@ -104,14 +104,14 @@ test('S05 power loss at any step of taking a snapshot leaves a complete snapshot
       for (let n = 0; n < turn; n++) machine.queue.runOne();
       machine.kv.crash(keep);
       const again = open(machine);
-      expect(answered ? [[20, 10]] : [[10], [20, 10]]).toContainEqual(indexes(again));
+      expect(completed ? [[20, 10]] : [[10], [20, 10]]).toContainEqual(indexes(again));
       for (const index of indexes(again))
         finish(machine, (done) =>
           again.verify(index, (error, valid) => done(valid ? error : new Error(`snapshot ${index} failed verification`))),
         );
       expect(machine.kv.size).toBe(indexes(again).length * 4);
     }
-    if (answered) return;
+    if (completed) return;
   }
 });
 
@@ -257,13 +257,13 @@ test('S05 a transfer can resume after a power loss at any step and leaves no gar
 
 test('S08 reports a disk failure during pruning', () => {
   const machine = makeMachine();
-  const heard: string[] = [];
+  const errors: string[] = [];
   let store: SnapshotStore | null = null;
-  SnapshotStore.open(machine.kv, { kept: 1, onError: (error) => heard.push(error.message) }, (_, opened) => (store = opened));
+  SnapshotStore.open(machine.kv, { kept: 1, onError: (error) => errors.push(error.message) }, (_, opened) => (store = opened));
   machine.queue.runAll();
   if (store === null) throw new Error('open never called back');
   take(machine, store, 10);
   machine.kv.failWrite(5, new Error('ENOSPC'));
   take(machine, store, 20);
-  expect(heard).toEqual(['ENOSPC']);
+  expect(errors).toEqual(['ENOSPC']);
 });

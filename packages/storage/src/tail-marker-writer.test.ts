@@ -32,8 +32,8 @@ function start() {
   };
   const written = (): number | null => {
     const content = file.content();
-    const witness = content === null ? null : decodeTailMarker(content);
-    return witness !== null && 'lastIndex' in witness ? witness.lastIndex : null;
+    const tailMarker = content === null ? null : decodeTailMarker(content);
+    return tailMarker !== null && 'lastIndex' in tailMarker ? tailMarker.lastIndex : null;
   };
   return { queue, file, writer, errors, passTime, written, due };
 }

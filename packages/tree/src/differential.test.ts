@@ -18,7 +18,7 @@ const NAMES = ['a', 'b', 'cc', 'é', '/', '..', 's-'];
 const LEVELS = ['first', 'newest', 'raised'] as const;
 const levelOf = (seed: number): (typeof LEVELS)[number] => LEVELS[seed % LEVELS.length] ?? 'first';
 
-const EVERYBODY: Acl = { rights: 31, identity: { scheme: 'world', id: 'anyone' } };
+const OPEN_ACL_ENTRY: Acl = { rights: 31, identity: { scheme: 'world', id: 'anyone' } };
 
 /** Records the cases seen across all seeds, so that the test fails if the random generator stops producing some of them. */
 const codesSeen = new Set<number>();
@@ -52,19 +52,19 @@ class Comparison {
 
   step(): void {
     const { random, driver, reference } = this;
-    const dice = random.below(100);
-    if (dice < 4 || this.sessions.length === 0) {
+    const roll = random.below(100);
+    if (roll < 4 || this.sessions.length === 0) {
       const id = driver.open();
       reference.open(id, driver.timeMs);
       this.sessions.push(id);
       this.generations.set(id, 1);
-    } else if (dice < 7) {
+    } else if (roll < 7) {
       const id = random.pick(this.sessions);
       const applied = driver.attach(id);
       expect(applied.code).toBe(reference.sessions.has(id) ? 0 : -112);
       reference.attach(id);
       this.generations.set(id, (this.generations.get(id) ?? 0) + random.below(2));
-    } else if (dice < 14) {
+    } else if (roll < 14) {
       if (random.below(2) === 0) {
         // This list of expired znodes may be stale, like one sent by a former leader.
         driver.reap(this.seenReapable);
@@ -74,14 +74,14 @@ class Comparison {
       if (random.below(10) === 0) driver.timeMs += 600_000;
       this.seenReapable = driver.reapable(1 + random.below(3));
       expect(this.seenReapable.map(({ path }) => path).sort()).toEqual(reference.reapable(driver.timeMs).sort());
-    } else if (dice < 15) {
+    } else if (roll < 15) {
       const ids = [random.pick(this.sessions), random.pick(this.sessions)];
       // Sometimes use an outdated generation, to simulate a session that reconnected after the leader decided to expire it.
       const generations = ids.map((id) => (reference.sessions.get(id)?.generation ?? 1) - (random.below(3) === 0 ? 1 : 0));
       driver.expireAsOf(ids, generations);
       reference.expire(driver.zxid, driver.timeMs, ids, generations);
     } else {
-      const write = dice < 21 && this.writes.length > 0 ? random.pick(this.writes) : this.newWrite();
+      const write = roll < 21 && this.writes.length > 0 ? random.pick(this.writes) : this.newWrite();
       this.writes.push(write);
       const applied = driver.write(write.operation, write);
       const expected = reference.write(driver.zxid, driver.timeMs, write);
@@ -150,30 +150,30 @@ class Comparison {
 
   private operation(): Operation {
     const { random } = this;
-    const dice = random.below(100);
-    if (dice < 1) return { type: 'close' };
-    if (dice < 20) return { type: 'multi', parts: Array.from({ length: random.below(6) }, () => this.part(true)) };
+    const roll = random.below(100);
+    if (roll < 1) return { type: 'close' };
+    if (roll < 20) return { type: 'multi', parts: Array.from({ length: random.below(6) }, () => this.part(true)) };
     const part = this.part(false);
     return part.type === 'create' || part.type === 'delete' || part.type === 'setData' ? part : { type: 'multi', parts: [part] };
   }
 
   private part(inMulti: boolean): MultiPart {
     const { random } = this;
-    const dice = random.below(inMulti ? 110 : 85);
+    const roll = random.below(inMulti ? 110 : 85);
     const version = random.below(3) === 0 ? random.below(4) - 1 : null;
-    if (dice < 40) {
+    if (roll < 40) {
       const kind = random.pick(['ephemeral', 'persistent', 'persistent', 'container', 'ttl'] as const);
       const parents = random.below(4) === 0;
       const path = this.path(false) + (parents ? random.pick(['', '/a', '/cc/b/é']) : '');
       // Occasionally use a TTL that is invalid for the kind of znode being created.
       const ttlMs = (kind === 'ttl') !== (random.below(40) === 0) ? random.pick([1, 30, 500, 2 ** 40 - 1]) : random.pick([0, 0, 2 ** 40]);
-      const acl = random.below(20) === 0 ? { acl: [{ ...EVERYBODY, rights: 0 }, EVERYBODY] } : {};
+      const acl = random.below(20) === 0 ? { acl: [{ ...OPEN_ACL_ENTRY, rights: 0 }, OPEN_ACL_ENTRY] } : {};
       return { type: 'create', path, ...this.data(), kind, sequential: random.below(4) === 0, ttlMs, parents, ...acl };
     }
-    if (dice < 60) return { type: 'delete', path: this.path(true), version, subtree: random.below(5) === 0 };
-    if (dice < 85) return { type: 'setData', path: this.path(true), ...this.data(), version };
-    if (dice < 95) return { type: 'check', path: this.path(true), version };
-    if (dice < 100) return { type: 'checkNotExists', path: this.path(random.below(4) === 0) };
+    if (roll < 60) return { type: 'delete', path: this.path(true), version, subtree: random.below(5) === 0 };
+    if (roll < 85) return { type: 'setData', path: this.path(true), ...this.data(), version };
+    if (roll < 95) return { type: 'check', path: this.path(true), version };
+    if (roll < 100) return { type: 'checkNotExists', path: this.path(random.below(4) === 0) };
     return { type: random.pick(['exists', 'getData', 'getChildren'] as const), path: this.path(true) };
   }
 

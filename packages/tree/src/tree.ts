@@ -76,7 +76,7 @@ export class Tree implements TreeApi {
   private readonly reaper: ZnodeReaper;
   private readonly compaction: Compaction;
   /** True if the current write's response is stored until its session acknowledges it. */
-  private keepsAnswer = false;
+  private storesResponse = false;
   private readonly operationHash: OperationHash = { low: 0, high: 0 };
   private readonly multis: MultiExecutor;
   private snapshot: SnapshotWriter | null = null;
@@ -454,7 +454,7 @@ export class Tree implements TreeApi {
   }
 
   private applyWrite(zxid: number, entry: EntryView, outcome: Outcome): void {
-    this.keepsAnswer = entry.sequence !== 0;
+    this.storesResponse = entry.sequence !== 0;
     if (entry.sessionId === 0) {
       if (entry.kind === EntryKind.command) {
         this.execute(zxid, entry, null, outcome);
@@ -549,7 +549,7 @@ export class Tree implements TreeApi {
     if (code === ErrorCode.OK) {
       switch (operation.field) {
         case OperationField.multi:
-          outcome.code = this.multis.execute(zxid, entry.buffer, this.decoder, session, this.keepsAnswer);
+          outcome.code = this.multis.execute(zxid, entry.buffer, this.decoder, session, this.storesResponse);
           outcome.answer = encoder.view();
           return;
         case OperationField.close:

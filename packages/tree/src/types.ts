@@ -418,17 +418,17 @@ export interface WatchTableApi<W> {
   readonly watchers: number;
   /**
    * Emits the events for one change and removes the one-shot watches that fired. A watcher with both data and child watches gets a single
-   * NodeDeleted. `wanted` combines the `RequestedValues` bits of all watches that fired.
+   * NodeDeleted. `requestedValues` combines the `RequestedValues` bits of all watches that fired.
    *
    * `shouldYield` is called after each watcher. If it returns true, delivery pauses and this method returns false. The caller must then
    * finish with `resumeDelivery` before passing another change.
    */
   onChange(
     change: ChangeRecord,
-    emit: (watcher: W, type: EventTypeNumber, path: string, wanted: number) => void,
+    emit: (watcher: W, type: EventTypeNumber, path: string, requestedValues: number) => void,
     shouldYield?: () => boolean,
   ): boolean;
-  resumeDelivery(emit: (watcher: W, type: EventTypeNumber, path: string, wanted: number) => void, shouldYield?: () => boolean): boolean;
+  resumeDelivery(emit: (watcher: W, type: EventTypeNumber, path: string, requestedValues: number) => void, shouldYield?: () => boolean): boolean;
   /** Discards the undelivered events of the current change. */
   cancelDelivery(): void;
 }

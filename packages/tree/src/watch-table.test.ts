@@ -99,7 +99,7 @@ describe('a watcher with several watches', () => {
 });
 
 describe('persistent watch options', () => {
-  const wanted = (table: WatchTable<string>, kind: ChangeKind, path: string): string[] => {
+  const requestedValues = (table: WatchTable<string>, kind: ChangeKind, path: string): string[] => {
     const seen: string[] = [];
     table.onChange({ zxid: 1, ordinal: 0, kind, path, acl: 0, parentAcl: 0 }, (watcher, type, at, bits) =>
       seen.push(`${watcher} ${type} ${at} ${bits}`),
@@ -138,10 +138,10 @@ describe('persistent watch options', () => {
     table.add('persistent', '/a/b', 'w', { types: 0, withData: false, withPreviousData: true });
     table.add('persistentRecursive', '/a', 'w', { types: 0, withData: true, withPreviousData: false });
     table.add('data', '/a/b', 'other');
-    expect(wanted(table, 'dataChanged', '/a/b')).toEqual(['w 3 /a/b 3', 'other 3 /a/b 0']);
+    expect(requestedValues(table, 'dataChanged', '/a/b')).toEqual(['w 3 /a/b 3', 'other 3 /a/b 0']);
     expect(table.remove('/a/b', 'w', ['persistent'])).toBe(true);
     table.add('persistent', '/a/b', 'w');
-    expect(wanted(table, 'dataChanged', '/a/b')).toEqual(['w 3 /a/b 1']);
+    expect(requestedValues(table, 'dataChanged', '/a/b')).toEqual(['w 3 /a/b 1']);
   });
 });
 

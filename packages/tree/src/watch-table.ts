@@ -8,7 +8,7 @@ import {
   type WatchTableApi,
 } from './types';
 
-type Emit<W> = (watcher: W, type: EventTypeNumber, path: string, wanted: number) => void;
+type Emit<W> = (watcher: W, type: EventTypeNumber, path: string, requestedValues: number) => void;
 
 const never = (): boolean => false;
 
@@ -24,7 +24,7 @@ const KIND_MASK = 31;
  * means all types) and the `RequestedValues` bits.
  */
 const OPTION_MASK = 63;
-const WANTED_SHIFT = 4;
+const REQUESTED_VALUES_SHIFT = 4;
 const Shift = { persistent: 5, persistentRecursive: 11 } as const;
 const PERSISTENT_OPTIONS = OPTION_MASK << Shift.persistent;
 const RECURSIVE_OPTIONS = OPTION_MASK << Shift.persistentRecursive;
@@ -228,10 +228,10 @@ export class WatchTable<W> implements WatchTableApi<W> {
     if (this.delivery !== null) {
       for (const [watcher, wanted] of this.delivery) {
         emit(watcher, this.type, this.path, wanted);
-        const wantedOfChildren = this.childRecipients.get(watcher);
-        if (wantedOfChildren !== undefined) {
+        const childRequestedValues = this.childRecipients.get(watcher);
+        if (childRequestedValues !== undefined) {
           this.childRecipients.delete(watcher);
-          emit(watcher, EventType.childrenChanged, this.parent, wantedOfChildren);
+          emit(watcher, EventType.childrenChanged, this.parent, childRequestedValues);
         }
         if (shouldYield()) {
           return false;
@@ -292,14 +292,14 @@ export class WatchTable<W> implements WatchTableApi<W> {
     }
     for (const [watcher, bits] of watchers) {
       let fires = (bits & oneShot) !== 0;
-      let wanted = 0;
+      let requestedValues = 0;
       if ((bits & persistentKinds & KindBit.persistent) !== 0 && reports(bits >> Shift.persistent, type)) {
         fires = true;
-        wanted |= (bits >> (Shift.persistent + WANTED_SHIFT)) & 3;
+        requestedValues |= (bits >> (Shift.persistent + REQUESTED_VALUES_SHIFT)) & 3;
       }
       if ((bits & persistentKinds & KindBit.persistentRecursive) !== 0 && reports(bits >> Shift.persistentRecursive, type)) {
         fires = true;
-        wanted |= (bits >> (Shift.persistentRecursive + WANTED_SHIFT)) & 3;
+        requestedValues |= (bits >> (Shift.persistentRecursive + REQUESTED_VALUES_SHIFT)) & 3;
       }
       if (!fires || !this.isVisible(watcher, this.path, this.type)) {
         continue;
@@ -307,7 +307,7 @@ export class WatchTable<W> implements WatchTableApi<W> {
       if ((bits & oneShot) !== 0) {
         this.setBits(at, watchers, watcher, bits, bits & ~oneShot);
       }
-      recipients.set(watcher, (recipients.get(watcher) ?? 0) | wanted);
+      recipients.set(watcher, (recipients.get(watcher) ?? 0) | requestedValues);
     }
   }
 
@@ -344,11 +344,11 @@ function withOptions(bits: number, kind: 'persistent' | 'persistentRecursive', o
   const shift = Shift[kind];
   const before = (bits >> shift) & OPTION_MASK;
   const isNew = (bits & KindBit[kind]) === 0;
-  const wanted =
+  const requestedValues =
     (options?.withData === true ? RequestedValues.data : 0) | (options?.withPreviousData === true ? RequestedValues.previousData : 0);
   let types = ((options?.types ?? 0) >> 1) & ALL_TYPES;
   if (!isNew && types !== 0) types = (before & ALL_TYPES) === 0 ? 0 : types | (before & ALL_TYPES);
-  const after = types | (((before >> WANTED_SHIFT) | wanted) << WANTED_SHIFT);
+  const after = types | (((before >> REQUESTED_VALUES_SHIFT) | requestedValues) << REQUESTED_VALUES_SHIFT);
   return (bits & ~(OPTION_MASK << shift)) | (after << shift);
 }
 

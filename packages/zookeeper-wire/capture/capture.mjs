@@ -26,15 +26,15 @@ function javaArgs(...args) {
   return ['-Xmx256m', '-cp', classPath, ...args];
 }
 
-async function until(what, attempt) {
+async function until(description, attempt) {
   for (let tries = 0; tries < 300; tries += 1) {
     if (await attempt()) return;
     await new Promise((resolve) => setTimeout(resolve, 100));
   }
-  throw new Error(`timed out waiting until ${what}`);
+  throw new Error(`timed out waiting until ${description}`);
 }
 
-function answers(port) {
+function isServerReady(port) {
   return new Promise((resolve) => {
     const socket = connect(port, '127.0.0.1', () => socket.write('srvr'));
     socket.once('data', (bytes) => {
@@ -100,15 +100,15 @@ function run(command, args) {
   });
 }
 
-const folder = mkdtempSync(join(tmpdir(), 'grove-capture-'));
+const directory = mkdtempSync(join(tmpdir(), 'grove-capture-'));
 writeFileSync(
-  join(folder, 'zoo.cfg'),
-  `tickTime=2000\ndataDir=${folder}\nclientPort=${serverPort}\nclientPortAddress=127.0.0.1\nadmin.enableServer=false\nextendedTypesEnabled=true\nreconfigEnabled=true\n`,
+  join(directory, 'zoo.cfg'),
+  `tickTime=2000\ndataDir=${directory}\nclientPort=${serverPort}\nclientPortAddress=127.0.0.1\nadmin.enableServer=false\nextendedTypesEnabled=true\nreconfigEnabled=true\n`,
 );
-const server = spawn('java', javaArgs('org.apache.zookeeper.server.ZooKeeperServerMain', join(folder, 'zoo.cfg')), { stdio: 'ignore' });
+const server = spawn('java', javaArgs('org.apache.zookeeper.server.ZooKeeperServerMain', join(directory, 'zoo.cfg')), { stdio: 'ignore' });
 const captures = [];
 try {
-  await until('the server is ready', () => answers(serverPort));
+  await until('the server is ready', () => isServerReady(serverPort));
   for (const [client, command, args] of [
     ['kazoo', python, [join(here, 'kazoo-client.py'), `127.0.0.1:${proxyPort}`]],
     ['java', 'java', javaArgs(join(here, 'java-client.java'), `127.0.0.1:${proxyPort}`)],
@@ -124,5 +124,5 @@ try {
   writeFileSync(join(here, `packets-${number}.json`), `${JSON.stringify({ server: version, captures }, null, 2)}\n`);
 } finally {
   server.kill();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 }

@@ -107,10 +107,10 @@ export class PacketStream {
     return true;
   }
 
-  /** Copies up to `wanted` bytes from the current chunk into the partial packet. `totalBytes` caps the buffer's growth. */
-  private fill(wanted: number, totalBytes = LENGTH_BYTES): void {
+  /** Copies up to `maxBytes` bytes from the current chunk into the partial packet. `totalBytes` caps the buffer's growth. */
+  private fill(maxBytes: number, totalBytes = LENGTH_BYTES): void {
     const { piece, position } = this;
-    const count = Math.min(wanted, piece.length - position);
+    const count = Math.min(maxBytes, piece.length - position);
     let target = this.partial ?? new Uint8Array(0);
     if (this.partialBytes + count > target.length) {
       const grown = new Uint8Array(Math.max(this.partialBytes + count, Math.min(totalBytes, target.length * 2)));

@@ -55,8 +55,8 @@ describe.each(recorded)('packets of $server', ({ captures }) => {
   const all = captures.flatMap(typed);
 
   test('the recordings cover every operation that a client can send', () => {
-    const asked = new Set(all.filter(({ from }) => from === 'client').map(({ type }) => type));
-    const missing = Object.entries(OpCode).filter(([, number]) => !asked.has(number));
+    const requestTypes = new Set(all.filter(({ from }) => from === 'client').map(({ type }) => type));
+    const missing = Object.entries(OpCode).filter(([, number]) => !requestTypes.has(number));
     // These request types are expected to be missing from the recorded traffic. No client API sends a standalone `check`, the recording did
     // not use SASL, and clients never send `createSession`, `deleteContainer` or `error`.
     expect(missing.map(([name]) => name).sort()).toEqual(['check', 'createSession', 'deleteContainer', 'error', 'sasl']);

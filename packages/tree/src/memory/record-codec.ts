@@ -187,6 +187,6 @@ export class RecordReader {
  * Builds the error for truncated input. This is a separate function to keep message formatting off the hot path (see
  * `invalid-reference.ts`).
  */
-function truncatedError(chunk: Uint8Array, what: string, position: number, length: number): Error {
-  return new Error(`snapshot chunk of ${chunk.length} bytes ends inside a ${what} of ${length} bytes at ${position}`);
+function truncatedError(chunk: Uint8Array, label: string, position: number, length: number): Error {
+  return new Error(`snapshot chunk of ${chunk.length} bytes ends inside a ${label} of ${length} bytes at ${position}`);
 }

@@ -107,7 +107,7 @@ export class ValueRing {
     const statCount = wordsFor(statLength);
     const dataCount = data === null ? 0 : wordsFor(dataLength);
     const previousCount = previousLength > 0 ? wordsFor(previousLength) : 0;
-    const { words, starts } = this.segmentWithRoom(HEADER_WORDS + statCount + dataCount + previousCount);
+    const { words, starts } = this.segmentWithSpace(HEADER_WORDS + statCount + dataCount + previousCount);
     let at = starts[starts.length - 1] ?? 0;
     words[at] = statLength;
     words[at + 1] = data === null ? NONE : dataLength;
@@ -170,7 +170,7 @@ export class ValueRing {
     };
   }
 
-  private segmentWithRoom(needed: number): Segment {
+  private segmentWithSpace(needed: number): Segment {
     const last = this.segments[this.segments.length - 1];
     if (last !== undefined && (last.starts[last.starts.length - 1] ?? 0) + needed <= last.words.length) return last;
     const isLarge = needed > this.segmentWords;

@@ -126,18 +126,18 @@ export class AccessOperations {
   }
 
   /** Encodes one ACL entry of a GetAclResponse. */
-  private putEntry(rights: number, identity: string): void {
+  private putEntry(permissions: number, identity: string): void {
     this.putIdentity(identity);
     const { part, out } = this;
     out.byte(TAG_FIRST);
     // Write the length of the Acl message, which covers `rights`, the identity and, if no permission is granted, the `no_rights` flag.
-    out.varint(3 + varintBytes(part.length) + part.length + (rights === 0 ? 2 : 0));
+    out.varint(3 + varintBytes(part.length) + part.length + (permissions === 0 ? 2 : 0));
     out.byte(TAG_RIGHTS);
-    out.byte(rights);
+    out.byte(permissions);
     out.byte(TAG_SECOND);
     out.varint(part.length);
     out.raw(part.bytes, part.length);
-    if (rights === 0) {
+    if (permissions === 0) {
       out.byte(TAG_NO_RIGHTS);
       out.byte(1);
     }

@@ -24,9 +24,9 @@ interface Entry {
   identity: { scheme: string; id: string };
 }
 
-function grant(rights: number, identity: string): Entry {
+function grant(permissions: number, identity: string): Entry {
   const colon = identity.indexOf(':');
-  return { rights, identity: { scheme: identity.slice(0, colon), id: identity.slice(colon + 1) } };
+  return { rights: permissions, identity: { scheme: identity.slice(0, colon), id: identity.slice(colon + 1) } };
 }
 
 const set = (path: string, ...acl: Entry[]): Operation => ({ type: 'setAcl', path, acl, aversion: null });
@@ -50,39 +50,39 @@ function audit(driver: TreeDriver): void {
 
 describe('permissions', () => {
   const OPERATIONS: [string, number, (driver: TreeDriver, identities: string[]) => number][] = [
-    ['getData', READ, (driver, who) => driver.read({ type: 'getData', path: '/p', watch: false }, as(...who)).code],
-    ['exists', READ, (driver, who) => driver.read({ type: 'exists', path: '/p', watch: false }, as(...who)).code],
-    ['getChildren', READ, (driver, who) => driver.read({ type: 'getChildren', path: '/p', watch: false }, as(...who)).code],
-    ['getAcl', READ | ADMIN, (driver, who) => driver.read(get('/p'), as(...who)).code],
-    ['setData', WRITE, (driver, who) => driver.write(data('/p'), by(...who)).code],
-    ['create', CREATE, (driver, who) => driver.write(create('/p/new'), by(...who)).code],
-    ['delete', DELETE, (driver, who) => driver.write(remove('/p/c'), by(...who)).code],
-    ['setAcl', ADMIN, (driver, who) => driver.write(set('/p', grant(1, 'world:anyone')), by(...who)).code],
-    ['check', READ, (driver, who) => multi(driver, who, { type: 'check', path: '/p', version: -1 })],
-    ['create in a multi', CREATE, (driver, who) => multi(driver, who, create('/p/new'))],
-    ['setData in a multi', WRITE, (driver, who) => multi(driver, who, data('/p'))],
-    ['delete in a multi', DELETE, (driver, who) => multi(driver, who, remove('/p/c'))],
-    ['getData in a multi', READ, (driver, who) => multi(driver, who, { type: 'getData', path: '/p' })],
-    ['getChildren in a multi', READ, (driver, who) => multi(driver, who, { type: 'getChildren', path: '/p' })],
-    ['exists in a multi', READ, (driver, who) => multi(driver, who, { type: 'exists', path: '/p' })],
-    ['checkNotExists in a multi', READ, (driver, who) => multi(driver, who, { type: 'checkNotExists', path: '/p/none' })],
-    ['getData in a multiRead', READ, (driver, who) => multiRead(driver, who, 'getData')],
-    ['getChildren in a multiRead', READ, (driver, who) => multiRead(driver, who, 'getChildren')],
-    ['exists in a multiRead', READ, (driver, who) => multiRead(driver, who, 'exists')],
+    ['getData', READ, (driver, identities) => driver.read({ type: 'getData', path: '/p', watch: false }, as(...identities)).code],
+    ['exists', READ, (driver, identities) => driver.read({ type: 'exists', path: '/p', watch: false }, as(...identities)).code],
+    ['getChildren', READ, (driver, identities) => driver.read({ type: 'getChildren', path: '/p', watch: false }, as(...identities)).code],
+    ['getAcl', READ | ADMIN, (driver, identities) => driver.read(get('/p'), as(...identities)).code],
+    ['setData', WRITE, (driver, identities) => driver.write(data('/p'), by(...identities)).code],
+    ['create', CREATE, (driver, identities) => driver.write(create('/p/new'), by(...identities)).code],
+    ['delete', DELETE, (driver, identities) => driver.write(remove('/p/c'), by(...identities)).code],
+    ['setAcl', ADMIN, (driver, identities) => driver.write(set('/p', grant(1, 'world:anyone')), by(...identities)).code],
+    ['check', READ, (driver, identities) => multi(driver, identities, { type: 'check', path: '/p', version: -1 })],
+    ['create in a multi', CREATE, (driver, identities) => multi(driver, identities, create('/p/new'))],
+    ['setData in a multi', WRITE, (driver, identities) => multi(driver, identities, data('/p'))],
+    ['delete in a multi', DELETE, (driver, identities) => multi(driver, identities, remove('/p/c'))],
+    ['getData in a multi', READ, (driver, identities) => multi(driver, identities, { type: 'getData', path: '/p' })],
+    ['getChildren in a multi', READ, (driver, identities) => multi(driver, identities, { type: 'getChildren', path: '/p' })],
+    ['exists in a multi', READ, (driver, identities) => multi(driver, identities, { type: 'exists', path: '/p' })],
+    ['checkNotExists in a multi', READ, (driver, identities) => multi(driver, identities, { type: 'checkNotExists', path: '/p/none' })],
+    ['getData in a multiRead', READ, (driver, identities) => multiRead(driver, identities, 'getData')],
+    ['getChildren in a multiRead', READ, (driver, identities) => multiRead(driver, identities, 'getChildren')],
+    ['exists in a multiRead', READ, (driver, identities) => multiRead(driver, identities, 'exists')],
   ];
 
   /** Runs a multiRead of `/` and `/p`. Checks that the read of `/` succeeds, and returns the result code of the read of `/p`. */
-  function multiRead(driver: TreeDriver, who: string[], type: 'getData' | 'getChildren' | 'exists'): number {
+  function multiRead(driver: TreeDriver, identities: string[], type: 'getData' | 'getChildren' | 'exists'): number {
     const parts = [{ type: 'exists', path: '/' } as const, { type, path: '/p' }];
-    const { result } = driver.read({ type: 'multiRead', parts }, as(...who));
+    const { result } = driver.read({ type: 'multiRead', parts }, as(...identities));
     if (result?.type !== 'multiRead') throw new Error('no results');
     expect(result.results[0]?.code).toBe(0);
     return result.results[1]?.code ?? NaN;
   }
 
-  function multi(driver: TreeDriver, who: string[], part: unknown): number {
+  function multi(driver: TreeDriver, identities: string[], part: unknown): number {
     const parts = [create('/side'), part] as Extract<Operation, { type: 'multi' }>['parts'];
-    const { code } = driver.write({ type: 'multi', parts }, by(...who));
+    const { code } = driver.write({ type: 'multi', parts }, by(...identities));
     // If one operation of a multi is denied, the operations before it are rolled back (S47).
     expect(driver.tree.lookup('/side') !== null).toBe(code === 0);
     return code;
@@ -446,7 +446,7 @@ describe('S48 ACL memory', () => {
 });
 
 describe('session identities', () => {
-  const who = (driver: TreeDriver, caller: ReadCaller): string[] => {
+  const whoAmI = (driver: TreeDriver, caller: ReadCaller): string[] => {
     const { result } = driver.read({ type: 'whoAmI' }, caller);
     if (result?.type !== 'whoAmI') throw new Error('no identities');
     return result.identities.map(({ scheme, id }) => `${scheme}:${id}`);
@@ -457,17 +457,17 @@ describe('session identities', () => {
     const sessionId = driver.open(1, 10_000, ['ip:10.0.0.1', CERTIFICATE]);
     expect(driver.authenticate(sessionId, BOB, BOB).code).toBe(0);
     const session: ReadCaller = { sessionId, identities: [] };
-    expect(who(driver, session)).toEqual(['ip:10.0.0.1', CERTIFICATE, 'digest:bob']);
-    expect(who(driver, { sessionId, identities: [EVE, 'ip:10.0.0.1'] })).toEqual(['ip:10.0.0.1', CERTIFICATE, 'digest:bob', 'digest:eve']);
+    expect(whoAmI(driver, session)).toEqual(['ip:10.0.0.1', CERTIFICATE, 'digest:bob']);
+    expect(whoAmI(driver, { sessionId, identities: [EVE, 'ip:10.0.0.1'] })).toEqual(['ip:10.0.0.1', CERTIFICATE, 'digest:bob', 'digest:eve']);
     driver.attach(sessionId, 1, ['ip:10.0.0.2']);
-    expect(who(driver, session)).toEqual(['ip:10.0.0.2', 'digest:bob']);
-    expect(who(driver, as())).toEqual([]);
+    expect(whoAmI(driver, session)).toEqual(['ip:10.0.0.2', 'digest:bob']);
+    expect(whoAmI(driver, as())).toEqual([]);
     driver.create('/x', { acl: [grant(31, BOB)] });
     expect(driver.write(data('/x'), { sessionId }).code).toBe(0);
     expect(driver.write(data('/x')).code).toBe(ErrorCode.NOAUTH);
     audit(driver);
     driver.expire(sessionId);
-    expect(who(driver, session)).toEqual([]);
+    expect(whoAmI(driver, session)).toEqual([]);
     expect(driver.read({ type: 'getData', path: '/x', watch: false }, session).code).toBe(ErrorCode.NOAUTH);
   });
 
@@ -476,12 +476,12 @@ describe('session identities', () => {
     const sessionId = driver.open(1, 10_000, ['ip:10.0.0.1']);
     const many = Array.from({ length: IDENTITIES_MAX - 1 }, (_, n) => `digest:u${n}:h`);
     expect(driver.authenticate(sessionId, ...many, EVE).code).toBe(ErrorCode.BADARGUMENTS);
-    expect(who(driver, { sessionId, identities: [] })).toEqual(['ip:10.0.0.1']);
+    expect(whoAmI(driver, { sessionId, identities: [] })).toEqual(['ip:10.0.0.1']);
     expect(driver.authenticate(sessionId, ...many).code).toBe(0);
     expect(driver.authenticate(sessionId, 'digest:u0:h').code).toBe(0);
     expect(driver.authenticate(sessionId, EVE).code).toBe(ErrorCode.BADARGUMENTS);
     driver.attach(sessionId, 1, ['ip:1.1.1.1', 'ip:1.1.1.2', 'ip:1.1.1.3']);
-    expect(who(driver, { sessionId, identities: [] })).toHaveLength(IDENTITIES_MAX);
+    expect(whoAmI(driver, { sessionId, identities: [] })).toHaveLength(IDENTITIES_MAX);
     audit(driver);
   });
 
@@ -501,12 +501,12 @@ describe('session identities', () => {
     expect(isRoot()).toBe(true);
     driver.attach(sessionId, 1, [], EVE);
     expect(isRoot()).toBe(false);
-    expect(who(driver, { sessionId, identities: [] })).toEqual(['digest:bob']);
+    expect(whoAmI(driver, { sessionId, identities: [] })).toEqual(['digest:bob']);
     driver.attach(sessionId, 1, [], '');
     expect(isRoot()).toBe(false);
     driver.attach(sessionId, 1, [], BOB);
     expect(isRoot()).toBe(true);
-    expect(who(driver, { sessionId, identities: [] })).toEqual(['digest:bob', 'super:']);
+    expect(whoAmI(driver, { sessionId, identities: [] })).toEqual(['digest:bob', 'super:']);
     // Superuser status that comes from a client certificate is an identity of the connection, not of the session.
     driver.attach(sessionId, 1, ['super:'], '');
     expect(isRoot()).toBe(true);
@@ -549,7 +549,7 @@ describe('session identities', () => {
     expect(loaded.tree.digest()).toBe(digest);
     audit(loaded);
     audit(driver);
-    expect(who(loaded, { sessionId, identities: [] })).toEqual(['ip:10.0.0.1', 'digest:bob']);
+    expect(whoAmI(loaded, { sessionId, identities: [] })).toEqual(['ip:10.0.0.1', 'digest:bob']);
     expect(aclOf(loaded, '/n8')).toEqual(['31 x509:CN=1', '1 ip:10.0.0.8']);
   });
 });

@@ -9,7 +9,7 @@ import type { AccessCheck } from './access-check';
 import type { Operation } from './operation';
 import { OperationDecoder } from './operation-decoder';
 
-const RIGHTS_ALL = 31;
+const ALL_PERMISSIONS = 31;
 const FIELD_RIGHTS = 1;
 const FIELD_IDENTITY = 2;
 const FIELD_NO_RIGHTS = 3;
@@ -66,13 +66,13 @@ export class AclRequest {
     if (this.seen.size > ACL_ENTRIES_MAX || this.length > ACL_BYTES_MAX) {
       return this.invalid('the access control list is too long');
     }
-    this.open = this.seen.size === 1 && this.seen.has(`${RIGHTS_ALL} ${ANYONE}`);
+    this.open = this.seen.size === 1 && this.seen.has(`${ALL_PERMISSIONS} ${ANYONE}`);
     return ErrorCode.OK;
   }
 
   /** Returns true if the path and the parsed ACL together identify the znode as the access policy znode. */
   marksPolicy(buffer: Uint8Array, { pathStart, pathEnd }: Pick<Operation, 'pathStart' | 'pathEnd'>): boolean {
-    return !this.open && isPolicyPath(buffer, pathStart, pathEnd) && this.seen.size === 1 && this.seen.has(`${RIGHTS_ALL} ${ADMIN}`);
+    return !this.open && isPolicyPath(buffer, pathStart, pathEnd) && this.seen.size === 1 && this.seen.has(`${ALL_PERMISSIONS} ${ADMIN}`);
   }
 
   /** Returns the ID of the parsed ACL and increments its reference count. */
@@ -82,23 +82,23 @@ export class AclRequest {
 
   private entry(range: Uint8Array): boolean {
     const decoder = this.decoder;
-    let rights = 0;
-    let noRights = false;
+    let permissions = 0;
+    let noPermissions = false;
     let identity: Uint8Array | null = null;
     decoder.open(range, 0, range.length);
     for (let field = decoder.next(); field !== 0; field = decoder.next()) {
       if (field === FIELD_RIGHTS) {
-        rights = decoder.takeNumber();
+        permissions = decoder.takeNumber();
       } else if (field === FIELD_IDENTITY) {
         identity = decoder.takeBytes();
       } else if (field === FIELD_NO_RIGHTS) {
-        noRights = decoder.takeNumber() !== 0;
+        noPermissions = decoder.takeNumber() !== 0;
       } else {
         decoder.skip();
       }
     }
-    const rightsMin = noRights && this.state.featureLevel >= Feature.emptyRights ? 0 : 1;
-    if (decoder.malformed || rights < rightsMin || rights > RIGHTS_ALL) {
+    const permissionsMin = noPermissions && this.state.featureLevel >= Feature.emptyRights ? 0 : 1;
+    if (decoder.malformed || permissions < permissionsMin || permissions > ALL_PERMISSIONS) {
       return this.refuse('rights must be a sum of 1, 2, 4, 8 and 16');
     }
     if (identity === null) {
@@ -120,22 +120,22 @@ export class AclRequest {
       return this.refuse('an identity is malformed');
     }
     if (scheme === 'auth') {
-      return this.expand(rights);
+      return this.expand(permissions);
     }
     const text = `${scheme}:${id}`;
     if (parseAnyIdentity(text) === null || (this.state.featureLevel < Feature.accessPolicy && parseIdentity(text) === null)) {
       return this.refuse('unknown scheme, or an id that is not of its form');
     }
-    return this.add(rights, text);
+    return this.add(permissions, text);
   }
 
   /** Expands an `auth` entry. Its ID is ignored, as in ZooKeeper. */
-  private expand(rights: number): boolean {
+  private expand(permissions: number): boolean {
     let found = false;
     for (const identities of [this.access.session, this.access.caller]) {
       for (const identity of authenticatedNames(identities)) {
         found = true;
-        if (!this.add(rights, identity)) {
+        if (!this.add(permissions, identity)) {
           return false;
         }
       }
@@ -143,15 +143,15 @@ export class AclRequest {
     return found || this.refuse('auth without an identity');
   }
 
-  private add(rights: number, identity: string): boolean {
-    const key = `${rights} ${identity}`;
+  private add(permissions: number, identity: string): boolean {
+    const key = `${permissions} ${identity}`;
     if (this.seen.has(key)) {
       return true;
     }
     this.seen.add(key);
-    const room = this.length + 3 + identity.length * 3;
-    if (room > this.bytes.length) {
-      const larger = new Uint8Array(room * 2);
+    const requiredBytes = this.length + 3 + identity.length * 3;
+    if (requiredBytes > this.bytes.length) {
+      const larger = new Uint8Array(requiredBytes * 2);
       larger.set(this.bytes.subarray(0, this.length));
       this.bytes = larger;
     }
@@ -160,7 +160,7 @@ export class AclRequest {
     if (end - start > IDENTITY_BYTES_MAX) {
       return this.refuse('an identity is too long');
     }
-    this.bytes[this.length] = rights;
+    this.bytes[this.length] = permissions;
     this.bytes[this.length + 1] = (end - start) & 0xff;
     this.bytes[this.length + 2] = (end - start) >> 8;
     this.length = end;

@@ -28,7 +28,7 @@ export interface CreationContext extends CommandContext {
 
 export interface DeletionContext extends CommandContext {
   readonly undo: UndoLog | null;
-  versionMatches(wanted: number, version: number): boolean;
+  versionMatches(expected: number, version: number): boolean;
   remove(row: number): void;
   endRemovals(): void;
 }

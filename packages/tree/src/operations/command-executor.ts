@@ -320,8 +320,8 @@ export class CommandExecutor implements CreationContext, DeletionContext {
     return ErrorCode.OK;
   }
 
-  versionMatches(wanted: number, version: number): boolean {
-    return wanted === VERSION_ANY || wanted === version;
+  versionMatches(expected: number, version: number): boolean {
+    return expected === VERSION_ANY || expected === version;
   }
 
   /** Validates a path. The results in `scan` are valid until the next call. */

@@ -25,10 +25,10 @@ export class MultiExecutor {
   }
 
   /**
-   * Executes the multi and leaves the response in the encoder. `keepsAnswer` is true if the response is stored until the session
+   * Executes the multi and leaves the response in the encoder. `storesResponse` is true if the response is stored until the session
    * acknowledges it.
    */
-  execute(zxid: number, buffer: Uint8Array, { parts, partCount }: OperationDecoder, session: Session | null, keepsAnswer: boolean): number {
+  execute(zxid: number, buffer: Uint8Array, { parts, partCount }: OperationDecoder, session: Session | null, storesResponse: boolean): number {
     const { encoder, commands, undo, results, state } = this;
     if (partCount > state.options.maxMultiParts) {
       encoder.begin(zxid, ErrorCode.BADARGUMENTS, 'too many parts');
@@ -48,7 +48,7 @@ export class MultiExecutor {
       }
       code = commands.execute(buffer, part, session);
       if (code === ErrorCode.OK && isRead(part.field)) {
-        if (keepsAnswer && state.sessions.storedAnswers.bytes > (state.options.maxStoredAnswerBytes ?? ALL_STORED_ANSWER_BYTES_MAX)) {
+        if (storesResponse && state.sessions.storedAnswers.bytes > (state.options.maxStoredAnswerBytes ?? ALL_STORED_ANSWER_BYTES_MAX)) {
           code = ErrorCode.THROTTLEDOP;
         } else if (!results.read(part, commands.row, encoder, MULTI_READ_BYTES_MAX)) {
           code = ErrorCode.DATATOOLARGE;

@@ -49,8 +49,8 @@ describe('null data', () => {
       ['zookeeper', undefined],
     ]);
     const parts = [{ type: 'getData', path: '/none' } as const, { type: 'getData', path: '/empty' } as const];
-    for (const answer of [driver.read({ type: 'multiRead', parts }), driver.write({ type: 'multi', parts }).answer]) {
-      const read = answer?.result;
+    for (const response of [driver.read({ type: 'multiRead', parts }), driver.write({ type: 'multi', parts }).answer]) {
+      const read = response?.result;
       expect(read?.type === 'multiRead' || read?.type === 'multi' ? read.results : []).toEqual([
         { code: 0, result: expect.objectContaining({ type: 'getData', data: EMPTY, noData: true }) as unknown },
         { code: 0, result: { type: 'getData', data: EMPTY, stat: expect.anything() as unknown } },

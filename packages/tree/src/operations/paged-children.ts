@@ -56,8 +56,8 @@ export class PagedChildren {
     if (resumed && token === null) {
       return 'malformedToken';
     }
-    const wanted = operation.pageSize > 0 ? operation.pageSize : PAGE_CHILDREN_MAX;
-    const countMax = paged ? Math.min(wanted, PAGE_CHILDREN_MAX) : Number.MAX_SAFE_INTEGER;
+    const requestedPageSize = operation.pageSize > 0 ? operation.pageSize : PAGE_CHILDREN_MAX;
+    const countMax = paged ? Math.min(requestedPageSize, PAGE_CHILDREN_MAX) : Number.MAX_SAFE_INTEGER;
     const bytesMax = paged ? PAGE_BYTES_MAX : LIST_BYTES_MAX;
     out.length = 0;
     this.rows = 0;

@@ -264,10 +264,10 @@ describe('quotas', () => {
 
   it('are authorized by the ACL of /zookeeper/quota', () => {
     const driver = populatedTree();
-    const grantTo = (rights: number): Operation => ({
+    const grantTo = (permissions: number): Operation => ({
       type: 'setAcl',
       path: '/zookeeper/quota',
-      acl: [{ rights, identity: { scheme: 'world', id: 'anyone' } }],
+      acl: [{ rights: permissions, identity: { scheme: 'world', id: 'anyone' } }],
       aversion: null,
     });
     const attempts = (): number[] => [

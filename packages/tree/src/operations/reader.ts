@@ -56,7 +56,7 @@ export class Reader {
     out.code = this.decoder.decode(buffer, start, end);
     if (out.code === ErrorCode.OK) {
       encoder.begin(zxid, ErrorCode.OK, '');
-      out.code = this.answer(buffer, this.decoder.operation, caller);
+      out.code = this.executeRead(buffer, this.decoder.operation, caller);
     }
     if (out.code !== ErrorCode.OK) {
       encoder.begin(zxid, out.code, this.reason);
@@ -70,7 +70,7 @@ export class Reader {
   }
 
   /** Executes a read, writes its result to the encoder, and returns the error code. */
-  private answer(buffer: Uint8Array, operation: Operation, caller: ReadCaller): number {
+  private executeRead(buffer: Uint8Array, operation: Operation, caller: ReadCaller): number {
     switch (operation.field) {
       case OperationField.exists:
       case OperationField.getData:

@@ -22,9 +22,9 @@ const removeAll = (path: string, version: number | null = null): Extract<Operati
 });
 /** The identity that has all permissions in the ACLs built by `acl` below. Everyone else gets only the permissions passed to `acl`. */
 const OWNER = 'ip:10.0.0.1';
-const acl = (everybody: number): readonly Acl[] => [
+const acl = (worldPermissions: number): readonly Acl[] => [
   { rights: 31, identity: { scheme: 'ip', id: '10.0.0.1' } },
-  ...(everybody === 0 ? [] : [{ rights: everybody, identity: { scheme: 'world', id: 'anyone' } }]),
+  ...(worldPermissions === 0 ? [] : [{ rights: worldPermissions, identity: { scheme: 'world', id: 'anyone' } }]),
 ];
 const READ = 1;
 const CREATE = 4;

@@ -7,9 +7,9 @@ import { Tree } from '../tree';
 
 const LIMITS = { ...TEST_LIMITS, maxDataBytes: 1 << 20 };
 const ROOT = { caller: ['super:'] };
-const who = 'x509:CN=ann';
-const ANN = { caller: [who] };
-const READER = { sessionId: 0, identities: [who] };
+const subject = 'x509:CN=ann';
+const ANN = { caller: [subject] };
+const READER = { sessionId: 0, identities: [subject] };
 const data = new Uint8Array(0);
 const BASE: AccessPolicy = { anonymous: false, users: [], roles: [{ name: 'admin', members: ['x509:CN=boss'] }], rules: [] };
 const FIRST = { data: encodePolicy(BASE), acl: POLICY_ACL };
@@ -60,27 +60,27 @@ describe('the policy znode', () => {
     [{ anonymous: 'no' }, 'anonymous: true or false'],
     [{ roles: [] }, 'needs a member'],
     [{ roles: [{ name: 'admin', members: ['world:anyone'] }] }, 'takes no members of world'],
-    [{ rules: [{ path: '/a/', who, allow: [] }] }, 'rules[0]: invalid path'],
+    [{ rules: [{ path: '/a/', who: subject, allow: [] }] }, 'rules[0]: invalid path'],
     [{ rules: [{ path: '/a', who: 'role:nobody', deny: ['read'] }] }, 'no such role'],
     [{ rules: [{ path: '/a', who: 'ip:1.2.3', deny: ['read'] }] }, 'not of its form'],
-    [{ rules: [{ path: '/a', who, allow: ['read'], denny: ['read'] }] }, 'no other fields'],
+    [{ rules: [{ path: '/a', who: subject, allow: ['read'], denny: ['read'] }] }, 'no other fields'],
     [{ users: [{ name: 'a', id: '0'.repeat(16), password: 'plain' }] }, 'a hash is wanted'],
-    [{ rules: Array(10_001).fill({ path: '/a', who, allow: [] }) }, 'at most 10000'],
+    [{ rules: Array(10_001).fill({ path: '/a', who: subject, allow: [] }) }, 'at most 10000'],
   ])('rejects invalid policy %# with a specific message', (change, words) => {
     expect(treeWithRules([]).write(setPolicy(change), ROOT).answer?.message).toContain(words);
   });
 });
 
 test('a grant on a path covers neither its ancestors nor siblings with the same prefix', () => {
-  const driver = treeWithRules([{ path: '/teams/a', who, allow: rightNames }]);
+  const driver = treeWithRules([{ path: '/teams/a', who: subject, allow: rightNames }]);
   expect(driver.create('/teams/a/x', { parents: true }, ANN).code).toBe(ErrorCode.NOAUTH);
   driver.create('/teams', {}, ROOT);
-  const made = [
+  const results = [
     driver.create('/teams/a/x', { parents: true }, ANN),
     driver.create('/teams/ab', {}, ANN),
     driver.create('/teams/a', { sequential: true }, ANN),
   ];
-  expect(made.map(({ code }) => errorName(code))).toEqual(['OK', 'NOAUTH', 'NOAUTH']);
+  expect(results.map(({ code }) => errorName(code))).toEqual(['OK', 'NOAUTH', 'NOAUTH']);
 });
 
 test('a stored response is not replayed after read permission is revoked, or to the holder of another token', () => {
@@ -90,7 +90,7 @@ test('a stored response is not replayed after read permission is revoked, or to 
     requestId: new Uint8Array(16).fill(1),
     caller: [encodeLogin({ identities: [name], expiresAtMs, userId: '' })],
   });
-  const numbered = { sessionId: driver.open(1, 10_000, [who]), sequence: 1 };
+  const numbered = { sessionId: driver.open(1, 10_000, [subject]), sequence: 1 };
   const { zxid } = driver.write(read, as('oidc:a', 1));
   driver.write(read, numbered);
   expect(driver.write(read, as('oidc:a', 2)).answer).toMatchObject({ code: 0, zxid });
@@ -101,14 +101,14 @@ test('a stored response is not replayed after read permission is revoked, or to 
 });
 
 test('cached results are invalidated when a row is reused or the policy changes', () => {
-  const driver = treeWithRules([{ path: '/a', who, allow: ['read'] }]);
+  const driver = treeWithRules([{ path: '/a', who: subject, allow: ['read'] }]);
   const read = (path: string): string => errorName(driver.read({ type: 'getData', path, watch: false }, READER).code);
   driver.create('/a', {}, ROOT);
   expect(read('/a')).toBe('OK');
   driver.write({ type: 'delete', path: '/a', version: null }, ROOT);
   driver.create('/b', {}, ROOT);
   expect(read('/b')).toBe('NOAUTH');
-  driver.write(setPolicy({ rules: [{ path: '/b', who, allow: ['read'] }] }), ROOT);
+  driver.write(setPolicy({ rules: [{ path: '/b', who: subject, allow: ['read'] }] }), ROOT);
   expect(read('/b')).toBe('OK');
 });
 
@@ -123,12 +123,12 @@ test('a deny rule does not authenticate a digest identity, and a rule for anothe
 });
 
 test('filtering work is bounded: hidden children are not scanned, and a multi fails if evaluating its rules takes too many steps', () => {
-  const many = treeWithRules([3, 250, 251].map((n) => ({ path: `/t/${n}`, who, allow: ['read'] })));
+  const many = treeWithRules([3, 250, 251].map((n) => ({ path: `/t/${n}`, who: subject, allow: ['read'] })));
   for (let n = 0; n < 500; n += 1) many.create(`/t/${n}`, { parents: true }, ROOT);
   const { result, rows } = many.read({ type: 'getChildren', path: '/t', watch: false, pageSize: 9 }, READER);
   expect(result).toMatchObject({ children: ['251', '250', '3'] });
   expect(rows).toBeLessThan(150);
-  const driver = treeWithRules(Array.from({ length: 2_000 }, (_, n) => ({ path: `/${n}`, who, allow: ['read'] })));
+  const driver = treeWithRules(Array.from({ length: 2_000 }, (_, n) => ({ path: `/${n}`, who: subject, allow: ['read'] })));
   const parts = Array.from({ length: 20 }, () => ({ type: 'exists', path: '/' }) as const);
   expect(driver.write({ type: 'multi', parts }, ANN).answer?.message).toContain('many rules');
 });
@@ -143,8 +143,8 @@ test.each(Array.from({ length: 25 }, (_, seed) => seed))(
     const random = new SeededRandom(seed);
     const rules: AccessRule[] = [
       { path: seed % 2 === 0 ? '/' : random.pick(NAMES), who: 'auth:', allow: rightNames },
-      ...[1, 2].map(() => ({ path: random.pick(PATHS), who, allow: ['read'] as const })),
-      ...[1, 2, 3].map(() => ({ path: random.pick(PATHS), who, deny: rightNames })),
+      ...[1, 2].map(() => ({ path: random.pick(PATHS), who: subject, allow: ['read'] as const })),
+      ...[1, 2, 3].map(() => ({ path: random.pick(PATHS), who: subject, deny: rightNames })),
     ];
     const mayRead = (path: string): boolean =>
       rules.some((rule) => covers(rule.path, path)) && !rules.some((rule) => rule.deny && covers(rule.path, path));

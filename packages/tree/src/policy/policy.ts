@@ -43,7 +43,7 @@ export class Policy {
       append(this.rulesOf, who, { pathIndex: this.paths.add(path), allow: bitsOf(allow), deny: bitsOf(deny) });
     }
     const named = new Set([...this.rolesOf.keys(), ...this.rulesOf.keys()]);
-    this.blocks = [...named].flatMap((who) => (who.startsWith('ip:') ? (parseAnyIdentity(who) ?? []) : []));
+    this.blocks = [...named].flatMap((subject) => (subject.startsWith('ip:') ? (parseAnyIdentity(subject) ?? []) : []));
     this.noGrants = new Grants(this.paths, []);
   }
 
@@ -89,9 +89,9 @@ export class Policy {
  */
 function validatePolicy({ users, roles, rules }: AccessPolicy): string | null {
   const known = new Set([...users.flatMap(({ name }) => [`user:${name}`, `sasl:${name}`]), ...roles.map(({ name }) => `role:${name}`)]);
-  const validateSubject = (who: string): string | null => {
-    if (who !== AUTHENTICATED && parseAnyIdentity(who) === null) return 'unknown scheme, or an id that is not of its form';
-    return /^(user|sasl|role):/.test(who) && !known.has(who) ? `there is no such ${who.startsWith('role:') ? 'role' : 'user'}` : null;
+  const validateSubject = (subject: string): string | null => {
+    if (subject !== AUTHENTICATED && parseAnyIdentity(subject) === null) return 'unknown scheme, or an id that is not of its form';
+    return /^(user|sasl|role):/.test(subject) && !known.has(subject) ? `there is no such ${subject.startsWith('role:') ? 'role' : 'user'}` : null;
   };
   for (const [at, { members }] of roles.entries()) {
     for (const [index, member] of members.entries()) {
@@ -107,7 +107,7 @@ function validatePolicy({ users, roles, rules }: AccessPolicy): string | null {
   }
   const admins = roles.find(({ name }) => name === ADMIN_ROLE)?.members ?? [];
   if (admins.length === 0) return `the role ${ADMIN_ROLE} needs a member`;
-  return admins.some((who) => /^(world|auth|ip):/.test(who)) ? `the role ${ADMIN_ROLE} takes no members of world, auth or ip` : null;
+  return admins.some((subject) => /^(world|auth|ip):/.test(subject)) ? `the role ${ADMIN_ROLE} takes no members of world, auth or ip` : null;
 }
 
 function bitsOf(names: readonly RightName[] = []): number {

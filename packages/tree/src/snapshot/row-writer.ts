@@ -27,7 +27,7 @@ export class RowWriter extends RecordWriter {
     const base = columns.base(row);
     const pathLength = words[base + Field.pathLength] ?? 0;
     const dataLength = words[base + Field.dataLength] ?? 0;
-    this.makeRoom(FIXED_BYTES_MAX + pathLength + dataLength);
+    this.ensureCapacity(FIXED_BYTES_MAX + pathLength + dataLength);
     const { bytes, view } = this;
     let at = this.length;
     bytes[at] = RecordType.znode;
@@ -72,7 +72,7 @@ export class RowWriter extends RecordWriter {
     }
   }
 
-  private makeRoom(more: number): void {
+  private ensureCapacity(more: number): void {
     if (this.length + more > this.bytes.length) {
       const larger = new Uint8Array(Math.max(this.bytes.length * 2, this.length + more));
       larger.set(this.bytes.subarray(0, this.length));

@@ -237,8 +237,8 @@ export class SnapshotWriter implements SnapshotCursor, RowSaver, SessionSaver {
       out.int32(segment.operationLow[index] ?? 0);
       out.int32(segment.operationHigh[index] ?? 0);
       out.int32(segment.codes[index] ?? 0);
-      const answer = segment.answer(index);
-      out.blob(answer, 0, answer.length);
+      const response = segment.answer(index);
+      out.blob(response, 0, response.length);
       this.requestIdPosition += 1;
     }
     if (this.requestIdPosition === this.requestIdEnd) {

@@ -57,7 +57,7 @@ export class StateLoader {
   private readonly unsortedParents = new Set<number>();
   /** Rows of the znodes that were loaded before their ACL. They must be rehashed once the ACL is known. */
   private readonly rowsBeforeTheirAcl: number[] = [];
-  private answerWords = new Int32Array(1024);
+  private responseWords = new Int32Array(1024);
   /** Parent of the previously loaded znode. It is cached because siblings usually arrive consecutively. */
   private lastParent = ROOT_ROW;
   /** Offset of the previously loaded znode's path in the chunk, or -1 if that path is not available to compare with the next path. */
@@ -447,13 +447,13 @@ export class StateLoader {
   }
 
   private alignedWords(bytes: Uint8Array, start: number, length: number): Int32Array {
-    if (length > this.answerWords.length * 4) {
-      this.answerWords = new Int32Array(length);
+    if (length > this.responseWords.length * 4) {
+      this.responseWords = new Int32Array(length);
     }
-    const target = new Uint8Array(this.answerWords.buffer);
+    const target = new Uint8Array(this.responseWords.buffer);
     target.set(bytes.subarray(start, start + length));
     target.fill(0, length, (length + 3) & ~3);
-    return this.answerWords;
+    return this.responseWords;
   }
 }
 
@@ -473,9 +473,9 @@ function sameBytes({ bytes, view }: RecordReader, one: number, other: number, le
   return true;
 }
 
-function expectEqual(what: string, expected: number | string, actual: number | string): void {
+function expectEqual(label: string, expected: number | string, actual: number | string): void {
   if (expected !== actual) {
-    throw new Error(`snapshot verification failed for ${what}: expected ${expected}, got ${actual}`);
+    throw new Error(`snapshot verification failed for ${label}: expected ${expected}, got ${actual}`);
   }
 }
 

@@ -318,14 +318,14 @@ function hashOf(bytes: Uint8Array, start: number, end: number): number {
 function decodeAcl(bytes: Uint8Array, start: number, end: number): readonly AclEntry[] {
   const entries: AclEntry[] = [];
   for (let at = start; at < end;) {
-    const rights = bytes[at] ?? 0;
+    const permissions = bytes[at] ?? 0;
     const length = (bytes[at + 1] ?? 0) | ((bytes[at + 2] ?? 0) << 8);
     at += 3;
     const identity = parseAnyIdentity(readUtf8(bytes, at, at + length));
     if (identity === null) {
       throw new Error('an ACL contains an invalid identity');
     }
-    entries.push({ rights, ...identity });
+    entries.push({ rights: permissions, ...identity });
     at += length;
   }
   return entries;

@@ -158,11 +158,11 @@ function parseV6(text: string, end: number): number[] | null {
   if (missing < 2) {
     return null;
   }
-  const whole = new Array<number>(V6_BYTES).fill(0);
+  const expanded = new Array<number>(V6_BYTES).fill(0);
   for (let i = 0; i < bytes.length; i += 1) {
-    whole[i < gap ? i : i + missing] = bytes[i] ?? 0;
+    expanded[i < gap ? i : i + missing] = bytes[i] ?? 0;
   }
-  return whole;
+  return expanded;
 }
 
 /** Returns the value of a hexadecimal digit, or -1. */

@@ -93,7 +93,7 @@ export class ChangeHistory implements HistoryApi {
     pathStart: number,
     pathLength: number,
   ): void {
-    const segment = this.segmentWithRoom(pathLength);
+    const segment = this.segmentWithSpace(pathLength);
     const index = segment.count;
     const start = segment.pathBytes;
     copyBytes(paths, pathStart, pathStart + pathLength, segment.paths, start);
@@ -228,7 +228,7 @@ export class ChangeHistory implements HistoryApi {
     this.heldBytes = 0;
   }
 
-  private segmentWithRoom(pathLength: number): HistorySegment {
+  private segmentWithSpace(pathLength: number): HistorySegment {
     const last = this.segments[this.segments.length - 1];
     if (last !== undefined && last.count < SEGMENT_RECORDS && last.pathBytes + pathLength <= last.paths.length) {
       return last;

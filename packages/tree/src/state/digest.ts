@@ -81,11 +81,11 @@ export class ItemHasher {
 
   /** Hashes `byteLength` bytes that start at word index `start`, little-endian. Padding in the last word is ignored. */
   bytes(source: Int32Array, start: number, byteLength: number): void {
-    const whole = byteLength >>> 2;
-    this.words(source, start, start + whole);
+    const fullWords = byteLength >>> 2;
+    this.words(source, start, start + fullWords);
     const rest = byteLength & 3;
     if (rest !== 0) {
-      this.word((source[start + whole] ?? 0) & ((1 << (rest * 8)) - 1));
+      this.word((source[start + fullWords] ?? 0) & ((1 << (rest * 8)) - 1));
     }
     this.word(byteLength);
   }

@@ -5,7 +5,7 @@ import type { TreeState } from './tree-state';
 /** Estimated size of a session without stored responses: its objects, its secret and its entries in the session and timeout maps. */
 const SESSION_BYTES = 1_000;
 /** Overhead factor for stored responses, whose arrays grow by doubling. */
-const ANSWERS_FACTOR = 2;
+const RESPONSES_FACTOR = 2;
 /** Estimated overhead of a request ID's map entry. */
 const REQUEST_ID_BYTES = 150;
 /** Estimated overhead of an ACL beyond its bytes in the arena: its record and any decoded entries. */
@@ -17,7 +17,7 @@ export function estimateMemory({ store, sessions, requestIds, history }: TreeSta
   const overheadBytes =
     index.reservedBytes +
     sessions.size * SESSION_BYTES +
-    sessions.storedAnswers.bytes * ANSWERS_FACTOR +
+    sessions.storedAnswers.bytes * RESPONSES_FACTOR +
     requestIds.heldBytes +
     requestIds.count * REQUEST_ID_BYTES +
     acls.size * ACL_BYTES +

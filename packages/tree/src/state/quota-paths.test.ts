@@ -16,8 +16,8 @@ test('hasAboveOrBelow agrees with a linear search of all paths', () => {
       paths.remove(path);
       known.delete(path);
     }
-    const expected = all.map((asked) => [...known].some((other) => other !== asked && (isWithin(other, asked) || isWithin(asked, other))));
-    expect(all.map((asked) => paths.hasAboveOrBelow(asked))).toEqual(expected);
+    const expected = all.map((queried) => [...known].some((other) => other !== queried && (isWithin(other, queried) || isWithin(queried, other))));
+    expect(all.map((queried) => paths.hasAboveOrBelow(queried))).toEqual(expected);
     above += expected.filter((is) => is).length;
   }
   expect(above).toBeGreaterThan(1_000);

@@ -193,7 +193,7 @@ export class QuotaTable implements RowObserver {
     const found: QuotaOverrun[] = [];
     for (const entry of this.byPath.values()) {
       const { path, limits } = entry;
-      const look = (of: 'count' | 'bytes', used: number, soft: number, hard: number): void => {
+      const checkLimits = (of: 'count' | 'bytes', used: number, soft: number, hard: number): void => {
         if (soft >= 0 && used > soft) {
           found.push({ path, isHard: false, of, used, limit: soft });
         }
@@ -201,8 +201,8 @@ export class QuotaTable implements RowObserver {
           found.push({ path, isHard: true, of, used, limit: hard });
         }
       };
-      look('count', this.countOf(entry), limits.countSoft, limits.countHard);
-      look('bytes', this.bytesOf(entry), limits.bytesSoft, limits.bytesHard);
+      checkLimits('count', this.countOf(entry), limits.countSoft, limits.countHard);
+      checkLimits('bytes', this.bytesOf(entry), limits.bytesSoft, limits.bytesHard);
     }
     return found;
   }

@@ -307,19 +307,19 @@ function operation(random: SeededRandom): Operation {
   const text = (): string => random.pick([hard(random.below(7)), `count=1,bytes=${random.below(40)}`, 'byteHardLimit=12', '', 'what?']);
   const path = (): string => `${random.pick(['/a', '/a/b', '/c'])}${random.pick(['', '/d', '/e'])}`;
   const part = (): MultiPart => {
-    const dice = random.below(12);
-    if (dice < 2) return withParents(path(), 'x'.repeat(random.below(9)));
-    if (dice < 3) return setData(path(), 'x'.repeat(random.below(9)));
-    if (dice < 4) return remove(path(), true);
-    if (dice < 7) return withParents(znode(), text());
-    if (dice < 9) return setData(znode(), text());
-    if (dice < 10) return remove(random.below(3) === 0 ? `/zookeeper/quota${random.pick(['/a', '/c'])}` : znode(), true);
+    const roll = random.below(12);
+    if (roll < 2) return withParents(path(), 'x'.repeat(random.below(9)));
+    if (roll < 3) return setData(path(), 'x'.repeat(random.below(9)));
+    if (roll < 4) return remove(path(), true);
+    if (roll < 7) return withParents(znode(), text());
+    if (roll < 9) return setData(znode(), text());
+    if (roll < 10) return remove(random.below(3) === 0 ? `/zookeeper/quota${random.pick(['/a', '/c'])}` : znode(), true);
     return { type: 'getData', path: znode() };
   };
-  const dice = random.below(10);
-  if (dice < 2) return setQuota(top(), { countHard: random.below(7), bytesHard: random.below(40) });
-  if (dice < 3) return removeQuota(top());
-  if (dice < 6) return multi(...Array.from({ length: 1 + random.below(4) }, part));
+  const operationRoll = random.below(10);
+  if (operationRoll < 2) return setQuota(top(), { countHard: random.below(7), bytesHard: random.below(40) });
+  if (operationRoll < 3) return removeQuota(top());
+  if (operationRoll < 6) return multi(...Array.from({ length: 1 + random.below(4) }, part));
   const alone = part();
   return alone.type === 'create' || alone.type === 'setData' || alone.type === 'delete' ? alone : multi(alone);
 }
@@ -332,9 +332,9 @@ test('S60 responses, changes, quotas and znodes match the reference model, inclu
     const reference = new ReferenceTree(TEST_LIMITS.maxDataBytes);
     let replica: TreeDriver | null = null;
     for (let step = 0; step < 200; step += 1) {
-      const asked = operation(random);
-      const { code, answer } = driver.write(asked);
-      const write = { sessionId: 0, generation: 0, sequence: 0, acknowledgedSequence: 0, operation: asked };
+      const request = operation(random);
+      const { code, answer } = driver.write(request);
+      const write = { sessionId: 0, generation: 0, sequence: 0, acknowledgedSequence: 0, operation: request };
       const expected = reference.write(driver.zxid, driver.timeMs, write);
       expect({ zxid: answer?.zxid, code, result: answer?.result }).toEqual(expected);
       codes.add(code);
@@ -342,7 +342,7 @@ test('S60 responses, changes, quotas and znodes match the reference model, inclu
       if (step === 100) replica = new TreeDriver(loadSnapshot(driver.tree.beginSnapshot()));
       else if (replica !== null) {
         replica.timeMs = driver.timeMs - 1;
-        replica.write(asked);
+        replica.write(request);
       }
       if (step % 10 === 0) audit(driver);
     }

@@ -52,12 +52,12 @@ export function quotaZnodeOf(bytes: Uint8Array, start: number, end: number): Quo
     nameStart -= 1;
   }
   const name = readUtf8(bytes, nameStart, end);
-  const what = name === LIMITS_NAME ? 'limits' : name === STATS_NAME ? 'stats' : null;
-  if (what === null) {
+  const kind = name === LIMITS_NAME ? 'limits' : name === STATS_NAME ? 'stats' : null;
+  if (kind === null) {
     return null;
   }
   const path = readUtf8(bytes, start + PREFIX.length - 1, nameStart - 1) || '/';
-  return mayHaveQuota(path) ? { what, path } : null;
+  return mayHaveQuota(path) ? { what: kind, path } : null;
 }
 
 export function mayHaveQuota(path: string): boolean {

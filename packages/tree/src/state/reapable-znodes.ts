@@ -88,7 +88,7 @@ export class ReapableZnodes {
   collect(timeMs: number, max: number, found: (row: number) => void): void {
     let row = this.cursor === 0 ? this.first : this.cursor;
     let left = max;
-    for (let looked = 0; row !== 0 && left > 0 && looked < ROWS_PER_CALL; looked += 1) {
+    for (let visited = 0; row !== 0 && left > 0 && visited < ROWS_PER_CALL; visited += 1) {
       if (this.isDue(row, timeMs)) {
         found(row);
         left -= 1;

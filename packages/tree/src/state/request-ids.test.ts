@@ -59,8 +59,8 @@ describe('request IDs', () => {
     const first = driver.write(multi, { requestId: idOf(1), caller: alice });
     expect(first.code).toBe(0);
     for (const caller of [[], ['ip:10.0.0.1'], ['digest:mallory:aGFzaA==']]) {
-      const answer = driver.write(multi, { requestId: idOf(1), caller });
-      expect([answer.code, answer.repeated, answer.answer?.result]).toEqual([ErrorCode.BADARGUMENTS, false, null]);
+      const response = driver.write(multi, { requestId: idOf(1), caller });
+      expect([response.code, response.repeated, response.answer?.result]).toEqual([ErrorCode.BADARGUMENTS, false, null]);
     }
     // A retry through another replica may come from a different address.
     expectRepeat(driver.write(multi, { requestId: idOf(1), caller: ['ip:192.168.0.7', 'digest:alice:aGFzaA=='] }), first);
@@ -107,8 +107,8 @@ describe('request IDs', () => {
     const sum = new DigestSum();
     const ids = new RequestIds(sum, new ItemHasher());
     const hash = { low: 1, high: 2 };
-    const answer = new Int32Array(1);
-    for (let n = 0; n < REQUEST_IDS_MAX + 2000; n += 1) ids.append(0, idOf(n), hash, 0, answer, 4);
+    const response = new Int32Array(1);
+    for (let n = 0; n < REQUEST_IDS_MAX + 2000; n += 1) ids.append(0, idOf(n), hash, 0, response, 4);
     expect(ids.count).toBe(REQUEST_IDS_MAX);
     expect([ids.find(idOf(1999)), ids.find(idOf(2000)), ids.find(idOf(REQUEST_IDS_MAX + 1999))]).toEqual([false, true, true]);
     const large = new Int32Array(1024 * 1024);

@@ -124,7 +124,7 @@ export class RequestIds {
   /** Adds a record for a new ID. The response is the first `byteLength` bytes of `source`. */
   append(timeMs: number, id: Uint8Array, hash: OperationHash, code: number, source: Int32Array, byteLength: number): void {
     const needed = (byteLength + 3) >>> 2;
-    const segment = this.segmentWithRoom(needed);
+    const segment = this.segmentWithSpace(needed);
     const index = segment.count;
     segment.ids.set(id, index * REQUEST_ID_BYTES);
     segment.timesMs[index] = timeMs;
@@ -197,7 +197,7 @@ export class RequestIds {
     this.foundSegment = null;
   }
 
-  private segmentWithRoom(words: number): RequestIdSegment {
+  private segmentWithSpace(words: number): RequestIdSegment {
     const last = this.segments[this.segments.length - 1];
     if (last !== undefined && last.count < SEGMENT_RECORDS && last.usedWords + words <= last.words.length) {
       return last;

@@ -15,6 +15,6 @@ test('sessions that reuse pooled arrays keep their own responses', () => {
       expect(found).toEqual(numbers.map((n) => `${id},${n}`));
     }
   }
-  for (const answers of sessions) answers.prune(Infinity, sum);
+  for (const responses of sessions) responses.prune(Infinity, sum);
   expect([memory.bytes, sum.low, sum.high]).toEqual([0, 0, 0]);
 });

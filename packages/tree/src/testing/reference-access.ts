@@ -22,8 +22,8 @@ export const ANONYMOUS: ReferenceCaller = { session: [], call: [] };
 /** Returns the ACL with `auth` entries expanded and duplicates removed, or null if the ACL is invalid (INVALIDACL). */
 export function expandAcl(acl: readonly Acl[], caller: ReferenceCaller, featureLevel: number): ReferenceAcl | null {
   const kept: { rights: number; identity: string }[] = [];
-  const add = (rights: number, identity: string): void => {
-    if (!kept.some((entry) => entry.rights === rights && entry.identity === identity)) kept.push({ rights, identity });
+  const add = (permissions: number, identity: string): void => {
+    if (!kept.some((entry) => entry.rights === permissions && entry.identity === identity)) kept.push({ rights: permissions, identity });
   };
   for (const { rights, identity } of acl) {
     if (rights < (featureLevel >= Feature.emptyRights ? 0 : 1) || rights > RIGHT.all || identity.scheme.includes(':')) return null;

@@ -100,7 +100,7 @@ export interface ReferenceWrite {
   readonly caller?: readonly string[];
 }
 
-interface RequestIdAnswer {
+interface RequestIdResponse {
   readonly timeMs: number;
   readonly asked: string;
   readonly answer: ReferenceAnswer;
@@ -127,7 +127,7 @@ export class ReferenceTree {
   readonly changes: ReferenceChange[] = [];
   /** Counts of rare events, for coverage checks. */
   readonly counts = { reaped: 0, subtreesDeleted: 0, refusedByRights: 0, refusedByQuota: 0, repeatedRequestIds: 0 };
-  private readonly requestIds = new Map<string, RequestIdAnswer>();
+  private readonly requestIds = new Map<string, RequestIdResponse>();
   private births = 0;
   private zxid = 0;
   /** Offset that is added to the time in a log entry to get the timestamp that clients see. */
@@ -201,17 +201,17 @@ export class ReferenceTree {
     const session = this.sessions.get(write.sessionId);
     this.caller = { session: session === undefined ? [] : identitiesOf(session), call: write.caller ?? [] };
     const requestId = write.requestId ?? '';
-    if (requestId === '') return this.told(this.writeOf(write, session));
-    const proved = this.caller.call.filter((identity) => identity.startsWith('digest:') || identity.startsWith('x509:'));
-    const asked = JSON.stringify([write.sessionId, proved, write.operation], bytesAsText);
+    if (requestId === '') return this.withStatsUpdated(this.writeOf(write, session));
+    const authenticated = this.caller.call.filter((identity) => identity.startsWith('digest:') || identity.startsWith('x509:'));
+    const requestKey = JSON.stringify([write.sessionId, authenticated, write.operation], bytesAsText);
     const known = this.requestIds.get(requestId);
     if (known !== undefined) {
       this.counts.repeatedRequestIds += 1;
-      return known.asked === asked ? known.answer : this.refuse(ErrorCode.BADARGUMENTS);
+      return known.asked === requestKey ? known.answer : this.refuse(ErrorCode.BADARGUMENTS);
     }
-    const answer = this.told(this.writeOf(write, session));
-    if (answer !== null) this.requestIds.set(requestId, { timeMs: this.timeMs, asked, answer });
-    return answer;
+    const response = this.withStatsUpdated(this.writeOf(write, session));
+    if (response !== null) this.requestIds.set(requestId, { timeMs: this.timeMs, asked: requestKey, answer: response });
+    return response;
   }
 
   private writeOf(write: ReferenceWrite, session: ReferenceSession | undefined): ReferenceAnswer | null {
@@ -224,10 +224,10 @@ export class ReferenceTree {
     if (write.sequence === 0) return this.perform(write, write.sessionId);
     if (write.sequence <= session.lastSequence) return session.answers.get(write.sequence) ?? null;
     if (write.sequence > session.lastSequence + 1) return this.refuse(ErrorCode.GAP);
-    const answer = this.perform(write, write.sessionId);
+    const response = this.perform(write, write.sessionId);
     session.lastSequence = write.sequence;
-    session.answers.set(write.sequence, answer);
-    return answer;
+    session.answers.set(write.sequence, response);
+    return response;
   }
 
   /** Serves a read from the current state. `call` holds the identities of the connection and the call. */
@@ -383,10 +383,10 @@ export class ReferenceTree {
     if (write.proved !== undefined) return this.authenticate(sessionId, write.proved);
     const { operation } = write;
     if (operation === null) return this.refuse(ErrorCode.MARSHALLINGERROR);
-    const answer = this.execute(operation, sessionId);
-    if (answer.code === ErrorCode.NOAUTH) this.counts.refusedByRights += 1;
-    if (answer.code === ErrorCode.QUOTAEXCEEDED) this.counts.refusedByQuota += 1;
-    return answer;
+    const response = this.execute(operation, sessionId);
+    if (response.code === ErrorCode.NOAUTH) this.counts.refusedByRights += 1;
+    if (response.code === ErrorCode.QUOTAEXCEEDED) this.counts.refusedByQuota += 1;
+    return response;
   }
 
   private execute(operation: Operation, sessionId: number): ReferenceAnswer {
@@ -414,10 +414,10 @@ export class ReferenceTree {
     }
   }
 
-  private authenticate(sessionId: number, proved: readonly string[]): ReferenceAnswer {
+  private authenticate(sessionId: number, authenticated: readonly string[]): ReferenceAnswer {
     const session = this.sessions.get(sessionId);
     if (session === undefined) return this.refuse(ErrorCode.SESSIONEXPIRED);
-    const added = unique([...session.addedIdentities, ...proved]);
+    const added = unique([...session.addedIdentities, ...authenticated]);
     if (added.length + session.connectionIdentities.length > IDENTITIES_MAX) return this.refuse(ErrorCode.BADARGUMENTS);
     session.addedIdentities = added;
     return { zxid: this.zxid, code: 0, result: { type: 'addAuth' } };
@@ -431,8 +431,8 @@ export class ReferenceTree {
       const done = this.part(part, sessionId);
       if (done.code !== 0) {
         for (const [path, znode] of this.before) {
-          const made = this.znodes.get(path);
-          if (made !== undefined && made.owner !== 0) this.sessions.get(made.owner)?.owned.delete(path);
+          const current = this.znodes.get(path);
+          if (current !== undefined && current.owner !== 0) this.sessions.get(current.owner)?.owned.delete(path);
           if (znode === null) this.znodes.delete(path);
           else this.znodes.set(path, znode);
           if (znode !== null && znode.owner !== 0) this.sessions.get(znode.owner)?.owned.add(path);
@@ -581,9 +581,9 @@ export class ReferenceTree {
     this.used.clear();
   }
 
-  private told<T>(answer: T): T {
+  private withStatsUpdated<T>(response: T): T {
     this.updateStats();
-    return answer;
+    return response;
   }
 
   private useText(path: string): string {
@@ -848,8 +848,8 @@ function limitsIn(text: string): Quota {
   return { countHard: limit('countHardLimit'), countSoft: limit('count'), bytesHard: limit('byteHardLimit'), bytesSoft: limit('bytes') };
 }
 
-function isVersion(wanted: number | null, znode: Znode): boolean {
-  return wanted === null || wanted === -1 || wanted === znode.version;
+function isVersion(expected: number | null, znode: Znode): boolean {
+  return expected === null || expected === -1 || expected === znode.version;
 }
 
 function nameOf(path: string): string {

@@ -191,9 +191,9 @@ export class TreeDriver {
     const bytes = encodeOperation(operation);
     const out: ReadOutcome = { code: 99, answer: new Uint8Array(0), rows: 0, watch: null };
     this.tree.read(bytes, 0, bytes.length, out, caller);
-    const answer = decodeAnswer(out.answer);
-    if (answer.code !== out.code) throw new Error(`the outcome has code ${out.code}, but the response has code ${answer.code}`);
-    return { ...answer, rows: out.rows, watch: out.watch };
+    const response = decodeAnswer(out.answer);
+    if (response.code !== out.code) throw new Error(`the outcome has code ${out.code}, but the response has code ${response.code}`);
+    return { ...response, rows: out.rows, watch: out.watch };
   }
 
   /** Returns all records in the history. */
