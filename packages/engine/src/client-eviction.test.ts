@@ -6,8 +6,8 @@ import type { TestCluster, TestReplica } from './testing/test-cluster';
 
 const TIMEOUT_MS = 6_000;
 
-function lockHolder(made: TestCluster, replica: TestReplica): TestClient {
-  const client = new TestClient(made).open(replica.id, TIMEOUT_MS);
+function lockHolder(testCluster: TestCluster, replica: TestReplica): TestClient {
+  const client = new TestClient(testCluster).open(replica.id, TIMEOUT_MS);
   expect(client.do(create('/lock', '', 'ephemeral')).code).toBe(0);
   return client;
 }
@@ -28,12 +28,12 @@ function expectLockKept(client: TestClient, at: TestReplica): void {
 test.each(['follower', 'leader'] as const)(
   'a removed %s disconnects its clients immediately and rejects calls until it is added again',
   (role) => {
-    const { testCluster: made, other, ...roles } = cluster();
+    const { testCluster, other, ...roles } = cluster();
     const removed = roles[role];
-    const client = lockHolder(made, removed);
+    const client = lockHolder(testCluster, removed);
     const watchEnds = watch(removed);
-    awaitSuccess(made, requestChange(removed, { leaving: [removed.id] }));
-    made.clock.run(5);
+    awaitSuccess(testCluster, requestChange(removed, { leaving: [removed.id] }));
+    testCluster.clock.run(5);
     expect(watchEnds).toEqual([ErrorCode.CONNECTIONLOSS]);
     expectLockKept(client, other);
 
@@ -44,48 +44,48 @@ test.each(['follower', 'leader'] as const)(
     removed.engine?.openSession(TIMEOUT_MS, (result) => codes.push(result.ok ? 0 : result.code));
     expect(codes).toEqual([ErrorCode.CONNECTIONLOSS, ErrorCode.CONNECTIONLOSS]);
     expect(watch(removed)).toEqual([ErrorCode.CONNECTIONLOSS]);
-    expect(new TestClient(made).open(removed.id, TIMEOUT_MS, true).ended?.message).toContain('removed');
+    expect(new TestClient(testCluster).open(removed.id, TIMEOUT_MS, true).ended?.message).toContain('removed');
 
-    awaitSuccess(made, requestChange(other, { joining: [address(removed.id)] }));
-    made.untilReady();
-    expect(new TestClient(made).open(removed.id).do(create('/again')).code).toBe(0);
-    made.assertHealthy();
+    awaitSuccess(testCluster, requestChange(other, { joining: [address(removed.id)] }));
+    testCluster.untilReady();
+    expect(new TestClient(testCluster).open(removed.id).do(create('/again')).code).toBe(0);
+    testCluster.assertHealthy();
   },
 );
 
 test('a partitioned replica disconnects a client early enough for it to keep its locks', () => {
-  const { testCluster: made, leader, follower, other } = cluster();
-  const client = lockHolder(made, follower);
-  for (const { id } of [leader, other]) made.partition(follower.id, id);
-  made.clock.run(TIMEOUT_MS / 2);
+  const { testCluster, leader, follower, other } = cluster();
+  const client = lockHolder(testCluster, follower);
+  for (const { id } of [leader, other]) testCluster.partition(follower.id, id);
+  testCluster.clock.run(TIMEOUT_MS / 2);
   expectLockKept(client, other);
 });
 
 test('an election disconnects no session', () => {
-  const { testCluster: made, leader, follower } = cluster();
-  const client = lockHolder(made, follower);
-  made.clock.run(TIMEOUT_MS / 2);
+  const { testCluster, leader, follower } = cluster();
+  const client = lockHolder(testCluster, follower);
+  testCluster.clock.run(TIMEOUT_MS / 2);
   leader.pause();
-  made.clock.run(2_000);
+  testCluster.clock.run(2_000);
   expect(client.ended).toBeNull();
 });
 
 test('a replica whose disk hangs while the others commit disconnects its clients', () => {
-  const { testCluster: made, leader, follower } = cluster();
-  const client = new TestClient(made).open(follower.id, 40_000);
+  const { testCluster, leader, follower } = cluster();
+  const client = new TestClient(testCluster).open(follower.id, 40_000);
   expect(client.do(create('/lock', '', 'ephemeral')).code).toBe(0);
   jest.spyOn(follower.journal, 'write').mockImplementation(() => undefined);
-  const writer = new TestClient(made).open(leader.id, 40_000);
+  const writer = new TestClient(testCluster).open(leader.id, 40_000);
   for (const path of ['/a', '/b', '/c']) expect(writer.do(create(path)).code).toBe(0);
-  made.clock.run(9_000);
+  testCluster.clock.run(9_000);
   expect(client.ended).toBeNull();
-  made.clock.run(1_500);
+  testCluster.clock.run(1_500);
   expectLockKept(client, leader);
 });
 
 test('a replica disconnects its clients when a snapshot transfer starts, not when it ends', () => {
-  const { testCluster: made, leader, follower } = cluster(3);
-  const client = lockHolder(made, follower);
+  const { testCluster, leader, follower } = cluster(3);
+  const client = lockHolder(testCluster, follower);
   const chunk = encodeRaftMessage({
     type: 'snapshotChunk',
     term: leader.engine?.status().term ?? 0,
@@ -94,7 +94,7 @@ test('a replica disconnects its clients when a snapshot transfer starts, not whe
     chunks: 100,
     data: new Uint8Array(8),
   });
-  made.send(leader.id, follower.id, chunk.channel, chunk.bytes);
-  made.clock.run(100);
+  testCluster.send(leader.id, follower.id, chunk.channel, chunk.bytes);
+  testCluster.clock.run(100);
   expectLockKept(client, leader);
 });

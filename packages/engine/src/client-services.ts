@@ -231,10 +231,10 @@ export class ClientServices implements ConnectionHost, UnaryServices {
 
   // Session setup.
 
-  negotiateTimeoutMs(wantedMs: number): number {
+  negotiateTimeoutMs(requestedMs: number): number {
     const { sessionTimeoutMsMin, sessionTimeoutMsMax, sessionTimeoutMsDefault } = this.limits;
-    const wanted = wantedMs > 0 ? wantedMs : sessionTimeoutMsDefault;
-    return Math.min(sessionTimeoutMsMax, Math.max(sessionTimeoutMsMin, wanted));
+    const timeoutMs = requestedMs > 0 ? requestedMs : sessionTimeoutMsDefault;
+    return Math.min(sessionTimeoutMsMax, Math.max(sessionTimeoutMsMin, timeoutMs));
   }
 
   newSecret(): Uint8Array {
@@ -342,14 +342,14 @@ export class ClientServices implements ConnectionHost, UnaryServices {
     if (leader.id === null) return;
     const { term } = this.rest.raft();
     const valuesWanted = this.values.isActive;
-    const commitsUnhurried = this.commitInterest.takeIsDelayable();
+    const areCommitsDelayable = this.commitInterest.takeIsDelayable();
     const { featureLevel } = limits;
     const message = encodeControl({
       type: 'sessionReport',
       term,
       ...report,
       valuesWanted,
-      commitsUnhurried,
+      commitsUnhurried: areCommitsDelayable,
       featureLevel,
       shortage: this.shortage.own,
     });

@@ -5,7 +5,7 @@ import type { DiagnosisApi, DiagnosisCaller } from './api';
 import { TestClient, TestCluster } from './testing/test-cluster';
 
 const ALL: SessionsQuery = { sessionId: 0, owningBelow: '', limit: 0, afterSessionId: 0 };
-const NOBODY: DiagnosisCaller = { sessionId: 0, sessionSecret: new Uint8Array(0) };
+const ANONYMOUS_CALLER: DiagnosisCaller = { sessionId: 0, sessionSecret: new Uint8Array(0) };
 
 function running(replicas: number, options = {}): { cluster: TestCluster; diagnosisOf: (id: number) => DiagnosisApi } {
   const cluster = new TestCluster(replicas, options);
@@ -24,7 +24,7 @@ function create(client: TestClient, path: string, kind: 'persistent' | 'ephemera
 }
 
 /** Fetches all pages, as a client would. */
-function whole(diagnosis: DiagnosisApi, query: Partial<SessionsQuery>): { sessions: SessionsPage['sessions'][number][]; pages: number } {
+function allPages(diagnosis: DiagnosisApi, query: Partial<SessionsQuery>): { sessions: SessionsPage['sessions'][number][]; pages: number } {
   const sessions: SessionsPage['sessions'][number][] = [];
   for (let afterSessionId = 0, pages = 1; ; pages += 1) {
     const page = diagnosis.sessions({ ...ALL, ...query, afterSessionId });
@@ -69,7 +69,7 @@ test('paginates a long session list in order, without duplicates', () => {
   const clients = Array.from({ length: 25 }, () => new TestClient(cluster).open(1));
   cluster.clock.run(500);
   const ids = clients.map(({ sessionId }) => sessionId).sort((one, other) => one - other);
-  const { sessions, pages } = whole(diagnosisOf(1), { limit: 10 });
+  const { sessions, pages } = allPages(diagnosisOf(1), { limit: 10 });
   expect(sessions.map(({ sessionId }) => sessionId)).toEqual(ids);
   expect(pages).toBe(3);
   const [owner] = clients;
@@ -81,20 +81,20 @@ test('paginates a long session list in order, without duplicates', () => {
 });
 
 function refusalOf(diagnosis: DiagnosisApi, call: DiagnosisCaller): { readonly code: number } | null | undefined {
-  let told;
-  diagnosis.authorize(call, 'examine', (refusal) => (told = refusal));
-  return told;
+  let result;
+  diagnosis.authorize(call, 'examine', (refusal) => (result = refusal));
+  return result;
 }
 
 test('requires a superuser if one is configured', () => {
-  expect(refusalOf(running(1).diagnosisOf(1), NOBODY)).toBeNull();
+  expect(refusalOf(running(1).diagnosisOf(1), ANONYMOUS_CALLER)).toBeNull();
   const credential = Buffer.from('super:secret');
   const superuserDigest = `super:${createHash('sha1').update(credential).digest('base64')}`;
   const diagnosis = running(1, { superuserDigest }).diagnosisOf(1);
-  expect(refusalOf(diagnosis, NOBODY)?.code).toBe(ErrorCode.NOAUTH);
-  expect(refusalOf(diagnosis, { ...NOBODY, credentials: [{ scheme: 'digest', credential }] })).toBeNull();
+  expect(refusalOf(diagnosis, ANONYMOUS_CALLER)?.code).toBe(ErrorCode.NOAUTH);
+  expect(refusalOf(diagnosis, { ...ANONYMOUS_CALLER, credentials: [{ scheme: 'digest', credential }] })).toBeNull();
   const wrong = [{ scheme: 'digest', credential: Buffer.from('super:guess') }];
-  expect(refusalOf(diagnosis, { ...NOBODY, credentials: wrong })?.code).toBe(ErrorCode.NOAUTH);
+  expect(refusalOf(diagnosis, { ...ANONYMOUS_CALLER, credentials: wrong })?.code).toBe(ErrorCode.NOAUTH);
 });
 
 test('lists all quotas with their usage, regardless of ACLs', () => {

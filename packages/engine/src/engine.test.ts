@@ -3,59 +3,59 @@ import type { MultiPart, WatchResponse } from '@grove/wire';
 import { TestClient, TestCluster, create } from './testing/test-cluster';
 
 function cluster(size = 3, overrides = {}, seed = 1): TestCluster {
-  const made = new TestCluster(size, overrides, seed);
-  made.start();
-  made.untilReady();
-  return made;
+  const testCluster = new TestCluster(size, overrides, seed);
+  testCluster.start();
+  testCluster.untilReady();
+  return testCluster;
 }
 
-function leaderOf(made: TestCluster): number {
-  made.clock.until(() => made.leader !== undefined);
-  return made.leader?.id ?? 0;
+function leaderOf(testCluster: TestCluster): number {
+  testCluster.clock.until(() => testCluster.leader !== undefined);
+  return testCluster.leader?.id ?? 0;
 }
 
-function followerOf(made: TestCluster): number {
-  const leader = leaderOf(made);
-  return made.replicas.find(({ id, engine }) => id !== leader && engine !== null)?.id ?? 0;
+function followerOf(testCluster: TestCluster): number {
+  const leader = leaderOf(testCluster);
+  return testCluster.replicas.find(({ id, engine }) => id !== leader && engine !== null)?.id ?? 0;
 }
 
 const data = (length: number): string => 'x'.repeat(length);
 
 describe('a cluster of engines', () => {
   test('bootstraps from empty data directories, accepts writes on any replica, and returns the same data everywhere', () => {
-    const made = cluster();
+    const testCluster = cluster();
     for (const replica of [1, 2, 3]) {
-      const client = new TestClient(made).open(replica);
+      const client = new TestClient(testCluster).open(replica);
       expect(client.do(create(`/from-${replica}`, 'x')).code).toBe(0);
     }
-    made.untilConverged();
+    testCluster.untilConverged();
     for (const replica of [1, 2, 3]) {
-      const client = new TestClient(made).open(replica);
+      const client = new TestClient(testCluster).open(replica);
       for (const other of [1, 2, 3]) {
-        const answer = client.do({ type: 'getData', path: `/from-${other}`, watch: false });
-        expect(answer.result?.type === 'getData' && answer.result.data[0]).toBe('x'.charCodeAt(0));
+        const response = client.do({ type: 'getData', path: `/from-${other}`, watch: false });
+        expect(response.result?.type === 'getData' && response.result.data[0]).toBe('x'.charCodeAt(0));
       }
     }
-    made.assertHealthy();
+    testCluster.assertHealthy();
   });
 
   test('a new cluster elects a leader without waiting for an election timeout', () => {
     for (let seed = 1; seed <= 20; seed += 1) {
-      const made = new TestCluster(3, {}, seed);
-      const startedMs = made.clock.nowMs;
-      made.start();
-      made.untilReady();
+      const testCluster = new TestCluster(3, {}, seed);
+      const startedMs = testCluster.clock.nowMs;
+      testCluster.start();
+      testCluster.untilReady();
       // Startup did not wait for an election timeout, which is at least 300 ms.
-      expect(made.clock.nowMs - startedMs).toBeLessThan(250);
+      expect(testCluster.clock.nowMs - startedMs).toBeLessThan(250);
     }
   });
 
   test('a replica that lost its configuration rejoins as a new member instead of voting with an empty log', () => {
-    const made = cluster();
-    const client = new TestClient(made).open(2);
+    const testCluster = cluster();
+    const client = new TestClient(testCluster).open(2);
     for (let at = 0; at < 10; at += 1) expect(client.do(create(`/n${at}`)).code).toBe(0);
-    const lost = made.replica(1);
-    const before = made
+    const lost = testCluster.replica(1);
+    const before = testCluster
       .replica(2)
       .engine?.status()
       .config.members.find(({ id }) => id === 1)?.incarnation;
@@ -63,35 +63,35 @@ describe('a cluster of engines', () => {
     const key = Uint8Array.from('m/initial-config', (character) => character.charCodeAt(0));
     expect(lost.log.flipByte(key, 5)).toBe(true);
     lost.start();
-    made.clock.until(
+    testCluster.clock.until(
       () =>
         lost.engine?.status().role === 'follower' &&
-        made.replicas.every(({ engine }) => engine?.status().config.members.every(({ voter }) => voter)),
+        testCluster.replicas.every(({ engine }) => engine?.status().config.members.every(({ voter }) => voter)),
     );
-    made.untilConverged();
+    testCluster.untilConverged();
     expect(
-      made
+      testCluster
         .replica(2)
         .engine?.status()
         .config.members.find(({ id }) => id === 1)?.incarnation,
     ).not.toBe(before);
-    made.assertHealthy();
+    testCluster.assertHealthy();
   });
 
   test('a single replica works as a cluster', () => {
-    const made = cluster(1);
-    const client = new TestClient(made).open(1);
+    const testCluster = cluster(1);
+    const client = new TestClient(testCluster).open(1);
     expect(client.do(create('/a')).code).toBe(0);
-    made.replica(1).crash();
-    made.replica(1).start();
-    made.untilReady();
-    expect(new TestClient(made).open(1).do({ type: 'exists', path: '/a', watch: false }).code).toBe(0);
+    testCluster.replica(1).crash();
+    testCluster.replica(1).start();
+    testCluster.untilReady();
+    expect(new TestClient(testCluster).open(1).do({ type: 'exists', path: '/a', watch: false }).code).toBe(0);
   });
 
   test('P2: pipelined requests are answered in order, and a read sees an earlier write', () => {
-    const made = cluster();
-    const client = new TestClient(made).open(followerOf(made));
-    made.clock.until(() => client.sessionId > 0);
+    const testCluster = cluster();
+    const client = new TestClient(testCluster).open(followerOf(testCluster));
+    testCluster.clock.until(() => client.sessionId > 0);
     const ids: number[] = [];
     ids.push(client.add(create('/n', '0')));
     for (let at = 1; at <= 50; at += 1) {
@@ -111,15 +111,15 @@ describe('a cluster of engines', () => {
     ['of the current frame', false],
     ['of the frames received before the session started', true],
   ])('P2: a frame received during a send is processed after the rest %s', (_name, isEarly) => {
-    const made = cluster(1);
-    const writer = new TestClient(made).open(1);
+    const testCluster = cluster(1);
+    const writer = new TestClient(testCluster).open(1);
     // This znode is so large that reading it makes the engine send a response frame while it is still processing the request frame.
     expect(writer.do({ type: 'create', path: '/large', data: new Uint8Array(600_000), kind: 'persistent', sequential: false }).code).toBe(
       0,
     );
     const inner: { client?: TestClient } = {};
     let isHandedIn = false;
-    const stream = made.replica(1).engine?.openStream({
+    const stream = testCluster.replica(1).engine?.openStream({
       send: (frame) => {
         inner.client?.see(frame);
         if (isHandedIn || inner.client?.answers.length !== 1) return;
@@ -132,9 +132,9 @@ describe('a cluster of engines', () => {
       end: () => undefined,
     });
     if (stream === undefined) throw new Error('no engine');
-    const client = new TestClient(made).openOver(stream);
+    const client = new TestClient(testCluster).openOver(stream);
     inner.client = client;
-    if (!isEarly) made.clock.until(() => client.sessionId > 0);
+    if (!isEarly) testCluster.clock.until(() => client.sessionId > 0);
     const ids = [
       client.add({ type: 'getData', path: '/large', watch: false }),
       client.add(create('/outer')),
@@ -143,21 +143,21 @@ describe('a cluster of engines', () => {
     client.flush();
     ids.push(client.add({ type: 'exists', path: '/outer', watch: false }));
     client.flush();
-    made.clock.until(() => client.answers.length === 6);
+    testCluster.clock.until(() => client.answers.length === 6);
     expect(client.answers.map(({ id }) => id)).toEqual(ids);
     expect(client.answers.map(({ code }) => code)).toEqual([0, 0, ErrorCode.NONODE, 0, 0, 0]);
-    made.assertHealthy();
+    testCluster.assertHealthy();
   });
 
   test('P2: a frame or a drain signal that arrives during a setWatches replay is processed after the replay ends', () => {
-    const made = cluster(1);
-    const writer = new TestClient(made).open(1);
+    const testCluster = cluster(1);
+    const writer = new TestClient(testCluster).open(1);
     const { zxid } = writer.do(create('/many'));
     // The events for these znodes span several frames.
     const parts = Array.from({ length: 700 }, (_, at) => ({ ...create(`/many/${data(1_000)}${at}`), type: 'create' }) as MultiPart);
     expect(writer.do({ type: 'multi', parts }).code).toBe(0);
     const inner: { client?: TestClient; id: number } = { id: 0 };
-    const stream = made.replica(1).engine?.openStream({
+    const stream = testCluster.replica(1).engine?.openStream({
       send: (frame) => {
         inner.client?.see(frame);
         if (inner.id > 0 || inner.client?.events.length === 0) return;
@@ -169,19 +169,19 @@ describe('a cluster of engines', () => {
       end: () => undefined,
     });
     if (stream === undefined) throw new Error('no engine');
-    const client = new TestClient(made).openOver(stream);
+    const client = new TestClient(testCluster).openOver(stream);
     inner.client = client;
     const lists = { dataPaths: [], existsPaths: [], childPaths: [], persistentPaths: [], persistentRecursivePaths: ['/many'] };
     const ids = [client.add({ type: 'setWatches', relativeZxid: zxid, ...lists }), client.add({ type: 'exists', path: '/', watch: false })];
     client.flush();
-    made.clock.until(() => client.answers.length === 3);
+    testCluster.clock.until(() => client.answers.length === 3);
     expect(client.events).toHaveLength(parts.length);
     expect(client.answers.map(({ id, code }) => [id, code])).toEqual([...ids, inner.id].map((id) => [id, 0]));
   });
 
   test('P6: a watch event precedes the response that shows the new state', () => {
-    const made = cluster();
-    const client = new TestClient(made).open(2);
+    const testCluster = cluster();
+    const client = new TestClient(testCluster).open(2);
     client.do(create('/w'));
     client.do({ type: 'getData', path: '/w', watch: true });
     client.do({ type: 'addWatch', path: '/', mode: 'persistentRecursive' });
@@ -193,35 +193,35 @@ describe('a cluster of engines', () => {
   });
 
   test('P8, P10: writes in flight when the leader crashes are applied once, without an error for the client', () => {
-    const made = cluster();
-    const leader = leaderOf(made);
-    const client = new TestClient(made).open(followerOf(made), 10_000);
-    made.clock.until(() => client.sessionId > 0);
+    const testCluster = cluster();
+    const leader = leaderOf(testCluster);
+    const client = new TestClient(testCluster).open(followerOf(testCluster), 10_000);
+    testCluster.clock.until(() => client.sessionId > 0);
     client.do(create('/q'));
     for (let at = 0; at < 200; at += 1) client.add(create('/q/n-', '', 'persistent', true));
     client.flush();
-    made.clock.run(0.35);
-    const killedMs = made.clock.nowMs;
-    made.replica(leader).crash();
+    testCluster.clock.run(0.35);
+    const killedMs = testCluster.clock.nowMs;
+    testCluster.replica(leader).crash();
     const first = client.answers.length;
-    made.clock.until(() => client.answers.length > first);
-    expect(made.clock.nowMs - killedMs).toBeLessThan(150);
-    made.clock.until(() => client.answers.length === 201);
+    testCluster.clock.until(() => client.answers.length > first);
+    expect(testCluster.clock.nowMs - killedMs).toBeLessThan(150);
+    testCluster.clock.until(() => client.answers.length === 201);
     const paths = client.answers.flatMap(({ result }) => (result?.type === 'create' ? [result.path] : [])).slice(1);
     expect(paths).toEqual(Array.from({ length: 200 }, (_, at) => `/q/n-${String(at).padStart(10, '0')}`));
-    made.assertHealthy();
-    made.replica(leader).start();
-    made.untilReady();
-    made.untilConverged();
+    testCluster.assertHealthy();
+    testCluster.replica(leader).start();
+    testCluster.untilReady();
+    testCluster.untilConverged();
   });
 
   test('S33: sessions that only ping or read on a follower survive a leader change; an inactive session expires and its ephemeral znodes are deleted', () => {
-    const made = cluster();
-    const leader = leaderOf(made);
-    const follower = followerOf(made);
-    const alive = new TestClient(made).open(follower, 4000);
-    const reads = new TestClient(made).open(follower, 4000);
-    const silent = new TestClient(made).open(follower, 4000);
+    const testCluster = cluster();
+    const leader = leaderOf(testCluster);
+    const follower = followerOf(testCluster);
+    const alive = new TestClient(testCluster).open(follower, 4000);
+    const reads = new TestClient(testCluster).open(follower, 4000);
+    const silent = new TestClient(testCluster).open(follower, 4000);
     alive.do(create('/alive', '', 'ephemeral'));
     reads.do(create('/reads', '', 'ephemeral'));
     silent.do(create('/silent', '', 'ephemeral'));
@@ -229,10 +229,10 @@ describe('a cluster of engines', () => {
       alive.ping();
       expect(reads.do({ type: 'exists', path: '/reads', watch: false }).code).toBe(0);
       if (at === 2) {
-        made.replica(leader).crash();
-        made.clock.until(() => made.leader !== undefined);
+        testCluster.replica(leader).crash();
+        testCluster.clock.until(() => testCluster.leader !== undefined);
       }
-      made.clock.run(1300);
+      testCluster.clock.run(1300);
     }
     expect([alive.ended, reads.ended]).toEqual([null, null]);
     expect(alive.confirmedMsAgo).toBeGreaterThanOrEqual(0);
@@ -240,18 +240,18 @@ describe('a cluster of engines', () => {
     expect(alive.do({ type: 'exists', path: '/alive', watch: false }).code).toBe(0);
     expect(alive.do({ type: 'exists', path: '/silent', watch: false }).code).toBe(ErrorCode.NONODE);
     expect(silent.ended?.code).toBe(ErrorCode.SESSIONEXPIRED);
-    made.assertHealthy();
+    testCluster.assertHealthy();
   });
 
   test('S60, P4: a write retried after moving to another replica gets the original response, and the old stream ends with SESSIONMOVED', () => {
-    const made = cluster();
-    const client = new TestClient(made).open(1);
+    const testCluster = cluster();
+    const client = new TestClient(testCluster).open(1);
     const first = client.do(create('/s-', '', 'persistent', true), { sequence: 1 });
-    const old = new TestClient(made);
+    const old = new TestClient(testCluster);
     Object.assign(old, { sessionId: client.sessionId, secret: client.secret, lastZxid: client.lastZxid });
     old.attach(2);
     // The session's previous replica learns that the session has moved when it applies the attach entry.
-    made.clock.until(() => old.received.includes('started') && client.ended !== null);
+    testCluster.clock.until(() => old.received.includes('started') && client.ended !== null);
     expect(client.ended?.code).toBe(ErrorCode.SESSIONMOVED);
     expect(old.lastSequence).toBe(1);
     const again = old.do(create('/s-', '', 'persistent', true), { sequence: 1 });
@@ -265,117 +265,117 @@ describe('a cluster of engines', () => {
   });
 
   test('a write rejected at admission and retried on another replica gets the original error and zxid', () => {
-    const made = cluster(3, { maxPendingBytes: 1 });
-    const client = new TestClient(made).open(1);
-    made.clock.until(() => client.sessionId > 0);
+    const testCluster = cluster(3, { maxPendingBytes: 1 });
+    const client = new TestClient(testCluster).open(1);
+    testCluster.clock.until(() => client.sessionId > 0);
     client.add(create('/taken'), { sequence: 1 });
     const first = client.do(create('/refused'), { sequence: 2 });
     expect(first.code).toBe(ErrorCode.THROTTLEDOP);
-    const old = new TestClient(made);
+    const old = new TestClient(testCluster);
     Object.assign(old, { sessionId: client.sessionId, secret: client.secret, lastZxid: client.lastZxid });
     old.attach(2);
-    made.clock.until(() => old.received.includes('started'));
+    testCluster.clock.until(() => old.received.includes('started'));
     expect(old.do(create('/refused'), { sequence: 2 })).toMatchObject({ code: ErrorCode.THROTTLEDOP, zxid: first.zxid });
   });
 
   test('rejects a wrong secret, an unknown session and a future zxid with the corresponding error codes', () => {
-    const made = cluster();
-    const client = new TestClient(made).open(1);
-    made.clock.until(() => client.sessionId > 0);
-    const thief = new TestClient(made);
+    const testCluster = cluster();
+    const client = new TestClient(testCluster).open(1);
+    testCluster.clock.until(() => client.sessionId > 0);
+    const thief = new TestClient(testCluster);
     Object.assign(thief, { sessionId: client.sessionId, secret: new Uint8Array(16) });
     thief.attach(2);
-    made.clock.until(() => thief.ended !== null);
+    testCluster.clock.until(() => thief.ended !== null);
     expect(thief.ended?.code).toBe(ErrorCode.SESSIONEXPIRED);
-    const nobody = new TestClient(made);
-    Object.assign(nobody, { sessionId: 999_999, secret: new Uint8Array(16) });
-    nobody.attach(2);
-    made.clock.until(() => nobody.ended !== null);
-    expect(nobody.ended?.code).toBe(ErrorCode.SESSIONEXPIRED);
-    const dreamer = new TestClient(made);
+    const unknownClient = new TestClient(testCluster);
+    Object.assign(unknownClient, { sessionId: 999_999, secret: new Uint8Array(16) });
+    unknownClient.attach(2);
+    testCluster.clock.until(() => unknownClient.ended !== null);
+    expect(unknownClient.ended?.code).toBe(ErrorCode.SESSIONEXPIRED);
+    const dreamer = new TestClient(testCluster);
     Object.assign(dreamer, { sessionId: client.sessionId, secret: client.secret });
     dreamer.attach(2, 1_000_000);
-    made.clock.until(() => dreamer.ended !== null);
+    testCluster.clock.until(() => dreamer.ended !== null);
     expect(dreamer.ended?.code).toBe(ErrorCode.BADARGUMENTS);
     expect(client.ended).toBeNull();
   });
 
   test('a malformed frame ends only its own stream, with MARSHALLINGERROR', () => {
-    const made = cluster();
+    const testCluster = cluster();
     const sent: Uint8Array[] = [];
-    const stream = made.replica(1).engine?.openStream({ send: (frame) => sent.push(frame), backlogBytes: () => 0, end: () => undefined });
+    const stream = testCluster.replica(1).engine?.openStream({ send: (frame) => sent.push(frame), backlogBytes: () => 0, end: () => undefined });
     stream?.receive(Uint8Array.from([0xff, 0xff, 0xff, 0xff, 0xff]));
     expect(sent.length).toBe(1);
-    expect(new TestClient(made).open(1).do(create('/fine')).code).toBe(0);
-    made.assertHealthy();
+    expect(new TestClient(testCluster).open(1).do(create('/fine')).code).toBe(0);
+    testCluster.assertHealthy();
   });
 
   test('closing a session returns a response, deletes its ephemeral znodes and ends its stream', () => {
-    const made = cluster();
-    const client = new TestClient(made).open(1);
+    const testCluster = cluster();
+    const client = new TestClient(testCluster).open(1);
     client.do(create('/e', '', 'ephemeral'));
     const close = client.add({ type: 'close' });
     client.flush();
     expect(client.answerTo(close).code).toBe(0);
-    made.clock.until(() => client.ended !== null);
+    testCluster.clock.until(() => client.ended !== null);
     expect(client.ended?.code).toBe(0);
-    expect(new TestClient(made).open(1).do({ type: 'exists', path: '/e', watch: false }).code).toBe(ErrorCode.NONODE);
+    expect(new TestClient(testCluster).open(1).do({ type: 'exists', path: '/e', watch: false }).code).toBe(ErrorCode.NONODE);
   });
 
   test('P9: a linearizable read on a partitioned follower waits until the follower has caught up', () => {
-    const made = cluster();
-    const leader = leaderOf(made);
-    const follower = followerOf(made);
+    const testCluster = cluster();
+    const leader = leaderOf(testCluster);
+    const follower = followerOf(testCluster);
     const other = [1, 2, 3].find((id) => id !== leader && id !== follower) ?? 0;
-    const writer = new TestClient(made).open(leader);
-    const reader = new TestClient(made).open(follower, 40_000);
+    const writer = new TestClient(testCluster).open(leader);
+    const reader = new TestClient(testCluster).open(follower, 40_000);
     writer.do(create('/r', 'old'));
-    made.untilConverged();
-    made.partition(follower, leader);
-    made.partition(follower, other);
-    made.clock.run(1);
+    testCluster.untilConverged();
+    testCluster.partition(follower, leader);
+    testCluster.partition(follower, other);
+    testCluster.clock.run(1);
     expect(writer.do({ type: 'setData', path: '/r', data: encodeUtf8('new'), version: null }).code).toBe(0);
     const id = reader.add({ type: 'getData', path: '/r', watch: false }, { linearizable: true });
     reader.flush();
-    made.clock.run(1000);
+    testCluster.clock.run(1000);
     expect(reader.answers.some((answer) => answer.id === id)).toBe(false);
-    made.heal();
-    const answer = reader.answerTo(id);
-    expect(answer.result?.type === 'getData' && String.fromCharCode(...answer.result.data)).toBe('new');
+    testCluster.heal();
+    const response = reader.answerTo(id);
+    expect(response.result?.type === 'getData' && String.fromCharCode(...response.result.data)).toBe('new');
   });
 
   test('P5: every acknowledged write survives a simultaneous power loss of all replicas', () => {
     for (let seed = 1; seed <= 20; seed += 1) {
-      const made = cluster(3, {}, seed);
-      const client = new TestClient(made).open(1 + (seed % 3), 40_000);
-      made.clock.until(() => client.sessionId > 0);
+      const testCluster = cluster(3, {}, seed);
+      const client = new TestClient(testCluster).open(1 + (seed % 3), 40_000);
+      testCluster.clock.until(() => client.sessionId > 0);
       for (let at = 0; at < 300; at += 1) {
         client.add(create(`/n${at}`, 'v'));
         if (at % 7 === 0) client.flush();
-        if (at % 7 === 0) made.clock.run(0.2);
+        if (at % 7 === 0) testCluster.clock.run(0.2);
       }
       client.flush();
-      made.clock.run(made.random() * 3);
+      testCluster.clock.run(testCluster.random() * 3);
       const acknowledged = client.answers.filter(({ code }) => code === 0).length;
-      for (const replica of made.replicas) replica.crash();
-      made.start();
-      made.untilReady();
-      made.untilConverged();
-      const reader = new TestClient(made).open(2);
+      for (const replica of testCluster.replicas) replica.crash();
+      testCluster.start();
+      testCluster.untilReady();
+      testCluster.untilConverged();
+      const reader = new TestClient(testCluster).open(2);
       const missing: number[] = [];
       for (let at = 0; at < acknowledged; at += 1) {
         if (reader.do({ type: 'exists', path: `/n${at}`, watch: false }).code !== 0) missing.push(at);
       }
       expect(missing).toEqual([]);
-      made.assertHealthy();
+      testCluster.assertHealthy();
     }
   });
 
   test('S4, S5: a replica that was down while the log was compacted catches up from a snapshot', () => {
-    const made = cluster(3, { snapshotEveryEntries: 300, logKeepEntries: 50 });
-    const down = followerOf(made);
-    made.replica(down).crash();
-    const client = new TestClient(made).open(leaderOf(made), 40_000);
+    const testCluster = cluster(3, { snapshotEveryEntries: 300, logKeepEntries: 50 });
+    const down = followerOf(testCluster);
+    testCluster.replica(down).crash();
+    const client = new TestClient(testCluster).open(leaderOf(testCluster), 40_000);
     for (let at = 0; at < 1500; at += 1) {
       client.add(create(`/n${at}`, 'v'));
       if (at % 20 === 19) {
@@ -383,51 +383,51 @@ describe('a cluster of engines', () => {
         client.answerTo(client.nextId - 1);
       }
     }
-    made.replica(down).start();
-    made.clock.until(() => made.replica(down).engine?.status().ready === true);
-    made.untilConverged();
-    expect(made.replica(down).logLines.some((line) => line.includes('installed a snapshot from the leader'))).toBe(true);
-    expect(new TestClient(made).open(down).do({ type: 'exists', path: '/n1499', watch: false }).code).toBe(0);
-    made.replica(down).crash();
-    made.replica(down).start();
-    made.clock.until(() => made.replica(down).engine?.status().ready === true);
-    made.untilConverged();
-    made.assertHealthy();
+    testCluster.replica(down).start();
+    testCluster.clock.until(() => testCluster.replica(down).engine?.status().ready === true);
+    testCluster.untilConverged();
+    expect(testCluster.replica(down).logLines.some((line) => line.includes('installed a snapshot from the leader'))).toBe(true);
+    expect(new TestClient(testCluster).open(down).do({ type: 'exists', path: '/n1499', watch: false }).code).toBe(0);
+    testCluster.replica(down).crash();
+    testCluster.replica(down).start();
+    testCluster.clock.until(() => testCluster.replica(down).engine?.status().ready === true);
+    testCluster.untilConverged();
+    testCluster.assertHealthy();
   });
 
   test('a replica that lost its data directory rejoins as a learner and is promoted to voter', () => {
-    const made = cluster();
-    const client = new TestClient(made).open(leaderOf(made), 40_000);
+    const testCluster = cluster();
+    const client = new TestClient(testCluster).open(leaderOf(testCluster), 40_000);
     client.do(create('/kept'));
-    const lost = followerOf(made);
-    made.replica(lost).crash();
+    const lost = followerOf(testCluster);
+    testCluster.replica(lost).crash();
     const fresh = new TestCluster(3).replica(lost);
-    Object.assign(made.replica(lost), {
-      log: freshStore(made, 'log', fresh),
-      snapshots: freshStore(made, 'snapshots', fresh),
-      witness: freshStore(made, 'witness', fresh),
+    Object.assign(testCluster.replica(lost), {
+      log: freshStore(testCluster, 'log', fresh),
+      snapshots: freshStore(testCluster, 'snapshots', fresh),
+      witness: freshStore(testCluster, 'witness', fresh),
     });
-    made.replica(lost).start();
-    made.clock.until(() => {
-      const members = made.leader?.engine?.status().config.members ?? [];
-      return made.replica(lost).engine?.status().ready === true && members.length === 3 && members.every(({ voter }) => voter);
+    testCluster.replica(lost).start();
+    testCluster.clock.until(() => {
+      const members = testCluster.leader?.engine?.status().config.members ?? [];
+      return testCluster.replica(lost).engine?.status().ready === true && members.length === 3 && members.every(({ voter }) => voter);
     });
-    made.untilConverged();
-    expect(new TestClient(made).open(lost).do({ type: 'exists', path: '/kept', watch: false }).code).toBe(0);
-    made.assertHealthy();
+    testCluster.untilConverged();
+    expect(new TestClient(testCluster).open(lost).do({ type: 'exists', path: '/kept', watch: false }).code).toBe(0);
+    testCluster.assertHealthy();
   });
 
   test('unary calls support writes, error codes, sessions and reads at a zxid', () => {
-    const made = cluster();
-    const engine = made.replica(followerOf(made)).engine;
+    const testCluster = cluster();
+    const engine = testCluster.replica(followerOf(testCluster)).engine;
     if (engine === null || engine === undefined) throw new Error('no engine');
     const call = { sessionId: 0, sessionSecret: new Uint8Array(0), linearizable: false, minZxid: 0 };
-    const answers: Uint8Array[] = [];
-    engine.call({ ...call, operation: encodeOperation(create('/u')) }, (answer) => answers.push(answer));
-    engine.call({ ...call, operation: encodeOperation({ type: 'exists', path: '/nope', watch: false }), linearizable: true }, (answer) =>
-      answers.push(answer),
+    const responses: Uint8Array[] = [];
+    engine.call({ ...call, operation: encodeOperation(create('/u')) }, (response) => responses.push(response));
+    engine.call({ ...call, operation: encodeOperation({ type: 'exists', path: '/nope', watch: false }), linearizable: true }, (response) =>
+      responses.push(response),
     );
-    made.clock.until(() => answers.length === 2);
+    testCluster.clock.until(() => responses.length === 2);
     const sessions: number[] = [];
     let secret: Uint8Array = new Uint8Array(0);
     engine.openSession(4000, (result) => {
@@ -436,12 +436,12 @@ describe('a cluster of engines', () => {
         secret = result.value.sessionSecret;
       }
     });
-    made.clock.until(() => sessions.length === 1);
+    testCluster.clock.until(() => sessions.length === 1);
     let confirmed = -1;
     engine.keepAlive({ sessionId: sessions[0] ?? 0, sessionSecret: secret }, (result) => {
       confirmed = result.ok ? result.value.confirmedMsAgo : -2;
     });
-    made.clock.until(() => confirmed !== -1);
+    testCluster.clock.until(() => confirmed !== -1);
     expect(confirmed).toBeGreaterThanOrEqual(0);
     let code = 0;
     engine.keepAlive({ sessionId: sessions[0] ?? 0, sessionSecret: new Uint8Array(16) }, (result) => {
@@ -450,24 +450,24 @@ describe('a cluster of engines', () => {
     expect(code).toBe(ErrorCode.SESSIONEXPIRED);
     engine.call(
       { ...call, sessionId: sessions[0] ?? 0, sessionSecret: secret, operation: encodeOperation(create('/u/e', '', 'ephemeral')) },
-      (answer) => answers.push(answer),
+      (response) => responses.push(response),
     );
-    made.clock.until(() => answers.length === 3);
+    testCluster.clock.until(() => responses.length === 3);
     let closed = false;
     engine.closeSession({ sessionId: sessions[0] ?? 0, sessionSecret: secret }, (result) => {
       closed = result.ok;
     });
-    made.clock.until(() => closed);
-    expect(new TestClient(made).open(1).do({ type: 'getChildren', path: '/u', watch: false }, { linearizable: true }).result).toMatchObject(
+    testCluster.clock.until(() => closed);
+    expect(new TestClient(testCluster).open(1).do({ type: 'getChildren', path: '/u', watch: false }, { linearizable: true }).result).toMatchObject(
       { children: [] },
     );
   });
 
   test('P7: a Watch stream delivers every change once and in order, even when resumed from a cursor on another replica', () => {
-    const made = cluster();
+    const testCluster = cluster();
     const responses: WatchResponse[] = [];
     const watch = (replica: number, startCursor: Uint8Array): { cancel(): void } => {
-      const engine = made.replica(replica).engine;
+      const engine = testCluster.replica(replica).engine;
       if (engine === null || engine === undefined) throw new Error('no engine');
       return engine.openWatch(
         { path: '/t', recursive: true, startCursor, types: [], minZxid: 0 },
@@ -481,73 +481,73 @@ describe('a cluster of engines', () => {
         },
       );
     };
-    const client = new TestClient(made).open(1, 40_000);
+    const client = new TestClient(testCluster).open(1, 40_000);
     client.do(create('/t'));
     const stream = watch(1, new Uint8Array(0));
-    const wanted: string[] = [];
+    const expected: string[] = [];
     for (let at = 0; at < 100; at += 1) {
       client.do(create(`/t/${at}`));
-      wanted.push(`/t/${at}`);
+      expected.push(`/t/${at}`);
       if (at === 50) stream.cancel();
     }
     const cursor = responses[responses.length - 1]?.cursor ?? new Uint8Array(0);
     watch(3, cursor);
-    made.clock.until(() => responses.flatMap(({ events }) => events).length >= 100);
-    expect(responses.flatMap(({ events }) => events.map(({ path }) => path))).toEqual(wanted);
+    testCluster.clock.until(() => responses.flatMap(({ events }) => events).length >= 100);
+    expect(responses.flatMap(({ events }) => events.map(({ path }) => path))).toEqual(expected);
     // A response's zxid is at least the zxid of its last event.
     for (const { events, zxid } of responses) expect(zxid).toBeGreaterThanOrEqual(events[events.length - 1]?.zxid ?? 0);
   });
 
   test('rejects a Watch stream from a zxid that the cluster has not reached', () => {
-    const made = cluster();
+    const testCluster = cluster();
     const ends: number[] = [];
-    made
+    testCluster
       .replica(2)
       .engine?.openWatch(
         { path: '/', recursive: true, startCursor: new Uint8Array(0), types: [], minZxid: 1_000_000 },
         { send: () => undefined, backlogBytes: () => 0, end: (code) => ends.push(code) },
       );
-    made.clock.until(() => ends.length > 0);
+    testCluster.clock.until(() => ends.length > 0);
     expect(ends).toEqual([ErrorCode.BADARGUMENTS]);
   });
 
   test('disconnects a client that never acknowledges responses, so that stored responses cannot fill the replicated state', () => {
-    const made = cluster(1);
-    const client = new TestClient(made).open(1, 40_000);
-    made.clock.until(() => client.sessionId > 0);
+    const testCluster = cluster(1);
+    const client = new TestClient(testCluster).open(1, 40_000);
+    testCluster.clock.until(() => client.sessionId > 0);
     client.do(create('/n'));
     for (let sent = 0; sent < 60_000 && client.ended === null; sent += 5000) {
       for (let at = 0; at < 5000; at += 1) client.add({ type: 'setData', path: '/n', data: new Uint8Array(0), version: null });
       client.flush();
       const last = client.nextId - 1;
-      made.clock.until(() => client.ended !== null || client.answers[client.answers.length - 1]?.id === last);
+      testCluster.clock.until(() => client.ended !== null || client.answers[client.answers.length - 1]?.id === last);
     }
     expect(client.ended?.code).toBe(ErrorCode.THROTTLEDOP);
     expect(client.answers.length).toBeGreaterThan(50_000);
-    made.assertHealthy();
+    testCluster.assertHealthy();
   });
 
   test('a leader transfers leadership on graceful shutdown, so no request fails and no session is lost', () => {
-    const made = cluster();
-    const leader = leaderOf(made);
-    const client = new TestClient(made).open(followerOf(made), 10_000);
-    made.clock.until(() => client.sessionId > 0);
+    const testCluster = cluster();
+    const leader = leaderOf(testCluster);
+    const client = new TestClient(testCluster).open(followerOf(testCluster), 10_000);
+    testCluster.clock.until(() => client.sessionId > 0);
     let stopped = false;
-    made.replica(leader).engine?.stop(() => {
+    testCluster.replica(leader).engine?.stop(() => {
       stopped = true;
     });
     for (let at = 0; at < 50; at += 1) client.add(create(`/h${at}`));
     client.flush();
-    made.clock.until(() => client.answers.length === 50 && stopped);
+    testCluster.clock.until(() => client.answers.length === 50 && stopped);
     expect(client.answers.every(({ code }) => code === 0)).toBe(true);
-    expect(made.replicas.find(({ id, engine }) => id !== leader && engine?.status().role === 'leader')).toBeDefined();
+    expect(testCluster.replicas.find(({ id, engine }) => id !== leader && engine?.status().role === 'leader')).toBeDefined();
   });
 
   test('a graceful shutdown updates the tail marker after the last log write, and closes each store after its last write', () => {
-    const made = cluster(1);
-    const { log, witness, snapshots, engine } = made.replica(1);
-    const client = new TestClient(made).open(1, 40_000);
-    made.clock.until(() => client.sessionId > 0);
+    const testCluster = cluster(1);
+    const { log, witness, snapshots, engine } = testCluster.replica(1);
+    const client = new TestClient(testCluster).open(1, 40_000);
+    testCluster.clock.until(() => client.sessionId > 0);
     const done: string[] = [];
     const batch = log.batch.bind(log);
     log.batch = (ops, sync, then) => {
@@ -576,12 +576,12 @@ describe('a cluster of engines', () => {
     client.flush();
     let stopped = false;
     // Stop while the write is still in flight to the disk.
-    made.clock.run(0.1);
+    testCluster.clock.run(0.1);
     expect(done).toEqual([]);
     engine?.stop(() => {
       stopped = true;
     });
-    made.clock.until(() => stopped);
+    testCluster.clock.until(() => stopped);
     expect(done.filter((step) => step !== 'witness written')).toEqual([
       'log written',
       // The second log write records the commit index.
@@ -595,13 +595,13 @@ describe('a cluster of engines', () => {
 });
 
 function freshStore(
-  made: TestCluster,
+  testCluster: TestCluster,
   part: 'log' | 'snapshots' | 'witness',
   from: { log: unknown; snapshots: unknown; witness: unknown },
 ): unknown {
   // Make the new, empty store use the existing cluster's options, including its clock.
   const store = from[part] as { options: unknown };
-  const old = made.replicas[0]?.[part] as unknown as { options: unknown };
+  const old = testCluster.replicas[0]?.[part] as unknown as { options: unknown };
   store.options = old.options;
   return store;
 }

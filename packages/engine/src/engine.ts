@@ -61,7 +61,7 @@ export class Engine implements EngineApi {
   private readonly snapshots: Snapshots;
   private readonly processes: PeerProcesses;
   private readonly rollbackDetector = new RollbackDetector();
-  private readonly standing: OwnStatusMonitor;
+  private readonly ownStatus: OwnStatusMonitor;
   /**
    * Incarnations (data directory IDs) of replicas from other clusters that have connected using the ID of one of this cluster's members.
    */
@@ -84,7 +84,7 @@ export class Engine implements EngineApi {
       transport,
       isRolledBack: (peer, identity) => this.rollbackDetector.isRolledBack(peer, identity, this.live?.ledTerm ?? 0),
     });
-    this.standing = new OwnStatusMonitor({
+    this.ownStatus = new OwnStatusMonitor({
       replica: options.replica,
       address: () => (this.isRemoved ? null : (this.live?.config.members.find(({ id }) => id === options.replica)?.peerAddress ?? null)),
       nowMs: () => clock.nowMs(),
@@ -187,15 +187,15 @@ export class Engine implements EngineApi {
     return this.live === null ? null : (this.recovered?.log.lineage ?? null);
   }
 
-  onPeerHello(from: ReplicaId, dialer: PeerIdentity, done: (standing: PeerStatus) => void): void {
-    const standing = statusByLineage(this.lineage, dialer);
-    if (standing === null) {
+  onPeerHello(from: ReplicaId, dialer: PeerIdentity, done: (status: PeerStatus) => void): void {
+    const lineageStatus = statusByLineage(this.lineage, dialer);
+    if (lineageStatus === null) {
       if (dialer.lineage !== null) this.live?.membership.onKnownClusterPeer(from);
       this.processes.verify(from, dialer, done);
       return;
     }
     this.foreignIncarnations.add(dialer.incarnation);
-    done(standing);
+    done(lineageStatus);
   }
 
   onPeerMessage(from: ReplicaId, channel: PeerChannel, bytes: Uint8Array, incarnation = '', process = ''): void {
@@ -212,8 +212,8 @@ export class Engine implements EngineApi {
     else if (decoded.message.type === 'probeReply') this.bootstrap.onProbeReply(decoded.message);
   }
 
-  onPeerConnected(peer: ReplicaId, channel: PeerChannel, standing: PeerStatus = 'counts'): void {
-    if (channel === 'control') this.standing.onPeerReport(peer, standing);
+  onPeerConnected(peer: ReplicaId, channel: PeerChannel, status: PeerStatus = 'counts'): void {
+    if (channel === 'control') this.ownStatus.onPeerReport(peer, status);
     else if (channel === 'append') this.live?.onPeerConnected(peer);
   }
 

@@ -2,7 +2,7 @@ import type { Clock } from './ports';
 
 /** Schedules one flush at the end of an event loop iteration (tick), so that the tick's output is batched. */
 export class FlushScheduler {
-  private flushWanted = false;
+  private isFlushRequested = false;
   private stopped = false;
 
   constructor(
@@ -12,10 +12,10 @@ export class FlushScheduler {
 
   /** Requests a flush at the end of this tick. */
   readonly wantFlush = (): void => {
-    if (this.flushWanted || this.stopped) return;
-    this.flushWanted = true;
+    if (this.isFlushRequested || this.stopped) return;
+    this.isFlushRequested = true;
     this.clock.defer(() => {
-      this.flushWanted = false;
+      this.isFlushRequested = false;
       if (!this.stopped) this.flush();
     });
   };

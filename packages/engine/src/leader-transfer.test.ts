@@ -11,12 +11,12 @@ function running(count = 3): { readonly cluster: TestCluster; readonly leader: T
 }
 
 function transfer(cluster: TestCluster, replica: TestReplica, to: number | null): string {
-  let answer = '';
+  let response = '';
   replica.engine?.transferLeadership(to, (result) => {
-    answer = result.ok ? `replica ${result.value} leads` : result.message;
+    response = result.ok ? `replica ${result.value} leads` : result.message;
   });
-  cluster.clock.until(() => answer !== '', 60_000);
-  return answer;
+  cluster.clock.until(() => response !== '', 60_000);
+  return response;
 }
 
 test('transfers leadership to the requested voter, or to the most up-to-date voter by default', () => {

@@ -174,8 +174,8 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
         host.log('error', 'state digest mismatch: replicas applied the same log but have different states', { peer, zxid, mine, theirs });
         host.observe.digestDiffered();
       },
-      outvoted: (zxid, mine, theirs, soundZxid) => {
-        this.divergence.begin(zxid, mine, theirs, soundZxid);
+      outvoted: (zxid, mine, theirs, lastMatchingZxid) => {
+        this.divergence.begin(zxid, mine, theirs, lastMatchingZxid);
       },
     });
   }

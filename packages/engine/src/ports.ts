@@ -100,17 +100,17 @@ export interface PeerEvents {
    * Called when a process connects with this peer's ID. The connection is established after `done` reports the status assigned to that
    * process.
    */
-  onPeerHello(from: ReplicaId, dialer: PeerIdentity, done: (standing: PeerStatus) => void): void;
+  onPeerHello(from: ReplicaId, dialer: PeerIdentity, done: (status: PeerStatus) => void): void;
   /**
    * Called for each message from a peer. `incarnation` and `process` identify the sender's data directory and process, if the sender
    * reports them.
    */
   onPeerMessage(from: ReplicaId, channel: PeerChannel, bytes: Uint8Array, incarnation?: string, process?: string): void;
   /**
-   * Called when a channel to the peer is connected. `standing` is the status that the peer has assigned to this process, and defaults to
+   * Called when a channel to the peer is connected. `status` is the status that the peer has assigned to this process, and defaults to
    * `counts` (accepted).
    */
-  onPeerConnected(peer: ReplicaId, channel: PeerChannel, standing?: PeerStatus): void;
+  onPeerConnected(peer: ReplicaId, channel: PeerChannel, status?: PeerStatus): void;
   /** Called when a connection to or from the peer is reset or refused. For an incoming connection, `process` identifies the sender. */
   onPeerReset(peer: ReplicaId, process?: string): void;
 }

@@ -23,12 +23,12 @@ class Saver {
 
   constructor(
     replica: TestReplica,
-    who = superuser,
+    identity = superuser,
     readonly takes = true,
   ) {
     const { engine } = replica;
     if (engine === null) throw new Error('the replica is down');
-    this.stream = engine.saveSnapshot(who, {
+    this.stream = engine.saveSnapshot(identity, {
       send: (bytes) => {
         expect(this.outcome).toBeNull();
         const part = decodeSavedSnapshotPart(bytes);
@@ -62,19 +62,19 @@ class Saver {
 }
 
 function cluster(overrides: Partial<EngineOptions> = {}, size = 3): TestCluster {
-  const made = new TestCluster(size, { superuserX509: 'CN=root', ...overrides });
-  made.start();
-  made.untilReady();
+  const testCluster = new TestCluster(size, { superuserX509: 'CN=root', ...overrides });
+  testCluster.start();
+  testCluster.untilReady();
   // Wait until the feature level is raised and the cluster is idle.
-  made.clock.run(1_000);
-  return made;
+  testCluster.clock.run(1_000);
+  return testCluster;
 }
 
 const rowsOf = ({ snapshots }: TestReplica, prefix: number): number => snapshots.dump().filter(({ key }) => key[0] === prefix).length;
 
 /** Writes this many MiB of znodes and returns the last zxid. */
-function fill(made: TestCluster, mebibytes: number, at = '/large'): number {
-  const client = new TestClient(made).open(made.leader?.id ?? 0, 40_000);
+function fill(testCluster: TestCluster, mebibytes: number, at = '/large'): number {
+  const client = new TestClient(testCluster).open(testCluster.leader?.id ?? 0, 40_000);
   let zxid = 0;
   for (let n = 0; n < mebibytes; n += 1) zxid = client.do(create(`${at}-${n}`, 'x'.repeat(MIB - 1000))).zxid;
   client.disconnect();
@@ -82,15 +82,15 @@ function fill(made: TestCluster, mebibytes: number, at = '/large'): number {
 }
 
 test('P1 a snapshot from any replica contains every write acknowledged before the call', () => {
-  const made = cluster();
-  const client = new TestClient(made).open(made.leader?.id ?? 0);
-  for (const replica of made.replicas) {
+  const testCluster = cluster();
+  const client = new TestClient(testCluster).open(testCluster.leader?.id ?? 0);
+  for (const replica of testCluster.replicas) {
     const path = `/before-${replica.id}`;
     const { zxid } = client.do(create(path, 'value'));
     const saver = new Saver(replica);
     for (let n = 0; n < 50; n += 1) client.add(create(`/after-${replica.id}-${n}`));
     client.flush();
-    made.clock.until(() => saver.outcome !== null);
+    testCluster.clock.until(() => saver.outcome !== null);
     const tree = saver.load();
     expect(tree.lookup(path)).not.toBeNull();
     expect(saver.header).toMatchObject({
@@ -104,111 +104,111 @@ test('P1 a snapshot from any replica contains every write acknowledged before th
     expect(saver.header?.members.map((member) => member.replica)).toEqual([1, 2, 3]);
     expect(saver.header?.timeMs).toBe(tree.lastTimeMs);
   }
-  made.assertHealthy();
+  testCluster.assertHealthy();
 });
 
 test('reuses an up-to-date snapshot for the next caller', () => {
-  const made = cluster({}, 1);
-  const replica = made.replica(1);
+  const testCluster = cluster({}, 1);
+  const replica = testCluster.replica(1);
   const savers = [new Saver(replica), new Saver(replica)];
-  made.clock.until(() => savers.every(({ outcome }) => outcome !== null));
+  testCluster.clock.until(() => savers.every(({ outcome }) => outcome !== null));
   savers.push(new Saver(replica));
-  made.clock.until(() => savers.every(({ outcome }) => outcome !== null));
+  testCluster.clock.until(() => savers.every(({ outcome }) => outcome !== null));
   expect(new Set(savers.map((saver) => saver.load().appliedZxid)).size).toBe(1);
   expect(rowsOf(replica, META_ROWS)).toBe(1);
 });
 
 test('only a superuser can save a snapshot, and the error explains how to authenticate', () => {
-  const made = cluster({}, 1);
+  const testCluster = cluster({}, 1);
   const callers = [call, { ...call, caller: { identities: ['ip:10.0.0.1', 'super:'] } }];
-  for (const who of callers) {
-    const { outcome } = new Saver(made.replica(1), who);
+  for (const identity of callers) {
+    const { outcome } = new Saver(testCluster.replica(1), identity);
     expect(outcome?.code).toBe(ErrorCode.NOAUTH);
     expect(outcome?.message).toMatch(/--superuser-digest/);
   }
-  const unknown = new Saver(made.replica(1), { ...superuser, sessionId: 99 });
-  made.clock.until(() => unknown.outcome !== null);
+  const unknown = new Saver(testCluster.replica(1), { ...superuser, sessionId: 99 });
+  testCluster.clock.until(() => unknown.outcome !== null);
   expect(unknown.outcome?.code).toBe(ErrorCode.SESSIONEXPIRED);
 });
 
 test('a slow caller uses bounded memory, and its snapshot stays pinned while newer ones are taken', () => {
-  const made = cluster({ snapshotsKept: 1, snapshotEveryEntries: 10 }, 1);
-  const replica = made.replica(1);
-  fill(made, 5);
+  const testCluster = cluster({ snapshotsKept: 1, snapshotEveryEntries: 10 }, 1);
+  const replica = testCluster.replica(1);
+  fill(testCluster, 5);
   const saver = new Saver(replica, superuser, false);
-  made.clock.until(() => saver.untaken > MIB);
+  testCluster.clock.until(() => saver.untaken > MIB);
   const chunksBefore = rowsOf(replica, CHUNK_ROWS);
-  fill(made, 12, '/later');
-  made.clock.run(2_000);
+  fill(testCluster, 12, '/later');
+  testCluster.clock.run(2_000);
   expect(saver.untaken).toBeLessThan(4 * MIB);
   expect(rowsOf(replica, META_ROWS)).toBe(2);
   while (saver.outcome === null) {
     saver.untaken = 0;
-    made.clock.run(20);
+    testCluster.clock.run(20);
   }
   expect(saver.load().lookup('/later-0')).toBeNull();
-  made.clock.run(1_000);
+  testCluster.clock.run(1_000);
   expect(rowsOf(replica, META_ROWS)).toBe(1);
   expect(rowsOf(replica, CHUNK_ROWS)).toBeGreaterThan(chunksBefore);
-  made.assertHealthy();
+  testCluster.assertHealthy();
 });
 
 test('times out a stalled caller, releases a cancelled one, and limits concurrent callers', () => {
-  const made = cluster({ snapshotsKept: 1 }, 1);
-  const replica = made.replica(1);
-  fill(made, 3);
+  const testCluster = cluster({ snapshotsKept: 1 }, 1);
+  const replica = testCluster.replica(1);
+  fill(testCluster, 3);
   const savers = Array.from({ length: 4 }, () => new Saver(replica, superuser, false));
   const refused = new Saver(replica);
   expect(refused.outcome).toMatchObject({ code: ErrorCode.THROTTLEDOP, retryAfterMs: 1_000 });
-  made.clock.until(() => savers.every(({ untaken }) => untaken > MIB));
+  testCluster.clock.until(() => savers.every(({ untaken }) => untaken > MIB));
   savers[0]?.leave();
   const sent = savers[0]?.chunks.length;
   const next = new Saver(replica);
-  made.clock.until(() => next.outcome !== null);
+  testCluster.clock.until(() => next.outcome !== null);
   next.load();
-  made.clock.run(70_000);
+  testCluster.clock.run(70_000);
   expect(savers.map(({ outcome }) => outcome?.code)).toEqual([undefined, ...[1, 2, 3].map(() => ErrorCode.OPERATIONTIMEOUT)]);
   expect(savers[0]?.chunks.length).toBe(sent);
   // The streams that timed out no longer pin their snapshot, so it can be deleted once a newer one exists.
-  fill(made, 1, '/later');
+  fill(testCluster, 1, '/later');
   const last = new Saver(replica);
-  made.clock.until(() => last.outcome !== null);
-  made.clock.run(1_000);
+  testCluster.clock.until(() => last.outcome !== null);
+  testCluster.clock.run(1_000);
   expect(rowsOf(replica, META_ROWS)).toBe(1);
 });
 
 test('a replica that shuts down or has no leader sends callers to another replica', () => {
-  const made = cluster();
-  fill(made, 3);
-  const follower = made.replicas.find((replica) => replica !== made.leader) ?? made.replica(1);
+  const testCluster = cluster();
+  fill(testCluster, 3);
+  const follower = testCluster.replicas.find((replica) => replica !== testCluster.leader) ?? testCluster.replica(1);
   const under = new Saver(follower, superuser, false);
-  made.clock.until(() => under.untaken > MIB);
+  testCluster.clock.until(() => under.untaken > MIB);
   follower.engine?.stop(() => undefined);
-  made.clock.run(100);
+  testCluster.clock.run(100);
   expect(under.outcome).toMatchObject({ code: ErrorCode.CONNECTIONLOSS, retryAfterMs: 1_000 });
   expect(new Saver(follower).outcome).toMatchObject({ code: ErrorCode.CONNECTIONLOSS });
   follower.kill();
-  const [one, other] = made.replicas.filter(({ engine }) => engine !== null);
+  const [one, other] = testCluster.replicas.filter(({ engine }) => engine !== null);
   other?.kill();
-  made.clock.run(500);
-  const alone = new Saver(one ?? made.replica(1));
-  made.clock.until(() => alone.outcome !== null, 5_000);
+  testCluster.clock.run(500);
+  const alone = new Saver(one ?? testCluster.replica(1));
+  testCluster.clock.until(() => alone.outcome !== null, 5_000);
   expect(alone.outcome).toMatchObject({ code: ErrorCode.CONNECTIONLOSS, retryAfterMs: 1_000 });
 });
 
 test('a corrupted snapshot fails the call, and the next call gets a new snapshot', () => {
-  const made = cluster({}, 1);
-  const replica = made.replica(1);
+  const testCluster = cluster({}, 1);
+  const replica = testCluster.replica(1);
   const first = new Saver(replica);
-  made.clock.until(() => first.outcome !== null);
+  testCluster.clock.until(() => first.outcome !== null);
   const chunk = replica.snapshots.dump().find(({ key }) => key[0] === CHUNK_ROWS);
   replica.snapshots.flipByte(chunk?.key ?? new Uint8Array(0), 40);
   const second = new Saver(replica);
-  made.clock.until(() => second.outcome !== null);
+  testCluster.clock.until(() => second.outcome !== null);
   expect(second.outcome).toMatchObject({ code: ErrorCode.CONNECTIONLOSS, message: expect.stringContaining('checksum') as string });
   expect(second.end).toBeNull();
   const third = new Saver(replica);
-  made.clock.until(() => third.outcome !== null);
+  testCluster.clock.until(() => third.outcome !== null);
   third.load();
-  made.assertHealthy();
+  testCluster.assertHealthy();
 });

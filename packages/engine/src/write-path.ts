@@ -34,7 +34,7 @@ export interface BlockEvents {
  * 1. The forwarder numbers the write and batches it into a group of entries, and `send` passes the group to the leader.
  * 2. The leader's proposer adds the group to a log block, which Raft replicates to a quorum.
  * 3. `onCommit` starts the apply loop.
- * 4. `onEntry` delivers the watch events, and `answer` sends the response.
+ * 4. `onEntry` delivers the watch events, and `respond` sends the response.
  */
 export class WritePath implements LogEvents, ApplyEvents {
   readonly consensus: Consensus;
@@ -46,7 +46,7 @@ export class WritePath implements LogEvents, ApplyEvents {
   private readonly forwarder;
   private tree: TreeApi;
   private voters: { readonly config: ClusterConfig; readonly ids: readonly ReplicaId[] } | null = null;
-  private resendWanted = false;
+  private isResendRequested = false;
 
   constructor(
     private readonly options: EngineOptions,
@@ -117,7 +117,7 @@ export class WritePath implements LogEvents, ApplyEvents {
       frames: clients.frames,
       apply: () => this.apply,
       afterEvents: (zxid, origin, outcome) => {
-        this.answer(zxid, origin, outcome);
+        this.respond(zxid, origin, outcome);
       },
       drainAll: () => {
         clients.sessions.drainAll();
@@ -151,13 +151,13 @@ export class WritePath implements LogEvents, ApplyEvents {
 
   /** Resends all unapplied groups at the end of this tick. */
   resendLater(): void {
-    this.resendWanted = true;
+    this.isResendRequested = true;
     this.turn.wantFlush();
   }
 
   resend(nowMs: number): void {
-    if (!this.resendWanted) return;
-    this.resendWanted = false;
+    if (!this.isResendRequested) return;
+    this.isResendRequested = false;
     this.forwarder.resend(nowMs);
   }
 
@@ -215,7 +215,7 @@ export class WritePath implements LogEvents, ApplyEvents {
   }
 
   /** Delivers an entry's session changes and response, after its events have been sent. */
-  private answer(zxid: number, origin: Origin, outcome: Outcome): void {
+  private respond(zxid: number, origin: Origin, outcome: Outcome): void {
     const { replica } = this.options;
     for (const change of this.tree.takeSessionChanges()) this.clients.sessions.onChange(change, origin.replica);
     if (outcome.disposition === 'gap' && this.leader.id === replica) this.proposer.forget(origin.replica);

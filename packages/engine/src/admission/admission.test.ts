@@ -12,11 +12,11 @@ const limits = {
   maxSessions: 1,
 };
 const state = { pendingBytes: 0, withdrawablePending: 0 };
-const shortage = { refused: 0, reason: 'short' };
+const pressure = { refused: 0, reason: 'short' };
 const admission = new Admission(
   limits,
   state,
-  shortage,
+  pressure,
   (path) => (path === '/a' ? 100 : 0),
   () => false,
 );
@@ -37,7 +37,7 @@ const creating = (length: number): CreateOperation => ({
 
 beforeEach(() => {
   state.pendingBytes = 0;
-  shortage.refused = 0;
+  pressure.refused = 0;
 });
 
 test.each([
@@ -124,7 +124,7 @@ test('rejects writes that add data under resource pressure, with a non-retryable
     const bytes = encodeOperation(operation);
     return admission.refusal(OperationField[operation.type], bytes, 0, bytes.length, 0, true);
   };
-  shortage.refused = Shortage.memory;
+  pressure.refused = Shortage.memory;
   expect(refusal(creating(1))).toBe(ErrorCode.THROTTLEDOP);
   expect(waiting(creating(1))).toBe(ErrorCode.QUOTAEXCEEDED);
   expect(admission.reason(ErrorCode.THROTTLEDOP)).toBe('short');
@@ -133,7 +133,7 @@ test('rejects writes that add data under resource pressure, with a non-retryable
   expect(refusal(setData(101))).toBe(ErrorCode.THROTTLEDOP);
   expect(refusal({ type: 'multi', parts: [remove, setData(100)] })).toBe(0);
   expect(refusal({ type: 'multi', parts: [remove, creating(0)] })).toBe(ErrorCode.THROTTLEDOP);
-  shortage.refused = Shortage.disk;
+  pressure.refused = Shortage.disk;
   expect(refusal(setData(1))).toBe(ErrorCode.THROTTLEDOP);
   for (const operation of [remove, { type: 'close' }, { type: 'removeQuota', path: '/a' }, { type: 'multi', parts: [remove] }] as const)
     expect([refusal(operation), waiting(operation)]).toEqual([0, 0]);

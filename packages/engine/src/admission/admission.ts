@@ -48,7 +48,7 @@ export class Admission {
   constructor(
     readonly limits: AdmissionLimits,
     private readonly forwarder: Pick<Forwarder, 'pendingBytes' | 'withdrawablePending'>,
-    private readonly shortage: Pick<ClusterPressure, 'refused' | 'reason'>,
+    private readonly pressure: Pick<ClusterPressure, 'refused' | 'reason'>,
     /** Returns the current data size of a znode, in bytes. */
     private readonly dataSizeOf: (path: string) => number,
     private readonly exists: (path: string) => boolean,
@@ -70,9 +70,9 @@ export class Admission {
    * and an admitted operation is written to the log verbatim.
    */
   refusal(field: number, buffer: Uint8Array, start: number, end: number, outstanding: number, waits = false): number {
-    const { limits, shortage } = this;
+    const { limits, pressure } = this;
     if (outstanding >= limits.maxOutstandingRequests || !(waits || this.hasRoom)) return ErrorCode.THROTTLEDOP;
-    if (shortage.refused !== 0 && grows(shortage.refused, field, buffer.subarray(start, end), this.dataSizeOf))
+    if (pressure.refused !== 0 && grows(pressure.refused, field, buffer.subarray(start, end), this.dataSizeOf))
       return waits ? ErrorCode.QUOTAEXCEEDED : ErrorCode.THROTTLEDOP;
     if (end - start > limits.maxFrameBytes) return ErrorCode.DATATOOLARGE;
     const reader = this.reader.reset(buffer, start, end);
@@ -191,7 +191,7 @@ export class Admission {
       case ErrorCode.INVALIDACL:
         return `an ACL can have at most ${fixedLimits.maxAclEntries} entries`;
       case ErrorCode.THROTTLEDOP:
-        return this.shortage.refused === 0 ? TOO_MANY_OUTSTANDING : this.shortage.reason;
+        return this.pressure.refused === 0 ? TOO_MANY_OUTSTANDING : this.pressure.reason;
       default:
         return '';
     }
@@ -199,7 +199,7 @@ export class Admission {
 
   /** Returns the delay that a throttled client should wait. It grows with the pending queue and is never 0. */
   retryAfterMs(): number {
-    if (this.shortage.refused !== 0) return RETRY_AFTER_PRESSURE_MS;
+    if (this.pressure.refused !== 0) return RETRY_AFTER_PRESSURE_MS;
     const full = Math.min(1, this.forwarder.pendingBytes / Math.max(1, this.limits.maxPendingBytes));
     return Math.round(RETRY_AFTER_MS_MIN + full * (RETRY_AFTER_MS_MAX - RETRY_AFTER_MS_MIN));
   }

@@ -8,10 +8,10 @@ const FLOOR_SHARE = 1 / 16;
 /** Returns the cache size limits for a tree of `dataBytes`. The change history has priority because watches need it to resume. */
 export function cacheLimits(maxBytes: number, dataBytes: number, historyBytes: number): CacheLimits {
   const floor = maxBytes * FLOOR_SHARE;
-  const room = maxBytes * TARGET_SHARE - dataBytes;
+  const availableBytes = maxBytes * TARGET_SHARE - dataBytes;
   return {
-    historyBytes: Math.max(floor, room - floor),
-    valueBytes: Math.max(Math.min(floor, maxBytes - dataBytes), room - historyBytes, 0),
-    historyAclBytes: room > 0 ? Infinity : floor,
+    historyBytes: Math.max(floor, availableBytes - floor),
+    valueBytes: Math.max(Math.min(floor, maxBytes - dataBytes), availableBytes - historyBytes, 0),
+    historyAclBytes: availableBytes > 0 ? Infinity : floor,
   };
 }

@@ -6,7 +6,7 @@ const member = (id: number, voter: boolean) => ({ id, incarnation: `v${id}`, vot
 
 /** Replica 1 is the leader and has disk space. The replicas in `short` report disk pressure. */
 function leader(config: ClusterConfig, short: readonly number[], memoryShort: readonly number[] = []): ClusterPressure {
-  const shortage = new ClusterPressure({
+  const pressure = new ClusterPressure({
     replica: 1,
     memory: { isReached: false },
     disk: { isReached: false, leftBytes: 1e9, reserveBytes: 1, spend: () => undefined },
@@ -17,9 +17,9 @@ function leader(config: ClusterConfig, short: readonly number[], memoryShort: re
     catchUp: () => undefined,
   });
   for (const { id } of config.members) {
-    shortage.recordReport(id, (short.includes(id) ? Shortage.disk : 0) | (memoryShort.includes(id) ? Shortage.memory : 0));
+    pressure.recordReport(id, (short.includes(id) ? Shortage.disk : 0) | (memoryShort.includes(id) ? Shortage.memory : 0));
   }
-  return shortage;
+  return pressure;
 }
 
 const three = { members: [member(1, true), member(2, true), member(3, true), member(4, false)] };

@@ -71,8 +71,8 @@ export class ClusterPressure {
   }
 
   /** Records a member's resource pressure, which arrives with its session report. Older versions always report 0. */
-  recordReport(from: ReplicaId, shortage: number): void {
-    this.reports.set(from, { shortage, atMs: this.parts.nowMs() });
+  recordReport(from: ReplicaId, exhausted: number): void {
+    this.reports.set(from, { shortage: exhausted, atMs: this.parts.nowMs() });
   }
 
   /** Computes the cluster-wide resource pressure, which the leader sends in reply to each member's report. */
@@ -83,23 +83,23 @@ export class ClusterPressure {
     const shortOfDisk: ReplicaId[] = [];
     const silent: ReplicaId[] = [];
     for (const id of votersOf(config)) {
-      const shortage = id === replica ? this.own : this.reportOf(id, nowMs());
-      if (shortage === null) {
+      const reported = id === replica ? this.own : this.reportOf(id, nowMs());
+      if (reported === null) {
         silent.push(id);
         continue;
       }
-      if ((shortage & Shortage.memory) !== 0) shortOfMemory.push(id);
-      if ((shortage & Shortage.disk) !== 0) shortOfDisk.push(id);
+      if ((reported & Shortage.memory) !== 0) shortOfMemory.push(id);
+      if ((reported & Shortage.disk) !== 0) shortOfDisk.push(id);
     }
     // A newly elected leader has not received reports yet, so it does not treat silent members as down.
     const isNew = silent.length > 0 && this.leaderSinceMs !== null && nowMs() - this.leaderSinceMs < SILENT_MS;
     const hasSpace = (id: ReplicaId): boolean => !shortOfDisk.includes(id) && (isNew || !silent.includes(id));
     const lacksDisk = shortOfDisk.length > 0 && !isQuorum(electorateOf(config), hasSpace);
     const before = isNew ? this.inherited : NONE;
-    const shortage = (shortOfMemory.length > 0 ? Shortage.memory : 0) | (lacksDisk ? Shortage.disk : 0) | before.shortage;
-    if (shortage === 0) return NONE;
+    const exhausted = (shortOfMemory.length > 0 ? Shortage.memory : 0) | (lacksDisk ? Shortage.disk : 0) | before.shortage;
+    if (exhausted === 0) return NONE;
     const short = new Set([...shortOfMemory, ...(lacksDisk ? shortOfDisk : []), ...before.shortReplicas]);
-    return { shortage, shortReplicas: [...short].sort((a, b) => a - b) };
+    return { shortage: exhausted, shortReplicas: [...short].sort((a, b) => a - b) };
   }
 
   private reportOf(id: ReplicaId, nowMs: number): number | null {
@@ -135,8 +135,8 @@ export class ClusterPressure {
     const { config, disk, nowMs, replica } = this.parts;
     if (!disk.isReached) return null;
     const able = config().members.filter(({ id, voter }) => {
-      const shortage = voter && id !== replica ? this.reportOf(id, nowMs()) : null;
-      return shortage !== null && (shortage & Shortage.disk) === 0;
+      const reported = voter && id !== replica ? this.reportOf(id, nowMs()) : null;
+      return reported !== null && (reported & Shortage.disk) === 0;
     });
     return able.sort((a, b) => progressOf(b.id) - progressOf(a.id))[0]?.id ?? null;
   }

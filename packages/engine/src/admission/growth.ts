@@ -10,15 +10,15 @@ const NEVER_GROWS: ReadonlySet<number> = new Set([
 const MAY_GROW: ReadonlySet<number> = new Set([OperationField.setData, OperationField.multi]);
 
 /**
- * Returns true if a write uses more of an exhausted resource (`shortage` is a bit set). Replacing data with data of the same or a smaller
+ * Returns true if a write uses more of an exhausted resource (`exhausted` is a bit set). Replacing data with data of the same or a smaller
  * size uses no more memory, but does use disk space until the log is compacted.
  *
  * This is called only under resource pressure, so the cost of decoding is acceptable.
  */
-export function grows(shortage: number, field: number, operation: Uint8Array, lengthOf: (path: string) => number): boolean {
+export function grows(exhausted: number, field: number, operation: Uint8Array, lengthOf: (path: string) => number): boolean {
   if (NEVER_GROWS.has(field)) return false;
   const decoded = MAY_GROW.has(field) ? decodeOperation(operation) : null;
-  const replaces = (path: string, data: Uint8Array): boolean => (shortage & Shortage.disk) === 0 && data.length <= lengthOf(path);
+  const replaces = (path: string, data: Uint8Array): boolean => (exhausted & Shortage.disk) === 0 && data.length <= lengthOf(path);
   if (decoded?.type === 'setData') return !replaces(decoded.path, decoded.data);
   if (decoded?.type !== 'multi') return true;
   return decoded.parts.some((part) => part.type === 'create' || (part.type === 'setData' && !replaces(part.path, part.data)));

@@ -5,14 +5,14 @@ const LIMIT = 400_000;
 const DATA = 'x'.repeat(10_000);
 
 function cluster(limits: readonly number[]): TestCluster {
-  const made = new TestCluster(limits.length, { valueHistoryMaxBytes: 0 });
-  for (const [at, memoryMaxBytes] of limits.entries()) made.replica(at + 1).overrides = { memoryMaxBytes };
-  made.start();
-  made.untilReady();
-  return made;
+  const testCluster = new TestCluster(limits.length, { valueHistoryMaxBytes: 0 });
+  for (const [at, memoryMaxBytes] of limits.entries()) testCluster.replica(at + 1).overrides = { memoryMaxBytes };
+  testCluster.start();
+  testCluster.untilReady();
+  return testCluster;
 }
 
-const refuses = (made: TestCluster, id: number): boolean => made.replica(id).engine?.status().refusedForMemory === true;
+const refuses = (testCluster: TestCluster, id: number): boolean => testCluster.replica(id).engine?.status().refusedForMemory === true;
 
 /** Writes until a write is rejected, and returns the number of accepted writes. */
 function fill(client: TestClient, prefix: string): number {
@@ -32,54 +32,54 @@ test.each([
 ])(
   'with %s of three replicas at the memory limit, all replicas reject writes that add data until data is deleted, even after a leader change and a restart',
   (_, limits) => {
-    const made = cluster(limits);
-    const client = new TestClient(made).open(3);
+    const testCluster = cluster(limits);
+    const client = new TestClient(testCluster).open(3);
     const taken = fill(client, 'n');
     expect(taken).toBeGreaterThan(25);
     expect(taken).toBeLessThan(40);
-    made.clock.run(300);
-    expect([1, 2, 3].map((id) => refuses(made, id))).toEqual([true, true, true]);
-    const refused = new TestClient(made).open(2).do(create('/m', DATA));
+    testCluster.clock.run(300);
+    expect([1, 2, 3].map((id) => refuses(testCluster, id))).toEqual([true, true, true]);
+    const refused = new TestClient(testCluster).open(2).do(create('/m', DATA));
     expect(refused.code).toBe(ErrorCode.THROTTLEDOP);
     expect(refused.message).toContain('memory limit');
     expect(refused.message).toContain('delete data');
-    expect(made.replica(1).engine?.status()).toMatchObject({ ready: true, memoryMaxBytes: LIMIT });
-    expect(made.replica(3).engine?.status().limitation).toContain('replica');
+    expect(testCluster.replica(1).engine?.status()).toMatchObject({ ready: true, memoryMaxBytes: LIMIT });
+    expect(testCluster.replica(3).engine?.status().limitation).toContain('replica');
 
     // A write that does not add data is accepted.
     expect(client.do({ type: 'setData', path: '/n0', data: new Uint8Array(10_000), version: null }).code).toBe(0);
     expect(client.do({ type: 'setData', path: '/n0', data: new Uint8Array(10_001), version: null }).code).toBe(ErrorCode.THROTTLEDOP);
 
-    const leader = made.leader?.id ?? 0;
-    made.replica(leader).crash();
-    made.clock.until(() => made.leader !== undefined && made.leader.id !== leader);
+    const leader = testCluster.leader?.id ?? 0;
+    testCluster.replica(leader).crash();
+    testCluster.clock.until(() => testCluster.leader !== undefined && testCluster.leader.id !== leader);
     for (let n = 0; n < 100; n += 1) {
-      made.clock.run(20);
+      testCluster.clock.run(20);
       // The new leader keeps rejecting writes until every member has reported its memory status.
-      if (leader !== 1) expect(refuses(made, made.leader?.id ?? 0)).toBe(true);
+      if (leader !== 1) expect(refuses(testCluster, testCluster.leader?.id ?? 0)).toBe(true);
     }
-    made.replica(leader).start();
-    made.untilReady();
-    made.clock.run(1_000);
-    expect([1, 2, 3].map((id) => refuses(made, id))).toEqual([true, true, true]);
+    testCluster.replica(leader).start();
+    testCluster.untilReady();
+    testCluster.clock.run(1_000);
+    expect([1, 2, 3].map((id) => refuses(testCluster, id))).toEqual([true, true, true]);
 
-    const last = new TestClient(made).open(2);
+    const last = new TestClient(testCluster).open(2);
     for (let n = 0; n < 5; n += 1) expect(last.do({ type: 'delete', path: `/n${n}`, version: null }).code).toBe(0);
-    made.clock.until(() => ![1, 2, 3].some((id) => refuses(made, id)));
+    testCluster.clock.until(() => ![1, 2, 3].some((id) => refuses(testCluster, id)));
     expect(last.do(create('/again', DATA)).code).toBe(0);
-    made.untilConverged();
-    made.assertHealthy();
+    testCluster.untilConverged();
+    testCluster.assertHealthy();
   },
 );
 
 test('a small deletion does not clear memory pressure', () => {
-  const made = cluster([LIMIT]);
-  const client = new TestClient(made).open(1);
+  const testCluster = cluster([LIMIT]);
+  const client = new TestClient(testCluster).open(1);
   fill(client, 'n');
   client.do({ type: 'delete', path: '/n0', version: null });
-  made.clock.run(1_000);
-  expect(refuses(made, 1)).toBe(true);
+  testCluster.clock.run(1_000);
+  expect(refuses(testCluster, 1)).toBe(true);
   for (const path of ['/n1', '/n2']) client.do({ type: 'delete', path, version: null });
-  made.clock.run(1_000);
-  expect(refuses(made, 1)).toBe(false);
+  testCluster.clock.run(1_000);
+  expect(refuses(testCluster, 1)).toBe(false);
 });

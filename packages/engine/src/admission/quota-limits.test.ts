@@ -6,18 +6,18 @@ import { TestClient, TestCluster, create } from '../testing/test-cluster';
 const bytesAlone: Operation = { type: 'setQuota', path: '/q', quota: { countHard: 0, countSoft: 0, bytesHard: 1000, bytesSoft: 0 } };
 const none = { countHard: -1, countSoft: -1, bytesHard: -1, bytesSoft: -1 };
 
-test.each(['stream', 'unary'])('treats an omitted quota limit as unlimited: %s', (way) => {
-  const made = new TestCluster(1);
-  made.start();
-  made.untilReady();
-  const client = new TestClient(made).open(1);
+test.each(['stream', 'unary'])('treats an omitted quota limit as unlimited: %s', (variant) => {
+  const cluster = new TestCluster(1);
+  cluster.start();
+  cluster.untilReady();
+  const client = new TestClient(cluster).open(1);
   client.do(create('/q'));
   const set = (operation: Operation): number => {
-    if (way === 'stream') return client.do(operation).code;
+    if (variant === 'stream') return client.do(operation).code;
     const codes: number[] = [];
     const call = { operation: encodeOperation(operation), sessionId: 0, sessionSecret: new Uint8Array(0), linearizable: false, minZxid: 0 };
-    made.replica(1).engine?.call(call, (bytes) => codes.push(answerToUnaryResponse('setQuota', bytes)?.code ?? NaN));
-    made.clock.until(() => codes.length > 0);
+    cluster.replica(1).engine?.call(call, (bytes) => codes.push(answerToUnaryResponse('setQuota', bytes)?.code ?? NaN));
+    cluster.clock.until(() => codes.length > 0);
     return codes[0] ?? NaN;
   };
   expect(set(bytesAlone)).toBe(0);

@@ -210,9 +210,9 @@ export class Authenticator {
     done: (result: CallerResult, user: string) => void,
   ): void {
     let claimed = '';
-    const name = check(secret, (asked) => {
-      claimed = asked;
-      return this.users?.get(asked)?.sasl;
+    const name = check(secret, (userName) => {
+      claimed = userName;
+      return this.users?.get(userName)?.sasl;
     });
     const user = name === null ? undefined : this.users?.get(name);
     done(user === undefined ? authFailure(WRONG_PASSWORD) : userLogin([`sasl:${user.name}`, `user:${user.name}`], user.id), claimed);

@@ -1,7 +1,7 @@
 import { ErrorCode } from '@grove/wire';
 import { CallerIdentities, SUPER_IDENTITY } from './caller';
 
-const nobodyIsSuper = { superuserDigest: '', superuserX509: '' };
+const noSuperuser = { superuserDigest: '', superuserX509: '' };
 const bytes = (text: string): Uint8Array => Uint8Array.from(text, (character) => character.charCodeAt(0));
 const digest = (text: string) => ({ scheme: 'digest', credential: bytes(text) });
 
@@ -13,7 +13,7 @@ describe('caller identities', () => {
     ['a:', 'digest:a:faqErSBWcv9/lZW1ERCcDsnNQLg='],
     ['bob:with:colons', 'digest:bob:8aUnfNGKI8Dqt5dVwX6XWOY08h4='],
   ])('%s authenticates as %s, as in ZooKeeper', (credential, identity) => {
-    expect(new CallerIdentities(nobodyIsSuper).ofCredential(digest(credential))).toEqual({ ok: true, identities: [identity] });
+    expect(new CallerIdentities(noSuperuser).ofCredential(digest(credential))).toEqual({ ok: true, identities: [identity] });
   });
 
   test.each([
@@ -25,14 +25,14 @@ describe('caller identities', () => {
     ['no UTF-8', { scheme: 'digest', credential: Uint8Array.of(0xff, 0x3a, 0x61) }],
     ['a user too long for an identity', digest(`${'x'.repeat(989)}:secret`)],
     ['more than 1024 bytes', digest(`alice:${'x'.repeat(1019)}`)],
-  ])('%s fails with AUTHFAILED, and the message does not contain the credential', (_what, credential) => {
-    const result = new CallerIdentities(nobodyIsSuper).ofCredential(credential);
+  ])('%s fails with AUTHFAILED, and the message does not contain the credential', (_description, credential) => {
+    const result = new CallerIdentities(noSuperuser).ofCredential(credential);
     expect(result).toMatchObject({ ok: false, code: ErrorCode.AUTHFAILED });
     expect(JSON.stringify(result)).not.toMatch(/secret|alice|127/);
   });
 
   test('the longest allowed user name yields an identity of the maximum size', () => {
-    const result = new CallerIdentities(nobodyIsSuper).ofCredential(digest(`${'x'.repeat(988)}:secret`));
+    const result = new CallerIdentities(noSuperuser).ofCredential(digest(`${'x'.repeat(988)}:secret`));
     expect(result.ok && result.identities[0]?.length).toBe(1024);
   });
 
@@ -46,12 +46,12 @@ describe('caller identities', () => {
   });
 
   test('nothing grants the super identity if no superuser is configured, and a connection cannot claim it', () => {
-    const callers = new CallerIdentities(nobodyIsSuper);
+    const callers = new CallerIdentities(noSuperuser);
     expect(callers.ofConnection({ identities: [SUPER_IDENTITY, 'digest:a:b', 'x509:', 'ip:::1'] })).toEqual(['x509:', 'ip:::1']);
   });
 
   test('a call gets the deduplicated identities of its connection and credentials, and fails if any credential is invalid', () => {
-    const callers = new CallerIdentities(nobodyIsSuper);
+    const callers = new CallerIdentities(noSuperuser);
     const caller = { identities: ['ip:::1'] };
     expect(callers.ofCall(caller)).toEqual({ ok: true, identities: ['ip:::1'] });
     expect(callers.ofCall(caller, [digest('super:test'), digest('super:test')])).toEqual({

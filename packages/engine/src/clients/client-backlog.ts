@@ -47,7 +47,7 @@ export class ClientBacklog {
    */
   get isOverLimit(): boolean {
     const { maxClientBacklogBytes, maxBacklogBytes } = this.limits;
-    const roomBytes = maxBacklogBytes - (this.sink.backlogOfAllBytes?.() ?? 0);
-    return this.sink.backlogBytes() > Math.min(maxClientBacklogBytes, Math.max(GUARANTEED_BACKLOG_BYTES, roomBytes));
+    const availableBytes = maxBacklogBytes - (this.sink.backlogOfAllBytes?.() ?? 0);
+    return this.sink.backlogBytes() > Math.min(maxClientBacklogBytes, Math.max(GUARANTEED_BACKLOG_BYTES, availableBytes));
   }
 }

@@ -8,12 +8,12 @@ import { TestClient, TestCluster, create } from '../testing/test-cluster';
 const SESSIONS = 10_000;
 const TIMEOUT_MS = 30_000;
 
-function cluster(overrides = {}): { made: TestCluster; leader: number; follower: number } {
-  const made = new TestCluster(3, overrides);
-  made.start();
-  made.untilReady();
-  const leader = made.leader?.id ?? 0;
-  return { made, leader, follower: leader === 1 ? 2 : 1 };
+function cluster(overrides = {}): { testCluster: TestCluster; leader: number; follower: number } {
+  const testCluster = new TestCluster(3, overrides);
+  testCluster.start();
+  testCluster.untilReady();
+  const leader = testCluster.leader?.id ?? 0;
+  return { testCluster, leader, follower: leader === 1 ? 2 : 1 };
 }
 
 function set(path: string, bytes: number): Operation {
@@ -21,78 +21,78 @@ function set(path: string, bytes: number): Operation {
 }
 
 /** Advances virtual time until `done` returns true, and returns the elapsed time. */
-function until(made: TestCluster, limitMs: number, done: () => boolean): number {
-  const beganMs = made.clock.nowMs;
-  for (; !done(); made.clock.run(1)) {
-    if (made.clock.nowMs - beganMs > limitMs) throw new Error(`not within ${limitMs} ms`);
+function until(testCluster: TestCluster, limitMs: number, done: () => boolean): number {
+  const beganMs = testCluster.clock.nowMs;
+  for (; !done(); testCluster.clock.run(1)) {
+    if (testCluster.clock.nowMs - beganMs > limitMs) throw new Error(`not within ${limitMs} ms`);
   }
-  return made.clock.nowMs - beganMs;
+  return testCluster.clock.nowMs - beganMs;
 }
 
 describe('ten thousand sessions', () => {
   test('S59 all sessions reattach without expiring after their replica crashes, and all receive the event for one change', () => {
-    const { made, leader, follower } = cluster();
-    const clients = Array.from({ length: SESSIONS }, () => new TestClient(made).open(follower, TIMEOUT_MS));
+    const { testCluster, leader, follower } = cluster();
+    const clients = Array.from({ length: SESSIONS }, () => new TestClient(testCluster).open(follower, TIMEOUT_MS));
     let waiting = clients;
     const allStarted = (): boolean => {
       waiting = waiting.filter((client) => client.received.length === 0);
       return waiting.length === 0;
     };
-    until(made, TIMEOUT_MS, allStarted);
-    const most = made.countMost();
-    expect(made.replica(leader).engine?.status().sessions).toBe(SESSIONS);
-    const owner = new TestClient(made).open(leader, TIMEOUT_MS);
+    until(testCluster, TIMEOUT_MS, allStarted);
+    const most = testCluster.countMost();
+    expect(testCluster.replica(leader).engine?.status().sessions).toBe(SESSIONS);
+    const owner = new TestClient(testCluster).open(leader, TIMEOUT_MS);
     owner.do(create('/news'));
 
     // The replica that serves the clients crashes, and all clients attach to another replica in the same tick.
-    made.replica(follower).crash();
+    testCluster.replica(follower).crash();
     waiting = clients;
     for (const [at, client] of clients.entries()) {
       client.received.length = 0;
       client.attach(at % 2 === 0 ? leader : 6 - leader - follower);
     }
-    expect(until(made, TIMEOUT_MS, allStarted)).toBeLessThan(1_000);
+    expect(until(testCluster, TIMEOUT_MS, allStarted)).toBeLessThan(1_000);
     expect(clients.filter((client) => client.ended !== null)).toEqual([]);
-    expect(made.leader?.id).toBe(leader);
+    expect(testCluster.leader?.id).toBe(leader);
 
     // All clients watch one znode. Delivering its events must not delay another session's write.
     for (const client of clients) {
       client.add({ type: 'getData', path: '/news', watch: true });
       client.flush();
     }
-    until(made, 1_000, () => clients.every((client) => client.answers.length === 1));
+    until(testCluster, 1_000, () => clients.every((client) => client.answers.length === 1));
     owner.add(set('/news', 100));
     owner.flush();
-    const small = new TestClient(made).open(leader, TIMEOUT_MS);
+    const small = new TestClient(testCluster).open(leader, TIMEOUT_MS);
     const write = small.add(create('/small'));
     small.flush();
     waiting = clients;
-    until(made, 1_000, () => {
+    until(testCluster, 1_000, () => {
       waiting = waiting.filter((client) => client.events.length === 0);
       return waiting.length === 0 && small.answers.some(({ id }) => id === write);
     });
     expect(clients.every((client) => client.events.length === 1)).toBe(true);
     // The work per tick stayed bounded, regardless of the number of sessions.
-    expect(made.work.events).toBe(SESSIONS);
+    expect(testCluster.work.events).toBe(SESSIONS);
     expect(most.events).toBeLessThanOrEqual(EVENTS_PER_TURN);
     expect(most.frames).toBeLessThanOrEqual(FRAMES_PER_TURN);
 
     // Sessions that keep pinging must not expire because the server was busy.
     for (let round = 0; round < 4; round += 1) {
       for (const client of clients) client.ping();
-      made.clock.run(TIMEOUT_MS / 3);
+      testCluster.clock.run(TIMEOUT_MS / 3);
     }
     expect(clients.filter((client) => client.ended !== null)).toEqual([]);
-    expect(made.leader?.engine?.status().sessions).toBeGreaterThanOrEqual(SESSIONS);
-    made.assertHealthy();
+    expect(testCluster.leader?.engine?.status().sessions).toBeGreaterThanOrEqual(SESSIONS);
+    testCluster.assertHealthy();
   });
 });
 
 describe('fairness between sessions', () => {
   test('S57 serves the read and the write of a small session promptly while another sends a frame of 10,000 requests', () => {
-    const { made, follower } = cluster();
-    const greedy = new TestClient(made).open(follower, TIMEOUT_MS);
-    const small = new TestClient(made).open(follower, TIMEOUT_MS);
+    const { testCluster, follower } = cluster();
+    const greedy = new TestClient(testCluster).open(follower, TIMEOUT_MS);
+    const small = new TestClient(testCluster).open(follower, TIMEOUT_MS);
     greedy.do(create('/n'));
     small.do(create('/small'));
     for (let at = 0; at < 5_000; at += 1) {
@@ -100,24 +100,24 @@ describe('fairness between sessions', () => {
       greedy.add({ type: 'getData', path: '/n', watch: false });
     }
     greedy.flush();
-    const answersBefore = greedy.answers.length;
-    const beganMs = made.clock.nowMs;
+    const responsesBefore = greedy.answers.length;
+    const beganMs = testCluster.clock.nowMs;
     const read = small.add({ type: 'getData', path: '/small', watch: false });
     small.flush();
     expect(small.answerTo(read).code).toBe(0);
     // The read is answered in the same tick, before any of the other session's writes is committed.
-    expect([made.clock.nowMs - beganMs, greedy.answers.length - answersBefore]).toEqual([0, 0]);
+    expect([testCluster.clock.nowMs - beganMs, greedy.answers.length - responsesBefore]).toEqual([0, 0]);
     small.do(set('/small', 1));
-    expect(made.clock.nowMs - beganMs).toBeLessThan(20);
-    made.clock.until(() => greedy.answers.length === answersBefore + 10_000);
+    expect(testCluster.clock.nowMs - beganMs).toBeLessThan(20);
+    testCluster.clock.until(() => greedy.answers.length === responsesBefore + 10_000);
     expect(greedy.answers.every(({ code }) => code === 0)).toBe(true);
     expect(greedy.answers.map(({ id }) => id)).toEqual([...greedy.answers].map(({ id }) => id).sort((a, b) => a - b));
   });
 
   test('S57 a session with the maximum number of writes in flight does not make other sessions wait for all of those writes', () => {
-    const { made, follower } = cluster();
-    const greedy = new TestClient(made).open(follower, TIMEOUT_MS);
-    const small = new TestClient(made).open(follower, TIMEOUT_MS);
+    const { testCluster, follower } = cluster();
+    const greedy = new TestClient(testCluster).open(follower, TIMEOUT_MS);
+    const small = new TestClient(testCluster).open(follower, TIMEOUT_MS);
     greedy.do(create('/n'));
     small.do(create('/small'));
     const before = greedy.answers.length;
@@ -128,7 +128,7 @@ describe('fairness between sessions', () => {
     }
     small.do(set('/small', 1));
     expect(greedy.answers.length - before).toBeLessThan((14 * 16) / 3);
-    made.clock.until(() => greedy.answers.length === before + 14 * 16);
+    testCluster.clock.until(() => greedy.answers.length === before + 14 * 16);
     expect(greedy.answers.every(({ code }) => code === 0)).toBe(true);
   });
 });
@@ -142,8 +142,8 @@ class SlowClient {
   mostUnreadBytes = 0;
   private unread: Uint8Array[] = [];
 
-  constructor(made: TestCluster, replica: number) {
-    const engine = made.replica(replica).engine;
+  constructor(testCluster: TestCluster, replica: number) {
+    const engine = testCluster.replica(replica).engine;
     if (engine === null) throw new Error(`replica ${replica} is down`);
     this.stream = engine.openStream({
       send: (frame) => {
@@ -156,8 +156,8 @@ class SlowClient {
         this.ended = true;
       },
     });
-    this.client = new TestClient(made).openOver(this.stream);
-    made.clock.run(10);
+    this.client = new TestClient(testCluster).openOver(this.stream);
+    testCluster.clock.run(10);
     this.read();
   }
 
@@ -171,21 +171,21 @@ class SlowClient {
 }
 
 describe('a slow client', () => {
-  function withLarge(overrides = {}): { made: TestCluster; leader: number; owner: TestClient } {
-    const { made, leader } = cluster(overrides);
-    const owner = new TestClient(made).open(leader, TIMEOUT_MS);
+  function withLarge(overrides = {}): { testCluster: TestCluster; leader: number; owner: TestClient } {
+    const { testCluster, leader } = cluster(overrides);
+    const owner = new TestClient(testCluster).open(leader, TIMEOUT_MS);
     owner.do(create('/large'));
     owner.do(set('/large', 300_000));
-    return { made, leader, owner };
+    return { testCluster, leader, owner };
   }
 
   test('may pipeline reads beyond the backlog limit: the excess waits and responses stay in order', () => {
-    const { made, leader, owner } = withLarge();
-    const slow = new SlowClient(made, leader);
+    const { testCluster, leader, owner } = withLarge();
+    const slow = new SlowClient(testCluster, leader);
     const ids = Array.from({ length: 200 }, () => slow.client.add({ type: 'getData', path: '/large', watch: false }));
     slow.client.flush();
     for (let round = 0; round < 200 && slow.client.answers.length < ids.length; round += 1) {
-      made.clock.run(1);
+      testCluster.clock.run(1);
       owner.do(set('/large', 300_000));
       slow.read();
     }
@@ -196,53 +196,53 @@ describe('a slow client', () => {
   });
 
   test('S40 receives a watch event while its large reads are paused by backpressure', () => {
-    const { made, leader, owner } = withLarge();
+    const { testCluster, leader, owner } = withLarge();
     owner.do(create('/news'));
-    const slow = new SlowClient(made, leader);
+    const slow = new SlowClient(testCluster, leader);
     slow.client.add({ type: 'getData', path: '/news', watch: true });
     for (let n = 0; n < 200; n += 1) slow.client.add({ type: 'getData', path: '/large', watch: false });
     slow.client.flush();
-    made.clock.run(1);
+    testCluster.clock.run(1);
     owner.do(set('/news', 1));
-    made.clock.run(1);
+    testCluster.clock.run(1);
     // The client reads its backlog, which lets more of its queued reads run, but it stops before all of them have been answered.
     for (let round = 0; round < 2; round += 1) {
       slow.read();
-      made.clock.run(1);
+      testCluster.clock.run(1);
     }
     expect(slow.client.events).toMatchObject([{ path: '/news' }]);
     expect(slow.client.answers.length).toBeLessThan(50);
   });
 
   test('S58 S28 is disconnected with an error code if it never reads, with bounded memory and no effect on the leader or other clients', () => {
-    const { made, leader, owner } = withLarge();
-    const term = made.leader?.engine?.status().term;
-    const slow = new SlowClient(made, leader);
+    const { testCluster, leader, owner } = withLarge();
+    const term = testCluster.leader?.engine?.status().term;
+    const slow = new SlowClient(testCluster, leader);
     for (let n = 0; n < 200; n += 1) slow.client.add({ type: 'getData', path: '/large', watch: false });
     slow.client.flush();
-    made.clock.run(1_000);
+    testCluster.clock.run(1_000);
     expect(slow.ended).toBe(false);
     expect(slow.mostUnreadBytes).toBeLessThan(2 * 1024 * 1024);
     // The client keeps pinging but reads nothing.
     for (let round = 0; round < 4; round += 1) {
       slow.client.ping();
-      made.clock.run(2_000);
+      testCluster.clock.run(2_000);
     }
     slow.read();
     expect(slow.client.ended?.code).toBe(ErrorCode.THROTTLEDOP);
-    expect(made.leader?.engine?.status().term).toBe(term);
+    expect(testCluster.leader?.engine?.status().term).toBe(term);
     expect(owner.do(create('/fine')).code).toBe(0);
-    made.assertHealthy();
+    testCluster.assertHealthy();
   });
 
   test('S58 is disconnected if responses that cannot be delayed exceed its backlog limit', () => {
-    const { made, leader, owner } = withLarge({ maxClientBacklogBytes: 1024 * 1024 });
-    const slow = new SlowClient(made, leader);
+    const { testCluster, leader, owner } = withLarge({ maxClientBacklogBytes: 1024 * 1024 });
+    const slow = new SlowClient(testCluster, leader);
     // Reads that precede a write of the same session must run before the write is applied, even if the client's backlog is full.
     for (let n = 0; n < 50; n += 1) slow.client.add({ type: 'getData', path: '/large', watch: false });
     slow.client.add(create('/behind'));
     slow.client.flush();
-    made.clock.run(100);
+    testCluster.clock.run(100);
     expect(slow.ended).toBe(true);
     expect(slow.mostUnreadBytes).toBeLessThan(3 * 1024 * 1024);
     slow.read();
@@ -251,11 +251,11 @@ describe('a slow client', () => {
   });
 
   test('S58 gets a lower backlog limit as the shared backlog fills up', () => {
-    const { made, leader } = withLarge({ maxBacklogBytes: 4 * 1024 * 1024 });
+    const { testCluster, leader } = withLarge({ maxBacklogBytes: 4 * 1024 * 1024 });
     let allBytes = 4 * 1024 * 1024;
     const frames: Uint8Array[] = [];
     let ended = false;
-    const stream = made.replica(leader).engine?.openStream({
+    const stream = testCluster.replica(leader).engine?.openStream({
       send: (frame) => frames.push(frame),
       backlogBytes: () => 300_000,
       backlogOfAllBytes: () => allBytes,
@@ -264,8 +264,8 @@ describe('a slow client', () => {
       },
     });
     if (stream === undefined) throw new Error('no engine');
-    const client = new TestClient(made).openOver(stream);
-    made.clock.run(10);
+    const client = new TestClient(testCluster).openOver(stream);
+    testCluster.clock.run(10);
     expect(ended).toBe(true);
     allBytes = 0;
     for (const frame of frames) client.see(frame);

@@ -36,7 +36,7 @@ export class ReadExecutor {
     const { host, watcher } = this;
     let work = 1;
     if (field === OperationField.sync || isWatchOperation(field)) {
-      this.answerWatches(id, field, field === OperationField.sync ? 0 : changeWatches(field, frame.subarray(start, end), this.watching()));
+      this.respondToWatchRequest(id, field, field === OperationField.sync ? 0 : changeWatches(field, frame.subarray(start, end), this.watching()));
     } else {
       host.tree().read(frame, start, end, outcome, watcher.reader);
       work = readWork(outcome.rows, outcome.answer.length);
@@ -85,7 +85,7 @@ export class ReadExecutor {
     }
     this.pendingSetWatches = null;
     this.release(pendingSetWatches);
-    this.answerWatches(id, OperationField.setWatches, step.value);
+    this.respondToWatchRequest(id, OperationField.setWatches, step.value);
     return true;
   }
 
@@ -140,7 +140,7 @@ export class ReadExecutor {
     }).emit;
   }
 
-  private answerWatches(id: number, field: number, code: number): void {
+  private respondToWatchRequest(id: number, field: number, code: number): void {
     const { appliedZxid } = this.host.tree();
     if (code === 0) this.builder.answer(id, emptyAnswer(appliedZxid, field));
     else if (code === ErrorCode.THROTTLEDOP) this.refuseWatch(id);

@@ -146,9 +146,9 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     if (this.phase === 'starting') {
       const { maxOutstandingRequests, maxClientBacklogBytes } = this.host.limits;
       this.early ??= new HeldFrames(this.host.requestMemory);
-      const hasRoom =
+      const hasCapacity =
         this.early.bytes + frame.length <= maxClientBacklogBytes && this.host.requestMemory.admits(this.early.bytes, frame.length);
-      if (this.early.length >= maxOutstandingRequests || !hasRoom) {
+      if (this.early.length >= maxOutstandingRequests || !hasCapacity) {
         this.end(ErrorCode.THROTTLEDOP, 'the client sent too many frames before the session started');
         return;
       }

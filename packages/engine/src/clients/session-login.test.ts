@@ -13,9 +13,9 @@ import type { AccessRule, Operation } from '@grove/wire';
 import type { Verifier } from '../ports';
 import { TestClient, TestCluster, create } from '../testing/test-cluster';
 
-const who = 'oidc:ann';
-const ALL: AccessRule = { path: '/app', who, allow: rightNames };
-const HIDDEN: AccessRule = { path: '/app/hidden', who, deny: rightNames };
+const identity = 'oidc:ann';
+const ALL: AccessRule = { path: '/app', who: identity, allow: rightNames };
+const HIDDEN: AccessRule = { path: '/app/hidden', who: identity, deny: rightNames };
 const OPEN = [{ rights: 31, identity: { scheme: 'world', id: 'anyone' } }];
 const NO_WATCHES = { dataPaths: [], existsPaths: [], childPaths: [], persistentPaths: [], persistentRecursivePaths: [] };
 const get: Operation = { type: 'getData', path: '/app', watch: false };
@@ -31,9 +31,9 @@ function closed(rules: readonly AccessRule[], seed = 1) {
     takesTokens: true,
     password: (_password, _hash, _address, done) => done({ type: 'refused', reason: '' }),
     token: (token, _address, done) => {
-      const proved = { identities: [who], expiresAtMs: 1_700_000_000_000 + Number(decodeUtf8(token)) };
+      const verified = { identities: [identity], expiresAtMs: 1_700_000_000_000 + Number(decodeUtf8(token)) };
       cluster.clock.after(30, () =>
-        done(Number.isNaN(proved.expiresAtMs) ? { type: 'unavailable', reason: 'no keys' } : { type: 'valid', proved }),
+        done(Number.isNaN(verified.expiresAtMs) ? { type: 'unavailable', reason: 'no keys' } : { type: 'valid', proved: verified }),
       );
     },
   };

@@ -20,10 +20,10 @@ function live(): { readonly heap: number; readonly buffers: number } {
 const sink: ClientSink = { send: () => undefined, backlogBytes: () => 0, end: () => undefined };
 
 test('an idle session stream allocates neither an output buffer nor a request queue', () => {
-  const made = new TestCluster(1);
-  made.start();
-  made.untilReady();
-  const { engine } = made.replica(1);
+  const cluster = new TestCluster(1);
+  cluster.start();
+  cluster.untilReady();
+  const { engine } = cluster.replica(1);
   const open = (count: number): unknown[] => Array.from({ length: count }, () => engine?.openStream(sink));
   const first = open(100);
   const before = live();

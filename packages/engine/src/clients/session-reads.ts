@@ -20,7 +20,7 @@ const EMPTY = new Uint8Array(0);
  * space in the client's backlog, and for this tick's read budget.
  */
 export class SessionReads implements WaitingReader {
-  private readonly answers: ReadExecutor;
+  private readonly executor: ReadExecutor;
   private readonly blockingAllowance = new BlockingReadAllowance();
   /** True while a write of this session must wait for the session's earlier reads. The apply loop is blocked during that time. */
   private blocksApply = false;
@@ -36,7 +36,7 @@ export class SessionReads implements WaitingReader {
     private readonly builder: SessionResponseBuilder,
     private readonly backlog: ClientBacklog,
   ) {
-    this.answers = new ReadExecutor(host, connection, builder);
+    this.executor = new ReadExecutor(host, connection, builder);
   }
 
   take(frame: Uint8Array, request: RequestView): void {
@@ -141,12 +141,12 @@ export class SessionReads implements WaitingReader {
       const detail = this.queue.headDetail();
       if (kind === QueuedKind.failure) {
         this.queue.pop();
-        this.answerFailure(id, detail, '');
+        this.sendFailure(id, detail, '');
         continue;
       }
       // Pause if the client's backlog is full, unless a write of this session is about to be applied: the read must run first so that it
       // does not see that write.
-      if (!all && !this.answers.isSettingWatches && this.isFull()) break;
+      if (!all && !this.executor.isSettingWatches && this.isFull()) break;
       const isReady = all || this.queue.headReady();
       if (kind === QueuedKind.linearizable && !isReady) break;
       if (detail > tree.appliedZxid) {
@@ -167,13 +167,13 @@ export class SessionReads implements WaitingReader {
       if (isSpent && !isRefused) {
         // Consecutive setWatches requests must see the same state. Otherwise a watch set by the first request could deliver an event that
         // the second request also replays.
-        if (isBehindSetWatches && field === OperationField.setWatches) this.answers.setWatchesLater(this.headOperation());
+        if (isBehindSetWatches && field === OperationField.setWatches) this.executor.setWatchesLater(this.headOperation());
         readTurn.wait(this);
         isDone = false;
         break;
       }
       isBehindSetWatches = field === OperationField.setWatches;
-      if (isBehindSetWatches && !this.answers.setWatches(id, this.headOperation())) {
+      if (isBehindSetWatches && !this.executor.setWatches(id, this.headOperation())) {
         if (!this.connection.isEnded) readTurn.wait(this);
         isDone = false;
         break;
@@ -184,7 +184,7 @@ export class SessionReads implements WaitingReader {
       this.queue.pop();
       if (reads === 0) this.reportIfSlow(kind, detail, field, frame, start, end);
       reads += 1;
-      if (isRefused) this.answerFailure(id, ErrorCode.THROTTLEDOP, TOO_MANY_BLOCKING_READS);
+      if (isRefused) this.sendFailure(id, ErrorCode.THROTTLEDOP, TOO_MANY_BLOCKING_READS);
       else if (!isBehindSetWatches) {
         const work = this.read(id, field, frame, start, end);
         if (all) workBeforeWrite += work;
@@ -227,7 +227,7 @@ export class SessionReads implements WaitingReader {
 
   /** Executes a read, and returns the cost to charge against this tick's read budget. */
   private read(id: number, field: number, frame: Uint8Array, start: number, end: number): number {
-    const work = this.answers.read(id, field, frame, start, end);
+    const work = this.executor.read(id, field, frame, start, end);
     if (this.builder.byteLength >= FRAME_BYTES_MAX) this.connection.flush();
     return work;
   }
@@ -237,12 +237,12 @@ export class SessionReads implements WaitingReader {
    * OK.
    */
   fail(id: number, code: number, message: string): void {
-    if (this.queue.length === 0 && !this.host.events.isPending) this.answerFailure(id, code, message);
+    if (this.queue.length === 0 && !this.host.events.isPending) this.sendFailure(id, code, message);
     // A queued failure keeps only its code, not its message.
     else this.queue.push(QueuedKind.failure, id, code, null, 0, 0, 0);
   }
 
-  private answerFailure(id: number, code: number, message: string): void {
+  private sendFailure(id: number, code: number, message: string): void {
     const { appliedZxid } = this.host.tree();
     const retryAfterMs = code === ErrorCode.THROTTLEDOP ? this.host.admission.retryAfterMs() : 0;
     if (code === ErrorCode.OK) this.builder.answer(id, emptyAnswer(appliedZxid, OperationField.addAuth));
@@ -254,7 +254,7 @@ export class SessionReads implements WaitingReader {
   /** Cancels pending reads when the connection ends. */
   abort(): void {
     this.host.readTurn.forget(this);
-    this.answers.abort();
+    this.executor.abort();
   }
 
   /** Returns true if the client's backlog is full and reads must pause. */

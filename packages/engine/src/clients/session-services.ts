@@ -35,7 +35,7 @@ export interface SessionServices {
   tree(): TreeApi;
   nowMs(): number;
   /** Returns the session timeout granted for a requested timeout. */
-  negotiateTimeoutMs(wantedMs: number): number;
+  negotiateTimeoutMs(requestedMs: number): number;
   /** Generates a session secret. */
   newSecret(): Uint8Array;
   hashSecret(secret: Uint8Array): Uint8Array;

@@ -33,7 +33,7 @@ export class SessionStart {
   private secret: Uint8Array = EMPTY;
   /** ID of the session being attached, or 0 if a new session is being opened. */
   private attachedId = 0;
-  private wantedTimeoutMs = 0;
+  private requestedTimeoutMs = 0;
   private lastZxidSeen = 0;
   /**
    * The number that the forwarder assigned to the open or attach entry, which is needed to withdraw it. 0 if there is no entry to withdraw.
@@ -48,7 +48,7 @@ export class SessionStart {
 
   open(timeoutMs: number, identities: readonly string[]): void {
     this.secret = this.host.newSecret();
-    this.wantedTimeoutMs = timeoutMs;
+    this.requestedTimeoutMs = timeoutMs;
     const payload = encodeSessionOpened({
       timeoutMs: this.host.negotiateTimeoutMs(timeoutMs),
       secretHash: this.host.hashSecret(this.secret),
@@ -138,7 +138,7 @@ export class SessionStart {
     return {
       sessionId: this.attachedId,
       sessionSecret: EMPTY,
-      timeoutMs: session?.timeoutMs ?? this.host.negotiateTimeoutMs(this.wantedTimeoutMs),
+      timeoutMs: session?.timeoutMs ?? this.host.negotiateTimeoutMs(this.requestedTimeoutMs),
       generation: session?.generation ?? 0,
       lastSequence: session?.lastSequence ?? 0,
       zxid: tree.appliedZxid,

@@ -64,7 +64,7 @@ function setUp(sessions: { sessionSecretMatches?: () => boolean; session?: () =>
     ),
     tree: () => tree,
     nowMs: () => clock.nowMs,
-    negotiateTimeoutMs: (wanted) => wanted,
+    negotiateTimeoutMs: (requestedMs) => requestedMs,
     newSecret: () => new Uint8Array(16),
     isFresh: () => isFresh,
     isCutOff: () => false,
@@ -74,7 +74,7 @@ function setUp(sessions: { sessionSecretMatches?: () => boolean; session?: () =>
     countWrite: () => undefined,
     countAnswer: () => undefined,
   });
-  const answers: { code: number; retryAfterMs: number }[] = [];
+  const responses: { code: number; retryAfterMs: number }[] = [];
   const call = (operation: Operation, options: Partial<UnaryCall> = {}): void => {
     calls.call(
       {
@@ -86,12 +86,12 @@ function setUp(sessions: { sessionSecretMatches?: () => boolean; session?: () =>
         ...options,
       },
       (bytes) => {
-        const answer = answerToUnaryResponse('delete', bytes);
-        answers.push({ code: answer?.code ?? NaN, retryAfterMs: answer?.retryAfterMs ?? NaN });
+        const response = answerToUnaryResponse('delete', bytes);
+        responses.push({ code: response?.code ?? NaN, retryAfterMs: response?.retryAfterMs ?? NaN });
       },
     );
   };
-  return { calls, call, submitted, reads, answers, clock, forwarder, readTurn };
+  return { calls, call, submitted, reads, answers: responses, clock, forwarder, readTurn };
 }
 
 const removal: Operation = { type: 'delete', path: '/a', version: null };

@@ -25,7 +25,7 @@ export interface UnaryServices {
   readonly requestMemory: RequestMemory;
   tree(): TreeApi;
   nowMs(): number;
-  negotiateTimeoutMs(wantedMs: number): number;
+  negotiateTimeoutMs(requestedMs: number): number;
   newSecret(): Uint8Array;
   /** Returns true if reads without a minimum zxid may be served from local state. */
   isFresh(): boolean;
@@ -274,10 +274,10 @@ export class UnaryCalls implements EntryOwner {
    * A read that has a session but no `minZxid` waits until this replica has caught up with the leader, because the session may have seen
    * newer state on another replica (P4). A replica without a leader serves all other non-linearizable reads from local state.
    */
-  whenFresh(wanted: ReadConsistency, fail: Fail, then: () => void): void {
-    const { linearizable, minZxid, allowReadOnly = false } = wanted;
+  whenFresh(consistency: ReadConsistency, fail: Fail, then: () => void): void {
+    const { linearizable, minZxid, allowReadOnly = false } = consistency;
     if (!linearizable && minZxid <= this.host.tree().appliedZxid) {
-      const mayBeBehind = wanted.sessionId === 0 || minZxid > 0;
+      const mayBeBehind = consistency.sessionId === 0 || minZxid > 0;
       const isNow = this.host.isFresh() ? mayBeBehind : allowReadOnly || (mayBeBehind && this.host.isCutOff());
       if (isNow) then();
       else this.whenCaughtUp({ allowReadOnly, mayBeBehind }, fail, then);
@@ -367,7 +367,7 @@ export class UnaryCalls implements EntryOwner {
    * must send their own credentials.
    */
   openSession(
-    wantedTimeoutMs: number,
+    requestedTimeoutMs: number,
     done: Opened,
     caller?: Caller,
     secret = this.host.newSecret(),
@@ -375,18 +375,18 @@ export class UnaryCalls implements EntryOwner {
   ): void {
     this.authenticate(caller, credentials, (result) => {
       if (!result.ok) done(result);
-      else this.open(wantedTimeoutMs, done, [...this.host.logins.ofConnection(caller), ...openerMarkers(result.value)], secret);
+      else this.open(requestedTimeoutMs, done, [...this.host.logins.ofConnection(caller), ...openerMarkers(result.value)], secret);
     });
   }
 
-  private open(wantedTimeoutMs: number, done: Opened, identities: readonly string[], secret: Uint8Array): void {
+  private open(requestedTimeoutMs: number, done: Opened, identities: readonly string[], secret: Uint8Array): void {
     const { admission } = this.host;
     const message = admission.startRefusal(this.host.tree().sessionCount);
     if (message !== null) {
       done({ ok: false, code: ErrorCode.THROTTLEDOP, message, retryAfterMs: admission.retryAfterMs() });
       return;
     }
-    const timeoutMs = this.host.negotiateTimeoutMs(wantedTimeoutMs);
+    const timeoutMs = this.host.negotiateTimeoutMs(requestedTimeoutMs);
     const operation = encodeSessionOpened({ timeoutMs, secretHash: this.host.hashSecret(secret), identities });
     admission.opening += 1;
     this.submit(
@@ -410,7 +410,7 @@ export class UnaryCalls implements EntryOwner {
     const expired = (): void => {
       done({ ok: false, code: ErrorCode.SESSIONEXPIRED, message: SESSION_NOT_FOUND });
     };
-    const answer = (): void => {
+    const respond = (): void => {
       const session = this.host.tree().session(credentials.sessionId);
       const at = this.host.reports.confirmedAt(credentials.sessionId);
       if (session === undefined || at === undefined) {
@@ -435,7 +435,7 @@ export class UnaryCalls implements EntryOwner {
       }
       this.host.reports.recordActivity(credentials.sessionId);
       if (this.host.reports.confirmedAt(credentials.sessionId) !== undefined) {
-        answer();
+        respond();
         return;
       }
       // The session was never confirmed through this replica, so the time since its last confirmation is unknown. Wait for the leader to
@@ -447,7 +447,7 @@ export class UnaryCalls implements EntryOwner {
         },
       );
       this.host.reports.whenConfirmed(credentials.sessionId, () => {
-        if (this.settle(id) !== null) answer();
+        if (this.settle(id) !== null) respond();
       });
     };
     this.verifySecret(credentials, confirm, failed);

@@ -16,7 +16,7 @@ const member = (id: number, host = `r${id}`) => ({
 function formation(replica: number, named: readonly number[]) {
   const formed: ClusterConfig[] = [];
   const peers: ReadonlyMap<number, string>[] = [];
-  const made = new Bootstrap(
+  const bootstrap = new Bootstrap(
     { ...defaultEngineOptions, replica, initialMembers: named.map((id) => member(id)) },
     `new-${replica}`,
     true,
@@ -31,10 +31,10 @@ function formation(replica: number, named: readonly number[]) {
     { log: () => undefined, fatal: () => undefined, observe: {} as never },
     (config) => formed.push(config),
   );
-  made.begin();
+  bootstrap.begin();
   const told = (from: number, members: ClusterConfig['members'], version: number): void => {
     const initialConfig = encodeConfig({ members });
-    made.onProbeReply({
+    bootstrap.onProbeReply({
       type: 'probeReply',
       replica: from,
       incarnation: '',
@@ -47,7 +47,7 @@ function formation(replica: number, named: readonly number[]) {
     });
   };
   const heard = (id: number): void => {
-    made.onProbe(id, {
+    bootstrap.onProbe(id, {
       type: 'probe',
       incarnation: `new-${id}`,
       proof: 0,
@@ -64,14 +64,14 @@ test('empty replicas bootstrap a cluster once all have seen each other, unless a
   const first = formation(1, [1, 2, 3]);
   for (const id of [2, 3]) first.heard(id);
   expect(first.formed).toHaveLength(1);
-  const told = formation(1, [1, 2, 3]);
-  told.told(
+  const joining = formation(1, [1, 2, 3]);
+  joining.told(
     4,
     [1, 2, 3, 4, 5, 6, 7].map((id) => member(id)),
     900,
   );
-  for (const id of [2, 3]) told.heard(id);
-  expect(told.formed).toEqual([]);
+  for (const id of [2, 3]) joining.heard(id);
+  expect(joining.formed).toEqual([]);
 });
 
 test('ignores member addresses from an older membership version', () => {
@@ -93,28 +93,28 @@ test('ignores member addresses from an older membership version', () => {
 });
 
 test('a sole initial member bootstraps automatically after listening for an existing cluster', () => {
-  const made = new TestCluster(1, { mayFormAlone: false });
-  made.start();
-  made.clock.run(2_900);
-  expect(made.replica(1).engine?.status().config.members).toEqual([]);
-  made.untilReady();
-  expect(new TestClient(made).open(1).do(create('/a')).code).toBe(0);
+  const cluster = new TestCluster(1, { mayFormAlone: false });
+  cluster.start();
+  cluster.clock.run(2_900);
+  expect(cluster.replica(1).engine?.status().config.members).toEqual([]);
+  cluster.untilReady();
+  expect(new TestClient(cluster).open(1).do(create('/a')).code).toBe(0);
   // A replica that already has data starts without waiting.
-  made.replica(1).crash();
-  made.replica(1).start();
-  made.clock.run(1_000);
-  expect(made.replica(1).engine?.status().ready).toBe(true);
-  made.assertHealthy();
+  cluster.replica(1).crash();
+  cluster.replica(1).start();
+  cluster.clock.run(1_000);
+  expect(cluster.replica(1).engine?.status().ready).toBe(true);
+  cluster.assertHealthy();
 });
 
 test('--form is ignored with a warning if data exists or other members are listed', () => {
-  const made = new TestCluster(3);
-  made.start();
-  made.untilReady();
-  made.replica(2).crash();
-  made.replica(2).start();
-  made.untilReady();
-  const ignored = made.replica(2).logLines.filter((line) => line.includes('--form is ignored'));
+  const cluster = new TestCluster(3);
+  cluster.start();
+  cluster.untilReady();
+  cluster.replica(2).crash();
+  cluster.replica(2).start();
+  cluster.untilReady();
+  const ignored = cluster.replica(2).logLines.filter((line) => line.includes('--form is ignored'));
   expect(ignored.map((line) => line.includes('already belongs to a cluster'))).toEqual([false, true]);
-  made.assertHealthy();
+  cluster.assertHealthy();
 });

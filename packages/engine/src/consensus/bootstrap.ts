@@ -32,7 +32,7 @@ export class Bootstrap {
   private readonly seenMembers = new Map<ReplicaId, Member>();
   private timer: TimerHandle | null = null;
   private finished = false;
-  private isAnswered = false;
+  private hasReceivedReply = false;
   /** Addresses to probe, by replica ID: the initial members, plus members learned from replies. */
   private readonly probeTargets = new Map<ReplicaId, string>();
   /** The challenge number received from each leader. This replica echoes it so that the leader can verify this replica's address. */
@@ -82,7 +82,7 @@ export class Bootstrap {
 
   /** True if an existing cluster has replied, so this replica waits to be admitted instead of bootstrapping. */
   get hasFoundCluster(): boolean {
-    return this.isAnswered;
+    return this.hasReceivedReply;
   }
 
   stop(): void {
@@ -98,11 +98,11 @@ export class Bootstrap {
     const { id: replica, incarnation, peerAddress, clientAddress } = self;
     const { featureLevel } = this.options;
     for (const id of this.probeTargets.keys()) {
-      const proof = this.challenges.get(id) ?? 0;
+      const challenge = this.challenges.get(id) ?? 0;
       this.transport.send(
         id,
         'control',
-        encodeControl({ type: 'probe', replica, incarnation, peerAddress, clientAddress, proof, featureLevel }),
+        encodeControl({ type: 'probe', replica, incarnation, peerAddress, clientAddress, proof: challenge, featureLevel }),
       );
     }
     const nowMs = this.clock.nowMs();
@@ -136,7 +136,7 @@ export class Bootstrap {
   onProbeReply(reply: ProbeReply): void {
     if (this.finished || !reply.formed) return;
     this.mayBootstrap = false;
-    this.isAnswered = true;
+    this.hasReceivedReply = true;
     if (reply.challenge !== 0) this.challenges.set(reply.replica, reply.challenge);
     const config = decodeConfig(reply.initialConfig);
     // Check whether the configuration lists this replica with its current incarnation (data directory ID). It is listed as a voter after a

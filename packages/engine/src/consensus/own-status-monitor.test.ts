@@ -1,28 +1,28 @@
 import { OwnStatusMonitor } from './own-status-monitor';
 
-function standing(address: string | null = 'r1:7420') {
+function createMonitor(address: string | null = 'r1:7420') {
   const fatal: string[] = [];
-  const said: string[] = [];
+  const warnings: string[] = [];
   const clock = { nowMs: 0 };
   const own = new OwnStatusMonitor({
     replica: 1,
     address: () => address,
     nowMs: () => clock.nowMs,
     log: (_level, message) => {
-      said.push(message);
+      warnings.push(message);
     },
     fatal: (reason) => {
       fatal.push(reason);
     },
   });
-  return { own, fatal, said, clock };
+  return { own, fatal, said: warnings, clock };
 }
 
 test("S61 a copy of a running replica exits and names the original's address, unless a peer has accepted the copy", () => {
-  const copy = standing();
+  const copy = createMonitor();
   copy.own.onPeerReport(2, 'copy');
   expect(copy.fatal).toEqual([expect.stringContaining('data directory is a copy: replica 1 is already running at r1:7420')]);
-  const displaced = standing();
+  const displaced = createMonitor();
   displaced.own.onPeerReport(3, 'counts');
   displaced.own.onPeerReport(2, 'copy');
   expect(displaced.fatal).toEqual([]);
@@ -31,11 +31,11 @@ test("S61 a copy of a running replica exits and names the original's address, un
 });
 
 test('a replica with data from before a recovery exits, unless the reporting peer had accepted it earlier', () => {
-  const returned = standing();
+  const returned = createMonitor();
   returned.own.onPeerReport(3, 'counts');
   returned.own.onPeerReport(2, 'superseded');
   expect(returned.fatal).toEqual([expect.stringContaining('predates a recovery of the cluster')]);
-  const serving = standing();
+  const serving = createMonitor();
   serving.own.onPeerReport(2, 'counts');
   serving.own.onPeerReport(2, 'superseded');
   serving.clock.nowMs = 4_000;
@@ -45,21 +45,21 @@ test('a replica with data from before a recovery exits, unless the reporting pee
 });
 
 test('a replica with a rolled-back data directory exits on the first report and explains how to rejoin', () => {
-  const old = standing();
+  const old = createMonitor();
   old.own.onPeerReport(3, 'counts');
   old.own.onPeerReport(2, 'forgotten');
   expect(old.fatal).toEqual([expect.stringContaining('restart with an empty data directory')]);
 });
 
 test('a replica that stays unreachable logs one warning', () => {
-  const { own, said, fatal, clock } = standing();
+  const { own, said, fatal, clock } = createMonitor();
   for (; clock.nowMs < 10_000; clock.nowMs += 1_000) own.onPeerReport(2, 'unreached');
   expect([said.length, fatal.length]).toEqual([1, 0]);
   expect(said[0]).toContain('grove member move');
 });
 
 test('a replica that has not joined a cluster logs no warning', () => {
-  const { own, said, fatal, clock } = standing(null);
+  const { own, said, fatal, clock } = createMonitor(null);
   for (; clock.nowMs < 10_000; clock.nowMs += 1_000) own.onPeerReport(2, 'other');
   expect([said, fatal]).toEqual([[], []]);
   // The replica still exits if a peer reports that it is running on a copied data directory.

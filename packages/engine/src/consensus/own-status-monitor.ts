@@ -38,27 +38,27 @@ export class OwnStatusMonitor {
 
   constructor(private readonly host: OwnStatusDeps) {}
 
-  onPeerReport(peer: ReplicaId, standing: PeerStatus): void {
+  onPeerReport(peer: ReplicaId, status: PeerStatus): void {
     const nowMs = this.host.nowMs();
     const known = this.reports.get(peer);
-    const report = known?.standing === standing ? known : { standing, sinceMs: nowMs, isLogged: false };
+    const report = known?.standing === status ? known : { standing: status, sinceMs: nowMs, isLogged: false };
     this.reports.set(peer, report);
-    if (standing === 'counts') {
+    if (status === 'counts') {
       this.acceptedBy.add(peer);
       return;
     }
     const address = this.host.address();
-    if (standing === 'forgotten') {
+    if (status === 'forgotten') {
       this.host.fatal(
         `this data directory is older than the state that replica ${this.host.replica} acknowledged to replica ${peer}, for example because old files were restored; restart with an empty data directory to resynchronize from the other replicas`,
         null,
       );
-    } else if (standing === 'superseded' && !this.acceptedBy.has(peer)) {
+    } else if (status === 'superseded' && !this.acceptedBy.has(peer)) {
       this.host.fatal(
         `this data directory predates a recovery of the cluster, and replica ${peer} has the recovered data; move the directory aside and restart with an empty one to resynchronize from the other replicas`,
         null,
       );
-    } else if (standing === 'copy' && ![...this.reports.values()].some((each) => each.standing === 'counts')) {
+    } else if (status === 'copy' && ![...this.reports.values()].some((each) => each.standing === 'counts')) {
       this.host.fatal(
         `this data directory is a copy: replica ${this.host.replica} is already running ${address === null ? 'at its address' : `at ${address}`}, according to replica ${peer}; exiting`,
         null,
@@ -67,7 +67,7 @@ export class OwnStatusMonitor {
       report.isLogged = true;
       this.host.log(
         'warn',
-        warnings[standing] ??
+        warnings[status] ??
           'a peer is ignoring this process because it has already accepted another process that uses a copy of this data directory',
         {
           peer,

@@ -28,19 +28,19 @@ class Peers {
   });
 
   asks(dialler: PeerIdentity): { standing: PeerStatus | null; answer(): void } {
-    const asked: { standing: PeerStatus | null; answer(): void } = { standing: null, answer: () => undefined };
+    const lookup: { standing: PeerStatus | null; answer(): void } = { standing: null, answer: () => undefined };
     const before = this.open.length;
-    this.processes.verify(2, dialler, (standing) => {
-      asked.standing = standing;
+    this.processes.verify(2, dialler, (status) => {
+      lookup.standing = status;
     });
-    asked.answer = this.open[before] ?? asked.answer;
-    return asked;
+    lookup.answer = this.open[before] ?? lookup.answer;
+    return lookup;
   }
 
   judged(dialler: PeerIdentity): PeerStatus | null {
-    const asked = this.asks(dialler);
-    asked.answer();
-    return asked.standing;
+    const lookup = this.asks(dialler);
+    lookup.answer();
+    return lookup.standing;
   }
 
   counts(...processes: string[]): boolean[] {

@@ -37,7 +37,7 @@ export class PeerProcesses {
    * Determines the status of a process that connects as `peer`, by looking up which process listens at the peer's address. The lookup
    * starts after the connection arrives, because an earlier lookup could have found the previous process at that address.
    */
-  verify(peer: ReplicaId, dialer: PeerIdentity, done: (standing: PeerStatus) => void): void {
+  verify(peer: ReplicaId, dialer: PeerIdentity, done: (status: PeerStatus) => void): void {
     if (this.accepted.get(peer) === dialer.process) {
       done('counts');
       return;

@@ -49,15 +49,15 @@ describe('the apply loop', () => {
   test('reports a configuration before the applied index advances, so that a snapshot at that index includes it', () => {
     const config = { members: [{ id: 1, incarnation: 'a', voter: true, peerAddress: 'p', clientAddress: 'c' }] };
     const change = blockCodec.seal(LOG_ORIGIN, 1, 'config', 1, blockCodec.encodeConfig(config));
-    const told: string[] = [];
+    const notifications: string[] = [];
     const events = {
       ...silent,
       onLevelApplied: () => undefined,
-      onConfigApplied: ({ members }: typeof config) => void told.push(`config of ${members.length}`),
-      onProgress: (index: number) => void told.push(`applied ${index}`),
+      onConfigApplied: ({ members }: typeof config) => void notifications.push(`config of ${members.length}`),
+      onProgress: (index: number) => void notifications.push(`applied ${index}`),
     };
     new ApplyLoop(newTree(), LOG_ORIGIN, [change], clock, events).commitTo(1);
-    expect(told).toEqual(['config of 1', 'applied 1']);
+    expect(notifications).toEqual(['config of 1', 'applied 1']);
   });
 
   test('discards blocks of the old log that extend beyond an installed snapshot', () => {
@@ -87,7 +87,7 @@ describe('the apply loop', () => {
     const quick = blockCodec.seal(LOG_ORIGIN, 1, 'noop', 1, new Uint8Array(0));
     const block = blockCodec.seal(endOf(quick), 1, 'entries', ENTRIES, encodeBlockBody(1_000, [builder.take(1, 1, 1)]));
     const next = blockCodec.seal(endOf(block), 1, 'noop', 1, new Uint8Array(0));
-    const whole: [number, boolean][] = [];
+    const progressReports: [number, boolean][] = [];
     let nowMs = 0;
     const deferred: (() => void)[] = [];
     const applied: number[] = [];
@@ -96,7 +96,7 @@ describe('the apply loop', () => {
     const loop: ApplyLoop = new ApplyLoop(newTree(), LOG_ORIGIN, [quick, block, next], slow, {
       ...silent,
       onProgress: (index) => {
-        whole.push([index, loop.isAtBlockEnd]);
+        progressReports.push([index, loop.isAtBlockEnd]);
       },
       onEntry: (zxid) => {
         nowMs += SLOW_MS;
@@ -116,7 +116,7 @@ describe('the apply loop', () => {
     expect(new Set(indexes)).toEqual(new Set([1]));
     expect(loop.appliedIndex).toBe(ENTRIES + 2);
     // Progress for the first block is reported while the second block is only partly applied. No snapshot may be taken at that point.
-    expect(whole).toEqual([
+    expect(progressReports).toEqual([
       [1, false],
       [ENTRIES + 1, true],
       [ENTRIES + 2, true],

@@ -30,7 +30,7 @@ function flipSnapshots(replica: TestReplica, prefix: number): void {
   for (const { key } of rows) expect(replica.snapshots.flipByte(key, 30)).toBe(true);
 }
 
-function flipWitness(replica: TestReplica): void {
+function corruptTailMarker(replica: TestReplica): void {
   const content = replica.witness.content()?.slice() ?? new Uint8Array(0);
   content[9] = (content[9] ?? 0) ^ 1;
   replica.witness.replace(content);
@@ -50,7 +50,7 @@ const kinds: readonly (readonly [string, (replica: TestReplica) => void])[] = [
   ['a lost tail marker', (replica) => replica.witness.lose()],
   ['a flipped byte in a block’s header', (replica) => void replica.log.flipByte(blocksOf(replica).at(-5) ?? new Uint8Array(0), 17)],
   ['a flipped byte in the last block', (replica) => void replica.log.flipByte(blocksOf(replica).at(-1) ?? new Uint8Array(0), 41)],
-  ['a flipped byte in the tail marker', (replica) => flipWitness(replica)],
+  ['a flipped byte in the tail marker', (replica) => corruptTailMarker(replica)],
   ['a lost journal', (replica) => replica.journal.lose()],
   ['a flipped byte in the journal’s header', (replica) => flipJournal(replica, 9)],
   ['a corrupted journal checkpoint', (replica) => flipRecord(replica, 'journal')],
@@ -97,10 +97,10 @@ test.each(kinds)('S23 %s: the replica starts, repairs itself from its peers and 
   // The repair survives the next restart.
   victim.crash();
   other?.start();
-  const said = victim.logLines.length;
+  const linesBefore = victim.logLines.length;
   victim.start();
   cluster.clock.until(() => cluster.replicas.every(({ engine }) => engine?.status().ready === true));
   cluster.untilConverged();
-  expect(victim.logLines.slice(said).join('\n')).not.toContain('damaged');
+  expect(victim.logLines.slice(linesBefore).join('\n')).not.toContain('damaged');
   cluster.assertHealthy();
 });

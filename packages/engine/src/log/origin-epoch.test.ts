@@ -5,96 +5,96 @@ import type { TestCluster, TestReplica } from '../testing/test-cluster';
 
 const HOUR_MS = 3_600_000;
 
-function writes(made: TestCluster, { id }: TestReplica, path: string): void {
-  expect(new TestClient(made).open(id).do(create(path)).code).toBe(0);
+function writes(testCluster: TestCluster, { id }: TestReplica, path: string): void {
+  expect(new TestClient(testCluster).open(id).do(create(path)).code).toBe(0);
 }
 
-function untilTakenIn(made: TestCluster, { id }: TestReplica): void {
-  made.clock.until(() => seenBy(made.leader).includes(id), 20_000);
-  made.untilReady();
+function untilTakenIn(testCluster: TestCluster, { id }: TestReplica): void {
+  testCluster.clock.until(() => seenBy(testCluster.leader).includes(id), 20_000);
+  testCluster.untilReady();
 }
 
 test('S31 a wiped replica can forward writes even if its clock was set back', () => {
-  const { testCluster: made, follower } = cluster();
-  writes(made, follower, '/before');
+  const { testCluster, follower } = cluster();
+  writes(testCluster, follower, '/before');
   follower.crash();
-  const fresh = made.replaced(follower);
+  const fresh = testCluster.replaced(follower);
   fresh.wallOffsetMs = -HOUR_MS;
   fresh.start();
-  made.untilReady();
-  for (let life = 0; life < 3; life += 1) {
-    writes(made, fresh, `/life${life}`);
+  testCluster.untilReady();
+  for (let run = 0; run < 3; run += 1) {
+    writes(testCluster, fresh, `/life${run}`);
     fresh.crash();
     fresh.start();
-    made.untilReady();
+    testCluster.untilReady();
   }
-  made.untilConverged();
-  made.assertHealthy();
+  testCluster.untilConverged();
+  testCluster.assertHealthy();
 });
 
 test('writes succeed when a replica ID moves to another data directory and back', () => {
-  const { testCluster: made, leader, follower } = cluster();
-  writes(made, follower, '/first');
-  awaitSuccess(made, requestChange(leader, { leaving: [follower.id] }));
+  const { testCluster, leader, follower } = cluster();
+  writes(testCluster, follower, '/first');
+  awaitSuccess(testCluster, requestChange(leader, { leaving: [follower.id] }));
   follower.crash();
-  made.clock.run(1_000);
-  const second = made.replaced(follower);
+  testCluster.clock.run(1_000);
+  const second = testCluster.replaced(follower);
   second.start();
-  awaitSuccess(made, requestChange(leader, { joining: [address(second.id)] }));
-  untilTakenIn(made, second);
-  writes(made, second, '/second');
-  awaitSuccess(made, requestChange(leader, { leaving: [second.id] }));
-  made.clock.run(1_000);
+  awaitSuccess(testCluster, requestChange(leader, { joining: [address(second.id)] }));
+  untilTakenIn(testCluster, second);
+  writes(testCluster, second, '/second');
+  awaitSuccess(testCluster, requestChange(leader, { leaving: [second.id] }));
+  testCluster.clock.run(1_000);
   second.crash();
-  made.putBack(follower);
+  testCluster.putBack(follower);
   follower.start();
-  awaitSuccess(made, requestChange(leader, { joining: [address(follower.id)] }));
-  untilTakenIn(made, follower);
-  writes(made, follower, '/third');
-  made.untilConverged();
-  made.assertHealthy();
+  awaitSuccess(testCluster, requestChange(leader, { joining: [address(follower.id)] }));
+  untilTakenIn(testCluster, follower);
+  writes(testCluster, follower, '/third');
+  testCluster.untilConverged();
+  testCluster.assertHealthy();
 });
 
 test.each([0, -HOUR_MS])(
   'writes succeed when a replica ID is reassigned to its original process, which kept running (clock offset of the other process: %i ms)',
   (wallOffsetMs) => {
-    const { testCluster: made, leader, follower } = cluster();
-    writes(made, follower, '/first');
-    awaitSuccess(made, requestChange(leader, { leaving: [follower.id] }));
-    made.clock.run(2_000);
-    const second = made.duplicate(follower, 'second:7420');
+    const { testCluster, leader, follower } = cluster();
+    writes(testCluster, follower, '/first');
+    awaitSuccess(testCluster, requestChange(leader, { leaving: [follower.id] }));
+    testCluster.clock.run(2_000);
+    const second = testCluster.duplicate(follower, 'second:7420');
     second.wallOffsetMs = wallOffsetMs;
     second.overrides = { joinsOnly: true };
     second.start();
-    awaitSuccess(made, requestChange(leader, { joining: [address(second.id, 'second')] }));
-    made.clock.until(() => seenBy(leader).includes(second.id), 20_000);
-    made.clock.until(() => second.engine?.status().ready === true);
-    const client = new TestClient(made);
+    awaitSuccess(testCluster, requestChange(leader, { joining: [address(second.id, 'second')] }));
+    testCluster.clock.until(() => seenBy(leader).includes(second.id), 20_000);
+    testCluster.clock.until(() => second.engine?.status().ready === true);
+    const client = new TestClient(testCluster);
     const seen: number[] = [];
-    const asked = second.engine;
-    asked?.openSession(5_000, (result) => seen.push(result.ok ? 0 : result.code));
-    made.clock.until(() => seen.length > 0);
+    const secondEngine = second.engine;
+    secondEngine?.openSession(5_000, (result) => seen.push(result.ok ? 0 : result.code));
+    testCluster.clock.until(() => seen.length > 0);
     expect(seen).toEqual([0]);
-    awaitSuccess(made, requestChange(leader, { leaving: [second.id] }));
-    made.clock.run(2_000);
+    awaitSuccess(testCluster, requestChange(leader, { leaving: [second.id] }));
+    testCluster.clock.run(2_000);
     second.crash();
-    awaitSuccess(made, requestChange(leader, { joining: [address(follower.id)] }));
-    untilTakenIn(made, follower);
+    awaitSuccess(testCluster, requestChange(leader, { joining: [address(follower.id)] }));
+    untilTakenIn(testCluster, follower);
     expect(client.open(follower.id).do(create('/third')).code).toBe(0);
-    made.untilConverged();
-    made.assertHealthy();
+    testCluster.untilConverged();
+    testCluster.assertHealthy();
   },
 );
 
 test('writes forwarded by a removed replica are not logged, even before it learns of its removal', () => {
-  const { testCluster: made, leader, follower } = cluster();
-  const client = new TestClient(made).open(follower.id);
+  const { testCluster, leader, follower } = cluster();
+  const client = new TestClient(testCluster).open(follower.id);
   expect(client.do(create('/before')).code).toBe(0);
-  awaitSuccess(made, requestChange(leader, { leaving: [follower.id] }));
+  awaitSuccess(testCluster, requestChange(leader, { leaving: [follower.id] }));
   const { commitIndex } = leader.engine?.status() ?? { commitIndex: 0 };
   client.add(create('/late'));
   client.flush();
-  made.clock.run(300);
+  testCluster.clock.run(300);
   expect(leader.engine?.status().commitIndex).toBe(commitIndex);
 });
 

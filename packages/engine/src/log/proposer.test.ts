@@ -24,10 +24,10 @@ interface State {
   diskHangs: boolean;
 }
 
-function proposer(blockBytesMax = 1_000_000, waitingBytesMax = 1_000_000): { made: Proposer; blocks: number[]; state: State } {
+function createProposer(blockBytesMax = 1_000_000, waitingBytesMax = 1_000_000): { proposer: Proposer; blocks: number[]; state: State } {
   const blocks: number[] = [];
   const state = { undurable: 0, uncommitted: false, unapplied: 0, appliedNumber: 0, leads: true, diskHangs: false };
-  const made = new Proposer(
+  const proposer = new Proposer(
     {
       canPropose: () => state.leads,
       undurableBlocks: () => state.undurable,
@@ -44,115 +44,115 @@ function proposer(blockBytesMax = 1_000_000, waitingBytesMax = 1_000_000): { mad
     waitingBytesMax,
     () => undefined,
   );
-  return { made, blocks, state };
+  return { proposer, blocks, state };
 }
 
 test('small groups wait until the previous block is committed, but a full block does not', () => {
-  const { made, blocks, state } = proposer(1_000);
-  made.add(group(1, 1, 1, 1));
-  made.pump();
+  const { proposer, blocks, state } = createProposer(1_000);
+  proposer.add(group(1, 1, 1, 1));
+  proposer.pump();
   state.undurable = 0;
   state.uncommitted = true;
-  made.add(group(1, 1, 2, 2));
-  made.pump();
-  made.add(group(2, 1, 1, 3));
-  made.pump();
+  proposer.add(group(1, 1, 2, 2));
+  proposer.pump();
+  proposer.add(group(2, 1, 1, 3));
+  proposer.pump();
   expect(blocks).toEqual([1]);
-  made.add(group(1, 1, 4, 7));
-  made.pump();
+  proposer.add(group(1, 1, 4, 7));
+  proposer.pump();
   expect(blocks).toEqual([1, 5]);
   state.undurable = 0;
-  made.pump();
+  proposer.pump();
   expect(blocks).toEqual([1, 5]);
   state.uncommitted = false;
-  made.pump();
+  proposer.pump();
   expect(blocks).toEqual([1, 5, 7]);
 });
 
 test('batches all groups that arrive during a disk write into the next block', () => {
-  const { made, blocks, state } = proposer();
-  made.add(group(1, 1, 1, 1));
-  made.pump();
-  made.add(group(1, 1, 2, 3));
-  made.add(group(2, 1, 1, 4));
-  made.pump();
+  const { proposer, blocks, state } = createProposer();
+  proposer.add(group(1, 1, 1, 1));
+  proposer.pump();
+  proposer.add(group(1, 1, 2, 3));
+  proposer.add(group(2, 1, 1, 4));
+  proposer.pump();
   expect(blocks).toEqual([1]);
   state.undurable = 0;
-  made.pump();
+  proposer.pump();
   expect(blocks).toEqual([1, 7]);
 });
 
 test("S24 keeps proposing while the leader's disk hangs and the followers commit", () => {
-  const { made, blocks, state } = proposer();
+  const { proposer, blocks, state } = createProposer();
   state.diskHangs = true;
   for (const number of [1, 2, 3]) {
-    made.add(group(2, 1, number, 1));
-    made.pump();
+    proposer.add(group(2, 1, number, 1));
+    proposer.pump();
   }
   expect(blocks).toEqual([1, 1, 1]);
 });
 
 test('limits the size of a block, but includes at least one group', () => {
-  const { made, blocks, state } = proposer(250);
-  for (const first of [1, 3, 5]) made.add(group(1, 1, first, 2));
+  const { proposer, blocks, state } = createProposer(250);
+  for (const first of [1, 3, 5]) proposer.add(group(1, 1, first, 2));
   for (let round = 0; round < 3; round += 1) {
     state.undurable = 0;
-    made.pump();
+    proposer.pump();
   }
   expect(blocks).toEqual([2, 2, 2]);
 });
 
 test('drops duplicates and older epochs, and rejects a gap with the expected number', () => {
-  const { made, blocks } = proposer();
-  expect(made.add(group(1, 5, 10, 2)).taken).toBe(true);
-  expect(made.add(group(1, 5, 10, 2)).taken).toBe(true);
-  expect(made.add(group(1, 5, 14, 1))).toEqual({ taken: false, expected: 12 });
-  expect(made.add(group(1, 4, 12, 1)).taken).toBe(true);
-  expect(made.add(group(1, 6, 1, 1)).taken).toBe(true);
-  made.pump();
+  const { proposer, blocks } = createProposer();
+  expect(proposer.add(group(1, 5, 10, 2)).taken).toBe(true);
+  expect(proposer.add(group(1, 5, 10, 2)).taken).toBe(true);
+  expect(proposer.add(group(1, 5, 14, 1))).toEqual({ taken: false, expected: 12 });
+  expect(proposer.add(group(1, 4, 12, 1)).taken).toBe(true);
+  expect(proposer.add(group(1, 6, 1, 1)).taken).toBe(true);
+  proposer.pump();
   expect(blocks).toEqual([3]);
 });
 
 test('accepts nothing if this replica is not the leader', () => {
-  const { made, state } = proposer();
+  const { proposer, state } = createProposer();
   state.leads = false;
-  expect(made.add(group(1, 1, 1, 1))).toEqual({ taken: false, expected: null });
+  expect(proposer.add(group(1, 1, 1, 1))).toEqual({ taken: false, expected: null });
 });
 
 test('limits the waiting groups, and accepts a rejected group once there is space', () => {
-  const { made, blocks, state } = proposer(1_000_000, 1_000);
+  const { proposer, blocks, state } = createProposer(1_000_000, 1_000);
   state.undurable = 1;
   const groups = Array.from({ length: 10 }, (_, at) => group(1, 1, 1 + 2 * at, 2));
   const size = groups[0]?.length ?? 0;
-  const taken = groups.filter((bytes) => made.add(bytes).taken);
+  const taken = groups.filter((bytes) => proposer.add(bytes).taken);
   expect(taken.length).toBe(Math.ceil(1_000 / size));
-  expect(made.bytesWaiting).toBeLessThan(1_000 + size);
+  expect(proposer.bytesWaiting).toBeLessThan(1_000 + size);
   state.undurable = 0;
-  made.pump();
+  proposer.pump();
   expect(blocks).toEqual([2 * taken.length]);
-  for (const bytes of groups) made.add(bytes);
+  for (const bytes of groups) proposer.add(bytes);
   state.undurable = 0;
-  made.pump();
+  proposer.pump();
   expect(blocks).toHaveLength(2);
-  expect(made.bytesWaiting).toBe(0);
+  expect(proposer.bytesWaiting).toBe(0);
 });
 
 test('builds no block while too much of the log is unapplied', () => {
-  const { made, blocks, state } = proposer(1_000_000, 1_000);
-  made.add(group(1, 1, 1, 1));
+  const { proposer, blocks, state } = createProposer(1_000_000, 1_000);
+  proposer.add(group(1, 1, 1, 1));
   state.unapplied = 1_000;
-  made.pump();
+  proposer.pump();
   expect(blocks).toEqual([]);
   state.unapplied = 999;
-  made.pump();
+  proposer.pump();
   expect(blocks).toEqual([1]);
 });
 
 test('accepts a group that follows a gap if an earlier leader committed the missing entries', () => {
-  const { made, state } = proposer();
-  made.add(group(1, 1, 21, 2));
-  expect(made.add(group(1, 1, 24, 3))).toEqual({ taken: false, expected: 23 });
+  const { proposer, state } = createProposer();
+  proposer.add(group(1, 1, 21, 2));
+  expect(proposer.add(group(1, 1, 24, 3))).toEqual({ taken: false, expected: 23 });
   state.appliedNumber = 23;
-  expect(made.add(group(1, 1, 24, 3))).toEqual({ taken: true });
-  expect(made.add(group(1, 1, 28, 1))).toEqual({ taken: false, expected: 27 });
+  expect(proposer.add(group(1, 1, 24, 3))).toEqual({ taken: true });
+  expect(proposer.add(group(1, 1, 28, 1))).toEqual({ taken: false, expected: 27 });
 });

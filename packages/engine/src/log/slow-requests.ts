@@ -38,7 +38,7 @@ export interface AnsweredRead {
 export class SlowRequests {
   private untilMs = 0;
   private reported = 0;
-  private untold = 0;
+  private suppressedCount = 0;
 
   constructor(
     /** Requests that take longer than this are reported. Infinity disables reporting. */
@@ -94,7 +94,7 @@ export class SlowRequests {
       this.reported = 0;
     }
     if (this.reported < REPORTS_MAX) return true;
-    this.untold += 1;
+    this.suppressedCount += 1;
     return false;
   }
 
@@ -116,9 +116,9 @@ export class SlowRequests {
       ms,
       parts,
       diskMs,
-      untold: this.untold,
+      untold: this.suppressedCount,
     });
-    this.untold = 0;
+    this.suppressedCount = 0;
   }
 }
 

@@ -9,7 +9,7 @@ import type { LevelObjection } from './feature-levels';
 
 export type MembershipReply = Extract<ControlMessage, { type: 'membershipChangeReply' }>;
 
-type Answer = (code: number, message: string, index?: number, entryTerm?: number) => MembershipReply;
+type ReplyBuilder = (code: number, message: string, index?: number, entryTerm?: number) => MembershipReply;
 
 export interface ChangeProposerDeps {
   readonly replica: ReplicaId;
@@ -66,7 +66,7 @@ export class ChangeProposer {
     if (before !== undefined) return before;
     // Ignore requests from non-members, including a process that has a member's ID but a different data directory.
     if (!isMember) return null;
-    const answer: Answer = (code, message, index = 0, entryTerm = 0) => ({
+    const buildReply: ReplyBuilder = (code, message, index = 0, entryTerm = 0) => ({
       type: 'membershipChangeReply',
       term,
       token,
@@ -77,29 +77,29 @@ export class ChangeProposer {
     });
     // The latest configuration must be applied before its version can be read from the tree.
     const current = raft.objectionTo(raft.config);
-    if (current?.kind === 'inProgress') return answer(ErrorCode.RECONFIGINPROGRESS, 'another membership change is in progress');
+    if (current?.kind === 'inProgress') return buildReply(ErrorCode.RECONFIGINPROGRESS, 'another membership change is in progress');
     if (current?.kind === 'handingOver' || host.appliedIndex() < raft.configIndex) return null;
     const version = versionOf(host.tree());
     if (change.version !== null && change.version !== version) {
-      return answer(ErrorCode.BADVERSION, `version mismatch: the current membership version is ${version}`);
+      return buildReply(ErrorCode.BADVERSION, `version mismatch: the current membership version is ${version}`);
     }
-    if (change.featureLevel !== undefined) return this.raise(change, key, answer);
-    const wanted = applyChange(raft.config, change, hasJoint(host.tree()));
-    if (typeof wanted === 'string') return answer(ErrorCode.BADARGUMENTS, wanted);
-    if (wanted === raft.config && change.dryRun !== true) return answer(0, '', version);
-    const config = stepTowards(raft.config, wanted);
-    const objection = raft.objectionTo(config);
-    if (objection?.kind === 'notLeading' || objection?.kind === 'settling') return null;
-    if (objection?.kind === 'noQuorum' && !this.hasPersisted(key)) return null;
-    if (change.dryRun === true) return { ...answer(0, ''), dryRun: this.encodeDryRun(wanted, objection) };
-    if (objection !== null) return answer(codeOf(objection), objection.text);
+    if (change.featureLevel !== undefined) return this.raise(change, key, buildReply);
+    const requested = applyChange(raft.config, change, hasJoint(host.tree()));
+    if (typeof requested === 'string') return buildReply(ErrorCode.BADARGUMENTS, requested);
+    if (requested === raft.config && change.dryRun !== true) return buildReply(0, '', version);
+    const config = stepTowards(raft.config, requested);
+    const rejection = raft.objectionTo(config);
+    if (rejection?.kind === 'notLeading' || rejection?.kind === 'settling') return null;
+    if (rejection?.kind === 'noQuorum' && !this.hasPersisted(key)) return null;
+    if (change.dryRun === true) return { ...buildReply(0, ''), dryRun: this.encodeDryRun(requested, rejection) };
+    if (rejection !== null) return buildReply(codeOf(rejection), rejection.text);
     this.blockedSince.delete(key);
-    if (this.mustStepDown(raft.config, wanted)) {
+    if (this.mustStepDown(raft.config, requested)) {
       // A leader does not remove itself. It transfers leadership and the next leader handles the request, so the cluster has a leader
       // throughout.
-      const to = this.successor(raft, wanted);
+      const to = this.successor(raft, requested);
       if (to === null)
-        return answer(
+        return buildReply(
           ErrorCode.NEWCONFIGNOQUORUM,
           'the change affects the leader and requires a leadership transfer, but no other voter has become leader',
         );
@@ -110,18 +110,18 @@ export class ChangeProposer {
     // Raft validates the change again when it is proposed, and may reject it if this process was paused in between. The requester then
     // retries.
     if (raft.config !== config) return null;
-    return this.remember(key, answer(0, '', raft.configIndex, raft.term));
+    return this.remember(key, buildReply(0, '', raft.configIndex, raft.term));
   }
 
   /** Encodes the result of a dry run: the membership that the change would produce, and each member's replication lag. */
-  private encodeDryRun(wanted: ClusterConfig, objection: ConfigRejection | null, featureLevel = this.host.tree().featureLevel): Uint8Array {
+  private encodeDryRun(requested: ClusterConfig, rejection: ConfigRejection | null, featureLevel = this.host.tree().featureLevel): Uint8Array {
     const { host } = this;
     const raft = host.raft();
-    const members = clusterMembers(completed(wanted));
+    const members = clusterMembers(completed(requested));
     const isSelf = (id: ReplicaId): boolean => id === host.replica;
     const dryRun: DryRun = {
-      code: objection === null ? 0 : codeOf(objection),
-      message: objection?.text ?? '',
+      code: rejection === null ? 0 : codeOf(rejection),
+      message: rejection?.text ?? '',
       members: members.map(({ replica }) => ({
         replica,
         heard: isSelf(replica) || raft.isPeerActive(replica),
@@ -131,25 +131,25 @@ export class ChangeProposer {
     return encodeMembership({ members, version: versionOf(host.tree()), featureLevel, dryRun });
   }
 
-  private raise(change: MembershipChange, key: string, answer: Answer): MembershipReply | null {
+  private raise(change: MembershipChange, key: string, buildReply: ReplyBuilder): MembershipReply | null {
     const { host } = this;
     const raft = host.raft();
     const { featureLevel = 0, joining, leaving, members } = change;
     if (members !== null || joining.length > 0 || leaving.length > 0) {
-      return answer(ErrorCode.BADARGUMENTS, 'a request can change either the feature level or the members, not both');
+      return buildReply(ErrorCode.BADARGUMENTS, 'a request can change either the feature level or the members, not both');
     }
     const isRaised = host.tree().featureLevel >= featureLevel;
-    if (isRaised && change.dryRun !== true) return answer(0, '', versionOf(host.tree()));
-    const objection = isRaised ? null : host.objectionToLevel(featureLevel);
-    if (objection?.mayPass === true && !this.hasPersisted(key, NO_REPORT_POLLS)) return null;
+    if (isRaised && change.dryRun !== true) return buildReply(0, '', versionOf(host.tree()));
+    const rejection = isRaised ? null : host.objectionToLevel(featureLevel);
+    if (rejection?.mayPass === true && !this.hasPersisted(key, NO_REPORT_POLLS)) return null;
     if (change.dryRun === true) {
-      const refusal = objection === null ? null : ({ kind: 'notAllowed', text: objection.text } as const);
-      return { ...answer(0, ''), dryRun: this.encodeDryRun(raft.config, refusal, Math.max(featureLevel, host.tree().featureLevel)) };
+      const refusal = rejection === null ? null : ({ kind: 'notAllowed', text: rejection.text } as const);
+      return { ...buildReply(0, ''), dryRun: this.encodeDryRun(raft.config, refusal, Math.max(featureLevel, host.tree().featureLevel)) };
     }
-    if (objection !== null) return answer(ErrorCode.BADARGUMENTS, objection.text);
+    if (rejection !== null) return buildReply(ErrorCode.BADARGUMENTS, rejection.text);
     const before = raft.lastIndex;
     host.step({ type: 'propose', count: 1, body: encodeLevel(featureLevel), blockType: 'level' });
-    return raft.lastIndex === before ? null : this.remember(key, answer(0, '', raft.lastIndex, raft.term));
+    return raft.lastIndex === before ? null : this.remember(key, buildReply(0, '', raft.lastIndex, raft.term));
   }
 
   private remember(key: string, reply: MembershipReply): MembershipReply {
@@ -179,8 +179,8 @@ export class ChangeProposer {
    * Returns the next voter to try as the new leader, among those that remain after the change, preferring the longest log. Each voter is
    * tried once, because writes stall during a transfer. After all have been tried, returns null and starts over.
    */
-  private successor(raft: Raft, wanted: ClusterConfig): ReplicaId | null {
-    const stays = (id: ReplicaId): boolean => wanted.members.some((member) => member.id === id && member.voter);
+  private successor(raft: Raft, requested: ClusterConfig): ReplicaId | null {
+    const stays = (id: ReplicaId): boolean => requested.members.some((member) => member.id === id && member.voter);
     const left = raft.config.members.filter(({ id, voter }) => voter && id !== this.host.replica && stays(id) && !this.declined.has(id));
     const [next] = left.sort((a, b) => raft.matchIndexOf(b.id) - raft.matchIndexOf(a.id));
     if (next === undefined) this.declined.clear();
@@ -201,6 +201,6 @@ export class ChangeProposer {
   }
 }
 
-function codeOf(objection: ConfigRejection): number {
-  return objection.kind === 'noQuorum' ? ErrorCode.NEWCONFIGNOQUORUM : ErrorCode.BADARGUMENTS;
+function codeOf(rejection: ConfigRejection): number {
+  return rejection.kind === 'noQuorum' ? ErrorCode.NEWCONFIGNOQUORUM : ErrorCode.BADARGUMENTS;
 }

@@ -86,9 +86,9 @@ export class ChangeRequests {
 
   /** Submits a membership change. The caller must have caught up with the leader at some point after the request arrived. */
   submit(change: MembershipChange, done: Done, fail: Fail): void {
-    const objection = levelObjection(change, hasJoint(this.host.tree()));
-    if (objection !== null) {
-      fail(ErrorCode.BADARGUMENTS, objection);
+    const rejection = levelObjection(change, hasJoint(this.host.tree()));
+    if (rejection !== null) {
+      fail(ErrorCode.BADARGUMENTS, rejection);
       return;
     }
     const nowMs = this.host.nowMs();
@@ -287,9 +287,9 @@ export class ChangeRequests {
 
   private succeeded(request: Request, config: ClusterConfig, version: number): void {
     const { featureLevel } = this.host.tree();
-    const wanted = request.change.featureLevel ?? 0;
-    if (featureLevel < wanted) {
-      this.failed(request, ErrorCode.BADARGUMENTS, `the leader does not support feature level ${wanted}; upgrade it first`);
+    const requestedLevel = request.change.featureLevel ?? 0;
+    if (featureLevel < requestedLevel) {
+      this.failed(request, ErrorCode.BADARGUMENTS, `the leader does not support feature level ${requestedLevel}; upgrade it first`);
     } else if (this.requests.delete(request)) request.done({ members: clusterMembers(config), version, featureLevel });
   }
 

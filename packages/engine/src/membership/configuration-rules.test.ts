@@ -9,9 +9,9 @@ interface Inside {
 }
 
 /** Edits the leader's membership and waits until the leader has appended the change. */
-function change(made: TestCluster, edit: (members: readonly Member[]) => readonly Member[]): void {
-  const { consensus } = (made.leader?.engine as unknown as Inside).live;
-  made.clock.until(() => {
+function change(testCluster: TestCluster, edit: (members: readonly Member[]) => readonly Member[]): void {
+  const { consensus } = (testCluster.leader?.engine as unknown as Inside).live;
+  testCluster.clock.until(() => {
     const config: ClusterConfig = { members: edit(consensus.raft.config.members) };
     // Raft rejects the proposal until the previous configuration change is committed.
     consensus.step({ type: 'proposeConfig', config });
@@ -19,53 +19,53 @@ function change(made: TestCluster, edit: (members: readonly Member[]) => readonl
   });
 }
 
-function cluster(): { made: TestCluster; out: TestReplica; client: TestClient } {
-  const made = new TestCluster(3);
-  made.start();
-  made.untilReady();
-  const out = made.replicas.find((replica) => replica !== made.leader);
+function cluster(): { testCluster: TestCluster; out: TestReplica; client: TestClient } {
+  const testCluster = new TestCluster(3);
+  testCluster.start();
+  testCluster.untilReady();
+  const out = testCluster.replicas.find((replica) => replica !== testCluster.leader);
   if (out === undefined) throw new Error('no follower');
-  const client = new TestClient(made).open(out.id);
+  const client = new TestClient(testCluster).open(out.id);
   expect(client.do(create('/before')).code).toBe(0);
-  return { made, out, client };
+  return { testCluster, out, client };
 }
 
 test("a replica that is removed and added again continues forwarding its clients' writes", () => {
-  const { made, out, client } = cluster();
+  const { testCluster, out, client } = cluster();
   let member: Member | undefined;
-  change(made, (members) => {
+  change(testCluster, (members) => {
     member = members.find(({ id }) => id === out.id);
     return members.filter(({ id }) => id !== out.id);
   });
-  made.clock.run(300);
+  testCluster.clock.run(300);
   expect(client.ended?.message).toContain('removed');
-  change(made, (members) => [...members, ...(member === undefined ? [] : [{ ...member, voter: false }])]);
-  made.untilReady();
+  change(testCluster, (members) => [...members, ...(member === undefined ? [] : [{ ...member, voter: false }])]);
+  testCluster.untilReady();
   expect(client.attach(out.id).do(create('/after')).code).toBe(0);
-  made.untilConverged();
+  testCluster.untilConverged();
   // Check that the log stays short. If the state had lost the number of this replica's last forwarded entry, every later write would appear
   // to follow a gap and would be resent forever.
   expect(out.engine?.status().commitIndex).toBeLessThan(40);
-  made.clock.until(() => out.engine?.status().config.members.every(({ voter }) => voter) === true);
-  made.assertHealthy();
+  testCluster.clock.until(() => out.engine?.status().config.members.every(({ voter }) => voter) === true);
+  testCluster.assertHealthy();
 });
 
 test('a removed learner soon stops treating its former leader as available', () => {
-  const { made, out, client } = cluster();
-  change(made, (members) => members.map((member) => (member.id === out.id ? { ...member, voter: false } : member)));
+  const { testCluster, out, client } = cluster();
+  change(testCluster, (members) => members.map((member) => (member.id === out.id ? { ...member, voter: false } : member)));
   // Remove the demoted replica before the leader promotes it again.
-  change(made, (members) => members.filter(({ id, voter }) => id !== out.id || voter));
+  change(testCluster, (members) => members.filter(({ id, voter }) => id !== out.id || voter));
   expect(out.engine?.status().role).toBe('learner');
   // The removed learner receives no more entries, so it never answers this write.
   client.add(create('/lost'));
   client.flush();
-  made.clock.until(() => client.ended !== null);
+  testCluster.clock.until(() => client.ended !== null);
   expect(client.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
   expect(out.engine?.status().ready).toBe(false);
   // The retry on another replica succeeds.
-  client.attach(made.leader?.id ?? 0);
+  client.attach(testCluster.leader?.id ?? 0);
   expect(client.do(create('/lost'), { sequence: 2 }).code).toBe(0);
-  made.assertHealthy();
+  testCluster.assertHealthy();
 });
 
 test('a learner that cannot be promoted does not block other promotions', () => {

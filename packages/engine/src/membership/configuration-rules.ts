@@ -98,8 +98,8 @@ export function applyChange(config: ClusterConfig, change: MembershipChange, all
   if (change.members !== null && (change.joining.length > 0 || change.leaving.length > 0 || isExtended(change))) {
     return 'specify either the complete member list or incremental changes, not both';
   }
-  const objection = levelObjection(change, allowsJoint);
-  if (objection !== null) return objection;
+  const rejection = levelObjection(change, allowsJoint);
+  if (rejection !== null) return rejection;
   const { joining, leaving } = change.members === null ? change : differences(config, change.members);
   const error = validationError(config, [...(change.members ?? joining), ...observing], [...leaving, ...promoting, ...replacing]);
   if (error !== null) return error;
@@ -172,10 +172,10 @@ export function clusterMembers(config: ClusterConfig): readonly ClusterMember[] 
   }));
 }
 
-function differences(config: ClusterConfig, wanted: readonly MemberAddress[]): Pick<MembershipChange, 'joining' | 'leaving'> {
+function differences(config: ClusterConfig, requested: readonly MemberAddress[]): Pick<MembershipChange, 'joining' | 'leaving'> {
   return {
-    joining: wanted.filter((member) => !hasAddress(config, member)),
-    leaving: config.members.map(({ id }) => id).filter((id) => !wanted.some(({ replica }) => replica === id)),
+    joining: requested.filter((member) => !hasAddress(config, member)),
+    leaving: config.members.map(({ id }) => id).filter((id) => !requested.some(({ replica }) => replica === id)),
   };
 }
 

@@ -8,113 +8,113 @@ const BEFORE = 1;
 const raise = (featureLevel = -1) => ({ featureLevel });
 
 /** Starts a cluster of three replicas that run the previous version, and writes some data. */
-function olderCluster(): { made: TestCluster; client: TestClient } {
-  const made = new TestCluster(3, { superuserX509: 'CN=root' });
-  for (const replica of made.replicas) replica.overrides = { featureLevel: BEFORE };
-  made.start();
-  made.untilReady();
-  const client = new TestClient(made).open(1);
+function olderCluster(): { cluster: TestCluster; client: TestClient } {
+  const cluster = new TestCluster(3, { superuserX509: 'CN=root' });
+  for (const replica of cluster.replicas) replica.overrides = { featureLevel: BEFORE };
+  cluster.start();
+  cluster.untilReady();
+  const client = new TestClient(cluster).open(1);
   expect(client.do(create('/a')).code).toBe(0);
-  return { made, client };
+  return { cluster, client };
 }
 
-function restart(made: TestCluster, replica: TestReplica, featureLevel: number): void {
+function restart(cluster: TestCluster, replica: TestReplica, featureLevel: number): void {
   replica.kill();
   replica.overrides = { featureLevel };
   replica.start();
-  made.untilReady();
+  cluster.untilReady();
 }
 
-const levels = (made: TestCluster) => made.replicas.map(({ engine }) => engine?.status().featureLevel);
+const levels = (cluster: TestCluster) => cluster.replicas.map(({ engine }) => engine?.status().featureLevel);
 
 test('a new cluster is raised to the highest feature level before the first write', () => {
-  const made = new TestCluster(3);
-  made.start();
-  made.untilReady();
+  const cluster = new TestCluster(3);
+  cluster.start();
+  cluster.untilReady();
   // The entry that sets the feature level precedes every client write in the log.
-  expect(new TestClient(made).open(1).do(create('/a')).code).toBe(0);
-  made.untilConverged();
-  expect(levels(made)).toEqual([FEATURE_LEVEL_NEWEST, FEATURE_LEVEL_NEWEST, FEATURE_LEVEL_NEWEST]);
+  expect(new TestClient(cluster).open(1).do(create('/a')).code).toBe(0);
+  cluster.untilConverged();
+  expect(levels(cluster)).toEqual([FEATURE_LEVEL_NEWEST, FEATURE_LEVEL_NEWEST, FEATURE_LEVEL_NEWEST]);
 });
 
 test('a new cluster with one older replica starts and stays at the older feature level', () => {
-  const made = new TestCluster(3);
-  made.replica(2).overrides = { featureLevel: BEFORE };
-  made.start();
-  made.untilReady();
-  restart(made, made.replica(2), FEATURE_LEVEL_NEWEST);
-  restart(made, made.leader as TestReplica, FEATURE_LEVEL_NEWEST);
-  made.clock.run(1_000);
-  expect(levels(made)).toEqual([0, 0, 0]);
+  const cluster = new TestCluster(3);
+  cluster.replica(2).overrides = { featureLevel: BEFORE };
+  cluster.start();
+  cluster.untilReady();
+  restart(cluster, cluster.replica(2), FEATURE_LEVEL_NEWEST);
+  restart(cluster, cluster.leader as TestReplica, FEATURE_LEVEL_NEWEST);
+  cluster.clock.run(1_000);
+  expect(levels(cluster)).toEqual([0, 0, 0]);
 });
 
 test('the feature level is raised on request once every member supports it, and a downgrade works until then', () => {
-  const { made } = olderCluster();
-  const [first, second, third] = made.replicas as [TestReplica, TestReplica, TestReplica];
-  restart(made, first, FEATURE_LEVEL_NEWEST);
-  restart(made, first, BEFORE);
-  for (const replica of [first, second]) restart(made, replica, FEATURE_LEVEL_NEWEST);
-  made.clock.run(1_000);
-  expect(levels(made)).toEqual([0, 0, 0]);
-  const refused = outcome(made, requestChange(first, raise()));
+  const { cluster } = olderCluster();
+  const [first, second, third] = cluster.replicas as [TestReplica, TestReplica, TestReplica];
+  restart(cluster, first, FEATURE_LEVEL_NEWEST);
+  restart(cluster, first, BEFORE);
+  for (const replica of [first, second]) restart(cluster, replica, FEATURE_LEVEL_NEWEST);
+  cluster.clock.run(1_000);
+  expect(levels(cluster)).toEqual([0, 0, 0]);
+  const refused = outcome(cluster, requestChange(first, raise()));
   expect(refused).toMatchObject({ ok: false, code: ErrorCode.BADARGUMENTS });
-  restart(made, third, FEATURE_LEVEL_NEWEST);
-  const client = new TestClient(made).open(2);
-  expect(awaitSuccess(made, requestChange(first, raise()))).toMatchObject({ featureLevel: FEATURE_LEVEL_NEWEST, version: 0 });
+  restart(cluster, third, FEATURE_LEVEL_NEWEST);
+  const client = new TestClient(cluster).open(2);
+  expect(awaitSuccess(cluster, requestChange(first, raise()))).toMatchObject({ featureLevel: FEATURE_LEVEL_NEWEST, version: 0 });
   expect(client.do(create('/b')).code).toBe(0);
-  made.untilConverged();
-  expect(levels(made)).toEqual([FEATURE_LEVEL_NEWEST, FEATURE_LEVEL_NEWEST, FEATURE_LEVEL_NEWEST]);
-  expect(list(made, second).featureLevel).toBe(FEATURE_LEVEL_NEWEST);
+  cluster.untilConverged();
+  expect(levels(cluster)).toEqual([FEATURE_LEVEL_NEWEST, FEATURE_LEVEL_NEWEST, FEATURE_LEVEL_NEWEST]);
+  expect(list(cluster, second).featureLevel).toBe(FEATURE_LEVEL_NEWEST);
   // Raising the feature level again has no effect, and an unsupported level is rejected.
-  expect(codeOf(made, requestChange(third, raise()))).toBe(0);
-  expect(codeOf(made, requestChange(third, raise(99)))).toBe(ErrorCode.BADARGUMENTS);
-  made.assertHealthy();
+  expect(codeOf(cluster, requestChange(third, raise()))).toBe(0);
+  expect(codeOf(cluster, requestChange(third, raise(99)))).toBe(ErrorCode.BADARGUMENTS);
+  cluster.assertHealthy();
 });
 
 test('after the feature level is raised, the previous version rejects the data directory without modifying it', () => {
-  const { made } = olderCluster();
-  for (const replica of made.replicas) restart(made, replica, FEATURE_LEVEL_NEWEST);
-  awaitSuccess(made, requestChange(made.replica(1), raise()));
-  made.untilConverged();
-  const last = made.replica(3);
+  const { cluster } = olderCluster();
+  for (const replica of cluster.replicas) restart(cluster, replica, FEATURE_LEVEL_NEWEST);
+  awaitSuccess(cluster, requestChange(cluster.replica(1), raise()));
+  cluster.untilConverged();
+  const last = cluster.replica(3);
   last.kill();
   last.overrides = { featureLevel: BEFORE };
   last.start();
-  made.clock.run(1_000);
+  cluster.clock.run(1_000);
   expect(last.fatal.join()).toContain(`feature level ${FEATURE_LEVEL_NEWEST}, which this version does not support; start a newer version`);
   last.fatal.length = 0;
-  restart(made, last, FEATURE_LEVEL_NEWEST);
-  made.untilConverged();
-  made.assertHealthy();
+  restart(cluster, last, FEATURE_LEVEL_NEWEST);
+  cluster.untilConverged();
+  cluster.assertHealthy();
 });
 
 test('an older replica that was down when the feature level was raised stops replicating at that entry, and the leader logs a warning', () => {
-  const { made } = olderCluster();
-  for (const replica of made.replicas) restart(made, replica, FEATURE_LEVEL_NEWEST);
-  const away = made.replicas.find((replica) => replica !== made.leader) as TestReplica;
-  made.clock.run(500);
+  const { cluster } = olderCluster();
+  for (const replica of cluster.replicas) restart(cluster, replica, FEATURE_LEVEL_NEWEST);
+  const away = cluster.replicas.find((replica) => replica !== cluster.leader) as TestReplica;
+  cluster.clock.run(500);
   // Kill the replica. Its last report of its supported feature level is still recent enough to count.
   away.kill();
-  const asker = made.replicas.find((replica) => replica !== away) as TestReplica;
-  expect(codeOf(made, requestChange(asker, raise()))).toBe(0);
+  const requester = cluster.replicas.find((replica) => replica !== away) as TestReplica;
+  expect(codeOf(cluster, requestChange(requester, raise()))).toBe(0);
   away.overrides = { featureLevel: BEFORE };
   away.start();
-  made.clock.run(2_000);
+  cluster.clock.run(2_000);
   expect(away.engine?.status()).toMatchObject({ featureLevel: 0, ready: false });
-  expect(made.leader?.logLines.join('\n')).toContain('a replica cannot replicate');
-  restart(made, away, FEATURE_LEVEL_NEWEST);
-  made.untilConverged();
-  made.assertHealthy();
+  expect(cluster.leader?.logLines.join('\n')).toContain('a replica cannot replicate');
+  restart(cluster, away, FEATURE_LEVEL_NEWEST);
+  cluster.untilConverged();
+  cluster.assertHealthy();
 });
 
 test('the feature level is not raised while a member is unreachable', () => {
-  const { made } = olderCluster();
-  for (const replica of made.replicas) restart(made, replica, FEATURE_LEVEL_NEWEST);
-  const away = made.replicas.find((replica) => replica !== made.leader) as TestReplica;
+  const { cluster } = olderCluster();
+  for (const replica of cluster.replicas) restart(cluster, replica, FEATURE_LEVEL_NEWEST);
+  const away = cluster.replicas.find((replica) => replica !== cluster.leader) as TestReplica;
   away.kill();
-  made.clock.run(3_000);
-  const asker = made.replicas.find((replica) => replica !== away) as TestReplica;
-  expect(outcome(made, requestChange(asker, raise()))).toMatchObject({
+  cluster.clock.run(3_000);
+  const requester = cluster.replicas.find((replica) => replica !== away) as TestReplica;
+  expect(outcome(cluster, requestChange(requester, raise()))).toMatchObject({
     ok: false,
     message: expect.stringContaining('is unreachable') as string,
   });

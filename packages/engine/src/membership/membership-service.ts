@@ -161,11 +161,11 @@ export class MembershipService {
   /**
    * Like `UnaryCalls.whenFresh`, but fails early if this replica has no leader, because another replica may still be in contact with one.
    */
-  private whenFresh(wanted: ReadConsistency, fail: Fail, then: () => void): void {
+  private whenFresh(consistency: ReadConsistency, fail: Fail, then: () => void): void {
     const entry = { fail };
     this.waiting.add(entry);
     this.host.unary.whenFresh(
-      wanted,
+      consistency,
       (code, message, retryAfterMs) => {
         if (this.waiting.delete(entry)) fail(code, message, retryAfterMs);
       },
@@ -352,14 +352,14 @@ export class MembershipService {
     const self = host.raft().config.members.find(({ id }) => id === host.replica);
     if (self?.incarnation !== '' || leader === null || leader === host.replica) return;
     const { peerAddress, clientAddress } = self;
-    const proof = this.challenges.get(leader) ?? 0;
+    const challenge = this.challenges.get(leader) ?? 0;
     const probe = {
       type: 'probe',
       replica: host.replica,
       incarnation: host.incarnation,
       peerAddress,
       clientAddress,
-      proof,
+      proof: challenge,
       featureLevel: host.levelSupported,
     } as const;
     host.transport.send(leader, 'control', encodeControl(probe));

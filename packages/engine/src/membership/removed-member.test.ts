@@ -2,29 +2,29 @@ import { ordinaryCaller, requestChange, cluster, awaitSuccess, membersOf } from 
 import { TestClient, create } from '../testing/test-cluster';
 
 test('a replica that was removed while down is notified whenever it reconnects', () => {
-  const { testCluster: made, leader, follower, other } = cluster();
+  const { testCluster, leader, follower, other } = cluster();
   // At startup, a replica knows for certain only the membership in its snapshot.
   other.crash();
   other.overrides = { snapshotEveryEntries: 10 };
   other.start();
-  made.untilReady();
-  const client = new TestClient(made).open(follower.id);
+  testCluster.untilReady();
+  const client = new TestClient(testCluster).open(follower.id);
   for (let n = 0; n < 20; n += 1) expect(client.do(create(`/n${n}`)).code).toBe(0);
   other.crash();
-  awaitSuccess(made, requestChange(follower, { leaving: [other.id] }));
-  made.clock.run(20_000);
+  awaitSuccess(testCluster, requestChange(follower, { leaving: [other.id] }));
+  testCluster.clock.run(20_000);
   other.start();
-  made.clock.run(3_000);
+  testCluster.clock.run(3_000);
   expect(other.engine?.status()).toMatchObject({ removed: false, ready: false });
-  made.leader?.engine?.onPeerHello(other.id, { incarnation: '', process: 'again', volumeAge: null }, () => undefined);
-  made.clock.run(1_000);
+  testCluster.leader?.engine?.onPeerHello(other.id, { incarnation: '', process: 'again', volumeAge: null }, () => undefined);
+  testCluster.clock.run(1_000);
   expect(other.engine?.status()).toMatchObject({ removed: true, ready: false });
   expect(leader.engine?.status()).toMatchObject({ removed: false, ready: true });
 });
 
 test('membership calls that a replica makes itself do not require a superuser', () => {
-  const { testCluster: made, follower, other } = cluster();
+  const { testCluster, follower, other } = cluster();
   const leaving = { leaving: [other.id] };
-  expect(() => awaitSuccess(made, requestChange(follower, leaving, ordinaryCaller))).toThrow('superuser');
-  expect(membersOf(awaitSuccess(made, requestChange(follower, leaving, { ...ordinaryCaller, isOwn: true })))).not.toContain(other.id);
+  expect(() => awaitSuccess(testCluster, requestChange(follower, leaving, ordinaryCaller))).toThrow('superuser');
+  expect(membersOf(awaitSuccess(testCluster, requestChange(follower, leaving, { ...ordinaryCaller, isOwn: true })))).not.toContain(other.id);
 });

@@ -26,12 +26,12 @@ beforeEach(() => {
 });
 
 /** Creates a cluster with a znode that has many children. `most` records the maximum number of slow reads in one tick. */
-function withMany(): { made: TestCluster; leader: number; slow: Operation; most: { reads: number }; zxid: number } {
-  const made = new TestCluster(3);
-  made.start();
-  made.untilReady();
-  const leader = made.leader?.id ?? 0;
-  const owner = new TestClient(made).open(leader, TIMEOUT_MS);
+function withMany(): { cluster: TestCluster; leader: number; slow: Operation; most: { reads: number }; zxid: number } {
+  const cluster = new TestCluster(3);
+  cluster.start();
+  cluster.untilReady();
+  const leader = cluster.leader?.id ?? 0;
+  const owner = new TestClient(cluster).open(leader, TIMEOUT_MS);
   const { zxid } = owner.do(create('/many'));
   owner.do(create('/small'));
   // A handcrafted page token older than all children, so the read scans all of them and returns an empty page.
@@ -41,7 +41,7 @@ function withMany(): { made: TestCluster; leader: number; slow: Operation; most:
     const parts: MultiPart[] = Array.from({ length: 4_000 }, (_, n) => ({ ...create(`/many/${at + n}`), type: 'create' }) as MultiPart);
     expect(owner.do({ type: 'multi', parts }).code).toBe(0);
   }
-  made.untilConverged();
+  cluster.untilConverged();
   const most = { reads: 0 };
   let reads = 0;
   const { read } = Tree.prototype;
@@ -49,50 +49,50 @@ function withMany(): { made: TestCluster; leader: number; slow: Operation; most:
     read.apply(this, args);
     if (args[3].rows < CHILDREN) return;
     reads += 1;
-    made.clock.nowMs += SLOW_MS;
+    cluster.clock.nowMs += SLOW_MS;
   });
-  const after = made.clock.after.bind(made.clock);
-  made.clock.after = (delayMs, fire) =>
+  const after = cluster.clock.after.bind(cluster.clock);
+  cluster.clock.after = (delayMs, fire) =>
     after(delayMs, () => {
       reads = 0;
       fire();
       most.reads = Math.max(most.reads, reads);
     });
-  return { made, leader, slow, most, zxid };
+  return { cluster, leader, slow, most, zxid };
 }
 
 test("spreads slow reads over several ticks in order, without delaying another session's fast read", () => {
-  const { made, leader, slow, most } = world;
-  const greedy = new TestClient(made).open(leader, TIMEOUT_MS);
-  const small = new TestClient(made).open(leader, TIMEOUT_MS);
-  made.clock.run(10);
+  const { cluster, leader, slow, most } = world;
+  const greedy = new TestClient(cluster).open(leader, TIMEOUT_MS);
+  const small = new TestClient(cluster).open(leader, TIMEOUT_MS);
+  cluster.clock.run(10);
   const ids = Array.from({ length: 60 }, () => greedy.add(slow));
-  made.clock.after(0.1, () => {
+  cluster.clock.after(0.1, () => {
     greedy.flush();
   });
-  made.clock.until(() => greedy.answers.length > 0);
+  cluster.clock.until(() => greedy.answers.length > 0);
   expect(greedy.answers.length).toBeLessThanOrEqual(2 * SLOW_PER_TURN);
   const quick = small.add({ type: 'getData', path: '/small', watch: false });
   small.flush();
   small.answerTo(quick);
   expect(greedy.answers.length).toBeLessThan(ids.length);
-  made.clock.until(() => greedy.answers.length === ids.length);
+  cluster.clock.until(() => greedy.answers.length === ids.length);
   expect(greedy.answers.map(({ id }) => id)).toEqual(ids);
   expect(greedy.answers.every(({ code }) => code === 0)).toBe(true);
   expect(most.reads).toBeLessThanOrEqual(2 * SLOW_PER_TURN);
-  made.assertHealthy();
+  cluster.assertHealthy();
 });
 
 test('P2 slow reads do not see a later write of their session, even if it commits before they finish', () => {
-  const { made, leader, slow, most } = world;
-  const client = new TestClient(made).open(leader, TIMEOUT_MS);
-  made.clock.run(10);
+  const { cluster, leader, slow, most } = world;
+  const client = new TestClient(cluster).open(leader, TIMEOUT_MS);
+  cluster.clock.run(10);
   for (let n = 0; n < 20; n += 1) client.add({ type: 'getAllChildrenNumber', path: '/many' });
   const reads = Array.from({ length: 20 }, () => client.add(slow));
   const write = client.add(create('/many/new'));
   const behind = client.add({ type: 'exists', path: '/many/new', watch: false });
   client.add({ type: 'delete', path: '/many/new', version: null });
-  made.clock.after(0.1, () => {
+  cluster.clock.after(0.1, () => {
     client.flush();
   });
   client.answerTo(behind);
@@ -103,15 +103,15 @@ test('P2 slow reads do not see a later write of their session, even if it commit
   }
   expect(client.answers.find(({ id }) => id === write)?.code).toBe(0);
   expect(most.reads).toBeLessThanOrEqual(2 * SLOW_PER_TURN);
-  made.untilConverged();
-  made.assertHealthy();
+  cluster.untilConverged();
+  cluster.assertHealthy();
 });
 
 test('rejects excess reads queued before a write of the same session, so that they cannot block the apply loop indefinitely', () => {
-  const { made, leader, slow } = world;
-  const client = new TestClient(made).open(leader, TIMEOUT_MS);
-  const other = new TestClient(made).open(leader, TIMEOUT_MS);
-  made.clock.run(10);
+  const { cluster, leader, slow } = world;
+  const client = new TestClient(cluster).open(leader, TIMEOUT_MS);
+  const other = new TestClient(cluster).open(leader, TIMEOUT_MS);
+  cluster.clock.run(10);
   for (let n = 0; n < 300; n += 1) client.add(slow);
   const write = client.add(create('/greedy'));
   client.flush();
@@ -125,31 +125,31 @@ test('rejects excess reads queued before a write of the same session, so that th
 });
 
 test('P2 P6 setWatches replays a long history over several ticks from one state, and live events follow', () => {
-  const { made, leader, zxid } = world;
-  const client = new TestClient(made).open(leader, TIMEOUT_MS);
-  const other = new TestClient(made).open(leader, TIMEOUT_MS);
-  made.clock.run(10);
-  let mostTold = 0;
-  const after = made.clock.after.bind(made.clock);
-  made.clock.after = (delayMs, fire) =>
+  const { cluster, leader, zxid } = world;
+  const client = new TestClient(cluster).open(leader, TIMEOUT_MS);
+  const other = new TestClient(cluster).open(leader, TIMEOUT_MS);
+  cluster.clock.run(10);
+  let maxEvents = 0;
+  const after = cluster.clock.after.bind(cluster.clock);
+  cluster.clock.after = (delayMs, fire) =>
     after(delayMs, () => {
       const before = client.events.length;
       fire();
-      mostTold = Math.max(mostTold, client.events.length - before);
+      maxEvents = Math.max(maxEvents, client.events.length - before);
     });
   const none = { dataPaths: [], existsPaths: [], childPaths: [], persistentPaths: [] };
   const set = client.add({ type: 'setWatches', relativeZxid: zxid, ...none, persistentRecursivePaths: ['/many'] });
   const setMore = client.add({ type: 'setWatches', relativeZxid: zxid, ...none, persistentRecursivePaths: ['/nothing'] });
   const read = client.add({ type: 'exists', path: '/many/other', watch: false });
   const write = client.add(create('/many/own'));
-  made.clock.after(0.1, () => {
+  cluster.clock.after(0.1, () => {
     other.add(create('/many/other'));
     other.flush();
     client.flush();
   });
   client.answerTo(write);
   other.do({ type: 'sync', path: '/' });
-  made.clock.run(10);
+  cluster.clock.run(10);
   const paths = client.events.map(({ path }) => path);
   // The events for the children come first, followed by the changes that the earlier tests made.
   expect(paths.slice(0, CHILDREN)).toEqual(Array.from({ length: CHILDREN }, (_, n) => `/many/${n}`));
@@ -157,39 +157,39 @@ test('P2 P6 setWatches replays a long history over several ticks from one state,
   expect(new Set(paths.filter((path) => path !== '/many/new')).size).toBe(CHILDREN + 2);
   const zxids = client.events.map((event) => event.zxid);
   expect(zxids).toEqual([...zxids].sort((a, b) => a - b));
-  const answered = client.received.filter((told) => told.startsWith('answer'));
+  const answered = client.received.filter((line) => line.startsWith('answer'));
   expect(answered).toEqual([set, setMore, read, write].map((id) => `answer ${id}`));
   // The other client's write was applied after the replay, and its event precedes the response that shows it.
   expect(client.received.indexOf('created /many/other')).toBeLessThan(client.received.indexOf(`answer ${write}`));
   // A watch set by one setWatches request must not fire before the next request finishes, or the next request would replay the same event.
   expect(client.received.indexOf('created /many/other')).toBeGreaterThan(client.received.indexOf(`answer ${setMore}`));
-  expect(mostTold).toBeLessThanOrEqual(READ_WORK_PER_TURN);
-  made.untilConverged();
-  made.assertHealthy();
+  expect(maxEvents).toBeLessThanOrEqual(READ_WORK_PER_TURN);
+  cluster.untilConverged();
+  cluster.assertHealthy();
 });
 
 test('spreads slow unary reads over several ticks', () => {
-  const { made, leader, slow, most } = world;
+  const { cluster, leader, slow, most } = world;
   const codes: number[] = [];
   const operation = encodeOperation(slow);
-  made.clock.after(0.1, () => {
+  cluster.clock.after(0.1, () => {
     for (let n = 0; n < 40; n += 1) {
-      made
+      cluster
         .replica(leader)
-        .engine?.call({ operation, sessionId: 0, sessionSecret: new Uint8Array(0), linearizable: false, minZxid: 0 }, (answer) =>
-          codes.push(answer.length),
+        .engine?.call({ operation, sessionId: 0, sessionSecret: new Uint8Array(0), linearizable: false, minZxid: 0 }, (response) =>
+          codes.push(response.length),
         );
     }
   });
-  made.clock.until(() => codes.length === 40);
+  cluster.clock.until(() => codes.length === 40);
   expect(codes.every((length) => length > 0)).toBe(true);
   expect(most.reads).toBeLessThanOrEqual(2 * SLOW_PER_TURN);
 });
 
 test('serves waiting readers round-robin and gives new readers their own budget', () => {
   const done: string[] = [];
-  let wanted = 0;
-  const turn = new ReadBudget(() => (wanted += 1));
+  let flushRequests = 0;
+  const turn = new ReadBudget(() => (flushRequests += 1));
   const reader = (name: string, reads: number): { drain(): void } => {
     let left = reads;
     const self = {
@@ -216,5 +216,5 @@ test('serves waiting readers round-robin and gives new readers their own budget'
   turn.end();
   turn.end();
   expect(done.slice(5)).toEqual(['b', 'b', 'a', 'a', 'b']);
-  expect(wanted).toBeGreaterThan(3);
+  expect(flushRequests).toBeGreaterThan(3);
 });

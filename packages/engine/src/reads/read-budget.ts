@@ -5,8 +5,8 @@ const ROWS_PER_UNIT = 16;
 const BYTES_PER_UNIT = 16 * 1024;
 
 /** Returns the cost of a read in budget units. */
-export function readWork(rows: number, answerBytes: number): number {
-  return 1 + rows / ROWS_PER_UNIT + answerBytes / BYTES_PER_UNIT;
+export function readWork(rows: number, responseBytes: number): number {
+  return 1 + rows / ROWS_PER_UNIT + responseBytes / BYTES_PER_UNIT;
 }
 
 /**

@@ -12,7 +12,7 @@ function guarded(checkpoints: Checkpoints, voters = [1, 2, 3]): { guard: DigestG
     tree: () => tree as TreeApi,
     voters: () => voters,
     differs: (peer, zxid, mine, theirs) => alarms.push(`${peer} at ${zxid}: ${mine}, ${theirs}`),
-    outvoted: (zxid, mine, theirs, soundZxid) => outvoted.push(`at ${zxid}: ${mine}, ${theirs}; sound ${soundZxid}`),
+    outvoted: (zxid, mine, theirs, lastMatchingZxid) => outvoted.push(`at ${zxid}: ${mine}, ${theirs}; sound ${lastMatchingZxid}`),
   });
   return { guard, alarms, outvoted };
 }
@@ -21,29 +21,29 @@ const own = [
   { zxid: 1024, digest: 'aa' },
   { zxid: 2048, digest: 'bb' },
 ];
-const hears = (guard: DigestGuard, peer: number, zxid: number, digest: string): void => {
+const receiveDigest = (guard: DigestGuard, peer: number, zxid: number, digest: string): void => {
   guard.onReport(peer, { newest: { zxid, digest }, agreed: null });
 };
 
 test('P11: reports a different digest at the same zxid once per peer and zxid', () => {
   const { guard, alarms } = guarded(own, [1, 2, 3, 4, 5]);
-  for (const peer of [2, 2, 3]) hears(guard, peer, 1024, 'cc');
+  for (const peer of [2, 2, 3]) receiveDigest(guard, peer, 1024, 'cc');
   expect(alarms).toEqual(['2 at 1024: aa, cc', '3 at 1024: aa, cc']);
 });
 
 test('P11: reports nothing for equal digests or for zxids without a local checkpoint', () => {
   const { guard, alarms, outvoted } = guarded(own);
-  hears(guard, 2, 2048, 'bb');
-  hears(guard, 2, 3072, 'cc');
+  receiveDigest(guard, 2, 2048, 'bb');
+  receiveDigest(guard, 2, 3072, 'cc');
   expect([alarms, outvoted]).toEqual([[], []]);
 });
 
 test('heartbeats carry the newest checkpoint and the newest one that a majority shares', () => {
   const { guard } = guarded(own);
   expect(guard.report()).toEqual({ newest: own[1], agreed: null });
-  hears(guard, 2, 1024, 'aa');
+  receiveDigest(guard, 2, 1024, 'aa');
   expect(guard.report()).toEqual({ newest: own[1], agreed: own[0] });
-  hears(guard, 3, 2048, 'bb');
+  receiveDigest(guard, 3, 2048, 'bb');
   expect(guard.report()).toEqual({ newest: own[1], agreed: own[1] });
   guard.forget();
   expect(guard.report().agreed).toBeNull();
@@ -60,17 +60,17 @@ test('P11: a replica whose digest differs from the majority digest announced by 
 
 test('P11: a leader is outvoted if its followers agree on another digest, even if they report at different times', () => {
   const { guard, outvoted } = guarded(own);
-  hears(guard, 2, 1024, 'xx');
-  hears(guard, 2, 2048, 'yy');
+  receiveDigest(guard, 2, 1024, 'xx');
+  receiveDigest(guard, 2, 2048, 'yy');
   expect(outvoted).toEqual([]);
-  hears(guard, 3, 1024, 'xx');
+  receiveDigest(guard, 3, 1024, 'xx');
   expect(outvoted).toEqual(['at 1024: aa, xx; sound 0']);
 });
 
 test('P11: compares early peer checkpoints once this replica reaches their zxid', () => {
   const checkpoints = [...own];
   const { guard, outvoted } = guarded(checkpoints);
-  for (const peer of [2, 3]) hears(guard, peer, 3072, 'xx');
+  for (const peer of [2, 3]) receiveDigest(guard, peer, 3072, 'xx');
   expect(guard.report().agreed).toEqual({ zxid: 3072, digest: 'xx' });
   expect(outvoted).toEqual([]);
   checkpoints.push({ zxid: 3072, digest: 'cc' });
@@ -107,7 +107,7 @@ test.each([
   ],
 ] as const)('P11: %s is reported, but no replica is outvoted', (_, voters, others) => {
   const { guard, alarms, outvoted } = guarded(own, [...voters]);
-  for (const [peer, digest] of others) hears(guard, peer, 1024, digest);
+  for (const [peer, digest] of others) receiveDigest(guard, peer, 1024, digest);
   expect(alarms.length).toBeGreaterThan(0);
   expect(outvoted).toEqual([]);
   expect(guard.report().agreed).toBeNull();

@@ -12,10 +12,10 @@ export interface DigestGuardDeps {
   /** Called once per peer and zxid if the peer's state checksum differs from this replica's. It is not yet known which replica is wrong. */
   differs(peer: ReplicaId, zxid: number, mine: string, theirs: string): void;
   /**
-   * Called if a majority of voters agrees on a state checksum that differs from this replica's. `soundZxid` is the last zxid at which this
-   * replica's checksum matched, or 0.
+   * Called if a majority of voters agrees on a state checksum that differs from this replica's. `lastMatchingZxid` is the last zxid at
+   * which this replica's checksum matched, or 0.
    */
-  outvoted(zxid: number, mine: string, theirs: string, soundZxid: number): void;
+  outvoted(zxid: number, mine: string, theirs: string, lastMatchingZxid: number): void;
 }
 
 /**
@@ -31,7 +31,7 @@ export class DigestGuard {
   private readonly peerCheckpoints = new Map<ReplicaId, DigestCheckpoint[]>();
   private readonly reportedZxids = new Map<ReplicaId, number>();
   private agreed: DigestCheckpoint | null = null;
-  private soundZxid = 0;
+  private lastMatchingZxid = 0;
   /** The newest zxid at which this replica's state checksum differed from a peer's. */
   private differedZxid = 0;
   /** The zxid of this replica's newest state checksum at the time of the last comparison. */
@@ -44,7 +44,7 @@ export class DigestGuard {
 
   /** True if a peer's state checksum differed from this replica's, and no majority has confirmed this replica's state since then. */
   get isDisputed(): boolean {
-    return this.differedZxid > this.soundZxid;
+    return this.differedZxid > this.lastMatchingZxid;
   }
 
   /**
@@ -101,8 +101,8 @@ export class DigestGuard {
 
   private compare({ zxid, digest }: DigestCheckpoint): void {
     const mine = this.digestAt(zxid);
-    if (mine === digest) this.soundZxid = Math.max(this.soundZxid, zxid);
-    else if (mine !== undefined) this.host.outvoted(zxid, mine, digest, this.soundZxid);
+    if (mine === digest) this.lastMatchingZxid = Math.max(this.lastMatchingZxid, zxid);
+    else if (mine !== undefined) this.host.outvoted(zxid, mine, digest, this.lastMatchingZxid);
   }
 
   private digestAt(zxid: number): string | undefined {

@@ -15,11 +15,11 @@ const silent = {
 };
 
 function cluster(size: number, overrides = {}): TestCluster {
-  const made = new TestCluster(size, overrides);
-  made.start();
-  made.untilReady();
-  made.clock.until(() => made.leader !== undefined);
-  return made;
+  const testCluster = new TestCluster(size, overrides);
+  testCluster.start();
+  testCluster.untilReady();
+  testCluster.clock.until(() => testCluster.leader !== undefined);
+  return testCluster;
 }
 
 function write(client: TestClient, path: string): void {
@@ -37,8 +37,8 @@ function corrupt(replica: TestReplica): void {
   live.tree().state.featureLevel += 1;
 }
 
-function leaderOf(made: TestCluster): TestReplica {
-  const { leader } = made;
+function leaderOf(testCluster: TestCluster): TestReplica {
+  const { leader } = testCluster;
   if (leader === undefined) throw new Error('no leader');
   return leader;
 }
@@ -55,71 +55,71 @@ test.each([
   ['from the leader, if its log does not reach back far enough', { snapshotEveryEntries: 300, logKeepEntries: 10 }, false],
   ['from its whole log', {}, true],
 ])('P11: a diverged follower stops serving, exits and is rebuilt %s', (_, overrides, keepsVote) => {
-  const made = cluster(3, overrides);
-  const wrong = made.replicas.find((replica) => replica !== made.leader);
+  const testCluster = cluster(3, overrides);
+  const wrong = testCluster.replicas.find((replica) => replica !== testCluster.leader);
   if (wrong === undefined) throw new Error('no follower');
-  const writer = new TestClient(made).open(leaderOf(made).id);
-  made.clock.until(() => writer.sessionId > 0);
+  const writer = new TestClient(testCluster).open(leaderOf(testCluster).id);
+  testCluster.clock.until(() => writer.sessionId > 0);
   write(writer, '/before-');
-  const reader = new TestClient(made).open(wrong.id);
-  made.clock.until(() => reader.sessionId > 0);
+  const reader = new TestClient(testCluster).open(wrong.id);
+  testCluster.clock.until(() => reader.sessionId > 0);
   corrupt(wrong);
   write(writer, '/after-');
-  made.clock.until(() => wrong.fatal.length > 0);
+  testCluster.clock.until(() => wrong.fatal.length > 0);
   expect(wrong.fatal[0]).toContain('diverged from the majority');
   expect(reader.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
   expect(wrong.engine?.status()).toMatchObject({ ready: false, diverged: true });
-  const refused = new TestClient(made).open(wrong.id);
+  const refused = new TestClient(testCluster).open(wrong.id);
   expect(refused.ended).toMatchObject({ code: ErrorCode.CONNECTIONLOSS, message: 'this replica is rebuilding its state' });
   startAnew(wrong);
   // The rebuilt replica can vote right after the restart, so it forms a quorum with one other replica.
   if (keepsVote) {
-    const third = made.replicas.find((replica) => replica !== made.leader && replica !== wrong);
+    const third = testCluster.replicas.find((replica) => replica !== testCluster.leader && replica !== wrong);
     third?.crash();
     write(writer, '/two-');
     third?.start();
   }
-  made.untilReady();
-  made.untilConverged();
+  testCluster.untilReady();
+  testCluster.untilConverged();
   write(writer, '/later-');
-  made.clock.run(1_000);
-  made.untilConverged();
-  made.assertHealthy();
+  testCluster.clock.run(1_000);
+  testCluster.untilConverged();
+  testCluster.assertHealthy();
 });
 
 test('P11: a replica discards its buffered output when it detects divergence', () => {
-  const made = cluster(3);
-  const wrong = made.replicas.find((replica) => replica !== made.leader);
+  const testCluster = cluster(3);
+  const wrong = testCluster.replicas.find((replica) => replica !== testCluster.leader);
   if (wrong === undefined) throw new Error('no follower');
-  const writer = new TestClient(made).open(leaderOf(made).id);
-  const reader = new TestClient(made).open(wrong.id);
-  made.clock.until(() => writer.sessionId > 0 && reader.sessionId > 0);
+  const writer = new TestClient(testCluster).open(leaderOf(testCluster).id);
+  const reader = new TestClient(testCluster).open(wrong.id);
+  testCluster.clock.until(() => writer.sessionId > 0 && reader.sessionId > 0);
   corrupt(wrong);
   const { engine } = wrong;
   const onPeerMessage = engine?.onPeerMessage.bind(engine);
   if (engine === null || onPeerMessage === undefined) throw new Error('no engine');
-  let saidBefore = -1;
+  let pongZxidBefore = -1;
   // Send a ping just before each peer message, in the same tick, so that its response is still buffered when the divergence is detected.
   engine.onPeerMessage = (from, channel, bytes, incarnation) => {
     if (reader.ended === null) {
       reader.pongZxid = -1;
       reader.ping();
-      saidBefore = reader.pongZxid;
+      pongZxidBefore = reader.pongZxid;
     }
     onPeerMessage(from, channel, bytes, incarnation);
   };
   write(writer, '/after-');
-  made.clock.until(() => wrong.fatal.length > 0);
+  testCluster.clock.until(() => wrong.fatal.length > 0);
   expect(reader.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
-  expect([saidBefore, reader.pongZxid]).toEqual([-1, -1]);
+  expect([pongZxidBefore, reader.pongZxid]).toEqual([-1, -1]);
 });
 
 test('P11: a diverged leader transfers leadership before it exits, and is rebuilt', () => {
-  const made = cluster(3);
-  const wrong = leaderOf(made);
-  const elsewhere = made.replicas.find((replica) => replica !== wrong)?.id ?? 0;
-  const writer = new TestClient(made).open(elsewhere);
-  made.clock.until(() => writer.sessionId > 0);
+  const testCluster = cluster(3);
+  const wrong = leaderOf(testCluster);
+  const elsewhere = testCluster.replicas.find((replica) => replica !== wrong)?.id ?? 0;
+  const writer = new TestClient(testCluster).open(elsewhere);
+  testCluster.clock.until(() => writer.sessionId > 0);
   // Open a connection whose session has not started yet.
   const ended: number[] = [];
   const builder = new SessionRequestBuilder();
@@ -135,7 +135,7 @@ test('P11: a diverged leader transfers leadership before it exits, and is rebuil
   const ids: number[] = [];
   for (let n = 0; n < WRITES; n += 1) ids.push(writer.add(create('/n-', '', 'persistent', true)));
   writer.flush();
-  made.clock.until(() => {
+  testCluster.clock.until(() => {
     if (!sent && wrong.engine?.status().diverged === true) {
       sent = true;
       builder.open(5_000);
@@ -145,49 +145,49 @@ test('P11: a diverged leader transfers leadership before it exits, and is rebuil
   });
   expect(sent).toBe(true);
   for (const id of ids) expect(writer.answerTo(id).code).toBe(0);
-  made.clock.run(500);
+  testCluster.clock.run(500);
   expect(wrong.engine?.status()).toMatchObject({ role: 'follower', ready: false });
   // The connection's session was created in the log, but the connection is ended because another replica must serve the session.
   expect(ended).toEqual([ErrorCode.CONNECTIONLOSS]);
   startAnew(wrong);
-  made.untilReady();
+  testCluster.untilReady();
   write(writer, '/m-');
-  made.untilConverged();
-  made.assertHealthy();
+  testCluster.untilConverged();
+  testCluster.assertHealthy();
 });
 
 test('P11: a mismatch between two replicas is reported, but both keep running', () => {
-  const made = cluster(2);
-  const wrong = made.replicas.find((replica) => replica !== made.leader);
+  const testCluster = cluster(2);
+  const wrong = testCluster.replicas.find((replica) => replica !== testCluster.leader);
   if (wrong === undefined) throw new Error('no follower');
-  const writer = new TestClient(made).open(leaderOf(made).id);
-  made.clock.until(() => writer.sessionId > 0);
+  const writer = new TestClient(testCluster).open(leaderOf(testCluster).id);
+  testCluster.clock.until(() => writer.sessionId > 0);
   corrupt(wrong);
   write(writer, '/n-');
-  made.clock.run(1_000);
-  made.assertHealthy();
-  const said = made.replicas.flatMap((replica) => replica.logLines).join('\n');
-  expect(said).toContain('state digest mismatch');
-  expect(made.replicas.some(({ digestsDiffered }) => digestsDiffered > 0)).toBe(true);
-  expect(made.replicas.every(({ engine }) => engine?.status().ready)).toBe(true);
+  testCluster.clock.run(1_000);
+  testCluster.assertHealthy();
+  const logText = testCluster.replicas.flatMap((replica) => replica.logLines).join('\n');
+  expect(logText).toContain('state digest mismatch');
+  expect(testCluster.replicas.some(({ digestsDiffered }) => digestsDiffered > 0)).toBe(true);
+  expect(testCluster.replicas.every(({ engine }) => engine?.status().ready)).toBe(true);
 });
 
 test('P11: a leader whose digest differs from that of the only other running replica sends no snapshot to the third replica', () => {
-  const made = cluster(3, { snapshotEveryEntries: 3_000, logKeepEntries: 10 });
-  const wrong = leaderOf(made);
-  const [lagging, correct] = made.replicas.filter((replica) => replica !== wrong);
+  const testCluster = cluster(3, { snapshotEveryEntries: 3_000, logKeepEntries: 10 });
+  const wrong = leaderOf(testCluster);
+  const [lagging, correct] = testCluster.replicas.filter((replica) => replica !== wrong);
   if (lagging === undefined || correct === undefined) throw new Error('no followers');
-  const writer = new TestClient(made).open(correct.id);
-  made.clock.until(() => writer.sessionId > 0);
+  const writer = new TestClient(testCluster).open(correct.id);
+  testCluster.clock.until(() => writer.sessionId > 0);
   lagging.crash();
   corrupt(wrong);
   write(writer, '/disputed-');
-  made.clock.run(500);
+  testCluster.clock.run(500);
   write(writer, '/more-');
   write(writer, '/more-');
-  made.clock.run(500);
+  testCluster.clock.run(500);
   lagging.start();
-  made.clock.until(() => wrong.fatal.length + correct.fatal.length > 0);
+  testCluster.clock.until(() => wrong.fatal.length + correct.fatal.length > 0);
   expect(correct.fatal).toEqual([]);
   expect(wrong.fatal[0]).toContain('diverged from the majority');
 });

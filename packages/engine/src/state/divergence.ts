@@ -36,7 +36,7 @@ export class Divergence {
     return this.startedAtMs !== null;
   }
 
-  begin(zxid: number, mine: string, theirs: string, soundZxid: number): void {
+  begin(zxid: number, mine: string, theirs: string, lastMatchingZxid: number): void {
     if (this.startedAtMs !== null) return;
     this.startedAtMs = this.clock.nowMs();
     this.process.log(
@@ -46,16 +46,16 @@ export class Divergence {
         zxid,
         mine,
         theirs,
-        soundZxid,
+        soundZxid: lastMatchingZxid,
       },
     );
     this.host.endClients('this replica is rebuilding its state: connect to another replica');
     if (this.host.leader() === this.host.replica && this.host.hasOtherVoters()) this.host.step({ type: 'transferLeadership', to: null });
     this.whenHandedOver(this.startedAtMs + HANDOVER_MS_MAX, () => {
       this.snapshots.stop();
-      this.snapshots.discardAfter(soundZxid, (error) => {
+      this.snapshots.discardAfter(lastMatchingZxid, (error) => {
         this.process.fatal(
-          `state diverged from the majority at zxid ${zxid} (digest ${mine}, expected ${theirs}); restart this replica to rebuild its state from a snapshot at or before zxid ${soundZxid}`,
+          `state diverged from the majority at zxid ${zxid} (digest ${mine}, expected ${theirs}); restart this replica to rebuild its state from a snapshot at or before zxid ${lastMatchingZxid}`,
           error,
         );
       });

@@ -11,15 +11,15 @@ function tailMarker(replica: TestReplica): ReturnType<typeof decodeTailMarker> {
   return decodeTailMarker(replica.witness.content() ?? new Uint8Array(0));
 }
 
-function write(made: TestCluster, path: string): void {
-  expect(new TestClient(made).open(made.leader?.id ?? 0).do(create(path)).code).toBe(0);
+function write(testCluster: TestCluster, path: string): void {
+  expect(new TestClient(testCluster).open(testCluster.leader?.id ?? 0).do(create(path)).code).toBe(0);
 }
 
 test('a replica without its log keeps its identity, term and vote, and does not vote until it has caught up', () => {
-  const { testCluster: made, leader, follower, other } = cluster();
+  const { testCluster, leader, follower, other } = cluster();
   other.crash();
-  write(made, '/acknowledged');
-  made.clock.run(100);
+  write(testCluster, '/acknowledged');
+  testCluster.clock.run(100);
   leader.crash();
   follower.crash();
   const before = tailMarker(follower);
@@ -28,7 +28,7 @@ test('a replica without its log keeps its identity, term and vote, and does not 
 
   for (let start = 1; start <= 2; start++) {
     follower.start();
-    made.clock.run(500);
+    testCluster.clock.run(500);
     expect(tailMarker(follower)).toMatchObject({ incarnation: before.incarnation, hardState: before.hardState, damaged: true });
     expect(follower.engine?.status().term).toBe(before.hardState.term);
     follower.crash();
@@ -37,79 +37,79 @@ test('a replica without its log keeps its identity, term and vote, and does not 
   other.start();
   for (let start = 1; start <= 2; start++) {
     follower.start();
-    made.clock.run(5_000);
-    expect(made.leader).toBeUndefined();
+    testCluster.clock.run(5_000);
+    expect(testCluster.leader).toBeUndefined();
     if (start === 1) follower.crash();
   }
 
   leader.start();
-  made.untilReady();
-  made.untilConverged();
-  made.clock.run(500);
+  testCluster.untilReady();
+  testCluster.untilConverged();
+  testCluster.clock.run(500);
   expect(tailMarker(follower)).toMatchObject({ incarnation: before.incarnation, damaged: false });
   leader.crash();
-  made.reset(leader.id);
-  made.clock.until(() => made.leader !== undefined && follower.engine?.status().ready === true);
-  expect(new TestClient(made).open(follower.id).do({ type: 'exists', path: '/acknowledged', watch: false }).code).toBe(0);
-  made.assertHealthy();
+  testCluster.reset(leader.id);
+  testCluster.clock.until(() => testCluster.leader !== undefined && follower.engine?.status().ready === true);
+  expect(new TestClient(testCluster).open(follower.id).do({ type: 'exists', path: '/acknowledged', watch: false }).code).toBe(0);
+  testCluster.assertHealthy();
 });
 
-function expectStop(made: TestCluster, replica: TestReplica, remedy: string): void {
+function expectStop(testCluster: TestCluster, replica: TestReplica, remedy: string): void {
   for (let start = 1; start <= 2; start++) {
     replica.start();
-    made.clock.run(500);
+    testCluster.clock.run(500);
     expect(replica.fatal).toEqual(Array.from({ length: start }, () => expect.stringContaining(remedy) as string));
     replica.crash();
   }
 }
 
 test('a sole voter that lost its log exits with recovery instructions and writes nothing', () => {
-  const { testCluster: made, leader } = cluster(1);
-  write(made, '/a');
-  made.clock.run(200);
+  const { testCluster, leader } = cluster(1);
+  write(testCluster, '/a');
+  testCluster.clock.run(200);
   leader.crash();
   loseLog(leader);
   const before = tailMarker(leader);
-  expectStop(made, leader, 'To restore a backup, run `grove-replica recover --from');
+  expectStop(testCluster, leader, 'To restore a backup, run `grove-replica recover --from');
   expect(tailMarker(leader)).toEqual(before);
   expect(leader.log.dump()).toEqual([]);
 });
 
 test('a sole voter with a gap in its log exits with recovery instructions', () => {
-  const { testCluster: made, leader } = cluster(1);
-  write(made, '/a');
-  made.clock.run(200);
+  const { testCluster, leader } = cluster(1);
+  write(testCluster, '/a');
+  testCluster.clock.run(200);
   leader.kill();
   leader.log.dropRange(Uint8Array.of(0x62), Uint8Array.of(0x63));
-  expectStop(made, leader, 'intact part of the data, run `grove-replica recover`');
+  expectStop(testCluster, leader, 'intact part of the data, run `grove-replica recover`');
 });
 
 test('the last voter of a cluster that has shrunk exits if its log is lost, although its settings list three members', () => {
-  const { testCluster: made, leader, follower, other } = cluster();
+  const { testCluster, leader, follower, other } = cluster();
   for (const removed of [follower, other]) {
-    outcome(made, requestChange(leader, { leaving: [removed.id] }));
+    outcome(testCluster, requestChange(leader, { leaving: [removed.id] }));
     removed.crash();
   }
-  made.clock.run(200);
+  testCluster.clock.run(200);
   leader.crash();
   loseLog(leader);
-  expectStop(made, leader, 'this replica is the only voter');
+  expectStop(testCluster, leader, 'this replica is the only voter');
 });
 
 test('the first member of a cluster that has grown is repaired, although its settings list only itself', () => {
-  const { testCluster: made, leader: first } = cluster(1);
-  first.overrides = { initialMembers: made.options(first.id).initialMembers };
+  const { testCluster, leader: first } = cluster(1);
+  first.overrides = { initialMembers: testCluster.options(first.id).initialMembers };
   for (let added = 0; added < 2; added++) {
-    const replica = made.add();
+    const replica = testCluster.add();
     replica.start();
-    outcome(made, requestChange(first, { joining: [address(replica.id)] }));
-    made.clock.run(3_000);
+    outcome(testCluster, requestChange(first, { joining: [address(replica.id)] }));
+    testCluster.clock.run(3_000);
   }
-  write(made, '/a');
+  write(testCluster, '/a');
   first.crash();
   loseLog(first);
   first.start();
-  made.untilReady();
-  made.untilConverged();
-  made.assertHealthy();
+  testCluster.untilReady();
+  testCluster.untilConverged();
+  testCluster.assertHealthy();
 });

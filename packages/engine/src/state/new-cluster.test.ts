@@ -4,10 +4,10 @@ import type { TestReplica } from '../testing/test-cluster';
 import { beginRecoveredCluster, firstZxid, readDataDir } from './new-cluster';
 import type { RescuedDataDir } from './new-cluster';
 
-function read(made: TestCluster, replica: TestReplica): RescuedDataDir {
+function read(cluster: TestCluster, replica: TestReplica): RescuedDataDir {
   let read: RescuedDataDir | null = null;
   readDataDir(
-    made.options(replica.id),
+    cluster.options(replica.id),
     replica.newProcess(),
     () => undefined,
     (error, rescued) => {
@@ -15,33 +15,33 @@ function read(made: TestCluster, replica: TestReplica): RescuedDataDir {
       read = rescued;
     },
   );
-  made.clock.until(() => read !== null);
+  cluster.clock.until(() => read !== null);
   if (read === null) throw new Error('nothing was read');
   return read;
 }
 
 /** Recovers a new cluster from this replica's data directory, and wipes the other replicas. */
-function recovered(made: TestCluster, from: TestReplica): number {
-  const rescued = read(made, from);
-  const fresh = made.replaced(from);
+function recovered(cluster: TestCluster, from: TestReplica): number {
+  const rescued = read(cluster, from);
+  const fresh = cluster.replaced(from);
   let begun = 0;
-  beginRecoveredCluster(made.options(from.id), fresh.newProcess(), rescued, (error, zxid) => {
+  beginRecoveredCluster(cluster.options(from.id), fresh.newProcess(), rescued, (error, zxid) => {
     if (error !== null) throw error;
     begun = zxid;
   });
-  made.clock.until(() => begun !== 0);
+  cluster.clock.until(() => begun !== 0);
   fresh.crash();
-  for (const replica of [...made.replicas]) if (replica.id !== from.id) made.replaced(replica);
+  for (const replica of [...cluster.replicas]) if (replica.id !== from.id) cluster.replaced(replica);
   return begun;
 }
 
-function written(options = {}): { made: TestCluster; client: TestClient } {
-  const made = new TestCluster(3, options);
-  made.start();
-  made.untilReady();
-  const client = new TestClient(made).open(1, 40_000);
+function written(options = {}): { cluster: TestCluster; client: TestClient } {
+  const cluster = new TestCluster(3, options);
+  cluster.start();
+  cluster.untilReady();
+  const client = new TestClient(cluster).open(1, 40_000);
   for (let n = 0; n < 60; n += 1) expect(client.do(create(`/n${n}`)).code).toBe(0);
-  return { made, client };
+  return { cluster, client };
 }
 
 describe.each([
@@ -49,58 +49,58 @@ describe.each([
   ['most data is in a snapshot', { snapshotEveryEntries: 20, logKeepEntries: 5 }],
 ])('two of three data directories are lost; %s', (_, options) => {
   test("the recovered cluster has all of the survivor's acknowledged writes and grows back to three voters", () => {
-    const { made, client } = written(options);
-    made.untilConverged();
+    const { cluster, client } = written(options);
+    cluster.untilConverged();
     const { lastZxid } = client;
-    for (const replica of made.replicas) replica.crash();
-    const begun = recovered(made, made.replica(2));
+    for (const replica of cluster.replicas) replica.crash();
+    const begun = recovered(cluster, cluster.replica(2));
     expect(begun).toBeGreaterThan(lastZxid + 2 ** 40 - 1);
-    made.start();
-    made.clock.until(
+    cluster.start();
+    cluster.clock.until(
       () =>
-        made
+        cluster
           .replica(2)
           .engine?.status()
           .config.members.filter(({ voter }) => voter).length === 3,
     );
-    made.untilReady();
-    made.untilConverged();
-    const reader = new TestClient(made).open(3, 40_000);
+    cluster.untilReady();
+    cluster.untilConverged();
+    const reader = new TestClient(cluster).open(3, 40_000);
     for (let n = 0; n < 60; n += 1) expect(reader.do({ type: 'exists', path: `/n${n}`, watch: false }).code).toBe(ErrorCode.OK);
     const after = reader.do(create('/after'));
     expect(after.code).toBe(0);
     expect(after.zxid).toBeGreaterThan(begun);
-    made.assertHealthy();
+    cluster.assertHealthy();
   });
 });
 
 test("the old cluster's sessions and ephemeral znodes are gone, and its cursors fail with COMPACTED", () => {
-  const { made, client } = written();
+  const { cluster, client } = written();
   expect(client.do({ type: 'create', path: '/mine', data: new Uint8Array(0), kind: 'ephemeral', sequential: false }).code).toBe(0);
-  made.untilConverged();
-  for (const replica of made.replicas) replica.crash();
-  recovered(made, made.replica(1));
-  made.start();
-  made.untilReady();
+  cluster.untilConverged();
+  for (const replica of cluster.replicas) replica.crash();
+  recovered(cluster, cluster.replica(1));
+  cluster.start();
+  cluster.untilReady();
   client.attach(1);
-  made.clock.until(() => client.ended !== null);
+  cluster.clock.until(() => client.ended !== null);
   expect(client.ended?.code).toBe(ErrorCode.SESSIONEXPIRED);
-  const reader = new TestClient(made).open(1, 40_000);
+  const reader = new TestClient(cluster).open(1, 40_000);
   expect(reader.do({ type: 'exists', path: '/mine', watch: false }).code).toBe(ErrorCode.NONODE);
-  expect(made.replica(1).engine?.status().historyFirstZxid).toBeGreaterThan(2 ** 40);
-  made.assertHealthy();
+  expect(cluster.replica(1).engine?.status().historyFirstZxid).toBeGreaterThan(2 ** 40);
+  cluster.assertHealthy();
 });
 
 test('sequence numbers that the lost replicas may have assigned are not reused', () => {
-  const { made, client } = written();
+  const { cluster, client } = written();
   const sequential = { ...create('/n1/lock-'), sequential: true };
   expect(client.do(sequential).result).toMatchObject({ path: '/n1/lock-0000000000' });
-  made.untilConverged();
-  for (const replica of made.replicas) replica.crash();
-  recovered(made, made.replica(1));
-  made.start();
-  made.untilReady();
-  const next = new TestClient(made).open(2, 40_000).do(sequential);
+  cluster.untilConverged();
+  for (const replica of cluster.replicas) replica.crash();
+  recovered(cluster, cluster.replica(1));
+  cluster.start();
+  cluster.untilReady();
+  const next = new TestClient(cluster).open(2, 40_000).do(sequential);
   expect(next.result).toMatchObject({ path: '/n1/lock-0001000001' });
 });
 
@@ -132,28 +132,28 @@ test('a later recovery starts above every zxid that an earlier recovery can have
 });
 
 test('reading an empty data directory fails without writing to it', () => {
-  const made = new TestCluster(1);
-  let said = '';
+  const cluster = new TestCluster(1);
+  let errorText = '';
   readDataDir(
-    made.options(1),
-    made.replica(1).newProcess(),
+    cluster.options(1),
+    cluster.replica(1).newProcess(),
     () => undefined,
     (error) => {
-      said = String(error);
+      errorText = String(error);
     },
   );
-  made.clock.until(() => said !== '');
-  expect(said).toContain('the data directory is empty');
-  expect([...made.replica(1).log.dump()]).toEqual([]);
+  cluster.clock.until(() => errorText !== '');
+  expect(errorText).toContain('the data directory is empty');
+  expect([...cluster.replica(1).log.dump()]).toEqual([]);
 });
 
 test('committed entries are readable after a restart without a snapshot, a leader or any peer', () => {
-  const { made } = written();
-  made.untilConverged();
-  made.clock.run(3_000);
-  for (const replica of made.replicas) replica.kill();
-  const left = made.replica(3);
+  const { cluster } = written();
+  cluster.untilConverged();
+  cluster.clock.run(3_000);
+  for (const replica of cluster.replicas) replica.kill();
+  const left = cluster.replica(3);
   left.start();
-  made.clock.run(1_000);
+  cluster.clock.run(1_000);
   expect(left.engine?.status()).toMatchObject({ leader: 0, znodes: 64 });
 });

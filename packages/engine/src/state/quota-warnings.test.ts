@@ -4,22 +4,22 @@ import { QuotaWarnings } from './quota-warnings';
 
 test('logs once when a soft limit is exceeded and once when it no longer is', () => {
   let overruns: QuotaOverrun[] = [];
-  const told: string[] = [];
+  const logged: string[] = [];
   const warnings = new QuotaWarnings({
     overruns: () => overruns,
-    warn: (message, { path, of }) => told.push(`${message}: ${of} ${path}`),
+    warn: (message, { path, of }) => logged.push(`${message}: ${of} ${path}`),
   });
   warnings.poll(0);
   overruns = [{ path: '/a', isHard: false, of: 'count', used: 3, limit: 2 }];
   warnings.poll(5_000);
-  expect(told).toEqual([]);
+  expect(logged).toEqual([]);
   warnings.poll(10_000);
   warnings.poll(20_000);
-  expect(told).toEqual(['a soft quota is exceeded: count /a']);
+  expect(logged).toEqual(['a soft quota is exceeded: count /a']);
   overruns = [];
   warnings.poll(30_000);
   warnings.poll(40_000);
-  expect(told).toEqual(['a soft quota is exceeded: count /a', 'a soft quota is no longer exceeded: count /a']);
+  expect(logged).toEqual(['a soft quota is exceeded: count /a', 'a soft quota is no longer exceeded: count /a']);
 });
 
 test('the status of every replica counts the soft limits that are exceeded', () => {

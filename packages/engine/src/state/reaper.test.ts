@@ -4,15 +4,15 @@ import { TestClient, TestCluster, create } from '../testing/test-cluster';
 const YEAR_MS = 365 * 86_400_000;
 
 function cluster(overrides = {}): TestCluster {
-  const made = new TestCluster(3, { reapIntervalMs: 1000, sessionTimeoutMsMax: 1_000_000, ...overrides });
-  made.start();
-  made.untilReady();
-  return made;
+  const testCluster = new TestCluster(3, { reapIntervalMs: 1000, sessionTimeoutMsMax: 1_000_000, ...overrides });
+  testCluster.start();
+  testCluster.untilReady();
+  return testCluster;
 }
 
-function leaderOf(made: TestCluster): number {
-  made.clock.until(() => made.leader !== undefined);
-  return made.leader?.id ?? 0;
+function leaderOf(testCluster: TestCluster): number {
+  testCluster.clock.until(() => testCluster.leader !== undefined);
+  return testCluster.leader?.id ?? 0;
 }
 
 function ttl(path: string, ttlMs: number): Operation {
@@ -28,61 +28,61 @@ function isThere(client: TestClient, path: string): boolean {
 }
 
 test('deletes expired TTL znodes and emptied containers on all replicas, even without other writes', () => {
-  const made = cluster();
-  const client = new TestClient(made).open(1, 1_000_000);
+  const testCluster = cluster();
+  const client = new TestClient(testCluster).open(1, 1_000_000);
   expect(client.do(ttl('/short', 5_000)).code).toBe(0);
   expect(client.do(ttl('/touched', 5_000)).code).toBe(0);
   expect(client.do(ttl('/parent', 5_000)).code).toBe(0);
   expect(client.do(create('/parent/child')).code).toBe(0);
   expect(client.do(container('/box')).code).toBe(0);
   expect(client.do(create('/box/one')).code).toBe(0);
-  made.clock.run(3_000);
+  testCluster.clock.run(3_000);
   expect(client.do({ type: 'setData', path: '/touched', data: new Uint8Array(2), version: null }).code).toBe(0);
   expect(client.do({ type: 'delete', path: '/box/one', version: null }).code).toBe(0);
-  made.clock.run(3_500);
+  testCluster.clock.run(3_500);
   expect(['/short', '/touched', '/parent', '/box'].map((path) => isThere(client, path))).toEqual([false, true, true, false]);
-  made.clock.run(3_000);
+  testCluster.clock.run(3_000);
   expect(['/touched', '/parent'].map((path) => isThere(client, path))).toEqual([false, true]);
-  made.untilConverged();
-  made.assertHealthy();
+  testCluster.untilConverged();
+  testCluster.assertHealthy();
 });
 
 test.each([YEAR_MS, -YEAR_MS])('a leader whose wall clock is wrong by %d ms deletes no TTL znode early', (offsetMs) => {
-  const made = cluster();
-  const client = new TestClient(made).open(1, 1_000_000);
+  const testCluster = cluster();
+  const client = new TestClient(testCluster).open(1, 1_000_000);
   expect(client.do(ttl('/a', 60_000)).code).toBe(0);
-  const old = made.replica(leaderOf(made));
-  for (const replica of made.replicas) if (replica !== old) replica.wallOffsetMs = offsetMs;
+  const old = testCluster.replica(leaderOf(testCluster));
+  for (const replica of testCluster.replicas) if (replica !== old) replica.wallOffsetMs = offsetMs;
   old.crash();
   old.start();
-  made.clock.until(() => made.leader !== undefined && made.leader !== old);
-  const elsewhere = new TestClient(made).open(leaderOf(made), 1_000_000);
-  made.clock.run(40_000);
+  testCluster.clock.until(() => testCluster.leader !== undefined && testCluster.leader !== old);
+  const elsewhere = new TestClient(testCluster).open(leaderOf(testCluster), 1_000_000);
+  testCluster.clock.run(40_000);
   expect(isThere(elsewhere, '/a')).toBe(true);
   // The znode still expires after the clocks are corrected.
-  for (const replica of made.replicas) replica.wallOffsetMs = 0;
-  made.clock.run(30_000);
+  for (const replica of testCluster.replicas) replica.wallOffsetMs = 0;
+  testCluster.clock.run(30_000);
   expect(isThere(elsewhere, '/a')).toBe(false);
-  made.assertHealthy();
+  testCluster.assertHealthy();
 });
 
 test("a deposed leader's proposed deletions are not applied", () => {
-  const made = cluster({ reapIntervalMs: 200 });
-  const old = leaderOf(made);
-  const other = made.replicas.find(({ id }) => id !== old)?.id ?? 0;
-  const client = new TestClient(made).open(other, 1_000_000);
+  const testCluster = cluster({ reapIntervalMs: 200 });
+  const old = leaderOf(testCluster);
+  const other = testCluster.replicas.find(({ id }) => id !== old)?.id ?? 0;
+  const client = new TestClient(testCluster).open(other, 1_000_000);
   expect(client.do(ttl('/a', 2_000)).code).toBe(0);
   // Partition the leader just before its scan, so that its proposal is not committed.
-  made.clock.run(1_700);
-  for (const { id } of made.replicas) if (id !== old) made.partition(old, id);
-  made.clock.until(() => made.leader !== undefined && made.leader.id !== old);
+  testCluster.clock.run(1_700);
+  for (const { id } of testCluster.replicas) if (id !== old) testCluster.partition(old, id);
+  testCluster.clock.until(() => testCluster.leader !== undefined && testCluster.leader.id !== old);
   // Delete and recreate the znode, so that it has a different zxid than the one in the old leader's proposal.
   expect(client.do({ type: 'delete', path: '/a', version: null }).code).toBe(0);
   expect(client.do(ttl('/a', 60_000)).code).toBe(0);
-  made.clock.run(2_000);
-  made.heal();
-  made.clock.run(3_000);
+  testCluster.clock.run(2_000);
+  testCluster.heal();
+  testCluster.clock.run(3_000);
   expect(isThere(client, '/a')).toBe(true);
-  made.untilConverged();
-  made.assertHealthy();
+  testCluster.untilConverged();
+  testCluster.assertHealthy();
 });

@@ -30,18 +30,18 @@ function ofFormat(format: number, { snapshots }: TestReplica): () => void {
   };
 }
 
-function compacted(size: number): { readonly made: TestCluster; readonly write: (count: number) => void } {
-  const made = new TestCluster(size, { snapshotEveryEntries: 20, logKeepEntries: 5 });
-  made.start();
-  made.untilReady();
-  let [client, written] = [new TestClient(made), 0];
+function compacted(size: number): { readonly cluster: TestCluster; readonly write: (count: number) => void } {
+  const cluster = new TestCluster(size, { snapshotEveryEntries: 20, logKeepEntries: 5 });
+  cluster.start();
+  cluster.untilReady();
+  let [client, written] = [new TestClient(cluster), 0];
   const write = (count: number): void => {
-    client = new TestClient(made).open(made.leader?.id ?? 0, 40_000);
+    client = new TestClient(cluster).open(cluster.leader?.id ?? 0, 40_000);
     for (let n = 0; n < count; n += 1) expect(client.do(create(`/n${(written += 1)}`)).code).toBe(0);
-    made.clock.run(100);
+    cluster.clock.run(100);
   };
   write(60);
-  return { made, write };
+  return { cluster, write };
 }
 
 // No older snapshot format exists, so simulate one with the number just below the first real format.
@@ -49,15 +49,15 @@ test.each([
   ['older', 2],
   ['newer', 9],
 ])('a snapshot whose format is %s fails startup with instructions and is left unchanged', (_, format) => {
-  const { made } = compacted(1);
-  const replica = made.replica(1);
+  const { cluster } = compacted(1);
+  const replica = cluster.replica(1);
   replica.crash();
   const putBack = ofFormat(format, replica);
-  made.clock.run(10);
+  cluster.clock.run(10);
   for (let start = 1; start <= 2; start += 1) {
     const before = replica.snapshots.dump();
     replica.start();
-    made.clock.run(2_000);
+    cluster.clock.run(2_000);
     expect(replica.fatal).toHaveLength(start);
     expect(replica.fatal[start - 1]).toMatch(
       new RegExp(`has format ${format}, but this version of Grove reads only formats 3 to 6.*Start the version of Grove that wrote it`),
@@ -66,32 +66,32 @@ test.each([
     replica.crash();
   }
   putBack();
-  made.clock.run(10);
+  cluster.clock.run(10);
   replica.start();
-  made.clock.until(() => replica.engine?.status().ready === true);
+  cluster.clock.until(() => replica.engine?.status().ready === true);
   expect(replica.fatal).toHaveLength(2);
-  expect(new TestClient(made).open(1).do({ type: 'exists', path: '/n1', watch: false }).code).toBe(0);
+  expect(new TestClient(cluster).open(1).do({ type: 'exists', path: '/n1', watch: false }).code).toBe(0);
 });
 
 test("a leader's snapshot in another format is rejected at its first chunk, logged once and not stored", () => {
-  const { made, write } = compacted(3);
-  const down = [1, 2, 3].find((id) => id !== made.leader?.id) ?? 0;
-  made.replica(down).crash();
+  const { cluster, write } = compacted(3);
+  const down = [1, 2, 3].find((id) => id !== cluster.leader?.id) ?? 0;
+  cluster.replica(down).crash();
   write(60);
-  const leader = made.leader;
+  const leader = cluster.leader;
   if (leader === undefined) throw new Error('there is no leader');
   const putBack = ofFormat(9, leader);
-  made.clock.run(10);
-  const replica = made.replica(down);
+  cluster.clock.run(10);
+  const replica = cluster.replica(down);
   const before = replica.snapshots.dump().length;
   let sent = 0;
-  const send = made.send.bind(made);
-  made.send = (from, to, channel, bytes) => {
+  const send = cluster.send.bind(cluster);
+  cluster.send = (from, to, channel, bytes) => {
     if (to === down && channel === 'snapshot') sent += 1;
     send(from, to, channel, bytes);
   };
   replica.start();
-  made.clock.run(10_000);
+  cluster.clock.run(10_000);
   expect(replica.logLines.filter((line) => /rejected the leader's snapshot .*has format 9/.test(line))).toHaveLength(1);
   expect(replica.engine?.status().appliedIndex).toBeLessThan((leader.engine?.status().appliedIndex ?? 0) - 50);
   expect(replica.snapshots.dump()).toHaveLength(before);
@@ -99,9 +99,9 @@ test("a leader's snapshot in another format is rejected at its first chunk, logg
   expect(sent).toBeLessThan(50);
   replica.crash();
   replica.start();
-  made.clock.run(3_000);
+  cluster.clock.run(3_000);
   expect(replica.fatal).toEqual([]);
   putBack();
-  made.untilConverged();
-  made.assertHealthy();
+  cluster.untilConverged();
+  cluster.assertHealthy();
 });

@@ -115,20 +115,20 @@ test('under disk pressure, keeps only one snapshot, and takes a new one if that 
 });
 
 test('deletions shrink the log and the snapshots under disk pressure', () => {
-  const made = new TestCluster(1, { diskReserveBytes: 100 * MIB, logKeepEntries: 1 });
-  made.start();
-  made.untilReady();
-  const replica = made.replica(1);
-  const client = new TestClient(made).open(1, 40_000);
+  const cluster = new TestCluster(1, { diskReserveBytes: 100 * MIB, logKeepEntries: 1 });
+  cluster.start();
+  cluster.untilReady();
+  const replica = cluster.replica(1);
+  const client = new TestClient(cluster).open(1, 40_000);
   const bytes = (): number => [...replica.log.dump(), ...replica.snapshots.dump()].reduce((sum, { value }) => sum + value.length, 0);
   for (let n = 0; n < 8; n += 1) expect(client.do(create(`/large-${n}`, 'x'.repeat(MIB / 2))).code).toBe(0);
   expect(bytes()).toBeGreaterThan(4 * MIB);
   replica.freeBytes = 50 * MIB;
-  made.clock.run(2_500);
+  cluster.clock.run(2_500);
   for (let n = 0; n < 8; n += 1) expect(client.do({ type: 'delete', path: `/large-${n}`, version: -1 }).code).toBe(0);
-  made.clock.run(40_000);
+  cluster.clock.run(40_000);
   expect(bytes()).toBeLessThan(MIB);
-  made.assertHealthy();
+  cluster.assertHealthy();
 });
 
 test("records a loaded state's feature level only if this version supports it", () => {

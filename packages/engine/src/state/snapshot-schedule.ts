@@ -73,7 +73,7 @@ export class SnapshotSchedule {
   private timer: TimerHandle;
   private installing = false;
   private readonly log: LogStore;
-  private readonly wanted = new Set<SnapshotRequest>();
+  private readonly requests = new Set<SnapshotRequest>();
 
   constructor(
     private readonly options: EngineOptions,
@@ -112,22 +112,22 @@ export class SnapshotSchedule {
    * share that snapshot. Returns a function that cancels the request.
    */
   want(index: number, onStored: (stored: SnapshotInfo) => void): () => void {
-    const wanted = { index, onStored };
-    this.wanted.add(wanted);
-    this.serveWanted();
+    const request = { index, onStored };
+    this.requests.add(request);
+    this.serveRequests();
     return () => {
-      this.wanted.delete(wanted);
+      this.requests.delete(request);
     };
   }
 
-  private serveWanted(): void {
+  private serveRequests(): void {
     // Do not hand out a snapshot while one is being installed, because that snapshot has not been verified yet.
-    if (this.installing || this.wanted.size === 0 || this.snapshots.isStopped) return;
+    if (this.installing || this.requests.size === 0 || this.snapshots.isStopped) return;
     const { newest } = this.snapshots;
-    for (const wanted of [...this.wanted]) {
-      if (newest !== null && newest.meta.index >= wanted.index && this.wanted.delete(wanted)) wanted.onStored(newest);
+    for (const request of [...this.requests]) {
+      if (newest !== null && newest.meta.index >= request.index && this.requests.delete(request)) request.onStored(newest);
     }
-    if (this.wanted.size > 0 && !this.snapshots.isTaking && this.events.isAtBlockEnd()) this.take();
+    if (this.requests.size > 0 && !this.snapshots.isTaking && this.events.isAtBlockEnd()) this.take();
   }
 
   /** Called after log entries are applied, with the time that applying them took. */
@@ -135,7 +135,7 @@ export class SnapshotSchedule {
     this.applyMs += durationMs;
     if (this.snapshots.isTaking || this.installing || !this.events.isAtBlockEnd()) return;
     if (this.isDue()) this.take();
-    else this.serveWanted();
+    else this.serveRequests();
   }
 
   private isDue(): boolean {
@@ -173,13 +173,13 @@ export class SnapshotSchedule {
    * snapshot, because the log and older snapshots still contain the data.
    */
   private checkSpace(): void {
-    const shortage = this.events.shortage();
-    if ((shortage !== null) !== this.isDiskLow) {
-      this.isDiskLow = shortage !== null;
+    const pressure = this.events.shortage();
+    if ((pressure !== null) !== this.isDiskLow) {
+      this.isDiskLow = pressure !== null;
       this.snapshots.keep(this.isDiskLow ? 1 : this.options.snapshotsKept);
     }
-    if (shortage === null || this.snapshots.isTaking || this.installing || !this.events.isAtBlockEnd()) return;
-    if (shortage.freeBytes < this.newestBytes * PRESSURE_GAIN) return;
+    if (pressure === null || this.snapshots.isTaking || this.installing || !this.events.isAtBlockEnd()) return;
+    if (pressure.freeBytes < this.newestBytes * PRESSURE_GAIN) return;
     const logBytes = this.events.appliedBytes() - this.lastBytes;
     const isLong = logBytes > Math.max(MIB, this.newestBytes * PRESSURE_GAIN);
     const isChanged = this.events.position().index > this.lastIndex;
@@ -198,7 +198,7 @@ export class SnapshotSchedule {
         return;
       }
       if (stored !== null) this.afterTaken(stored);
-      this.serveWanted();
+      this.serveRequests();
     });
   }
 
@@ -234,8 +234,8 @@ export class SnapshotSchedule {
   install(meta: SnapshotMeta): void {
     this.installing = true;
     this.events.setApplyPaused(true);
-    const failed = (flaw: string): void => {
-      this.host.log('error', `rejected the leader's snapshot at index ${meta.index}: ${flaw}`);
+    const failed = (reason: string): void => {
+      this.host.log('error', `rejected the leader's snapshot at index ${meta.index}: ${reason}`);
       this.snapshots.discard(meta.index, (error) => {
         if (error !== null) this.host.fatal('failed to delete a snapshot', error);
         else this.finish(meta, false);
@@ -250,13 +250,13 @@ export class SnapshotSchedule {
         failed('chunks are missing');
         return;
       }
-      this.snapshots.load(stored, treeOptions(this.options), (loadError, loaded, flaw) => {
+      this.snapshots.load(stored, treeOptions(this.options), (loadError, loaded, defect) => {
         if (loadError !== null) {
           this.host.fatal('failed to read a snapshot', loadError);
           return;
         }
         if (loaded === null) {
-          failed(flaw?.reason ?? 'unknown');
+          failed(defect?.reason ?? 'unknown');
           return;
         }
         this.takeOver(loaded.tree, meta);
@@ -298,6 +298,6 @@ export class SnapshotSchedule {
     this.installing = false;
     this.events.step({ type: 'snapshotInstalled', meta, ok });
     this.events.setApplyPaused(false);
-    this.serveWanted();
+    this.serveRequests();
   }
 }

@@ -41,7 +41,7 @@ function opened(kv: MemoryKeyValueStore, queue: CallbackQueue): { readonly snaps
 }
 
 test('discards the snapshots of a diverged state at any stage of writing, without compacting the log', () => {
-  let whole = 0;
+  let completed = 0;
   for (let turns = 0; ; turns++) {
     const queue = new CallbackQueue();
     const kv = new MemoryKeyValueStore({ schedule: queue.schedule, random: () => 0.5 });
@@ -69,11 +69,11 @@ test('discards the snapshots of a diverged state at any stage of writing, withou
     expect({ turns, discarded, taken }).toEqual({ turns, discarded: true, taken: before });
     kv.crash('all');
     expect({ turns, found: opened(kv, queue).found() }).toEqual({ turns, found: null });
-    whole += before;
+    completed += before;
     if (ran < turns) break;
   }
   // Check that the last iterations covered discarding a snapshot that had already been reported as complete.
-  expect(whole).toBeGreaterThan(0);
+  expect(completed).toBeGreaterThan(0);
 });
 
 test('writes two slices of a snapshot per event loop iteration, so a chunk takes several iterations', () => {

@@ -225,22 +225,22 @@ export class Snapshots {
         done(null, null);
         return;
       }
-      this.load(candidate, options, (error, loaded, flaw) => {
+      this.load(candidate, options, (error, loaded, defect) => {
         if (error !== null || loaded !== null) {
           done(error, loaded);
           return;
         }
-        if (flaw?.kind === 'otherFormat') {
+        if (defect?.kind === 'otherFormat') {
           done(
             new Error(
-              `the snapshot at zxid ${candidate.meta.index} cannot be read: ${flaw.reason}. It was left unchanged. Start the version of Grove that wrote it; ` +
+              `the snapshot at zxid ${candidate.meta.index} cannot be read: ${defect.reason}. It was left unchanged. Start the version of Grove that wrote it; ` +
                 'to migrate the data, export it with that version (grove export) and import it into an empty cluster of this version (grove import)',
             ),
             null,
           );
           return;
         }
-        const reason = flaw?.reason ?? 'unknown';
+        const reason = defect?.reason ?? 'unknown';
         this.host.log('error', `the snapshot at index ${candidate.meta.index} is corrupted (${reason}); trying an older one`);
         this.opened().discard(candidate.meta.index, (removeError) => {
           if (removeError !== null) done(removeError, null);
@@ -251,11 +251,11 @@ export class Snapshots {
     tryNext();
   }
 
-  /** Loads a snapshot incrementally while reading ahead. If it cannot be loaded, `flaw` gives the reason. */
+  /** Loads a snapshot incrementally while reading ahead. If it cannot be loaded, `defect` gives the reason. */
   load(
     stored: SnapshotInfo,
     options: TreeOptions,
-    done: (error: Error | null, loaded: LoadedSnapshot | null, flaw: SnapshotDefect | null) => void,
+    done: (error: Error | null, loaded: LoadedSnapshot | null, defect: SnapshotDefect | null) => void,
   ): void {
     const store = this.opened();
     const loader = new SnapshotLoader(options);
@@ -264,9 +264,9 @@ export class Snapshots {
     let added = 0;
     let inTurn = false;
     let ended = false;
-    const end = (error: Error | null, loaded: LoadedSnapshot | null, flaw: SnapshotDefect | null): void => {
+    const end = (error: Error | null, loaded: LoadedSnapshot | null, defect: SnapshotDefect | null): void => {
       ended = true;
-      done(error, loaded, flaw);
+      done(error, loaded, defect);
     };
     const read = (): void => {
       while (requested < stored.chunks && requested <= added + CHUNKS_AHEAD) {
@@ -298,11 +298,11 @@ export class Snapshots {
       try {
         do next = loader.addPart(payload, next, LOADED_BYTES);
         while (next < payload.length && this.clock.nowMs() - beganMs < LOADING_MS);
-      } catch (flaw) {
+      } catch (cause) {
         end(
           null,
           null,
-          flaw instanceof UnsupportedSnapshotFormatError ? { kind: 'otherFormat', reason: flaw.message } : corrupted(String(flaw)),
+          cause instanceof UnsupportedSnapshotFormatError ? { kind: 'otherFormat', reason: cause.message } : corrupted(String(cause)),
         );
         return;
       }
@@ -329,8 +329,8 @@ export class Snapshots {
       let tree: TreeApi;
       try {
         tree = loader.finish(stored.meta.index, stored.digest);
-      } catch (flaw) {
-        end(null, null, corrupted(String(flaw)));
+      } catch (cause) {
+        end(null, null, corrupted(String(cause)));
         return;
       }
       end(null, { meta: stored.meta, chunks: stored.chunks, tree }, null);

@@ -3,14 +3,14 @@ import { TestClient, TestCluster, create, type TestReplica } from '../testing/te
 
 /** Creates a cluster whose logs were compacted, so that the state cannot be rebuilt without a snapshot. */
 function compacted(size: number): TestCluster {
-  const made = new TestCluster(size, { snapshotEveryEntries: 20, logKeepEntries: 5 });
-  made.start();
-  made.untilReady();
-  const client = new TestClient(made).open(1, 40_000);
+  const cluster = new TestCluster(size, { snapshotEveryEntries: 20, logKeepEntries: 5 });
+  cluster.start();
+  cluster.untilReady();
+  const client = new TestClient(cluster).open(1, 40_000);
   for (let n = 0; n < 60; n += 1) expect(client.do(create(`/n${n}`)).code).toBe(0);
-  made.untilConverged();
-  made.clock.run(100);
-  return made;
+  cluster.untilConverged();
+  cluster.clock.run(100);
+  return cluster;
 }
 
 /** In the snapshot store, metadata keys start with `m` and chunk keys with `c`. */
@@ -27,15 +27,15 @@ const losses: readonly (readonly [string, (replica: TestReplica) => void])[] = [
 
 describe.each(losses)('all snapshots %s after log compaction', (_, lose) => {
   test('S13 a sole replica refuses to start instead of serving an empty tree (ZK-2325, 3056, 3644)', () => {
-    const made = compacted(1);
-    const replica = made.replica(1);
+    const cluster = compacted(1);
+    const replica = cluster.replica(1);
     replica.crash();
     lose(replica);
-    made.clock.run(10);
+    cluster.clock.run(10);
     // Every start fails in the same way, because a failed start deletes nothing that an operator could recover.
     for (let start = 1; start <= 2; start += 1) {
       replica.start();
-      made.clock.run(2_000);
+      cluster.clock.run(2_000);
       expect(replica.fatal).toHaveLength(start);
       expect(replica.fatal[start - 1]).toContain('no intact snapshot reaches that index, and there is no other replica to restore it from');
       expect(replica.engine?.status()).toMatchObject({ ready: false, role: 'learner' });
@@ -44,41 +44,41 @@ describe.each(losses)('all snapshots %s after log compaction', (_, lose) => {
   });
 
   test('S13 one of three replicas neither votes nor serves until it has the state from its peers (ZK-2325, 3056, 3644)', () => {
-    const made = compacted(3);
-    const leader = made.leader?.id ?? 0;
+    const cluster = compacted(3);
+    const leader = cluster.leader?.id ?? 0;
     const [lost, other] = [1, 2, 3].filter((id) => id !== leader) as [number, number];
-    for (const id of [1, 2, 3]) made.replica(id).crash();
-    lose(made.replica(lost));
-    made.clock.run(10);
+    for (const id of [1, 2, 3]) cluster.replica(id).crash();
+    lose(cluster.replica(lost));
+    cluster.clock.run(10);
     // An acknowledged write may exist only on the leader and this replica. If this replica voted, it could elect the third replica, which
     // lacks that write.
-    made.replica(lost).start();
-    made.replica(other).start();
-    made.clock.run(5_000);
-    expect(made.leader).toBeUndefined();
-    expect(made.replica(lost).engine?.status()).toMatchObject({ ready: false });
-    made.replica(leader).start();
-    made.untilReady();
-    made.untilConverged();
-    const reader = new TestClient(made).open(lost, 40_000);
+    cluster.replica(lost).start();
+    cluster.replica(other).start();
+    cluster.clock.run(5_000);
+    expect(cluster.leader).toBeUndefined();
+    expect(cluster.replica(lost).engine?.status()).toMatchObject({ ready: false });
+    cluster.replica(leader).start();
+    cluster.untilReady();
+    cluster.untilConverged();
+    const reader = new TestClient(cluster).open(lost, 40_000);
     expect(reader.do({ type: 'exists', path: '/n0', watch: false }).code).toBe(ErrorCode.OK);
-    made.assertHealthy();
+    cluster.assertHealthy();
   });
 });
 
 test("a restarted replica becomes ready only after applying up to the leader's commit index", () => {
-  const made = compacted(3);
-  const leader = made.leader?.id ?? 0;
-  const follower = made.replica((leader % 3) + 1);
-  const client = new TestClient(made).open(leader, 40_000);
+  const cluster = compacted(3);
+  const leader = cluster.leader?.id ?? 0;
+  const follower = cluster.replica((leader % 3) + 1);
+  const client = new TestClient(cluster).open(leader, 40_000);
   for (let n = 0; n < 15; n += 1) expect(client.do(create(`/late${n}`)).code).toBe(0);
-  made.untilConverged();
+  cluster.untilConverged();
   follower.crash();
-  made.clock.run(100);
+  cluster.clock.run(100);
   follower.start();
-  made.clock.until(() => follower.engine?.status().ready === true);
+  cluster.clock.until(() => follower.engine?.status().ready === true);
   const { appliedIndex, znodes } = follower.engine?.status() ?? {};
-  expect(appliedIndex).toBe(made.replica(leader).engine?.status().appliedIndex);
-  expect(znodes).toBe(made.replica(leader).engine?.status().znodes);
-  made.assertHealthy();
+  expect(appliedIndex).toBe(cluster.replica(leader).engine?.status().appliedIndex);
+  expect(znodes).toBe(cluster.replica(leader).engine?.status().znodes);
+  cluster.assertHealthy();
 });

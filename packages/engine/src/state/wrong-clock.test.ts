@@ -135,8 +135,8 @@ describe.each([1, 3])('at feature level 4 with %i voters', (size) => {
       let code: number | undefined;
       const operation = encodeOperation(create('/once'));
       const call = { operation, sessionId: 0, sessionSecret: new Uint8Array(0), linearizable: false, minZxid: 0 };
-      it.leader.engine?.call({ ...call, requestId: new Uint8Array(16).fill(7) }, (answer) => {
-        code = decodeUnaryAnswer('create', answer)?.code;
+      it.leader.engine?.call({ ...call, requestId: new Uint8Array(16).fill(7) }, (response) => {
+        code = decodeUnaryAnswer('create', response)?.code;
       });
       it.cluster.clock.run(50);
       return code;

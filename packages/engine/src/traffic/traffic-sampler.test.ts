@@ -11,12 +11,12 @@ beforeEach(() => {
 
 const numberOf = { getData: 33, setData: 18, multi: 19, addAuth: 24 } as const;
 
-function ask(operation: Extract<Operation, { readonly type: keyof typeof numberOf }>, address: string, sessionId = 7): void {
+function countRequest(operation: Extract<Operation, { readonly type: keyof typeof numberOf }>, address: string, sessionId = 7): void {
   const bytes = encodeOperation(operation);
   shares.count(numberOf[operation.type], bytes, 0, bytes.length, sessionId, { identities: [], address });
 }
 
-const read = (path: string, address = 'a:1'): void => ask({ type: 'getData', path, watch: false }, address);
+const read = (path: string, address = 'a:1'): void => countRequest({ type: 'getData', path, watch: false }, address);
 const data = new Uint8Array(10);
 
 test('counts every request by client and path at a low request rate', () => {
@@ -24,8 +24,8 @@ test('counts every request by client and path at a low request rate', () => {
     nowMs += 50;
     read('/one');
   }
-  ask({ type: 'setData', path: '/two', data, version: null }, 'b:2', 8);
-  ask({ type: 'multi', parts: [{ type: 'setData', path: '/two', data, version: null }] }, 'b:2', 9);
+  countRequest({ type: 'setData', path: '/two', data, version: null }, 'b:2', 8);
+  countRequest({ type: 'multi', parts: [{ type: 'setData', path: '/two', data, version: null }] }, 'b:2', 9);
   const { clients, paths, total, periodMs } = shares.report(0);
   expect(clients.map(({ name, reads, writes, sessionIds }) => [name, reads, writes, sessionIds])).toEqual([
     ['a:1', 3, 0, [7]],
@@ -39,7 +39,7 @@ test('counts every request by client and path at a low request rate', () => {
 });
 
 test('does not report a credential as a path', () => {
-  ask({ type: 'addAuth', credential: { scheme: 'digest', credential: Buffer.from('user:secret') } }, 'a:1');
+  countRequest({ type: 'addAuth', credential: { scheme: 'digest', credential: Buffer.from('user:secret') } }, 'a:1');
   expect(shares.report(0).paths).toEqual([]);
 });
 

@@ -43,7 +43,7 @@ test('a cursor round-trips, and invalid bytes decode to null', () => {
 test('replays each change once, even if several watches match', () => {
   const { tree, table } = treeWithChanges('/a/b');
   const events: string[] = [];
-  const telling = rearm(
+  const generator = rearm(
     {
       relativeZxid: 1,
       paths: [
@@ -59,7 +59,7 @@ test('replays each change once, even if several watches match', () => {
     { sessionId: 0, identities: [] },
     { isSpent: false, spend: () => undefined },
   );
-  expect(telling.next()).toEqual({ done: true, value: 0 });
+  expect(generator.next()).toEqual({ done: true, value: 0 });
   expect(events).toEqual(['1 /a 2', '1 /a/b 3']);
 });
 
@@ -72,8 +72,8 @@ test('S38 if the history is too short, persistent watches fail the request and o
     const paths = kinds.map((kind) => ({ kind, path: '/a' }));
     const emit: Parameters<typeof rearm>[4] = (type, path, zxid) => events.push(`${type} ${path} ${zxid}`);
     const reader = { sessionId: 0, identities: [] };
-    const telling = rearm({ relativeZxid, paths }, tree, table, 'watcher', emit, reader, { isSpent: false, spend: () => undefined });
-    const { done, value: code } = telling.next();
+    const generator = rearm({ relativeZxid, paths }, tree, table, 'watcher', emit, reader, { isSpent: false, spend: () => undefined });
+    const { done, value: code } = generator.next();
     if (done !== true) throw new Error('nothing is spent');
     return [code, events];
   };
@@ -131,11 +131,11 @@ function treeWithChanges(path: string, historyMaxBytes = 65536): { tree: Tree; t
   const tree = new Tree({ maxDataBytes: 1024, maxMultiParts: 10, historyMaxBytes });
   const outcome: Outcome = { disposition: 'applied', code: 0, answer: new Uint8Array(0), repeated: false };
   tree.applyNoop(1);
-  let made = '';
+  let createdPath = '';
   let zxid = 2;
   for (const name of path.split('/').slice(1)) {
-    made += `/${name}`;
-    const buffer = encodeOperation({ type: 'create', path: made, data: new Uint8Array(0), kind: 'persistent', sequential: false });
+    createdPath += `/${name}`;
+    const buffer = encodeOperation({ type: 'create', path: createdPath, data: new Uint8Array(0), kind: 'persistent', sequential: false });
     const entry = {
       kind: 0,
       sessionId: 0,

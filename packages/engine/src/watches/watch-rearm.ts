@@ -95,12 +95,12 @@ export function* rearm<W>(
   }
 
   const fired: { readonly type: EventTypeNumber; readonly path: string; readonly zxid: number }[] = [];
-  const told = new Set<string>();
-  /** Sends the event for a one-shot watch. `acl` is the ACL at the time of the change, or undefined if it is unknown. */
+  const firedKeys = new Set<string>();
+  /** Queues the event for a one-shot watch. `acl` is the ACL at the time of the change, or undefined if it is unknown. */
   const fire = (type: EventTypeNumber, path: string, zxid: number, acl: number | undefined): void => {
     const key = `${type} ${path}`;
-    if (told.has(key) || (acl !== undefined && !tree.mayRead(acl, reader))) return;
-    told.add(key);
+    if (firedKeys.has(key) || (acl !== undefined && !tree.mayRead(acl, reader))) return;
+    firedKeys.add(key);
     fired.push({ type, path, zxid });
   };
   for (const { kind, path } of request.paths) {
@@ -201,13 +201,13 @@ function* replayMissed(
       missed.last.set(path, change);
     }
     if (below.size > 0 && change.kind !== 'dataChanged' && below.has(parentOf(path))) missed.lastBelow.set(parentOf(path), change);
-    persistent.onChange(change, (_watcher, type, told, wanted) => {
+    persistent.onChange(change, (_watcher, type, eventPath, wanted) => {
       if (!mayReceive(tree, reader, change, type)) return;
       const details = visibleDetails(tree, reader, at, change, type, wanted);
-      emit(type, told, zxid, details);
+      emit(type, eventPath, zxid, details);
       turn.spend(EVENT_WORK + readWork(0, detailsBytes(details)));
-      if (type !== EventType.childrenChanged && own.has(told)) missed.replayedOwn.add(told);
-      if ((type === EventType.childrenChanged || type === EventType.deleted) && below.has(told)) missed.replayedBelow.add(told);
+      if (type !== EventType.childrenChanged && own.has(eventPath)) missed.replayedOwn.add(eventPath);
+      if ((type === EventType.childrenChanged || type === EventType.deleted) && below.has(eventPath)) missed.replayedBelow.add(eventPath);
     });
   }
   return missed;

@@ -150,10 +150,10 @@ export class WatchStreams {
     if (!this.host.tree().isValidPath(call.path)) this.fail(stream, ErrorCode.BADARGUMENTS, `${call.path} is not a valid path`);
     else if (call.startCursor.length > 0 && cursor === null) this.fail(stream, ErrorCode.BADARGUMENTS, 'the start cursor of the watch is not valid');
     else {
-      const wantedZxid = zxidWanted(call);
+      const requiredZxid = requiredZxidOf(call);
       // If the call has a session but no zxid or cursor, catch up first: the session may have seen newer state on another replica (P4).
-      const isSeen = sessionId === 0 || wantedZxid > 0;
-      if (wantedZxid <= this.host.tree().appliedZxid && knowsSession && (this.host.isFresh() ? isSeen : allowReadOnly)) {
+      const isSeen = sessionId === 0 || requiredZxid > 0;
+      if (requiredZxid <= this.host.tree().appliedZxid && knowsSession && (this.host.isFresh() ? isSeen : allowReadOnly)) {
         this.start(stream, nowMs);
       } else {
         this.host.barrier.linearizable({
@@ -187,8 +187,8 @@ export class WatchStreams {
 
   private start(stream: Stream, nowMs: number): void {
     const tree = this.host.tree();
-    if (zxidWanted(stream.call) > tree.appliedZxid) {
-      this.fail(stream, ErrorCode.BADARGUMENTS, `the cluster has not reached zxid ${zxidWanted(stream.call)}, from which this watch must start`);
+    if (requiredZxidOf(stream.call) > tree.appliedZxid) {
+      this.fail(stream, ErrorCode.BADARGUMENTS, `the cluster has not reached zxid ${requiredZxidOf(stream.call)}, from which this watch must start`);
       return;
     }
     const { sessionId = 0, sessionSecret = new Uint8Array(0) } = stream.call;
@@ -204,8 +204,8 @@ export class WatchStreams {
       stream.position = tree.history.nextPosition;
     } else {
       // If the cursor points into the middle of a zxid, the history must still contain the remaining changes of that zxid.
-      const firstWanted = cursor.ordinal === WHOLE_ZXID ? cursor.zxid + 1 : cursor.zxid;
-      if (firstWanted < tree.history.firstZxid) {
+      const firstNeededZxid = cursor.ordinal === WHOLE_ZXID ? cursor.zxid + 1 : cursor.zxid;
+      if (firstNeededZxid < tree.history.firstZxid) {
         this.fail(
           stream,
           ErrorCode.COMPACTED,
@@ -302,7 +302,7 @@ export class WatchStreams {
 
   /** Handles a stream that could not start because this replica did not reach the required zxid in time. */
   private onStartTimeout(stream: Stream, nowMs: number): void {
-    if (stream.call.allowReadOnly === true && zxidWanted(stream.call) <= this.host.tree().appliedZxid) this.start(stream, nowMs);
+    if (stream.call.allowReadOnly === true && requiredZxidOf(stream.call) <= this.host.tree().appliedZxid) this.start(stream, nowMs);
     else this.fail(stream, ErrorCode.CONNECTIONLOSS, NOT_FRESH, RETRY_AFTER_MS);
   }
 
@@ -398,7 +398,7 @@ function detached(call: WatchCall): WatchCall {
 }
 
 /** Returns the newest zxid that the client has seen. The stream must not start from an older state. */
-function zxidWanted({ minZxid, startCursor }: WatchCall): number {
+function requiredZxidOf({ minZxid, startCursor }: WatchCall): number {
   return Math.max(minZxid, startCursor.length === 0 ? 0 : (decodeCursor(startCursor)?.zxid ?? 0));
 }
 
@@ -409,9 +409,9 @@ function advanceToApplied(stream: Stream, tree: TreeApi): void {
   stream.ordinal = WHOLE_ZXID;
 }
 
-function bookmarkIntervalMs(wantedMs: number): number {
+function bookmarkIntervalMs(requestedMs: number): number {
   const { byDefault, least, most } = BOOKMARK_INTERVAL_MS;
-  return wantedMs <= 0 ? byDefault : Math.min(most, Math.max(least, wantedMs));
+  return requestedMs <= 0 ? byDefault : Math.min(most, Math.max(least, requestedMs));
 }
 
 /** Returns the time when the stream's next bookmark (a response that only reports progress) is due. */

@@ -6,10 +6,10 @@ import type { WatchCall } from '../api';
 import { TestClient, TestCluster } from '../testing/test-cluster';
 
 function cluster(overrides = {}): TestCluster {
-  const made = new TestCluster(3, overrides);
-  made.start();
-  made.untilReady();
-  return made;
+  const testCluster = new TestCluster(3, overrides);
+  testCluster.start();
+  testCluster.untilReady();
+  return testCluster;
 }
 
 function create(path: string, data = '', kind: 'persistent' | 'ephemeral' = 'persistent'): Extract<Operation, { type: 'create' }> {
@@ -32,12 +32,12 @@ const text = (bytes: Uint8Array | undefined): string | undefined => (bytes === u
 
 /** Opens a Watch stream and records its events and its end code. */
 function openWatch(
-  made: TestCluster,
+  testCluster: TestCluster,
   replica: number,
   call: Partial<WatchCall>,
 ): { events: WatchEvent[]; cursor: Uint8Array; code: number | null } {
   const seen = { events: [] as WatchEvent[], cursor: new Uint8Array(0), code: null as number | null };
-  made.replica(replica).engine?.openWatch(
+  testCluster.replica(replica).engine?.openWatch(
     { path: '/', recursive: true, startCursor: new Uint8Array(0), types: [], minZxid: 0, ...call },
     {
       send: (bytes) => {
@@ -61,54 +61,54 @@ const EPHEMERALS = 2 * CHANGES_PER_TURN + 500;
  * Creates a session with so many ephemeral znodes that delivering their deletion events takes three ticks, and a second session that
  * watches them.
  */
-function manyEphemerals(made: TestCluster): { owner: TestClient; watcher: TestClient } {
-  const owner = new TestClient(made).open(1, 40_000);
+function manyEphemerals(testCluster: TestCluster): { owner: TestClient; watcher: TestClient } {
+  const owner = new TestClient(testCluster).open(1, 40_000);
   owner.do(create('/e'));
   for (let at = 0; at < EPHEMERALS; at += 500) {
     const parts: MultiPart[] = Array.from({ length: 500 }, (_, n) => create(`/e/${at + n}`, '', 'ephemeral'));
     expect(owner.do({ type: 'multi', parts }).code).toBe(0);
   }
-  const watcher = new TestClient(made).open(2, 40_000);
+  const watcher = new TestClient(testCluster).open(2, 40_000);
   watcher.do({ type: 'sync', path: '/' });
   watcher.do({ type: 'addWatch', path: '/e', mode: 'persistentRecursive' });
   return { owner, watcher };
 }
 
 test('a Watch stream waits for a session that this replica does not know yet', () => {
-  const made = cluster();
-  const leader = made.leader?.id ?? 0;
+  const testCluster = cluster();
+  const leader = testCluster.leader?.id ?? 0;
   const other = (leader % 3) + 1;
   const streams: { code: number | null }[] = [];
-  made.replica(leader).engine?.openSession(40_000, (result) => {
+  testCluster.replica(leader).engine?.openSession(40_000, (result) => {
     if (!result.ok) throw new Error(result.message);
     const { sessionId, sessionSecret } = result.value;
     // The other replica does not know yet that the entry that opened the session is committed.
-    streams.push(openWatch(made, other, { sessionId, sessionSecret }));
-    streams.push(openWatch(made, other, { sessionId, sessionSecret: new Uint8Array(16) }));
+    streams.push(openWatch(testCluster, other, { sessionId, sessionSecret }));
+    streams.push(openWatch(testCluster, other, { sessionId, sessionSecret: new Uint8Array(16) }));
   });
-  made.clock.until(() => streams.length === 2);
+  testCluster.clock.until(() => streams.length === 2);
   expect(streams.map(({ code }) => code)).toEqual([null, null]);
-  made.clock.run(1_000);
+  testCluster.clock.run(1_000);
   expect(streams.map(({ code }) => code)).toEqual([null, ErrorCode.SESSIONEXPIRED]);
 });
 
 describe('an entry with very many changes', () => {
   test('P6, S39: a large entry is delivered over several ticks, and no response or pong reflects it before its events are sent', () => {
-    const made = cluster();
-    const { owner, watcher } = manyEphemerals(made);
+    const testCluster = cluster();
+    const { owner, watcher } = manyEphemerals(testCluster);
     owner.add({ type: 'close' });
     owner.flush();
-    made.clock.until(() => watcher.events.length > 0);
+    testCluster.clock.until(() => watcher.events.length > 0);
     expect(watcher.events.length).toBeLessThanOrEqual(CHANGES_PER_TURN);
     const zxid = watcher.events[0]?.zxid ?? 0;
     watcher.ping();
     const read = watcher.add({ type: 'getChildren', path: '/e', watch: false });
     const sync = watcher.add({ type: 'sync', path: '/' });
     watcher.flush();
-    made.clock.until(() => watcher.pongZxid > 0);
+    testCluster.clock.until(() => watcher.pongZxid > 0);
     expect(watcher.pongZxid).toBe(zxid - 1);
     watcher.answerTo(read);
-    expect(watcher.received.slice(0, watcher.received.indexOf(`answer ${read}`)).filter((told) => told.startsWith('deleted'))).toHaveLength(
+    expect(watcher.received.slice(0, watcher.received.indexOf(`answer ${read}`)).filter((line) => line.startsWith('deleted'))).toHaveLength(
       EPHEMERALS,
     );
     expect(watcher.events).toHaveLength(EPHEMERALS);
@@ -116,13 +116,13 @@ describe('an entry with very many changes', () => {
     expect(watcher.bookmarks).toEqual([zxid]);
     expect(watcher.answers.find(({ id }) => id === read)?.result).toMatchObject({ children: [] });
     expect(watcher.answerTo(sync).code).toBe(0);
-    made.untilConverged();
-    made.assertHealthy();
+    testCluster.untilConverged();
+    testCluster.assertHealthy();
   });
 
   test("P7: keeps a change's znode and parent events in the same frame, and ends each frame with a cursor", () => {
-    const made = cluster();
-    const client = new TestClient(made).open(1, 40_000);
+    const testCluster = cluster();
+    const client = new TestClient(testCluster).open(1, 40_000);
     client.do(create('/p'));
     client.do({ type: 'addWatch', path: '/p', mode: 'persistent' });
     client.do({ type: 'addWatch', path: '/p', mode: 'persistentRecursive', withData: true });
@@ -138,36 +138,36 @@ describe('an entry with very many changes', () => {
   });
 
   test('P7: can be resumed from a cursor on another replica without lost or duplicate events', () => {
-    const made = cluster();
-    const { owner, watcher } = manyEphemerals(made);
+    const testCluster = cluster();
+    const { owner, watcher } = manyEphemerals(testCluster);
     owner.add({ type: 'close' });
     owner.flush();
-    made.clock.until(() => watcher.events.length > 0);
+    testCluster.clock.until(() => watcher.events.length > 0);
     watcher.disconnect();
-    const told = watcher.events.length;
-    expect(told).toBeLessThan(EPHEMERALS);
+    const eventCount = watcher.events.length;
+    expect(eventCount).toBeLessThan(EPHEMERALS);
     const zxid = watcher.events[0]?.zxid ?? 0;
     watcher.lastZxid = zxid;
     watcher.attach(3);
-    const cursor = watcher.details[told - 1]?.cursor ?? new Uint8Array(0);
+    const cursor = watcher.details[eventCount - 1]?.cursor ?? new Uint8Array(0);
     expect(watcher.do(again(zxid - 1, { persistentRecursivePaths: ['/e'], cursor })).code).toBe(0);
     expect(watcher.events).toHaveLength(EPHEMERALS);
     expect(new Set(watcher.events.map(({ path }) => path)).size).toBe(EPHEMERALS);
-    made.untilConverged();
-    made.assertHealthy();
+    testCluster.untilConverged();
+    testCluster.assertHealthy();
   });
 });
 
 describe('event values', () => {
   test('values are included on request, in session streams, Watch streams and replays', () => {
-    const made = cluster();
-    const writer = new TestClient(made).open(1, 40_000);
-    const watcher = new TestClient(made).open(2, 40_000);
+    const testCluster = cluster();
+    const writer = new TestClient(testCluster).open(1, 40_000);
+    const watcher = new TestClient(testCluster).open(2, 40_000);
     writer.do(create('/v', 'one'));
     watcher.do({ type: 'sync', path: '/' });
     watcher.do({ type: 'addWatch', path: '/v', mode: 'persistent', withData: true, withPreviousData: true });
-    const stream = openWatch(made, 3, { path: '/v', withData: true, withPreviousData: true });
-    made.clock.run(10);
+    const stream = openWatch(testCluster, 3, { path: '/v', withData: true, withPreviousData: true });
+    testCluster.clock.run(10);
     const away = watcher.lastZxid;
     writer.do({ type: 'multi', parts: [set('/v', 'two'), set('/v', 'three')] });
     writer.do({ type: 'delete', path: '/v', version: null });
@@ -176,7 +176,7 @@ describe('event values', () => {
       ['dataChanged', 'three', 'two', 2],
       ['deleted', undefined, 'three', undefined],
     ];
-    made.clock.until(() => watcher.events.length === 3 && stream.events.length === 3);
+    testCluster.clock.until(() => watcher.events.length === 3 && stream.events.length === 3);
     const shown = (type: string, { data, previousData, stat }: TestClient['details'][number]): unknown[] => [
       type,
       text(data),
@@ -196,20 +196,20 @@ describe('event values', () => {
   });
 
   test('S37: a restarted replica replays all events and marks the lost values as absent', () => {
-    const made = cluster({ snapshotEveryEntries: 20 });
-    const writer = new TestClient(made).open(1, 40_000);
+    const testCluster = cluster({ snapshotEveryEntries: 20 });
+    const writer = new TestClient(testCluster).open(1, 40_000);
     writer.do(create('/v', 'one'));
     const since = writer.lastZxid;
     writer.do(set('/v', 'two'));
     writer.do(set('/v', 'three'));
     for (let at = 0; at < 60; at += 1) writer.do(create(`/n${at}`));
-    made.clock.run(100);
-    made.untilConverged();
-    made.replica(2).crash();
-    made.replica(2).start();
-    made.untilReady();
-    made.untilConverged();
-    const watcher = new TestClient(made).open(2, 40_000);
+    testCluster.clock.run(100);
+    testCluster.untilConverged();
+    testCluster.replica(2).crash();
+    testCluster.replica(2).start();
+    testCluster.untilReady();
+    testCluster.untilConverged();
+    const watcher = new TestClient(testCluster).open(2, 40_000);
     const watch = { type: 'addWatch', path: '/v', mode: 'persistent', withData: true, withPreviousData: true } as const;
     expect(watcher.do(again(since, { persistentWatches: [watch] })).code).toBe(0);
     expect(watcher.events.map(({ type, path }) => `${type} ${path}`)).toEqual(['dataChanged /v', 'dataChanged /v']);
@@ -217,54 +217,54 @@ describe('event values', () => {
     expect(text(watcher.details[1]?.data)).toBe('three');
     expect(watcher.details[1]?.stat).toMatchObject({ version: 2 });
     expect(watcher.details[1]?.previousDataAbsent).toBe(true);
-    made.assertHealthy();
+    testCluster.assertHealthy();
   });
 });
 
 test('S39: a watcher resumes on a replica that installed a snapshot and gets every change once, by setWatches or by cursor', () => {
-  const made = cluster({ snapshotEveryEntries: 50, logKeepEntries: 10 });
-  const writer = new TestClient(made).open(1, 40_000);
+  const testCluster = cluster({ snapshotEveryEntries: 50, logKeepEntries: 10 });
+  const writer = new TestClient(testCluster).open(1, 40_000);
   writer.do(create('/s'));
-  const stream = openWatch(made, 1, { path: '/s' });
-  made.clock.run(10);
+  const stream = openWatch(testCluster, 1, { path: '/s' });
+  testCluster.clock.run(10);
   const since = writer.lastZxid;
   const { cursor } = stream;
-  made.replica(3).crash();
-  made.clock.run(1_000);
-  const wanted: string[] = [];
-  const living = new TestClient(made).open(made.leader?.id ?? 1, 40_000);
+  testCluster.replica(3).crash();
+  testCluster.clock.run(1_000);
+  const expected: string[] = [];
+  const living = new TestClient(testCluster).open(testCluster.leader?.id ?? 1, 40_000);
   for (let at = 0; at < 200; at += 1) {
     living.do(create(`/s/${at}`));
-    wanted.push(`/s/${at}`);
+    expected.push(`/s/${at}`);
   }
-  made.clock.run(2_000);
-  made.replica(3).start();
-  made.untilReady();
-  made.untilConverged();
-  const watcher = new TestClient(made).open(3, 40_000);
+  testCluster.clock.run(2_000);
+  testCluster.replica(3).start();
+  testCluster.untilReady();
+  testCluster.untilConverged();
+  const watcher = new TestClient(testCluster).open(3, 40_000);
   expect(watcher.do(again(since, { persistentRecursivePaths: ['/s'] })).code).toBe(0);
-  expect(watcher.events.map(({ path }) => path)).toEqual(wanted);
-  const resumed = openWatch(made, 3, { path: '/s', startCursor: cursor });
-  made.clock.until(() => resumed.events.length === wanted.length);
-  expect(resumed.events.map(({ path }) => path)).toEqual(wanted);
-  made.assertHealthy();
+  expect(watcher.events.map(({ path }) => path)).toEqual(expected);
+  const resumed = openWatch(testCluster, 3, { path: '/s', startCursor: cursor });
+  testCluster.clock.until(() => resumed.events.length === expected.length);
+  expect(resumed.events.map(({ path }) => path)).toEqual(expected);
+  testCluster.assertHealthy();
 });
 
 describe('READ permission', () => {
   const mine: readonly Acl[] = [{ rights: 31, identity: { scheme: 'auth', id: '' } }];
 
   test('is checked against the ACL at the time of the change, for live, replayed and Watch stream events', () => {
-    const made = cluster();
-    const owner = new TestClient(made).open(1, 40_000);
+    const testCluster = cluster();
+    const owner = new TestClient(testCluster).open(1, 40_000);
     const user = { scheme: 'digest', credential: encodeUtf8('u:p') };
     expect(owner.do({ type: 'addAuth', credential: user }).code).toBe(0);
-    const stranger = new TestClient(made).open(2, 40_000);
-    stranger.do({ type: 'exists', path: '/a', watch: true });
-    stranger.do({ type: 'addWatch', path: '/', mode: 'persistentRecursive' });
+    const otherClient = new TestClient(testCluster).open(2, 40_000);
+    otherClient.do({ type: 'exists', path: '/a', watch: true });
+    otherClient.do({ type: 'addWatch', path: '/', mode: 'persistentRecursive' });
     owner.do({ type: 'addWatch', path: '/', mode: 'persistentRecursive' });
-    const anonymous = openWatch(made, 3, {});
-    const known = openWatch(made, 3, { credentials: [user] });
-    made.clock.run(10);
+    const anonymous = openWatch(testCluster, 3, {});
+    const known = openWatch(testCluster, 3, { credentials: [user] });
+    testCluster.clock.run(10);
     const since = owner.lastZxid;
     owner.do({ ...create('/a', 'secret'), acl: mine });
     owner.do({ ...create('/open') });
@@ -274,18 +274,18 @@ describe('READ permission', () => {
     owner.do({ type: 'delete', path: '/a', version: null });
     const all = ['created /a', 'created /open', 'dataChanged /a', 'deleted /a'];
     const allowed = ['created /open', 'dataChanged /a'];
-    stranger.do({ type: 'sync', path: '/' });
-    made.clock.run(100);
+    otherClient.do({ type: 'sync', path: '/' });
+    testCluster.clock.run(100);
     const shown = (events: readonly { type: string; path: string }[]): string[] => events.map(({ type, path }) => `${type} ${path}`);
     expect(shown(owner.events)).toEqual(all);
-    expect(shown(stranger.events)).toEqual(allowed);
+    expect(shown(otherClient.events)).toEqual(allowed);
     expect(shown(anonymous.events)).toEqual(allowed);
     expect(shown(known.events)).toEqual(all);
     // The one-shot watch was consumed by the suppressed creation event.
-    expect(stranger.do({ type: 'checkWatches', path: '/a', watcherType: 'data' }).code).toBe(ErrorCode.NOWATCHER);
+    expect(otherClient.do({ type: 'checkWatches', path: '/a', watcherType: 'data' }).code).toBe(ErrorCode.NOWATCHER);
 
     for (const [client, expected] of [
-      [stranger, allowed],
+      [otherClient, allowed],
       [owner, all],
     ] as const) {
       client.disconnect();
@@ -298,8 +298,8 @@ describe('READ permission', () => {
 });
 
 test('limits the number of watches per session and rejects each additional one', () => {
-  const made = cluster({ maxWatchesPerSession: 2 });
-  const client = new TestClient(made).open(1, 40_000);
+  const testCluster = cluster({ maxWatchesPerSession: 2 });
+  const client = new TestClient(testCluster).open(1, 40_000);
   expect(client.do({ type: 'exists', path: '/a', watch: true }).code).toBe(ErrorCode.NONODE);
   expect(client.do({ type: 'addWatch', path: '/a', mode: 'persistent' }).code).toBe(0);
   expect(client.do({ type: 'addWatch', path: '/b', mode: 'persistent' })).toMatchObject({ code: ErrorCode.THROTTLEDOP });
@@ -313,8 +313,8 @@ test('limits the number of watches per session and rejects each additional one',
 });
 
 test('replays a missed event once for a client with persistent and one-shot watches on the same znode', () => {
-  const made = cluster();
-  const client = new TestClient(made).open(1, 40_000);
+  const testCluster = cluster();
+  const client = new TestClient(testCluster).open(1, 40_000);
   client.do(create('/a'));
   const since = client.lastZxid;
   client.do(set('/a', 'x'));
@@ -327,9 +327,9 @@ test('replays a missed event once for a client with persistent and one-shot watc
 });
 
 test('S42 an exists watch fires for a znode that was created and deleted while the client was disconnected', () => {
-  const made = cluster();
-  const writer = new TestClient(made).open(1, 40_000);
-  const client = new TestClient(made).open(1, 40_000);
+  const testCluster = cluster();
+  const writer = new TestClient(testCluster).open(1, 40_000);
+  const client = new TestClient(testCluster).open(1, 40_000);
   expect(client.do({ type: 'exists', path: '/blink', watch: true }).code).toBe(ErrorCode.NONODE);
   const since = client.lastZxid;
   client.disconnect();
@@ -341,16 +341,16 @@ test('S42 an exists watch fires for a znode that was created and deleted while t
   expect(client.events).toEqual([{ type: 'created', path: '/blink', zxid }]);
   expect(client.do({ type: 'checkWatches', path: '/blink', watcherType: 'data' }).code).toBe(ErrorCode.NOWATCHER);
   expect(client.do({ type: 'checkWatches', path: '/never', watcherType: 'data' }).code).toBe(0);
-  made.untilConverged();
+  testCluster.untilConverged();
 });
 
 test('S41 restores 100,000 watches on another replica in frames within the size limit, and each fires once', () => {
   const WATCHES = 100_000;
   const FRAMES = 10;
-  const made = cluster();
-  const owner = new TestClient(made).open(1, 40_000);
-  const client = new TestClient(made).open(1, 40_000);
-  made.clock.until(() => client.sessionId > 0);
+  const testCluster = cluster();
+  const owner = new TestClient(testCluster).open(1, 40_000);
+  const client = new TestClient(testCluster).open(1, 40_000);
+  testCluster.clock.until(() => client.sessionId > 0);
   const setAll = (seenZxid: number): void => {
     for (let frame = 0; frame < FRAMES; frame += 1) {
       const paths = Array.from({ length: WATCHES / FRAMES }, (_, n) => `/watched-${frame * (WATCHES / FRAMES) + n}`);
@@ -358,44 +358,44 @@ test('S41 restores 100,000 watches on another replica in frames within the size 
     }
   };
   setAll(client.lastZxid);
-  expect(made.replica(1).engine?.status().watches).toBe(WATCHES);
+  expect(testCluster.replica(1).engine?.status().watches).toBe(WATCHES);
   client.disconnect();
-  expect(made.replica(1).engine?.status().watches).toBe(0);
+  expect(testCluster.replica(1).engine?.status().watches).toBe(0);
   const seenZxid = client.lastZxid;
   // One znode is created while the client is disconnected, so setWatches replays its event.
   owner.do(create('/watched-5'));
   client.attach(2);
-  made.clock.until(() => client.received[client.received.length - 1] === 'started');
+  testCluster.clock.until(() => client.received[client.received.length - 1] === 'started');
   setAll(seenZxid);
   expect(client.events).toMatchObject([{ type: 'created', path: '/watched-5' }]);
-  expect(made.replica(2).engine?.status().watches).toBe(WATCHES - 1);
+  expect(testCluster.replica(2).engine?.status().watches).toBe(WATCHES - 1);
   owner.do(create('/watched-99999'));
-  made.clock.until(() => client.events.length === 2);
+  testCluster.clock.until(() => client.events.length === 2);
   owner.do(create('/watched-50000'));
-  made.clock.until(() => client.events.length === 3);
+  testCluster.clock.until(() => client.events.length === 3);
   expect(client.events.map(({ path }) => path)).toEqual(['/watched-5', '/watched-99999', '/watched-50000']);
 });
 
 test('P6 P7: four changes of one entry reach 1,200 sessions over several ticks, and a client that disconnects midway misses nothing', () => {
   const WATCHERS = 1_200;
   const CHILDREN = ['/w/a', '/w/b', '/w/c', '/w/d'];
-  const made = cluster();
-  const owner = new TestClient(made).open(1, 40_000);
+  const testCluster = cluster();
+  const owner = new TestClient(testCluster).open(1, 40_000);
   owner.do(create('/w'));
-  const watchers = Array.from({ length: WATCHERS }, () => new TestClient(made).open(2, 40_000));
-  made.clock.until(() => watchers.every(({ received: told }) => told.length > 0));
+  const watchers = Array.from({ length: WATCHERS }, () => new TestClient(testCluster).open(2, 40_000));
+  testCluster.clock.until(() => watchers.every(({ received: told }) => told.length > 0));
   for (const watcher of watchers) {
     watcher.add({ type: 'sync', path: '/' });
     watcher.add({ type: 'addWatch', path: '/w', mode: 'persistentRecursive' });
     watcher.flush();
   }
-  made.clock.until(() => watchers.every(({ answers }) => answers.length === 2));
-  const most = made.countMost();
+  testCluster.clock.until(() => watchers.every(({ answers }) => answers.length === 2));
+  const most = testCluster.countMost();
   owner.add({ type: 'multi', parts: CHILDREN.map((path) => create(path)) });
   owner.flush();
   const [first, last] = [watchers[0], watchers[WATCHERS - 1]];
   if (first === undefined || last === undefined) throw new Error('no watchers');
-  made.clock.until(() => first.events.length > 0);
+  testCluster.clock.until(() => first.events.length > 0);
   // Events are still pending, so no read may show the entry. The disconnected client resumes from its cursor.
   const read = last.add({ type: 'getChildren', path: '/w', watch: false });
   last.flush();
@@ -410,22 +410,22 @@ test('P6 P7: four changes of one entry reach 1,200 sessions over several ticks, 
   last.answerTo(read);
   expect(last.received.slice(-5)).toEqual([...CHILDREN.map((path) => `created ${path}`), `answer ${read}`]);
   expect(last.bookmarks).toEqual([zxid]);
-  made.clock.until(() => watchers.every(({ events }) => events.length >= CHILDREN.length));
+  testCluster.clock.until(() => watchers.every(({ events }) => events.length >= CHILDREN.length));
   for (const { events } of watchers) expect(events.map(({ path }) => path)).toEqual(CHILDREN);
   expect(most.events).toBeLessThanOrEqual(EVENTS_PER_TURN);
   expect(most.frames).toBeLessThanOrEqual(FRAMES_PER_TURN);
-  made.assertHealthy();
+  testCluster.assertHealthy();
 });
 
 test('limits the bytes of event values sent per tick', () => {
   const BYTES = 512 * 1024;
-  const made = cluster();
-  const owner = new TestClient(made).open(1, 40_000);
+  const testCluster = cluster();
+  const owner = new TestClient(testCluster).open(1, 40_000);
   owner.do(create('/v'));
-  const watchers = Array.from({ length: 30 }, () => new TestClient(made).open(1, 40_000));
+  const watchers = Array.from({ length: 30 }, () => new TestClient(testCluster).open(1, 40_000));
   for (const watcher of watchers) watcher.do({ type: 'addWatch', path: '/v', mode: 'persistent', withData: true });
-  const most = made.countMost();
+  const most = testCluster.countMost();
   owner.do({ type: 'setData', path: '/v', data: new Uint8Array(BYTES), version: null });
-  made.clock.until(() => watchers.every(({ details }) => details[0]?.data?.length === BYTES));
+  testCluster.clock.until(() => watchers.every(({ details }) => details[0]?.data?.length === BYTES));
   expect(most.events).toBeLessThanOrEqual(8);
 });
