@@ -19,10 +19,10 @@ function committed(name) {
   return name === descriptors ? path.join('proto', 'grove', 'v1', name) : path.join('packages', 'wire', 'src', 'generated', name);
 }
 
-function protoFiles(folder) {
-  return readdirSync(folder, { withFileTypes: true })
+function protoFiles(directory) {
+  return readdirSync(directory, { withFileTypes: true })
     .flatMap((entry) => {
-      const name = path.join(folder, entry.name);
+      const name = path.join(directory, entry.name);
       return entry.isDirectory() ? protoFiles(name) : name.endsWith('.proto') ? [name] : [];
     })
     .sort();

@@ -60,8 +60,8 @@ export class WriteLoad {
         this.lastAcknowledgedAtMs = performance.now();
       } catch (error) {
         if (!(error instanceof CallError)) throw error;
-        const what = `${error.status} ${error.reason}`;
-        this.failures.set(what, (this.failures.get(what) ?? 0) + 1);
+        const failure = `${error.status} ${error.reason}`;
+        this.failures.set(failure, (this.failures.get(failure) ?? 0) + 1);
         current++;
         await pause(PAUSE_AFTER_FAILURE_MS);
       }

@@ -52,7 +52,7 @@ export interface GroveClusterOptions {
   /** Extra environment variables for every replica. */
   readonly env?: Readonly<Record<string, string>>;
   /** Returns environment variables for one replica, which override `env`. */
-  readonly envOf?: (dataFolder: string, id: number) => Readonly<Record<string, string>>;
+  readonly envOf?: (dataDir: string, id: number) => Readonly<Record<string, string>>;
   /** Node.js arguments for every replica. */
   readonly nodeArgs?: readonly string[];
   /** Returns extra Node.js arguments for one replica. */
@@ -163,7 +163,7 @@ export class GroveCluster {
   }
 
   startAll(): void {
-    for (const id of this.ids) if (this.isFounder(id)) this.startReplica(id);
+    for (const id of this.ids) if (this.isInitialMember(id)) this.startReplica(id);
   }
 
   /** Starts one replica, optionally with a different program. Use `waitReady` to wait until it serves requests. */
@@ -256,8 +256,8 @@ export class GroveCluster {
 
   /** Returns the status of every running replica that responds. */
   async statuses(): Promise<ReplicaStatus[]> {
-    const asked = await Promise.allSettled(this.ids.filter((id) => this.isRunning(id)).map((id) => this.status(id)));
-    return asked.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : []));
+    const results = await Promise.allSettled(this.ids.filter((id) => this.isRunning(id)).map((id) => this.status(id)));
+    return results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
   }
 
   /**
@@ -291,7 +291,7 @@ export class GroveCluster {
     else if (this.options.folder === undefined) rmSync(this.folder, { recursive: true, force: true });
   }
 
-  private isFounder(id: number): boolean {
+  private isInitialMember(id: number): boolean {
     return id <= (this.options.founders ?? this.members.length);
   }
 
@@ -322,7 +322,7 @@ export class GroveCluster {
   }
 
   private flags({ id, clientPort, peerPort, httpPort, zooKeeperPort }: Member): string[] {
-    const known = this.members.filter((member) => this.isFounder(member.id) || member.id === id);
+    const known = this.members.filter((member) => this.isInitialMember(member.id) || member.id === id);
     const members = known.map((member) => `${member.id}=${this.peerAddress(member.id)}/${this.endpoint(member.id)}`);
     const flags = {
       replica: id,

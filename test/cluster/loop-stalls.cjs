@@ -10,7 +10,7 @@
 const { appendFileSync, readFileSync } = require('node:fs');
 
 const EVERY_MS = 5;
-const TOLD_FROM_MS = 15;
+const REPORT_THRESHOLD_MS = 15;
 const file = process.env.GROVE_TEST_STALLS;
 
 /** Returns the total time that the main thread was runnable but not running, in nanoseconds. */
@@ -28,7 +28,7 @@ if (file) {
     const nowWaited = waitedNs();
     const ms = now - last - EVERY_MS;
     const waitedMs = (nowWaited - waited) / 1e6;
-    if (ms > TOLD_FROM_MS) appendFileSync(file, `${JSON.stringify({ at: Date.now(), ms, waitedMs })}\n`);
+    if (ms > REPORT_THRESHOLD_MS) appendFileSync(file, `${JSON.stringify({ at: Date.now(), ms, waitedMs })}\n`);
     last = now;
     waited = nowWaited;
   }, EVERY_MS).unref();

@@ -34,10 +34,10 @@ export function buildShim(): string | null {
   mkdirSync(dirname(LIBRARY), { recursive: true });
   // Build under a temporary name and then rename. Otherwise a replica in a concurrent test run could find a partially written library,
   // which the loader would silently ignore.
-  const made = `${LIBRARY}.${process.pid}`;
-  const built = spawnSync('cc', ['-shared', '-fPIC', '-O2', '-Wall', '-Werror', '-o', made, SOURCE], { encoding: 'utf8' });
+  const temporary = `${LIBRARY}.${process.pid}`;
+  const built = spawnSync('cc', ['-shared', '-fPIC', '-O2', '-Wall', '-Werror', '-o', temporary, SOURCE], { encoding: 'utf8' });
   if (built.status !== 0) return reportSkipped(`the C compiler is missing or failed: ${built.error?.message ?? built.stderr}`);
-  renameSync(made, LIBRARY);
+  renameSync(temporary, LIBRARY);
   return LIBRARY;
 }
 
@@ -47,8 +47,8 @@ function reportSkipped(why: string): null {
 }
 
 /** Returns the paths of a replica's two shim files: the record of its syncs, and the file that selects the fault to inject. */
-export function shimFiles(dataFolder: string): ShimFiles {
-  return { record: `${dataFolder}.synced`, fault: `${dataFolder}.fault` };
+export function shimFiles(dataDir: string): ShimFiles {
+  return { record: `${dataDir}.synced`, fault: `${dataDir}.fault` };
 }
 
 /** Returns the environment variables that preload the fsync shim library into a replica. */
@@ -98,10 +98,10 @@ interface SyncedState {
  * Simulates a power loss in the data directory of a killed replica: truncates every file to its length at the last sync and undoes later
  * overwrites. Returns the number of bytes lost.
  */
-export function losePower(dataFolder: string, { record }: ShimFiles): number {
+export function losePower(dataDir: string, { record }: ShimFiles): number {
   const safe = readSyncedStates(record);
   let lost = 0;
-  for (const file of filesIn(dataFolder)) {
+  for (const file of filesIn(dataDir)) {
     const { dev, ino, size } = statSync(file);
     const { length, overwritten } = safe.get(`${dev} ${ino}`) ?? { length: 0, overwritten: [] };
     lost += undoOverwrites(file, overwritten);
@@ -153,9 +153,9 @@ function noteSynced(part: SyncedState, from: number, to: number): void {
     .filter(({ bytes }) => bytes.length > 0);
 }
 
-function filesIn(folder: string): string[] {
-  return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
-    const path = join(folder, entry.name);
+function filesIn(directory: string): string[] {
+  return readdirSync(directory, { withFileTypes: true }).flatMap((entry) => {
+    const path = join(directory, entry.name);
     return entry.isDirectory() ? filesIn(path) : entry.isFile() ? [path] : [];
   });
 }

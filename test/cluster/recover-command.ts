@@ -11,8 +11,8 @@ export interface RecoverResult {
 /** Runs `grove-replica recover` with the replica's settings. */
 export function recover(cluster: GroveCluster, id: number, ...more: readonly string[]): Promise<RecoverResult> {
   return new Promise((done) => {
-    execFile(process.execPath, [REPLICA_PROGRAM, 'recover', ...more, ...cluster.settings(id)], (error, out, said) => {
-      done({ code: typeof error?.code === 'number' ? error.code : error === null ? 0 : -1, out, said });
+    execFile(process.execPath, [REPLICA_PROGRAM, 'recover', ...more, ...cluster.settings(id)], (error, out, stderr) => {
+      done({ code: typeof error?.code === 'number' ? error.code : error === null ? 0 : -1, out, said: stderr });
     });
   });
 }

@@ -21,14 +21,14 @@ export function whyNotRunnable(): string | null {
 
 function check(): string {
   if (!existsSync(REPLICA_PROGRAM)) return `${REPLICA_PROGRAM} does not exist: ${REMEDY}`;
-  const madeMs = statSync(REPLICA_PROGRAM).mtimeMs;
+  const builtMs = statSync(REPLICA_PROGRAM).mtimeMs;
   const packages = join(repositoryRoot, 'packages');
-  const folders = readdirSync(packages).map((name) => join(packages, name, 'dist'));
-  for (const folder of [...folders, join(repositoryRoot, 'services', 'replica', 'dist')]) {
-    if (!existsSync(folder)) continue;
-    for (const name of readdirSync(folder, { recursive: true, encoding: 'utf8' })) {
-      const file = join(folder, name);
-      if (name.endsWith('.js') && statSync(file).mtimeMs > madeMs) return `${REPLICA_PROGRAM} is older than ${file}: ${REMEDY}`;
+  const directories = readdirSync(packages).map((name) => join(packages, name, 'dist'));
+  for (const directory of [...directories, join(repositoryRoot, 'services', 'replica', 'dist')]) {
+    if (!existsSync(directory)) continue;
+    for (const name of readdirSync(directory, { recursive: true, encoding: 'utf8' })) {
+      const file = join(directory, name);
+      if (name.endsWith('.js') && statSync(file).mtimeMs > builtMs) return `${REPLICA_PROGRAM} is older than ${file}: ${REMEDY}`;
     }
   }
   return '';

@@ -5,8 +5,8 @@ import { dirname, join } from 'node:path';
 export const repositoryRoot = findRoot(__dirname);
 
 function findRoot(from: string): string {
-  for (let folder = from; folder !== dirname(folder); folder = dirname(folder)) {
-    if (existsSync(join(folder, 'proto')) && existsSync(join(folder, 'package-lock.json'))) return folder;
+  for (let directory = from; directory !== dirname(directory); directory = dirname(directory)) {
+    if (existsSync(join(directory, 'proto')) && existsSync(join(directory, 'package-lock.json'))) return directory;
   }
   throw new Error(`no repository root found above ${from}`);
 }

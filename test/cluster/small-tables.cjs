@@ -4,8 +4,8 @@
  */
 const rocksdb = require('rocksdb');
 
-module.exports = (folder) => {
-  const database = rocksdb(folder);
+module.exports = (directory) => {
+  const database = rocksdb(directory);
   const open = database.open.bind(database);
   database.open = (options, done) => open({ ...options, writeBufferSize: 256 * 1024 }, done);
   return database;

@@ -38,10 +38,10 @@ export class SmallVolumes {
     );
   }
 
-  static async make(detectMethod: NamespaceMethod, folders: readonly string[], bytes: number): Promise<SmallVolumes> {
-    for (const folder of folders) mkdirSync(folder, { recursive: true });
+  static async make(detectMethod: NamespaceMethod, directories: readonly string[], bytes: number): Promise<SmallVolumes> {
+    for (const directory of directories) mkdirSync(directory, { recursive: true });
     const script = 'for folder; do mount -t tmpfs -o size="$BYTES" none "$folder" || exit 1; done; echo there; exec cat';
-    const holder = spawn('unshare', [...detectMethod.unshare, 'sh', '-c', script, 'sh', ...folders], {
+    const holder = spawn('unshare', [...detectMethod.unshare, 'sh', '-c', script, 'sh', ...directories], {
       stdio: ['pipe', 'pipe', 'inherit'],
       env: { ...process.env, BYTES: String(bytes) },
     });
@@ -58,21 +58,21 @@ export class SmallVolumes {
     return ['nsenter', '--target', String(this.holderPid), ...this.enter, '--'];
   }
 
-  freeBytes(folder: string): number {
-    const { bavail, bsize } = statfsSync(this.seen(folder));
+  freeBytes(directory: string): number {
+    const { bavail, bsize } = statfsSync(this.seen(directory));
     return bavail * bsize;
   }
 
   /** Writes a filler file until at most `leftBytes` are free. */
-  fill(folder: string, leftBytes: number): void {
-    const descriptor = openSync(join(this.seen(folder), FILLER), 'a');
-    while (this.freeBytes(folder) > leftBytes) writeSync(descriptor, PIECE);
+  fill(directory: string, leftBytes: number): void {
+    const descriptor = openSync(join(this.seen(directory), FILLER), 'a');
+    while (this.freeBytes(directory) > leftBytes) writeSync(descriptor, PIECE);
     closeSync(descriptor);
   }
 
   /** Frees the space used by `fill`. */
-  empty(folder: string): void {
-    rmSync(join(this.seen(folder), FILLER), { force: true });
+  empty(directory: string): void {
+    rmSync(join(this.seen(directory), FILLER), { force: true });
   }
 
   /** Releases the namespace. Call this after the processes in it have exited. */
@@ -85,7 +85,7 @@ export class SmallVolumes {
     unregisterProcess(this.holderPid);
   }
 
-  private seen(folder: string): string {
-    return `/proc/${this.holderPid}/root${folder}`;
+  private seen(directory: string): string {
+    return `/proc/${this.holderPid}/root${directory}`;
   }
 }

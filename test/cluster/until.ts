@@ -8,7 +8,7 @@ export class FatalProbeError extends Error {}
  *
  * @throws Error after `timeoutMs`, with the awaited condition and the last probe result.
  */
-export async function until<T>(what: string, timeoutMs: number, probe: () => T | Promise<T>): Promise<NonNullable<T>> {
+export async function until<T>(description: string, timeoutMs: number, probe: () => T | Promise<T>): Promise<NonNullable<T>> {
   const deadline = performance.now() + timeoutMs;
   let lastResult: string;
   for (;;) {
@@ -21,7 +21,7 @@ export async function until<T>(what: string, timeoutMs: number, probe: () => T |
       lastResult = error instanceof Error ? error.message : String(error);
     }
     if (performance.now() > deadline)
-      throw new Error(`timed out after ${timeoutMs} ms waiting until: ${what} (last result: ${lastResult})`);
+      throw new Error(`timed out after ${timeoutMs} ms waiting until: ${description} (last result: ${lastResult})`);
     await pause(POLL_MS);
   }
 }

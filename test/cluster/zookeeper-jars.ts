@@ -43,13 +43,13 @@ export function newestZooKeeper(): ClassPath {
 export function fetchedJars(name: string, pom: string): ClassPath {
   if (!javaRuns()) return { missing: 'java not found on PATH: run apt-get install default-jdk-headless' };
   const version = createHash('sha256').update(readFileSync(pom)).digest('hex').slice(0, 12);
-  const folder = join(repositoryRoot, '.grove', `${name}-${version}`);
-  const complete = join(folder, 'complete');
-  const found = { classPath: join(folder, '*') };
+  const directory = join(repositoryRoot, '.grove', `${name}-${version}`);
+  const complete = join(directory, 'complete');
+  const found = { classPath: join(directory, '*') };
   if (existsSync(complete)) return found;
-  rmSync(folder, { recursive: true, force: true });
-  mkdirSync(folder, { recursive: true });
-  const args = ['-q', '-B', '-f', pom, 'dependency:copy-dependencies', `-DoutputDirectory=${folder}`];
+  rmSync(directory, { recursive: true, force: true });
+  mkdirSync(directory, { recursive: true });
+  const args = ['-q', '-B', '-f', pom, 'dependency:copy-dependencies', `-DoutputDirectory=${directory}`];
   const done = spawnSync('mvn', args, { encoding: 'utf8', timeout: FETCH_MS });
   if (done.status !== 0) {
     const [word = ''] = `${done.error?.message ?? ''}${done.stdout ?? ''}${done.stderr ?? ''}`.trim().split('\n');

@@ -7,7 +7,7 @@ import { until } from './until';
 
 const START_MS = 60_000;
 const STOP_MS = 15_000;
-const ASK_MS = 2_000;
+const COMMAND_TIMEOUT_MS = 2_000;
 
 /** A standalone ZooKeeper server on loopback. */
 export class ZooKeeperServer {
@@ -17,13 +17,13 @@ export class ZooKeeperServer {
   ) {}
 
   /** @param sweepMs Interval between checks for expired TTL znodes and empty containers. Default: one minute, as in ZooKeeper. */
-  static async start(folder: string, classPath: string, { sweepMs = 60_000, enforcesQuota = false } = {}): Promise<ZooKeeperServer> {
+  static async start(directory: string, classPath: string, { sweepMs = 60_000, enforcesQuota = false } = {}): Promise<ZooKeeperServer> {
     const [port = 0] = await freePorts(1);
-    mkdirSync(folder, { recursive: true });
-    const configFile = join(folder, 'zoo.cfg');
+    mkdirSync(directory, { recursive: true });
+    const configFile = join(directory, 'zoo.cfg');
     const config = [
       'tickTime=2000',
-      `dataDir=${folder}`,
+      `dataDir=${directory}`,
       `clientPort=${port}`,
       'clientPortAddress=127.0.0.1',
       'maxClientCnxns=0',
@@ -40,7 +40,7 @@ export class ZooKeeperServer {
         `-Dznode.container.checkIntervalMs=${sweepMs}`,
         ...['-cp', classPath, 'org.apache.zookeeper.server.quorum.QuorumPeerMain', configFile],
       ],
-      logFile: join(folder, 'log'),
+      logFile: join(directory, 'log'),
     });
     const endpoint = `127.0.0.1:${port}`;
     try {
@@ -68,12 +68,12 @@ export class ZooKeeperServer {
 export function sendFourLetterWord(endpoint: string, word: string): Promise<string> {
   return new Promise((resolve, reject) => {
     const [host, port] = endpoint.split(':');
-    const socket = connect({ host: host ?? '', port: Number(port), timeout: ASK_MS });
-    let answer = '';
+    const socket = connect({ host: host ?? '', port: Number(port), timeout: COMMAND_TIMEOUT_MS });
+    let response = '';
     socket.setEncoding('utf8');
     socket.on('connect', () => socket.write(word));
-    socket.on('data', (piece: string) => (answer += piece));
-    socket.on('end', () => resolve(answer));
+    socket.on('data', (piece: string) => (response += piece));
+    socket.on('end', () => resolve(response));
     socket.on('timeout', () => socket.destroy(new Error(`no response from ${endpoint}`)));
     socket.on('error', reject);
   });

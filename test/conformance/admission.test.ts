@@ -54,9 +54,9 @@ describe('BADARGUMENTS: unary call options inside a stream write or a sub-operat
   const session = world.session();
   /** Appends the `call` field (field 15) with a session ID: 2 bytes for the tag and length, and 2 bytes of content. */
   const withOptions = (operation: Operation): Uint8Array => {
-    const whole = encodeOperation(operation);
-    const content = whole.subarray(3);
-    return Uint8Array.from([whole[0] ?? 0, whole[1] ?? 0, content.length + 4, ...content, 0x7a, 2, 0x08, 1]);
+    const bytes = encodeOperation(operation);
+    const content = bytes.subarray(3);
+    return Uint8Array.from([bytes[0] ?? 0, bytes[1] ?? 0, content.length + 4, ...content, 0x7a, 2, 0x08, 1]);
   };
 
   test.each(writing.filter(([, operation]) => encodeOperation(operation).length < 120))('stream: %s', (_, operation) => {
@@ -208,9 +208,9 @@ describe('session operations: addAuth and close', () => {
     const waiting = [0, 1].map(() => session.send(encodeOperation(create('/wait-', { sequential: true }))));
     const refused = session.send(encodeOperation(operation));
     for (const id of waiting) expect(session.answerTo(id).code).toBe('OK');
-    const answer = session.answerTo(refused);
-    expect(answer).toMatchObject({ code: 'THROTTLEDOP', ended: false });
-    expect(answer.retryAfterMs).toBeGreaterThan(0);
+    const response = session.answerTo(refused);
+    expect(response).toMatchObject({ code: 'THROTTLEDOP', ended: false });
+    expect(response.retryAfterMs).toBeGreaterThan(0);
     expect(session.do(SYNC).code).toBe('OK');
   });
 
@@ -230,8 +230,8 @@ describe('session operations: addAuth and close', () => {
   });
 
   test('stream: addAuth: MARSHALLINGERROR', () => {
-    const whole = encodeOperation(addAuth());
-    const broken = Uint8Array.from([whole[0] ?? 0, whole[1] ?? 0, 2, 0x0a, 9]);
+    const complete = encodeOperation(addAuth());
+    const broken = Uint8Array.from([complete[0] ?? 0, complete[1] ?? 0, 2, 0x0a, 9]);
     expect(world.session().do(broken)).toMatchObject({ code: 'MARSHALLINGERROR', ended: false });
   });
 

@@ -54,10 +54,10 @@ interface More {
 }
 
 /** Builds one test case. */
-export function line(call: Operation, stream: Code, what: string, more: More = {}): Case {
+export function line(call: Operation, stream: Code, description: string, more: More = {}): Case {
   return {
     operation: call.type,
-    what,
+    what: description,
     call,
     stream,
     unary: more.unary ?? stream,
@@ -70,12 +70,12 @@ export function line(call: Operation, stream: Code, what: string, more: More = {
  * Encodes the request. Each `$` in its paths is replaced with the given prefix, so that the stream and unary variants of a test case use
  * different znodes.
  */
-export function encoded(call: Operation, way: string): Uint8Array {
+export function encoded(call: Operation, prefix: string): Uint8Array {
   const named = <T extends object>(value: T): T =>
     Object.fromEntries(
       Object.entries(value).map(([key, field]: [string, unknown]) => [
         key,
-        typeof field === 'string' && field.startsWith('/') ? field.replaceAll('$', way) : field,
+        typeof field === 'string' && field.startsWith('/') ? field.replaceAll('$', prefix) : field,
       ]),
     ) as T;
   return encodeOperation(call.type === 'multi' ? { ...call, parts: call.parts.map((part) => named(part)) } : named(call));

@@ -13,8 +13,8 @@ const table = [...znodeCases, ...extensionCases];
 const ofSession: readonly OperationType[] = ['addAuth', 'close'];
 const operations = [...(Object.keys(samples) as OperationType[]), ...ofSession];
 
-type Way = 'stream' | 'unary';
-type Applies = (operation: OperationType, way: Way) => boolean;
+type CallType = 'stream' | 'unary';
+type Applies = (operation: OperationType, callType: CallType) => boolean;
 const isWrite = (operation: OperationType): boolean => writes.includes(operation) || ofSession.includes(operation);
 const isStreamOnly = (operation: OperationType): boolean => streamOnly.includes(operation) || ofSession.includes(operation);
 const oneOf =
@@ -23,8 +23,8 @@ const oneOf =
     named.includes(operation);
 const inStream =
   (...named: readonly OperationType[]): Applies =>
-  (operation, way) =>
-    way === 'stream' && named.includes(operation);
+  (operation, callType) =>
+    callType === 'stream' && named.includes(operation);
 
 /**
  * Errors caused by the state of the cluster or session, and the operations that they apply to. The comments name the files that test them.
@@ -32,17 +32,17 @@ const inStream =
 const situations: Partial<Record<Code, readonly Applies[]>> = {
   // SESSIONEXPIRED is tested in situations.test.ts, and for addAuth and close in admission.test.ts.
   SESSIONEXPIRED: [() => true],
-  SESSIONMOVED: [(_, way) => way === 'stream'],
-  GAP: [(operation, way) => way === 'stream' && isWrite(operation)],
+  SESSIONMOVED: [(_, callType) => callType === 'stream'],
+  GAP: [(operation, callType) => callType === 'stream' && isWrite(operation)],
   MARSHALLINGERROR: [(operation) => operation !== 'sync' && operation !== 'close'],
-  THROTTLEDOP: [(operation, way) => way === 'stream' || isWrite(operation)],
+  THROTTLEDOP: [(operation, callType) => callType === 'stream' || isWrite(operation)],
   // On a stream, OUTCOMEUNKNOWN occurs if a client resends a write after acknowledging its response. Tested in admission.test.ts.
   OUTCOMEUNKNOWN: [(operation) => isWrite(operation) && operation !== 'close'],
-  OPERATIONTIMEOUT: [(operation, way) => way === 'unary' && !isWrite(operation)],
+  OPERATIONTIMEOUT: [(operation, callType) => callType === 'unary' && !isWrite(operation)],
   // For unary calls, CONNECTIONLOSS is tested in admission.test.ts.
   CONNECTIONLOSS: [() => true],
-  AUTHFAILED: [(_, way) => way === 'unary', inStream('addAuth')],
-  NOTREADONLY: [(_, way) => way === 'stream'],
+  AUTHFAILED: [(_, callType) => callType === 'unary', inStream('addAuth')],
+  NOTREADONLY: [(_, callType) => callType === 'stream'],
   // NOAUTH is tested in permissions.test.ts, and for quota operations in situations.test.ts.
   NOAUTH: [
     oneOf('create', 'delete', 'setData', 'multi', 'exists', 'getData', 'getChildren', 'getAllChildrenNumber', 'setAcl', 'getAcl'),
@@ -56,14 +56,14 @@ const situations: Partial<Record<Code, readonly Applies[]>> = {
   // options and too many identities.
   BADARGUMENTS: [(operation) => operation !== 'close'],
   // DATATOOLARGE is tested in admission.test.ts.
-  DATATOOLARGE: [(operation, way) => way === 'unary' && isWrite(operation)],
+  DATATOOLARGE: [(operation, callType) => callType === 'unary' && isWrite(operation)],
 };
 
 /**
  * The errors that the request itself or the contents of the tree can cause, by operation. Each error needs a test case for every call type
  * (stream or unary) that supports the operation.
  */
-const given: Partial<Record<OperationType, readonly Code[]>> = {
+const requestErrors: Partial<Record<OperationType, readonly Code[]>> = {
   create: ['BADARGUMENTS', 'DATATOOLARGE', 'INVALIDACL', 'NONODE', 'NOAUTH', 'NODEEXISTS', 'NOCHILDRENFOREPHEMERALS', 'QUOTAEXCEEDED'],
   delete: ['BADARGUMENTS', 'NONODE', 'NOAUTH', 'BADVERSION', 'NOTEMPTY'],
   setData: ['BADARGUMENTS', 'DATATOOLARGE', 'NONODE', 'NOAUTH', 'QUOTAEXCEEDED', 'BADVERSION'],
@@ -116,22 +116,22 @@ const unreachable: Partial<Record<Code, readonly (readonly [why: string, of: App
     ['reads have no side effects', (operation) => !isWrite(operation)],
   ],
   OPERATIONTIMEOUT: [
-    ['a stream closes if its replica loses the leader', (_, way) => way === 'stream'],
+    ['a stream closes if its replica loses the leader', (_, callType) => callType === 'stream'],
     ['a write either completes or returns OUTCOMEUNKNOWN', isWrite],
   ],
-  SESSIONMOVED: [['a unary call names the session, not one of its connections', (_, way) => way === 'unary']],
+  SESSIONMOVED: [['a unary call names the session, not one of its connections', (_, callType) => callType === 'unary']],
   GAP: [
-    ['a unary call has no sequence number', (_, way) => way === 'unary'],
+    ['a unary call has no sequence number', (_, callType) => callType === 'unary'],
     ['a read has no sequence number', (operation) => !isWrite(operation)],
   ],
-  THROTTLEDOP: [['unary reads are not queued behind writes', (operation, way) => way === 'unary' && !isWrite(operation)]],
-  AUTHFAILED: [['on a stream addAuth alone proves anything', (operation, way) => way === 'stream' && operation !== 'addAuth']],
+  THROTTLEDOP: [['unary reads are not queued behind writes', (operation, callType) => callType === 'unary' && !isWrite(operation)]],
+  AUTHFAILED: [['on a stream addAuth alone proves anything', (operation, callType) => callType === 'stream' && operation !== 'addAuth']],
   MARSHALLINGERROR: [
     ['sync ignores its path', oneOf('sync')],
     ['has no content', oneOf('close')],
   ],
   NOTREADONLY: [
-    ['a unary call to a replica without a quorum waits for one: OUTCOMEUNKNOWN or OPERATIONTIMEOUT', (_, way) => way === 'unary'],
+    ['a unary call to a replica without a quorum waits for one: OUTCOMEUNKNOWN or OPERATIONTIMEOUT', (_, callType) => callType === 'unary'],
   ],
   NOAUTH: [
     ['permissions are checked per sub-operation', oneOf('multiRead')],
@@ -153,7 +153,7 @@ const unreachable: Partial<Record<Code, readonly (readonly [why: string, of: App
     ['a read, a credential and a close carry no data', (operation) => !isWrite(operation) || ofSession.includes(operation)],
     [
       'carries no data, and a request above the bound of frames ends the stream with its frame',
-      (operation, way) => way === 'stream' && isWrite(operation) && !['create', 'setData', 'multi', ...ofSession].includes(operation),
+      (operation, callType) => callType === 'stream' && isWrite(operation) && !['create', 'setData', 'multi', ...ofSession].includes(operation),
     ],
   ],
   INVALIDACL: [['the operation carries no list', (operation) => !['create', 'setAcl', 'multi'].includes(operation)]],
@@ -173,8 +173,8 @@ const unreachable: Partial<Record<Code, readonly (readonly [why: string, of: App
 
 const pairs = operations.flatMap((operation) =>
   (['stream', 'unary'] as const)
-    .filter((way) => way === 'stream' || !isStreamOnly(operation))
-    .flatMap((way) => (Object.keys(codes) as Code[]).map((code) => [operation, code, way] as const)),
+    .filter((callType) => callType === 'stream' || !isStreamOnly(operation))
+    .flatMap((callType) => (Object.keys(codes) as Code[]).map((code) => [operation, code, callType] as const)),
 );
 
 /** Returns true if a combination of operation, error and call type has either a test or a reason why it cannot occur, but not both. */
@@ -183,7 +183,7 @@ function isAccountedFor([operation, code, way]: (typeof pairs)[number]): boolean
   // The operations listed here have no successful case in the tables. Their success is tested in situations.test.ts, resumption.test.ts and
   // admission.test.ts.
   if (code === 'OK') return hasCase || ['removeQuota', 'setWatches', ...ofSession].includes(operation);
-  if (given[operation]?.includes(code) === true && !hasCase) return false;
+  if (requestErrors[operation]?.includes(code) === true && !hasCase) return false;
   const isSituation = situations[code]?.some((applies) => applies(operation, way)) === true;
   const isUnreachable = unreachable[code]?.some(([, applies]) => applies(operation, way)) === true;
   return isUnreachable !== (hasCase || isSituation);
@@ -196,5 +196,5 @@ test('every combination of operation, error code and call type has a test case o
 
 test('covers every operation of the protocol', () => {
   expect([...operations].sort()).toEqual(Object.keys(OperationField).sort());
-  expect(Object.keys(given).sort()).toEqual(Object.keys(OperationField).sort());
+  expect(Object.keys(requestErrors).sort()).toEqual(Object.keys(OperationField).sort());
 });

@@ -6,7 +6,7 @@ const DAY_MS = 24 * 60 * 60_000;
 const TTL_MS_MAX = 1_099_511_627_775;
 const UNUSED_DIGEST_IDENTITY = 'digest:nobody:Wb0H/Gk1p3gVtVRGD+EhYQ9PZ2c=';
 
-const acl = (scheme: string, id: string, rights = 31): Acl => ({ rights, identity: { scheme, id } });
+const acl = (scheme: string, id: string, permissions = 31): Acl => ({ rights: permissions, identity: { scheme, id } });
 
 const INVALID_ACLS: readonly (readonly [string, readonly Acl[]])[] = [
   ['unknown scheme', [acl('ldap', 'user')]],

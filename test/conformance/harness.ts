@@ -56,8 +56,8 @@ export class ConformanceHarness {
     this.startUnary(
       operation,
       options,
-      (answer) => {
-        outcome = answer;
+      (response) => {
+        outcome = response;
       },
       replica,
     );
@@ -91,8 +91,8 @@ export class ConformanceHarness {
         ...(caller === undefined ? {} : { caller }),
         ...(credentials === undefined ? {} : { credentials }),
       },
-      (answer) => {
-        done(outcomeOf(answer));
+      (response) => {
+        done(outcomeOf(response));
       },
     );
   }
@@ -118,7 +118,7 @@ export class Session {
   private connections = 0;
   private nextId = 1;
   private nextSequence = 1;
-  private readonly answers = new Map<number, Outcome>();
+  private readonly responses = new Map<number, Outcome>();
   private readonly builder = new SessionRequestBuilder();
 
   constructor(
@@ -161,14 +161,14 @@ export class Session {
   }
 
   answerTo(id: number): Outcome {
-    this.world.cluster.clock.until(() => this.answers.has(id) || this.ended !== null, 30_000);
-    const answer = this.answers.get(id);
-    if (answer !== undefined) return answer;
+    this.world.cluster.clock.until(() => this.responses.has(id) || this.ended !== null, 30_000);
+    const response = this.responses.get(id);
+    if (response !== undefined) return response;
     return { code: this.ended ?? codes.OK[0], zxid: 0, retryAfterMs: 0, result: null, ended: true };
   }
 
   answered(id: number): boolean {
-    return this.answers.has(id);
+    return this.responses.has(id);
   }
 
   /** Acknowledges the responses to all writes up to this sequence number. */
@@ -205,7 +205,7 @@ export class Session {
   }
 
   private take(frame: Uint8Array): void {
-    const isWhole = visitSessionResponse(frame, {
+    const isValid = visitSessionResponse(frame, {
       onStarted: (started) => {
         this.started = true;
         this.id = started.sessionId;
@@ -215,7 +215,7 @@ export class Session {
       },
       onAnswer: (bytes, answer) => {
         this.lastZxid = Math.max(this.lastZxid, answer.zxid);
-        this.answers.set(answer.id, {
+        this.responses.set(answer.id, {
           code: nameOf(answer.code),
           zxid: answer.zxid,
           retryAfterMs: answer.retryAfterMs,
@@ -233,7 +233,7 @@ export class Session {
         this.ended = nameOf(code);
       },
     });
-    if (!isWhole) throw new Error('cannot decode a server frame');
+    if (!isValid) throw new Error('cannot decode a server frame');
   }
 }
 

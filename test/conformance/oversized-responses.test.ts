@@ -32,9 +32,9 @@ for (let n = 0; n < QUOTAS; n += 1) {
 }
 for (const name of ['a', 'b', 'c', 'd']) must(create(`/big/${name}`, { data: new Uint8Array(1024 * 1024 - 1) }));
 
-const ways = ['stream', 'unary'] as const;
-function ask(way: 'stream' | 'unary', operation: Operation) {
-  return way === 'stream' ? owner.do(encodeOperation(operation)) : world.unary(encodeOperation(operation), { session: owner });
+const callTypes = ['stream', 'unary'] as const;
+function send(callType: 'stream' | 'unary', operation: Operation) {
+  return callType === 'stream' ? owner.do(encodeOperation(operation)) : world.unary(encodeOperation(operation), { session: owner });
 }
 
 const tooLong: readonly (readonly [string, Operation])[] = [
@@ -45,23 +45,23 @@ const tooLong: readonly (readonly [string, Operation])[] = [
   ['listQuotas', { type: 'listQuotas', path: '' }],
 ];
 
-describe.each(ways)('%s', (way) => {
+describe.each(callTypes)('%s', (callType) => {
   test.each(tooLong)('LISTTOOLONG: %s', (_, operation) => {
     // Watches require a stream. A unary call that requests a watch would fail for that reason before the size check.
-    const asked = way === 'unary' && operation.type === 'getChildren' ? { ...operation, watch: false } : operation;
-    expect(ask(way, asked)).toMatchObject({ code: 'LISTTOOLONG', ended: false, result: null });
+    const request = callType === 'unary' && operation.type === 'getChildren' ? { ...operation, watch: false } : operation;
+    expect(send(callType, request)).toMatchObject({ code: 'LISTTOOLONG', ended: false, result: null });
   });
 
   test('NONODE and BADARGUMENTS take precedence over LISTTOOLONG', () => {
-    expect(ask(way, { ...read('getChildren', '/none'), withData: true }).code).toBe('NONODE');
-    expect(ask(way, { ...read('getChildren', '/big'), withData: true, pageSize: -1 }).code).toBe('BADARGUMENTS');
+    expect(send(callType, { ...read('getChildren', '/none'), withData: true }).code).toBe('NONODE');
+    expect(send(callType, { ...read('getChildren', '/big'), withData: true, pageSize: -1 }).code).toBe('BADARGUMENTS');
   });
 
   test('paging returns every child exactly once', () => {
     const names: string[] = [];
     let pageToken = new Uint8Array(0);
     do {
-      const { code, result } = ask(way, { ...read('getChildren', '/many'), pageSize: 10, pageToken });
+      const { code, result } = send(callType, { ...read('getChildren', '/many'), pageSize: 10, pageToken });
       expect(code).toBe('OK');
       const page = result as Extract<OperationResult, { type: 'getChildren' }>;
       names.push(...page.children);
@@ -71,13 +71,13 @@ describe.each(ways)('%s', (way) => {
   });
 
   test('a listing narrowed by a prefix or path succeeds', () => {
-    expect(ask(way, { type: 'getEphemerals', prefix: '/many/1' }).code).toBe('OK');
-    expect(ask(way, { type: 'listQuotas', path: `/many/${longNames[0] ?? ''}` }).code).toBe('OK');
+    expect(send(callType, { type: 'getEphemerals', prefix: '/many/1' }).code).toBe('OK');
+    expect(send(callType, { type: 'listQuotas', path: `/many/${longNames[0] ?? ''}` }).code).toBe('OK');
   });
 
   test('multiRead: an oversized read returns LISTTOOLONG or DATATOOLARGE, and later reads still succeed', () => {
     const bigs = ['a', 'b', 'c', 'd'].map((name) => ({ type: 'getData', path: `/big/${name}` }) as const);
-    const { code, result } = ask(way, { type: 'multiRead', parts: [...bigs, read('getChildren', '/many'), read('exists', '/big')] });
+    const { code, result } = send(callType, { type: 'multiRead', parts: [...bigs, read('getChildren', '/many'), read('exists', '/big')] });
     expect(code).toBe('OK');
     // The first two reads fit in the response. The third read would exceed the limit of 3 MiB minus the reserved overhead.
     expect(codesOf(result)).toEqual([0, 0, -1005, -1005, -1004, 0]);
@@ -85,9 +85,9 @@ describe.each(ways)('%s', (way) => {
 
   test('multi: fails with DATATOOLARGE and has no effect if its reads exceed the response limit', () => {
     const parts = [create('/made'), { type: 'getData', path: '/big/a' }, { type: 'getData', path: '/big/b' }] as const;
-    expect(ask(way, multi(...parts)).code).toBe('DATATOOLARGE');
-    expect(ask(way, multi(create('/made'), read('getChildren', '/many'))).code).toBe('DATATOOLARGE');
-    expect(ask(way, read('exists', '/made')).code).toBe('NONODE');
+    expect(send(callType, multi(...parts)).code).toBe('DATATOOLARGE');
+    expect(send(callType, multi(create('/made'), read('getChildren', '/many'))).code).toBe('DATATOOLARGE');
+    expect(send(callType, read('exists', '/made')).code).toBe('NONODE');
   });
 });
 

@@ -4,7 +4,7 @@ import { nameOf, type Code } from './codes';
 import { callers, grants, rights, rules, type CallerKind, type Right, type Rule } from './permissions-table';
 import { ConformanceHarness, type Outcome, type Session } from './harness';
 
-const RIGHTS = Object.keys(rights) as Right[];
+const PERMISSIONS = Object.keys(rights) as Right[];
 const world = new ConformanceHarness(1, {
   // base64(SHA-1("root:toor")), computed outside Grove.
   superuserDigest: 'root:lY9baEGwXmwZENqmbVGJ3Vd1oH0=',
@@ -23,7 +23,7 @@ beforeAll(() => {
     if (code !== 'OK') throw new Error(`${JSON.stringify(operation)} was answered ${code}`);
   };
   for (const { name, scheme, id } of grants) {
-    for (const right of RIGHTS) {
+    for (const right of PERMISSIONS) {
       const acl: Acl[] = [{ rights: rights[right], identity: { scheme, id } }];
       must(create(pathOf(name, right), { acl }), 'ann:secret');
       must(create(`${pathOf(name, right)}/c`), 'root:toor');
@@ -51,7 +51,7 @@ function compare(rule: Rule, caller: CallerKind, call: (operation: Uint8Array) =
   const table: string[] = [];
   const seen: string[] = [];
   for (const grant of grants) {
-    for (const right of RIGHTS) {
+    for (const right of PERMISSIONS) {
       const title = `${grant.name} may ${right}: `;
       table.push(title + expected(rule, caller, grant, right));
       seen.push(title + String(codeOf(rule, call(encodeOperation(rule.call(pathOf(grant.name, right)))))));

@@ -100,10 +100,10 @@ describe('COMPACTED', () => {
 
   test('stream: one-shot watches fire from the current state, without history', () => {
     const session = caughtUp(3);
-    const answer = session.do(setWatches(zxidBefore, { dataPaths: ['/gone', '/c'], childPaths: ['/c'], existsPaths: ['/c/7', '/never'] }));
-    expect(answer.code).toBe('OK');
-    const told = session.events.map(({ type, path }) => `${type} ${path}`);
-    expect(told.sort()).toEqual(['childrenChanged /c', 'created /c/7', 'dataChanged /c', 'deleted /gone']);
+    const response = session.do(setWatches(zxidBefore, { dataPaths: ['/gone', '/c'], childPaths: ['/c'], existsPaths: ['/c/7', '/never'] }));
+    expect(response.code).toBe('OK');
+    const events = session.events.map(({ type, path }) => `${type} ${path}`);
+    expect(events.sort()).toEqual(['childrenChanged /c', 'created /c/7', 'dataChanged /c', 'deleted /gone']);
   });
 
   afterAll(() => {
@@ -149,16 +149,16 @@ describe('values in events', () => {
     must(writer, create('/s', { data: bytes('a') }));
     must(writer, setData('/s', null, bytes('b')));
     expect(session.do(SYNC).code).toBe('OK');
-    const told = [
+    const expectedEvents = [
       ['created', 'a', 0, undefined],
       ['dataChanged', 'b', 1, 'a'],
     ];
-    expect(shown(session.events)).toEqual(told);
+    expect(shown(session.events)).toEqual(expectedEvents);
     session.disconnect();
     session.events.length = 0;
     session.attach(3);
     expect(session.do(setWatches(seen, { persistentWatches: [watch] })).code).toBe('OK');
-    expect(shown(session.events)).toEqual(told);
+    expect(shown(session.events)).toEqual(expectedEvents);
   });
 
   test('values that are no longer retained are marked as absent', () => {
@@ -207,15 +207,15 @@ describe('values in events', () => {
     test('every replica retains values after the first watch that requests them, even across a full restart', () => {
       must(session, setData('/x', null, bytes('four')));
       must(session, setData('/x', null, bytes('five')));
-      const told = [
+      const expectedEvents = [
         { data: bytes('four'), previousData: bytes('three') },
         { data: bytes('five'), previousData: bytes('four') },
       ];
-      expect(resumed()).toMatchObject(told);
+      expect(resumed()).toMatchObject(expectedEvents);
       for (const id of [1, 2, 3]) fresh.cluster.replica(id).crash();
       fresh.cluster.start();
       fresh.cluster.untilReady();
-      expect(resumed()).toMatchObject(told);
+      expect(resumed()).toMatchObject(expectedEvents);
     });
 
     afterAll(() => {
@@ -280,7 +280,7 @@ describe('automatic deletions fire watches', () => {
       ['persistent', (at: string) => ({ type: 'addWatch', path: `${at}/n`, mode: 'persistent' }) as const, 'deleted /n'],
       ['persistent on the parent', (at: string) => ({ type: 'addWatch', path: at, mode: 'persistent' }) as const, 'childrenChanged '],
       ['recursive', (at: string) => ({ type: 'addWatch', path: at, mode: 'persistentRecursive' }) as const, 'deleted /n'],
-    ] as const)('stream, live: %s watch', (_kind, watch, told) => {
+    ] as const)('stream, live: %s watch', (_kind, watch, expectedEvent) => {
       const root = `/r${(trees += 1)}`;
       must(writer, create(root));
       const start = prepare(`${root}/n`);
@@ -291,8 +291,8 @@ describe('automatic deletions fire watches', () => {
       untilGone(`${root}/n`);
       expect(session.do(SYNC).code).toBe('OK');
       const events = session.events.map(({ type, path }) => `${type} ${path.slice(root.length)}`);
-      expect(events.at(-1)).toBe(told);
-      expect(events.filter((event) => event === told)).toHaveLength(1);
+      expect(events.at(-1)).toBe(expectedEvent);
+      expect(events.filter((event) => event === expectedEvent)).toHaveLength(1);
     });
 
     test('Watch, live and resumed from an earlier cursor', () => {

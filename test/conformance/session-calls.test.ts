@@ -5,7 +5,7 @@ import { nameOf, type Code } from './codes';
 import { ConformanceHarness, type Session } from './harness';
 
 /** Tests the errors of the session lifecycle calls, `Watch`, and the first frame of a stream. */
-type Answered = Code | number;
+type ResponseCode = Code | number;
 const NO_CURSOR_OF_OURS = Uint8Array.of(9, 9);
 /** A zxid that no test cluster reaches. */
 const NEVER = 1_000_000_000;
@@ -27,17 +27,17 @@ interface Result {
 }
 
 /** Waits for the response to a session call. */
-function answerOf(world: ConformanceHarness, start: (done: (result: Result) => void) => void): { code: Answered; retryAfterMs: number } {
-  const answered: { result: Result | null } = { result: null };
+function responseOf(world: ConformanceHarness, start: (done: (result: Result) => void) => void): { code: ResponseCode; retryAfterMs: number } {
+  const received: { result: Result | null } = { result: null };
   start((result) => {
-    answered.result = result;
+    received.result = result;
   });
-  world.cluster.clock.until(() => answered.result !== null, 30_000);
-  const { ok, code = 0, retryAfterMs = 0 } = answered.result ?? NOT_ANSWERED;
+  world.cluster.clock.until(() => received.result !== null, 30_000);
+  const { ok, code = 0, retryAfterMs = 0 } = received.result ?? NO_RESPONSE;
   return { code: ok ? 'OK' : nameOf(code), retryAfterMs };
 }
 
-const NOT_ANSWERED: Result = { ok: false };
+const NO_RESPONSE: Result = { ok: false };
 const credentials = (session: Session) => ({ sessionId: session.id, sessionSecret: session.secret });
 const engineOf = (world: ConformanceHarness, replica = 1) => {
   const { engine } = world.cluster.replica(replica);
@@ -45,21 +45,21 @@ const engineOf = (world: ConformanceHarness, replica = 1) => {
   return engine;
 };
 const open = (world: ConformanceHarness, replica = 1) =>
-  answerOf(world, (done) => {
+  responseOf(world, (done) => {
     engineOf(world, replica).openSession(10_000, done);
   });
 const keepAlive = (world: ConformanceHarness, session: { sessionId: number; sessionSecret: Uint8Array }, replica = 1) =>
-  answerOf(world, (done) => {
+  responseOf(world, (done) => {
     engineOf(world, replica).keepAlive(session, done);
   });
 const close = (world: ConformanceHarness, session: { sessionId: number; sessionSecret: Uint8Array }, replica = 1) =>
-  answerOf(world, (done) => {
+  responseOf(world, (done) => {
     engineOf(world, replica).closeSession(session, done);
   });
 
 /** Opens a Watch stream. Returns `OK`, or the code that closed it. */
-function watch(world: ConformanceHarness, call: Partial<WatchCall>, replica = 1): Answered {
-  const began: { code: Answered | null } = { code: null };
+function watch(world: ConformanceHarness, call: Partial<WatchCall>, replica = 1): ResponseCode {
+  const began: { code: ResponseCode | null } = { code: null };
   engineOf(world, replica).openWatch(
     { path: '/', recursive: true, startCursor: new Uint8Array(0), types: [], minZxid: 0, ...call },
     {
@@ -174,11 +174,11 @@ describe('Watch', () => {
   });
 
   test('delivers only the requested event types', () => {
-    const told: string[] = [];
+    const received: string[] = [];
     engineOf(world).openWatch(
       { path: '/', recursive: true, startCursor: new Uint8Array(0), types: [2], minZxid: 0 },
       {
-        send: (bytes) => told.push(...(decodeWatchResponse(bytes)?.events ?? []).map(({ type, path }) => `${type} ${path}`)),
+        send: (bytes) => received.push(...(decodeWatchResponse(bytes)?.events ?? []).map(({ type, path }) => `${type} ${path}`)),
         backlogBytes: () => 0,
         end: () => undefined,
       },
@@ -187,7 +187,7 @@ describe('Watch', () => {
       expect(writer.do(encodeOperation(operation)).code).toBe('OK');
     }
     world.cluster.clock.run(100);
-    expect(told).toEqual(['deleted /typed']);
+    expect(received).toEqual(['deleted /typed']);
   });
 });
 
@@ -203,7 +203,7 @@ describe('a partitioned or stopping replica', () => {
   });
 
   test('all calls fail with CONNECTIONLOSS on a replica that is shutting down', () => {
-    const watching = { code: null as Answered | null };
+    const watching = { code: null as ResponseCode | null };
     engineOf(world, 2).openWatch(
       { path: '/', recursive: true, startCursor: new Uint8Array(0), types: [], minZxid: 0 },
       {

@@ -127,9 +127,9 @@ describe('MARSHALLINGERROR', () => {
   const world = newWorld();
   /** Returns the operation's message, truncated in the middle of a field. */
   const broken = (operation: Operation): Uint8Array => {
-    const whole = encodeOperation(operation);
+    const complete = encodeOperation(operation);
     // A two-byte tag, a one-byte length, and a two-byte message whose only field claims nine bytes.
-    return Uint8Array.from([whole[0] ?? 0, whole[1] ?? 0, 2, 0x0a, 9]);
+    return Uint8Array.from([complete[0] ?? 0, complete[1] ?? 0, 2, 0x0a, 9]);
   };
 
   test.each(operations.filter(([type]) => type !== 'sync'))('stream: truncated %s', (_, operation) => {
@@ -186,9 +186,9 @@ describe('THROTTLEDOP', () => {
     const waiting = [0, 1].map(() => session.send(encodeOperation(create('/wait-', { sequential: true }))));
     const refused = session.send(encoded(operation, 's'));
     expect(waiting.map((id) => session.answerTo(id).code)).toEqual(['OK', 'OK']);
-    const answer = session.answerTo(refused);
-    expect(answer).toMatchObject({ code: 'THROTTLEDOP', ended: false });
-    expect(answer.retryAfterMs).toBeGreaterThan(0);
+    const response = session.answerTo(refused);
+    expect(response).toMatchObject({ code: 'THROTTLEDOP', ended: false });
+    expect(response.retryAfterMs).toBeGreaterThan(0);
     // A throttled write consumes its sequence number, so the next write succeeds.
     expect(session.do(encodeOperation(create('/after-', { sequential: true }))).code).toBe('OK');
   });
@@ -205,9 +205,9 @@ describe('THROTTLEDOP', () => {
 
   test.each(writing)('unary: %s over the pending byte limit has no effect and returns a retry delay', (_, operation) => {
     const settle = fill();
-    const answer = world.unary(encoded(operation, 'u'));
-    expect(answer.code).toBe('THROTTLEDOP');
-    expect(answer.retryAfterMs).toBeGreaterThan(0);
+    const response = world.unary(encoded(operation, 'u'));
+    expect(response.code).toBe('THROTTLEDOP');
+    expect(response.retryAfterMs).toBeGreaterThan(0);
     settle();
     expect(world.unary(encoded(operation, 'u')).code).not.toBe('THROTTLEDOP');
   });
@@ -223,9 +223,9 @@ describe('THROTTLEDOP', () => {
     const watch = (path: string) => session.do(encodeOperation({ type: 'addWatch', path, mode: 'persistent' }));
     expect([watch('/1').code, watch('/2').code]).toEqual(['OK', 'OK']);
     const refused = [watch('/3'), session.do(encodeOperation({ type: 'getData', path: '/p', watch: true }))];
-    for (const answer of refused) {
-      expect(answer.code).toBe('THROTTLEDOP');
-      expect(answer.retryAfterMs).toBeGreaterThan(0);
+    for (const response of refused) {
+      expect(response.code).toBe('THROTTLEDOP');
+      expect(response.retryAfterMs).toBeGreaterThan(0);
     }
     // Setting the same watch again does not count against the limit.
     expect(watch('/1').code).toBe('OK');

@@ -43,8 +43,8 @@ class WatchFixture {
     }
   }
 
-  at(place: WatchLocation): string {
-    return { above: this.root, p: `${this.root}/p`, n: `${this.root}/p/n` }[place];
+  at(location: WatchLocation): string {
+    return { above: this.root, p: `${this.root}/p`, n: `${this.root}/p/n` }[location];
   }
 
   /** Makes the change and returns its zxid. */
@@ -91,9 +91,9 @@ class WatchFixture {
   /** Returns each event as its type and location, such as `deleted n`, along with the zxids of the events. */
   named(all: readonly { readonly type: string; readonly path: string; readonly zxid: number }[]): { told: string[]; zxids: number[] } {
     const events = all.filter(({ zxid }) => zxid !== this.before);
-    const places: readonly WatchLocation[] = ['n', 'p', 'above'];
-    const told = events.map(({ type, path }) => `${type} ${places.find((place) => this.at(place) === path) ?? path}`);
-    return { told, zxids: events.map(({ zxid }) => zxid) };
+    const locations: readonly WatchLocation[] = ['n', 'p', 'above'];
+    const descriptions = events.map(({ type, path }) => `${type} ${locations.find((location) => this.at(location) === path) ?? path}`);
+    return { told: descriptions, zxids: events.map(({ zxid }) => zxid) };
   }
 }
 
@@ -125,7 +125,7 @@ function againAfter(zxid: number, { kind, on, change }: Cell, stage: WatchFixtur
 
 const SYNC = encodeOperation({ type: 'sync', path: '/' });
 const titled = cells.map((cell) => [`${cell.change} tells a ${cell.kind} watch on ${cell.on}: ${cell.told || 'nothing'}`, cell] as const);
-const expectTold = (stage: WatchFixture, events: Parameters<WatchFixture['named']>[0], cell: Cell, zxid: number): void => {
+const expectEvents = (stage: WatchFixture, events: Parameters<WatchFixture['named']>[0], cell: Cell, zxid: number): void => {
   const expected = cell.told === '' ? { told: [], zxids: [] } : { told: [cell.told], zxids: [zxid] };
   expect(stage.named(events)).toEqual(expected);
 };
@@ -139,7 +139,7 @@ describe('live events on a session stream', () => {
     setWatch(watcher, cell, stage);
     const zxid = stage.perform();
     expect(watcher.do(SYNC).code).toBe('OK');
-    expectTold(stage, watcher.events, cell, zxid);
+    expectEvents(stage, watcher.events, cell, zxid);
     // Repeat the change if it can be repeated. Only persistent watches should fire a second time.
     if (cell.change === 'setData' || cell.change === 'setAcl') {
       const stays = cell.kind === 'persistent' || cell.kind === 'recursive';
@@ -156,7 +156,7 @@ describe('live events on a session stream', () => {
     for (const kind of ['data', 'child'] as const) setWatch(watcher, { change: 'delete', kind, on: 'n', told: '' }, stage);
     const zxid = stage.perform();
     expect(watcher.do(SYNC).code).toBe('OK');
-    expectTold(stage, watcher.events, { change: 'delete', kind: 'data', on: 'n', told: 'deleted n' }, zxid);
+    expectEvents(stage, watcher.events, { change: 'delete', kind: 'data', on: 'n', told: 'deleted n' }, zxid);
   });
 });
 
@@ -175,7 +175,7 @@ describe('watches on a session stream that are restored on another replica after
     const isGone = cell.told === 'deleted n' && (cell.kind === 'data' || cell.kind === 'exists' || cell.kind === 'child');
     const at = isGone ? (watcher.events[0]?.zxid ?? 0) : zxid;
     expect(at).toBeGreaterThanOrEqual(zxid);
-    expectTold(stage, watcher.events, cell, at);
+    expectEvents(stage, watcher.events, cell, at);
     watcher.disconnect();
   });
 });
@@ -224,11 +224,11 @@ describe('events on a Watch stream', () => {
     const before = live.cursor;
     const zxid = stage.perform();
     world.cluster.clock.run(100);
-    expectTold(stage, live.events, cell, zxid);
+    expectEvents(stage, live.events, cell, zxid);
     live.cancel();
     const resumed = open(3, path, cell.kind === 'recursive', before);
     world.cluster.clock.run(100);
-    expectTold(stage, resumed.events, cell, zxid);
+    expectEvents(stage, resumed.events, cell, zxid);
     resumed.cancel();
   });
 });

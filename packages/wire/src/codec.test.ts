@@ -154,7 +154,7 @@ const silent: wire.SessionResponseVisitor = {
 describe('client frames', () => {
   function walk(frame: Uint8Array): { calls: unknown[][]; whole: boolean } {
     const calls: unknown[][] = [];
-    const whole = wire.visitSessionRequest(frame, {
+    const isValid = wire.visitSessionRequest(frame, {
       onOpen: (...open) => calls.push(['open', ...open]),
       onAttach: (sessionId, secret, ...rest) => calls.push(['attach', sessionId, [...secret], ...rest]),
       onAcknowledged: (sequence) => calls.push(['acknowledged', sequence]),
@@ -170,7 +170,7 @@ describe('client frames', () => {
         ]),
       onPing: (id) => calls.push(['ping', id]),
     });
-    return { calls, whole };
+    return { calls, whole: isValid };
   }
 
   test.each(seeds)('frame fields are visited in the documented order, regardless of their encoded order (seed %d)', (seed) => {
@@ -478,8 +478,8 @@ describe('log payloads', () => {
       plain(attaching),
     );
     for (const superuser of ['digest:root:hash', '']) {
-      const judged = { ...attaching, superuser };
-      expect(plain(wire.decodeSessionAttached(reencode(log.SessionAttached, wire.encodeSessionAttached(judged))))).toEqual(plain(judged));
+      const withSuperuser = { ...attaching, superuser };
+      expect(plain(wire.decodeSessionAttached(reencode(log.SessionAttached, wire.encodeSessionAttached(withSuperuser))))).toEqual(plain(withSuperuser));
     }
     const authenticated = wire.encodeSessionAuthenticated({ identities });
     expect(wire.decodeSessionAuthenticated(reencode(log.SessionAuthenticated, authenticated))).toEqual({ identities });

@@ -52,8 +52,8 @@ test('ListSessions messages round-trip, including through the generated code', (
     paths: ['/a', '/b'],
   };
   const page: SessionsPage = { sessions: [session, { ...session, address: '', protocol: '', silentMs: null, paths: [] }], nextAfter: 9 };
-  const answer = wire.encodeSessionsPage(page);
-  for (const bytes of [answer, reencode(v1.ListSessionsResponse, answer)]) expect(wire.decodeSessionsPage(bytes)).toEqual(page);
+  const response = wire.encodeSessionsPage(page);
+  for (const bytes of [response, reencode(v1.ListSessionsResponse, response)]) expect(wire.decodeSessionsPage(bytes)).toEqual(page);
   expect(wire.decodeSessionsPage(Uint8Array.of(0x0a, 9))).toBeNull();
 });
 

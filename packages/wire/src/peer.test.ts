@@ -151,9 +151,9 @@ describe.each(streams)('messages of the $name stream', ({ messages, encode, deco
 
   test('a truncated message is rejected or decodes to another message, and never throws', () => {
     for (const message of messages) {
-      const whole = encode(message as never);
-      for (let length = 0; length < Math.min(whole.length, 400); length++) {
-        const outcome = decode(whole.subarray(0, length));
+      const complete = encode(message as never);
+      for (let length = 0; length < Math.min(complete.length, 400); length++) {
+        const outcome = decode(complete.subarray(0, length));
         expect(outcome).toBeNull();
       }
     }

@@ -97,10 +97,10 @@ async function contentsOf(client: GroveClient, path: string): Promise<ReadonlyMa
 
 /** Runs the compiled `grove` CLI. */
 function grove(args: readonly string[], environment: NodeJS.ProcessEnv): Promise<Ran> {
-  const folder = join(repositoryRoot, 'services', 'cli');
-  const { bin } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as { readonly bin: { readonly grove: string } };
+  const directory = join(repositoryRoot, 'services', 'cli');
+  const { bin } = JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8')) as { readonly bin: { readonly grove: string } };
   return new Promise((resolve, reject) => {
-    const child = spawn(process.execPath, [join(folder, bin.grove), ...args], {
+    const child = spawn(process.execPath, [join(directory, bin.grove), ...args], {
       stdio: ['ignore', 'pipe', 'pipe'],
       env: { ...process.env, ...environment },
     });

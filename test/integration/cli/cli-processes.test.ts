@@ -17,7 +17,7 @@ const TEST_MS = 60_000;
 
 let replica: Awaited<ReturnType<typeof startReplica>>;
 let client: GroveClient;
-let folder: string;
+let directory: string;
 let environment: Record<string, string>;
 
 beforeAll(async () => {
@@ -32,14 +32,14 @@ afterAll(async () => {
   await replica.stop();
 });
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'grove-processes-'));
-  environment = { HOME: folder, GROVE_ENDPOINTS: replica.endpoints.join(','), GROVE_AUTH: 'digest:super:secret' };
+  directory = mkdtempSync(join(tmpdir(), 'grove-processes-'));
+  environment = { HOME: directory, GROVE_ENDPOINTS: replica.endpoints.join(','), GROVE_AUTH: 'digest:super:secret' };
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 function bash(script: string): Promise<CommandResult> {
   const child = spawn('bash', ['-o', 'pipefail', '-c', `grove() { ${groveCommand} "$@"; }; ${script}`], {
-    cwd: folder,
+    cwd: directory,
     env: { ...process.env, ...environment },
     stdio: ['ignore', 'pipe', 'pipe'],
   });
@@ -49,7 +49,7 @@ function bash(script: string): Promise<CommandResult> {
   return new Promise((resolve) => child.once('close', (code) => resolve({ code, out, err })));
 }
 
-const textOf = (name: string): string => (existsSync(join(folder, name)) ? readFileSync(join(folder, name), 'utf8') : '');
+const textOf = (name: string): string => (existsSync(join(directory, name)) ? readFileSync(join(directory, name), 'utf8') : '');
 
 test.each<[string, number, RegExp]>([
   ['grove get /small > /dev/full', 1, /ENOSPC/],
@@ -74,7 +74,7 @@ test.each<[string, number, RegExp]>([
 test(
   'the shell joins continued lines and does not run a truncated command',
   async () => {
-    writeFileSync(join(folder, 'script'), '\ufeffcreate /joined \\\r\n  "a\\\r\nb"\u00a0c\r\ndelete /joined \\\r\n');
+    writeFileSync(join(directory, 'script'), '\ufeffcreate /joined \\\r\n  "a\\\r\nb"\u00a0c\r\ndelete /joined \\\r\n');
     expect((await bash('grove shell < script')).code).toBe(2);
     expect(Buffer.from((await client.getData('/joined')).data).toString()).toBe('ab\u00a0c');
   },
@@ -91,11 +91,11 @@ describe.each(['without a terminal', 'at a terminal'])('grove lock %s', (where) 
     worker = 'sh worker',
   ): Promise<{ readonly pid: number; readonly ended: Promise<unknown>; readonly notes: () => string }> {
     const stop = 'echo stopping >> log; while [ -e worker ] && [ ! -e go ]; do sleep 0.05; done; echo stopped >> log; exit';
-    writeFileSync(join(folder, 'worker'), `trap '${stop}' TERM QUIT; echo started >> log; while [ -e worker ]; do sleep 0.05; done`);
+    writeFileSync(join(directory, 'worker'), `trap '${stop}' TERM QUIT; echo started >> log; while [ -e worker ]; do sleep 0.05; done`);
     // The outer shell keeps running, so that the terminal does not hang up when `grove` exits.
     const job = `${groveCommand} lock ${path} -- sh -c 'echo $PPID > pid; ${worker}; echo done' 2> notes`;
-    writeFileSync(join(folder, 'job'), `cd ${folder}; ulimit -c 0; ${job}; while [ -e worker ] && [ ! -e go ]; do sleep 0.05; done`);
-    const command = `sh ${join(folder, 'job')}`;
+    writeFileSync(join(directory, 'job'), `cd ${directory}; ulimit -c 0; ${job}; while [ -e worker ] && [ ! -e go ]; do sleep 0.05; done`);
+    const command = `sh ${join(directory, 'job')}`;
     const ended = where === 'at a terminal' ? runInTerminal(command, { environment }).ended : bash(command);
     await until('the worker runs', WAIT_MS, () => textOf('log') === 'started\n');
     return { pid: Number(textOf('pid')), ended, notes: () => textOf('notes') };
@@ -117,7 +117,7 @@ describe.each(['without a terminal', 'at a terminal'])('grove lock %s', (where) 
       await until('grove reports the wait', WAIT_MS, () => job.notes().includes('keeping the lock'));
       expect(textOf('log')).toBe('started\nstopping\n');
       expect((await client.exists(path))?.numChildren).toBe(1);
-      writeFileSync(join(folder, 'go'), '');
+      writeFileSync(join(directory, 'go'), '');
       await job.ended;
       expect(textOf('log')).toBe('started\nstopping\nstopped\n');
       expect((await client.exists(path))?.numChildren ?? 0).toBe(0);
@@ -132,7 +132,7 @@ describe.each(['without a terminal', 'at a terminal'])('grove lock %s', (where) 
       const job = await startJob(path, '(env -i sh worker &)');
       await until('grove reports the wait', WAIT_MS, () => job.notes().includes('keeping the lock'));
       expect((await client.exists(path))?.numChildren).toBe(1);
-      writeFileSync(join(folder, 'go'), '');
+      writeFileSync(join(directory, 'go'), '');
       process.kill(job.pid, 'SIGTERM');
       await job.ended;
       expect(textOf('log')).toBe('started\nstopping\nstopped\n');
@@ -148,7 +148,7 @@ describe.each(['without a terminal', 'at a terminal'])('grove lock %s', (where) 
       await until('grove refuses to be suspended', WAIT_MS, () => job.notes().includes('ignoring SIGTSTP'));
       process.kill(job.pid, 'SIGKILL');
       await until('the worker gets SIGTERM', WAIT_MS, () => textOf('log').includes('stopping'));
-      writeFileSync(join(folder, 'go'), '');
+      writeFileSync(join(directory, 'go'), '');
       await job.ended;
     },
     TEST_MS,

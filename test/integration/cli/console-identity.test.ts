@@ -13,11 +13,11 @@ const { TestAuthority } = require('../../../services/replica/src/testing/certifi
 };
 
 test('the console connects over TLS with the certificate and password from its command line', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'grove-console-'));
+  const directory = mkdtempSync(join(tmpdir(), 'grove-console-'));
   const authority = new TestAuthority('CN=Root');
   const file = (name: string, content: Buffer): string => {
-    writeFileSync(join(folder, name), content);
-    return join(folder, name);
+    writeFileSync(join(directory, name), content);
+    return join(directory, name);
   };
   const ca = file('ca.crt', authority.cert);
   const server = authority.issue('CN=server');
@@ -34,13 +34,13 @@ test('the console connects over TLS with the certificate and password from its c
       const { origin, hash } = new URL(grove.url);
       const headers = { origin, 'content-type': 'application/json', authorization: `Bearer ${hash.slice(1)}` };
       for (const prefix of ['', '/replica/1']) {
-        const answer = await fetch(`${origin}${prefix}/grove.v1.CoordinationService/WhoAmI`, { method: 'POST', headers, body: '{}' });
-        const { identities } = (await answer.json()) as { readonly identities: readonly { readonly id: string }[] };
+        const response = await fetch(`${origin}${prefix}/grove.v1.CoordinationService/WhoAmI`, { method: 'POST', headers, body: '{}' });
+        const { identities } = (await response.json()) as { readonly identities: readonly { readonly id: string }[] };
         expect(identities.map(({ id }) => id)).toEqual(expect.arrayContaining(['CN=alice', 'bob']));
       }
     } finally {
       expect(await grove.stop()).toBe(0);
     }
   });
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 }, 60_000);

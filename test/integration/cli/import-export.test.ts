@@ -6,8 +6,8 @@ import { repositoryRoot } from '../../cluster/repository';
 import { until } from '../../cluster/until';
 import { withCluster } from '../../cluster/with-cluster';
 
-const FOLDERS = 30;
-const FILES_IN_FOLDER = 10;
+const DIRECTORIES = 30;
+const FILES_PER_DIRECTORY = 10;
 
 describe('grove import and grove export', () => {
   test('a directory tree round-trips byte for byte while a replica and the leader are killed', async () => {
@@ -41,22 +41,22 @@ describe('grove import and grove export', () => {
 
 /** Creates nested directories with empty, binary and 100 KiB files, and names with spaces and non-ASCII characters. */
 function makeTree(root: string): void {
-  for (let f = 0; f < FOLDERS; f++) {
-    const folder = join(root, `folder ${f % 3}`, `Größe-${f}`);
-    mkdirSync(folder, { recursive: true });
-    for (let n = 0; n < FILES_IN_FOLDER; n++) {
-      const size = n === 0 ? 0 : n === 1 ? 100 * 1024 : 20_000 + 13 * (f * FILES_IN_FOLDER + n);
-      writeFileSync(join(folder, n === 2 ? `файл ${n}` : `file-${n}.bin`), randomBytes(size));
+  for (let f = 0; f < DIRECTORIES; f++) {
+    const directory = join(root, `folder ${f % 3}`, `Größe-${f}`);
+    mkdirSync(directory, { recursive: true });
+    for (let n = 0; n < FILES_PER_DIRECTORY; n++) {
+      const size = n === 0 ? 0 : n === 1 ? 100 * 1024 : 20_000 + 13 * (f * FILES_PER_DIRECTORY + n);
+      writeFileSync(join(directory, n === 2 ? `файл ${n}` : `file-${n}.bin`), randomBytes(size));
     }
   }
   mkdirSync(join(root, 'empty folder'));
 }
 
 /** Returns every directory and every file's hash, by relative path. */
-function contentsOf(root: string, folder = root): Map<string, string> {
+function contentsOf(root: string, directory = root): Map<string, string> {
   const found = new Map<string, string>();
-  for (const name of readdirSync(folder).sort()) {
-    const path = join(folder, name);
+  for (const name of readdirSync(directory).sort()) {
+    const path = join(directory, name);
     if (statSync(path).isDirectory()) {
       found.set(`${relative(root, path)}/`, 'folder');
       for (const [inside, hash] of contentsOf(root, path)) found.set(inside, hash);
@@ -69,10 +69,10 @@ function contentsOf(root: string, folder = root): Map<string, string> {
 
 /** Runs the compiled `grove` CLI. */
 function grove(args: readonly string[]): Promise<{ readonly code: number | null; readonly errors: string }> {
-  const folder = join(repositoryRoot, 'services', 'cli');
-  const { bin } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as { readonly bin: { readonly grove: string } };
+  const directory = join(repositoryRoot, 'services', 'cli');
+  const { bin } = JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8')) as { readonly bin: { readonly grove: string } };
   return new Promise((resolve, reject) => {
-    const child = spawn(process.execPath, [join(folder, bin.grove), ...args], { stdio: ['ignore', 'ignore', 'pipe'] });
+    const child = spawn(process.execPath, [join(directory, bin.grove), ...args], { stdio: ['ignore', 'ignore', 'pipe'] });
     let errors = '';
     child.stderr.setEncoding('utf8');
     child.stderr.on('data', (piece: string) => (errors += piece));

@@ -14,8 +14,8 @@ test('grove leader transfer moves leadership to another replica under load', asy
     const [next = 0] = cluster.ids.filter((id) => id !== leader);
     const moved = await grove(cluster.endpoints(), 'leader', 'transfer', String(next));
     expect([moved.code, moved.out, moved.err]).toEqual([0, `replica ${next} is now the leader (previously replica ${leader})\n`, '']);
-    const told = await grove([cluster.endpoint(leader)], 'leader', '--json');
-    expect(JSON.parse(told.out)).toMatchObject({ leader: next });
+    const result = await grove([cluster.endpoint(leader)], 'leader', '--json');
+    expect(JSON.parse(result.out)).toMatchObject({ leader: next });
     const before = load.acknowledged.size;
     await until('writes continue', 20_000, () => load.acknowledged.size > before + 50);
     await load.stop();

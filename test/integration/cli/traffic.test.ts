@@ -3,7 +3,7 @@ import { grove } from '../../cluster/grove-command';
 import { UnaryClient } from '../../cluster/unary-client';
 import { withCluster } from '../../cluster/with-cluster';
 
-interface Told {
+interface TrafficReport {
   readonly clients: readonly { readonly address: string; readonly replica: number; readonly sessions: readonly number[] }[];
   readonly paths: readonly { readonly path: string; readonly readsPerSecond: number; readonly writesPerSecond: number }[];
 }
@@ -19,7 +19,7 @@ test('grove top shows the busiest clients and paths across all replicas', async 
 
     const { code, out, err } = await grove(cluster.endpoints(), 'top', '--json');
     expect([code, err]).toEqual([0, '']);
-    const { clients, paths } = JSON.parse(out) as Told;
+    const { clients, paths } = JSON.parse(out) as TrafficReport;
     expect(paths.map(({ path }) => path)).toEqual(['/hot', '/warm', '/cold']);
     expect(paths.map(({ readsPerSecond, writesPerSecond }) => readsPerSecond > writesPerSecond)).toEqual([true, false, true]);
     expect(clients[0]).toMatchObject({ replica: 1, sessions: [reader.sessionId] });

@@ -12,33 +12,33 @@ const path = require('node:path');
 const rocksdb = require('rocksdb');
 
 const [folder, only] = process.argv.slice(2);
-const say = (text) => fs.writeSync(1, `${text}\n`);
+const print = (text) => fs.writeSync(1, `${text}\n`);
 const fail = (error) => {
-  say(`error ${error.message}`);
+  print(`error ${error.message}`);
   process.exit(1);
 };
 
 /** The size of each record, which equals the maximum size of a replica's journal record, and the number of record slots in the file. */
-const PLACE_BYTES = 16384;
-const PLACES = 4;
+const SLOT_BYTES = 16384;
+const SLOTS = 4;
 const pages = fs.openSync(path.join(folder, 'pages'), fs.constants.O_RDWR | fs.constants.O_CREAT | fs.constants.O_DSYNC);
 
 /**
  * Writes record `n` to its slot. The record's number is at both ends of the slot, so that the test can detect a partially restored record.
  */
 const writePage = (n, next) => {
-  const text = Buffer.alloc(PLACE_BYTES, n & 0xff);
+  const text = Buffer.alloc(SLOT_BYTES, n & 0xff);
   text.write(String(n).padStart(8, '0'), 0);
-  text.write(String(n).padStart(8, '0'), PLACE_BYTES - 8);
-  fs.write(pages, text, 0, PLACE_BYTES, (n % PLACES) * PLACE_BYTES, (error) => {
+  text.write(String(n).padStart(8, '0'), SLOT_BYTES - 8);
+  fs.write(pages, text, 0, SLOT_BYTES, (n % SLOTS) * SLOT_BYTES, (error) => {
     if (error) return fail(error);
-    say(`page ${n}`);
+    print(`page ${n}`);
     next(n + 1);
   });
 };
 
 // Preallocate the file with a write that is much larger than any overwrite.
-fs.writeSync(pages, Buffer.alloc(PLACES * PLACE_BYTES), 0, PLACES * PLACE_BYTES, 0);
+fs.writeSync(pages, Buffer.alloc(SLOTS * SLOT_BYTES), 0, SLOTS * SLOT_BYTES, 0);
 if (only === 'pages') {
   const next = (n) => writePage(n, next);
   return next(1);
@@ -54,13 +54,13 @@ db.open({}, (openError) => {
     const next = (n) => {
       db.put(`key-${n}`, Buffer.alloc(2000, n & 0xff), { sync: true }, (error) => {
         if (error) return fail(error);
-        say(`put ${n}`);
+        print(`put ${n}`);
         const text = Buffer.from(String(n).padStart(8, '0'));
         fs.write(slots, text, 0, 8, 0, (writeError) => {
           if (writeError) return fail(writeError);
           fs.fdatasync(slots, (syncError) => {
             if (syncError) return fail(syncError);
-            say(`slot ${n}`);
+            print(`slot ${n}`);
             // This write is never synced, so a power loss may discard it.
             db.put(`unsynced-${n}`, 'x', { sync: false }, (error2) => (error2 ? fail(error2) : writePage(n, next)));
           });

@@ -20,11 +20,11 @@ interface WriterOutput {
 }
 
 /** Runs the writer process until it has acknowledged `count` writes and then kills it. If it exits first, waits for the exit. */
-async function run(folder: string, count: number, onDone?: (n: number) => void, only: 'put' | 'page' = 'put'): Promise<WriterOutput> {
+async function run(directory: string, count: number, onDone?: (n: number) => void, only: 'put' | 'page' = 'put'): Promise<WriterOutput> {
   if (library === null) throw new Error('no library to preload');
-  mkdirSync(folder, { recursive: true });
-  const child = spawn(process.execPath, [join(__dirname, 'disk-process.cjs'), folder, ...(only === 'page' ? ['pages'] : [])], {
-    env: { ...process.env, ...shimEnvironment(library, shimFiles(folder)) },
+  mkdirSync(directory, { recursive: true });
+  const child = spawn(process.execPath, [join(__dirname, 'disk-process.cjs'), directory, ...(only === 'page' ? ['pages'] : [])], {
+    env: { ...process.env, ...shimEnvironment(library, shimFiles(directory)) },
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   const ended = once(child, 'close');
@@ -46,26 +46,26 @@ type Found = { readonly keys: number; readonly unsynced: number; readonly slot: 
  * Returns the record numbers in the `pages` file, oldest first. Checks that each record is in the correct slot and has its number at both
  * its start and its end.
  */
-function readPages(folder: string): number[] {
-  const bytes = readFileSync(join(folder, 'pages'));
-  const places = [0, 1, 2, 3].map((place) => bytes.subarray(place * 16384, (place + 1) * 16384));
-  return places
-    .map((text, place) => {
+function readPages(directory: string): number[] {
+  const bytes = readFileSync(join(directory, 'pages'));
+  const slots = [0, 1, 2, 3].map((slot) => bytes.subarray(slot * 16384, (slot + 1) * 16384));
+  return slots
+    .map((text, slot) => {
       const [first, last] = [text.subarray(0, 8), text.subarray(-8)].map((part) => (part[0] === 0 ? 0 : Number(part.toString())));
-      if (first === undefined || first !== last) throw new Error(`slot ${place} begins with ${first} and ends with ${last}`);
-      if (first !== 0 && first % 4 !== place) throw new Error(`record ${first} is in the wrong slot ${place}`);
+      if (first === undefined || first !== last) throw new Error(`slot ${slot} begins with ${first} and ends with ${last}`);
+      if (first !== 0 && first % 4 !== slot) throw new Error(`record ${first} is in the wrong slot ${slot}`);
       return first;
     })
     .sort((a, b) => a - b);
 }
 
-async function read(folder: string): Promise<Found> {
+async function read(directory: string): Promise<Found> {
   const rocksdb = createRequire(__filename)('rocksdb') as (path: string) => {
     open(options: object, done: (error?: Error | null) => void): void;
     getMany(keys: readonly string[], done: (error: Error | null, values: readonly (Buffer | undefined)[]) => void): void;
     close(done: (error?: Error | null) => void): void;
   };
-  const db = rocksdb(join(folder, 'db'));
+  const db = rocksdb(join(directory, 'db'));
   const until = (call: (done: (error?: Error | null) => void) => void): Promise<void> =>
     new Promise((resolve, reject) =>
       call((error) => (error === null || error === undefined ? resolve() : reject(new Error(error.message)))),
@@ -81,15 +81,15 @@ async function read(folder: string): Promise<Found> {
   const keys = await count('key');
   const unsynced = await count('unsynced');
   await until((done) => db.close(done));
-  return { keys, unsynced, slot: Number(readFileSync(join(folder, 'slots')).subarray(0, 8).toString()), pages: readPages(folder) };
+  return { keys, unsynced, slot: Number(readFileSync(join(directory, 'slots')).subarray(0, 8).toString()), pages: readPages(directory) };
 }
 
 onThisMachine('the fsync shim', () => {
   test('acknowledged synced writes survive a kill and a power loss', async () => {
-    const folder = join(root, 'synced');
-    const output = await run(folder, 300);
-    losePower(folder, shimFiles(folder));
-    const found = await read(folder);
+    const directory = join(root, 'synced');
+    const output = await run(directory, 300);
+    losePower(directory, shimFiles(directory));
+    const found = await read(directory);
     expect(output.put).toBeGreaterThanOrEqual(300);
     expect(found.keys).toBeGreaterThanOrEqual(output.put);
     expect(found.slot).toBeGreaterThanOrEqual(output.slot);
@@ -102,13 +102,13 @@ onThisMachine('the fsync shim', () => {
   }, 60_000);
 
   test('if syncs are skipped, acknowledged appends and overwrites are lost', async () => {
-    const folder = join(root, 'skipped');
-    const output = await run(folder, 300, (n) => {
-      if (n === 100) setFault(shimFiles(folder), 'skip');
+    const directory = join(root, 'skipped');
+    const output = await run(directory, 300, (n) => {
+      if (n === 100) setFault(shimFiles(directory), 'skip');
     });
-    clearFault(shimFiles(folder));
-    losePower(folder, shimFiles(folder));
-    const found = await read(folder);
+    clearFault(shimFiles(directory));
+    losePower(directory, shimFiles(directory));
+    const found = await read(directory);
     expect(output.put).toBeGreaterThanOrEqual(300);
     expect(found.keys).toBeGreaterThanOrEqual(100);
     expect(found.keys).toBeLessThan(output.put);
@@ -127,12 +127,12 @@ onThisMachine('the fsync shim', () => {
   ] as const)(
     'the injected disk fault %s causes an error when writing a %s',
     async (kind, only, expected) => {
-      const folder = join(root, `${kind}-${only}`);
+      const directory = join(root, `${kind}-${only}`);
       const output = await run(
-        folder,
+        directory,
         100_000,
         (n) => {
-          if (n === 20) setFault(shimFiles(folder), kind);
+          if (n === 20) setFault(shimFiles(directory), kind);
         },
         only,
       );
@@ -142,30 +142,30 @@ onThisMachine('the fsync shim', () => {
   );
 
   test('a power loss discards only the data that a failed O_DSYNC write left in the page cache', async () => {
-    const folder = join(root, 'failed-page');
+    const directory = join(root, 'failed-page');
     const output = await run(
-      folder,
+      directory,
       100_000,
       (n) => {
-        if (n === 20) setFault(shimFiles(folder), 'eio');
+        if (n === 20) setFault(shimFiles(directory), 'eio');
       },
       'page',
     );
     const failed = output.page + 1;
-    expect(readPages(folder)).toEqual([failed - 3, failed - 2, failed - 1, failed]);
-    losePower(folder, shimFiles(folder));
-    expect(readPages(folder)).toEqual([failed - 4, failed - 3, failed - 2, failed - 1]);
+    expect(readPages(directory)).toEqual([failed - 3, failed - 2, failed - 1, failed]);
+    losePower(directory, shimFiles(directory));
+    expect(readPages(directory)).toEqual([failed - 4, failed - 3, failed - 2, failed - 1]);
   }, 60_000);
 
   test.each(['put', 'page'] as const)(
     'while the disk hangs, no %s write is acknowledged',
     async (only) => {
-      const folder = join(root, `hanging-${only}`);
+      const directory = join(root, `hanging-${only}`);
       let hungFrom = 0;
       let longest = 0;
       let last = 0;
       await run(
-        folder,
+        directory,
         60,
         (n) => {
           const now = performance.now();
@@ -173,8 +173,8 @@ onThisMachine('the fsync shim', () => {
           last = now;
           if (n !== 20) return;
           hungFrom = now;
-          setFault(shimFiles(folder), 'hang');
-          setTimeout(() => clearFault(shimFiles(folder)), 300);
+          setFault(shimFiles(directory), 'hang');
+          setTimeout(() => clearFault(shimFiles(directory)), 300);
         },
         only,
       );
@@ -185,29 +185,29 @@ onThisMachine('the fsync shim', () => {
 });
 
 test('a power loss keeps a synchronous write and undoes adjacent unsynced overwrites', () => {
-  const folder = join(root, 'beside');
-  mkdirSync(folder);
-  const file = join(folder, 'pages');
+  const directory = join(root, 'beside');
+  mkdirSync(directory);
+  const file = join(directory, 'pages');
   writeFileSync(file, 'ABCDEFGHIJ');
   const { dev, ino } = statSync(file);
   const hex = (text: string): string => Buffer.from(text).toString('hex');
   const lines = ['10', `0 ${hex('abcdefgh')}`, '2 +3', `3 ${hex('xyz')}`, '4 +1'];
-  const files = shimFiles(folder);
+  const files = shimFiles(directory);
   writeFileSync(files.record, lines.map((line) => `${dev} ${ino} ${line}\n`).join(''));
   // The shim's record says that bytes 2 to 4 of "abcdefgh" were overwritten synchronously, as was the middle byte of the later "xyz". Only
   // those writes survive the power loss.
-  losePower(folder, files);
+  losePower(directory, files);
   expect(readFileSync(file, 'utf8')).toBe('abCxEfghIJ');
 });
 
 test('after a power loss, a file that was never synced keeps the length that its O_DSYNC writes gave it', () => {
-  const folder = join(root, 'grown');
-  mkdirSync(folder);
-  const file = join(folder, 'pages');
+  const directory = join(root, 'grown');
+  mkdirSync(directory);
+  const file = join(directory, 'pages');
   writeFileSync(file, 'ABCDEFGHIJ');
   const { dev, ino } = statSync(file);
-  const files = shimFiles(folder);
+  const files = shimFiles(directory);
   writeFileSync(files.record, `${dev} ${ino} 4 +3\n${dev} ${ino} 0 +2\n`);
-  expect(losePower(folder, files)).toBe(3);
+  expect(losePower(directory, files)).toBe(3);
   expect(readFileSync(file, 'utf8')).toBe('ABCDEFG');
 });

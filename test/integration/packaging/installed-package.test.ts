@@ -18,8 +18,8 @@ function run(command: string, args: readonly string[], cwd = project): string {
 
 beforeAll(() => {
   run(process.execPath, [join('.config', 'scripts', 'package.mjs')], repositoryRoot);
-  for (const folder of ['.', './dist/client'])
-    run('npm', ['pack', folder, '--ignore-scripts', '--pack-destination', project], repositoryRoot);
+  for (const directory of ['.', './dist/client'])
+    run('npm', ['pack', directory, '--ignore-scripts', '--pack-destination', project], repositoryRoot);
   writeFileSync(join(project, 'package.json'), '{ "private": true }');
   const packed = readdirSync(project).filter((name) => name.endsWith('.tgz'));
   expect(packed).toHaveLength(2);
@@ -64,10 +64,10 @@ test(
     const bin = (name: string): string => join(project, 'node_modules', '.bin', name);
     expect(run(bin('grove-replica'), ['--version'])).toMatch(/^\d+\.\d+\.\d+/);
     const [port = 0] = await freePorts(40);
-    const folder = join(project, 'data');
-    mkdirSync(folder);
+    const directory = join(project, 'data');
+    mkdirSync(directory);
     const ports = ['--base-port', String(port - 11), '--console-port', String(port + 39)];
-    const args = ['start', '--replicas', '1', '--no-zookeeper', ...ports, '--data', folder];
+    const args = ['start', '--replicas', '1', '--no-zookeeper', ...ports, '--data', directory];
     const cluster = spawn(bin('grove'), args, { cwd: project, stdio: ['ignore', 'pipe', 'inherit'] });
     let output = '';
     cluster.stdout.on('data', (piece: Buffer) => (output += piece.toString()));
@@ -86,7 +86,7 @@ test(
       await until('the cluster exits', 20_000, () => cluster.exitCode !== null);
     }
     expect(cluster.exitCode).toBe(0);
-    expect(existsSync(join(folder, 'replica-1'))).toBe(true);
+    expect(existsSync(join(directory, 'replica-1'))).toBe(true);
   },
   minutes,
 );

@@ -15,12 +15,12 @@ jest.mock('../../../packages/local-cluster/src/free-ports', () => {
   return { ...actual, claimFreePorts: jest.fn(actual.claimFreePorts) };
 });
 
-let folder: string;
+let directory: string;
 let grove: LocalCluster | null = null;
 let client: GroveClient | null = null;
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'grove-test-'));
+  directory = mkdtempSync(join(tmpdir(), 'grove-test-'));
 });
 
 afterEach(async () => {
@@ -28,7 +28,7 @@ afterEach(async () => {
   await grove?.stop();
   grove = null;
   client = null;
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 const text = async (path: string): Promise<string | undefined> =>
@@ -70,17 +70,17 @@ describe('startReplica', () => {
   }, 30_000);
 
   test('keeps data in a given dataDir for the next run', async () => {
-    grove = await startReplica({ dataDir: folder });
+    grove = await startReplica({ dataDir: directory });
     client = await connect({ endpoints: grove.endpoints });
     await client.create('/kept', 'value');
     await client.close();
     await grove.stop();
-    await expect(startCluster({ dataDir: folder, replicas: 3 })).rejects.toThrow(
-      `${folder} contains a 1-replica cluster, but 3 replicas were requested`,
+    await expect(startCluster({ dataDir: directory, replicas: 3 })).rejects.toThrow(
+      `${directory} contains a 1-replica cluster, but 3 replicas were requested`,
     );
-    grove = await startCluster({ dataDir: folder });
+    grove = await startCluster({ dataDir: directory });
     expect(grove.replicas).toHaveLength(1);
-    await expect(startReplica({ dataDir: folder })).rejects.toThrow('check whether the cluster is already running');
+    await expect(startReplica({ dataDir: directory })).rejects.toThrow('check whether the cluster is already running');
     client = await connect({ endpoints: grove.endpoints });
     expect(await text('/kept')).toBe('value');
   }, 30_000);
@@ -110,7 +110,7 @@ describe('startReplica', () => {
     const claim = await claimFreePorts(1);
     const server = createServer().listen(claim.basePort + 11, '127.0.0.1');
     jest.mocked(claimFreePorts).mockResolvedValueOnce(claim);
-    grove = await startReplica({ dataDir: folder });
+    grove = await startReplica({ dataDir: directory });
     expect(grove.endpoints).not.toEqual([`127.0.0.1:${claim.basePort + 11}`]);
     client = await connect({ endpoints: grove.endpoints });
     await client.create('/a', null);
@@ -156,8 +156,8 @@ describe('a program that never calls stop', () => {
   test.each(['end', 'hang'])(
     'leaves no process or temporary directory behind (%s)',
     async (how) => {
-      const temporary = mkdtempSync(join(folder, 'tmp-'));
-      const child = spawn(process.execPath, ['-e', script, join(folder, 'data'), how], {
+      const temporary = mkdtempSync(join(directory, 'tmp-'));
+      const child = spawn(process.execPath, ['-e', script, join(directory, 'data'), how], {
         stdio: ['ignore', 'pipe', 'inherit'],
         env: { ...process.env, TMPDIR: temporary },
       });
@@ -170,7 +170,7 @@ describe('a program that never calls stop', () => {
       expect(await ended).toBe(how === 'hang' ? 'SIGKILL' : 0);
       await until('the replicas exit', 10_000, () => !pids.some(isAlive));
       await until('the temporary directory is removed', 10_000, () => readdirSync(temporary).length === 0);
-      expect(existsSync(join(folder, 'data', 'replica-1'))).toBe(true);
+      expect(existsSync(join(directory, 'data', 'replica-1'))).toBe(true);
     },
     60_000,
   );

@@ -109,7 +109,7 @@ describe('npm start', () => {
     await client.create('/kept', Buffer.from('value'));
     client.close();
     // Check that the replicas also serve the ZooKeeper protocol.
-    expect(await askZooKeeper(cluster.basePort + 40 + 3, 'isro')).toBe('rw');
+    expect(await sendFourLetterWord(cluster.basePort + 40 + 3, 'isro')).toBe('rw');
 
     const pid = await cluster.pid(3);
     process.kill(pid, 'SIGKILL');
@@ -139,11 +139,11 @@ describe('npm start', () => {
   test('prints a one-line error for a port in use, the data directory of another cluster, or an invalid flag', async () => {
     cluster = await LocalCluster.create(1);
     const port = cluster.basePort + 21;
-    const taker = await listen(port);
+    const blockingServer = await listen(port);
     cluster.start();
     expect(await cluster.ended()).toEqual({ code: 1, signal: null });
     expect(cluster.output).toMatch(new RegExp(`^grove: port ${port} is in use[^\n]*\n$`));
-    await new Promise((resolve) => taker.close(resolve));
+    await new Promise((resolve) => blockingServer.close(resolve));
 
     cluster.start();
     await cluster.ready();
@@ -184,32 +184,32 @@ describe('npm start', () => {
 
 describe('grove start', () => {
   test('works outside the repository and stores its data in the working directory', async () => {
-    const folder = newDataDirectory('grove-start');
+    const directory = newDataDirectory('grove-start');
     const [first] = await freePorts(40);
     const basePort = (first ?? 0) - 10;
     const command = join(repositoryRoot, 'services', 'cli', 'bin', 'grove.cjs');
     const args = ['start', '--replicas', '1', '--no-zookeeper', '--no-console', '--base-port', String(basePort)];
-    const child = spawn(process.execPath, [command, ...args], { cwd: folder, stdio: ['ignore', 'pipe', 'inherit'] });
+    const child = spawn(process.execPath, [command, ...args], { cwd: directory, stdio: ['ignore', 'pipe', 'inherit'] });
     try {
       let output = '';
       child.stdout.on('data', (piece: Buffer) => (output += piece.toString()));
       await until('the next steps are printed', 30_000, () => output.includes('npx grove create /hello world'));
       expect(output).toContain(`endpoints 127.0.0.1:${basePort + 11}\n`);
-      expect(existsSync(join(folder, '.grove', 'replica-1'))).toBe(true);
+      expect(existsSync(join(directory, '.grove', 'replica-1'))).toBe(true);
       child.kill('SIGINT');
       await until('the process exits', 20_000, () => child.exitCode !== null);
       expect([child.exitCode, output.split('\n').at(-2)]).toEqual([0, 'stopped']);
     } finally {
       child.kill('SIGKILL');
-      rmSync(folder, { recursive: true, force: true });
+      rmSync(directory, { recursive: true, force: true });
     }
   }, 60_000);
 });
 
 describe('immediate exit of a replica', () => {
   test('succeeds even if a worker thread is stuck in disk I/O, which would block a normal exit forever', async () => {
-    const folder = newDataDirectory('exit');
-    const fifo = join(folder, 'fifo');
+    const directory = newDataDirectory('exit');
+    const fifo = join(directory, 'fifo');
     spawnSync('mkfifo', [fifo]);
     // The script opens a FIFO that has no writer. That blocks a thread indefinitely, which simulates a hung fsync.
     const script = (exit: string): string => `
@@ -218,19 +218,19 @@ describe('immediate exit of a replica', () => {
     const exitNow = JSON.stringify(join(repositoryRoot, 'services', 'replica', 'dist', 'process', 'exit-now.js'));
     const ordinary = spawnSync(process.execPath, ['-e', script('process.exit(1)')], { timeout: 2_500, killSignal: 'SIGKILL' });
     const ours = spawnSync(process.execPath, ['-e', script(`require(${exitNow}).exitNow(1)`)], { timeout: 10_000, killSignal: 'SIGTERM' });
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
     expect(ordinary.error).toMatchObject({ code: 'ETIMEDOUT' });
     expect({ error: ours.error, signal: ours.signal }).toEqual({ error: undefined, signal: 'SIGKILL' });
   }, 30_000);
 });
 
-function askZooKeeper(port: number, word: string): Promise<string> {
+function sendFourLetterWord(port: number, word: string): Promise<string> {
   return new Promise((resolve, reject) => {
     const socket = connect(port, '127.0.0.1', () => socket.write(word));
     socket.setEncoding('utf8');
-    socket.once('data', (answer: string) => {
+    socket.once('data', (response: string) => {
       socket.destroy();
-      resolve(answer);
+      resolve(response);
     });
     socket.once('error', reject);
   });

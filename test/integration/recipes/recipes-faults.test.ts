@@ -128,7 +128,7 @@ async function gate(grove: Recipes): Promise<{ createdMs: number; removedMs: num
 
 /** Waits until every recipe makes progress in every process, caches and instance lists are up to date, and all work is done. */
 async function waitUntilSettled(
-  what: string,
+  description: string,
   workers: readonly ServerProcess[],
   written: () => WrittenRecord[],
   value: number,
@@ -137,7 +137,7 @@ async function waitUntilSettled(
   const fromMs = nowMs();
   const missing = (): string[] => {
     const ended = workers.find(({ exitStatus: endState }) => endState !== null);
-    if (ended !== undefined) throw new Error(`${what}: a worker exited: ${ended.logTail()}`);
+    if (ended !== undefined) throw new Error(`${description}: a worker exited: ${ended.logTail()}`);
     const records = written();
     const found: string[] = [];
     for (const by of NAMES) {
@@ -162,9 +162,9 @@ async function waitUntilSettled(
     return found;
   };
   try {
-    await until(what, 25_000, () => missing().length === 0);
+    await until(description, 25_000, () => missing().length === 0);
   } catch (error) {
-    throw new Error(`${what}: did not recover: ${missing().join('; ')}`, { cause: error });
+    throw new Error(`${description}: did not recover: ${missing().join('; ')}`, { cause: error });
   }
 }
 
@@ -219,8 +219,8 @@ function recordsOf(text: string): WrittenRecord[] {
 function summaryOf(records: readonly WrittenRecord[]): string {
   const counts = new Map<string, number>();
   for (const record of records) {
-    const what = record.type === 'hold' ? `${record.kind.split(' ')[0]}${record.isLost ? ', lost' : ''}` : record.type;
-    counts.set(what, (counts.get(what) ?? 0) + 1);
+    const label = record.type === 'hold' ? `${record.kind.split(' ')[0]}${record.isLost ? ', lost' : ''}` : record.type;
+    counts.set(label, (counts.get(label) ?? 0) + 1);
   }
   return [...counts].map(([what, count]) => `${what}: ${count}`).join('; ');
 }

@@ -17,7 +17,7 @@ export interface HolderRecord {
 }
 
 const nowMs = (): number => Number(process.hrtime.bigint() / 1_000n) / 1_000;
-const say = (record: HolderRecord): void => void process.stdout.write(`${JSON.stringify(record)}\n`);
+const print = (record: HolderRecord): void => void process.stdout.write(`${JSON.stringify(record)}\n`);
 
 async function main(): Promise<void> {
   const grove = await connectRecipes({ endpoints: endpoints.split(','), sessionTimeoutMs: Number(sessionTimeoutMs) });
@@ -42,7 +42,7 @@ async function main(): Promise<void> {
     all.push(grove.elect('/h/leader', keep('leader'), { signal: resigning.signal }));
     const ends = Promise.allSettled(all);
     while (signals.size < all.length) await sleep(1);
-    say({ round, lastHeldMs: null });
+    print({ round, lastHeldMs: null });
     const lastHeldMs: Record<string, number> = {};
     const held = new Map(signals);
     while (held.size > 0) {
@@ -56,7 +56,7 @@ async function main(): Promise<void> {
       await sleep(0);
     }
     resigning.abort();
-    say({ round, lastHeldMs });
+    print({ round, lastHeldMs });
     await ends;
   }
 }

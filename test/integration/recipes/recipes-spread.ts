@@ -57,9 +57,9 @@ async function measure(processes: number, each: number, keys: number, perSecond:
     }
     await client.sync();
     await sleep(2_000);
-    const answers = children.map((child) => nextMessage<{ latencies: number[] }>(child));
+    const responses = children.map((child) => nextMessage<{ latencies: number[] }>(child));
     for (const child of children) child.send('report');
-    const latencies = (await Promise.all(answers)).flatMap((answer) => answer.latencies).sort((one, other) => one - other);
+    const latencies = (await Promise.all(responses)).flatMap((response) => response.latencies).sort((one, other) => one - other);
     const at = (part: number): string => (latencies[Math.min(latencies.length - 1, Math.floor(latencies.length * part))] ?? NaN).toFixed(1);
     console.log(
       `${processes * each} caches in ${processes} processes, ${keys} keys, ${changes} changes at ${perSecond}/s: ${latencies.length} of ${

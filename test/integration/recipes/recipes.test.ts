@@ -71,9 +71,9 @@ describe('lock', () => {
 
   test('notifies the holder if its lock node is deleted', async () => {
     const hold = await one.lock('/locks/deleted');
-    const told = new Promise((resolve) => hold.signal.addEventListener('abort', resolve));
+    const aborted = new Promise((resolve) => hold.signal.addEventListener('abort', resolve));
     await other.client.delete(hold.znode);
-    await told;
+    await aborted;
     expect(hold.signal.reason).toMatchObject({ name: 'HoldLostError', lost: 'deleted' });
     await hold.release();
   });

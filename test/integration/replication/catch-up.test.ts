@@ -62,7 +62,7 @@ async function flood(endpoint: string, writes: number): Promise<void> {
   const WINDOW = 1_000;
   const paths = Array.from({ length: ZNODES }, (_, n) => `/flood/n${n}`);
   let sent = 0;
-  let answered = 0;
+  let completed = 0;
   await new Promise<void>((resolve, reject) => {
     const next = (connection: Awaited<ReturnType<typeof connectGrove>>, count: number): void => {
       for (let n = 0; n < count && sent < writes; n++, sent++) {
@@ -74,9 +74,9 @@ async function flood(endpoint: string, writes: number): Promise<void> {
     };
     const events = {
       onAnswers: (count: number, failures: number): void => {
-        answered += count;
+        completed += count;
         if (failures > 0) reject(new Error(`${failures} writes failed`));
-        else if (answered === writes) resolve();
+        else if (completed === writes) resolve();
         else opened.then((connection) => next(connection, count), reject);
       },
       onLost: reject,

@@ -9,7 +9,7 @@ const IN_FLIGHT = 6;
 /** The delay between a session's batches of writes. The load can be light, because the test checks outcomes rather than throughput. */
 const PACE_MS = 100;
 const SESSION_TIMEOUT_MS = 20_000;
-const READS_UNDER_WAY = 200;
+const READS_IN_FLIGHT = 200;
 
 /** The result of one write, as reported to the caller. */
 interface WriteResult {
@@ -149,7 +149,7 @@ async function checkResults(reader: GroveClient, writers: readonly Writer[]): Pr
   const left = creates.values();
   const wrong: string[] = [];
   await Promise.all(
-    Array.from({ length: READS_UNDER_WAY }, async () => {
+    Array.from({ length: READS_IN_FLIGHT }, async () => {
       for (const { path, zxid } of left) {
         const stat = await reader.exists(path);
         if (stat?.czxid !== zxid) wrong.push(`${path} was made at ${zxid}, the tree says ${stat?.czxid ?? 'nothing'}`);

@@ -45,9 +45,9 @@ describe('reads while the leader is suspended (SIGSTOP) and resumed', () => {
         for (let n = 0; n < READS_AFTER; n++) late.push(readUnary(old), readInSession(session));
 
         for (const seen of await Promise.all(early)) expectNotBefore(seen, beforeStop);
-        const answered = await Promise.all(late);
-        for (const seen of answered) expectNotBefore(seen, floor);
-        expect(answered.filter((seen) => typeof seen === 'number').length).toBeGreaterThan(READS_AFTER);
+        const results = await Promise.all(late);
+        for (const seen of results) expectNotBefore(seen, floor);
+        expect(results.filter((seen) => typeof seen === 'number').length).toBeGreaterThan(READS_AFTER);
         await until('the resumed leader is a follower', 10_000, async () => (await cluster.status(leader)).role === 'follower');
         await cluster.waitReady();
         await session.close();

@@ -16,7 +16,7 @@ const CLI_MAIN = join(repositoryRoot, 'services', 'cli', 'bin', 'grove.cjs');
 const PASSWORD = 'super:secret';
 const SUPERUSER = `super:${createHash('sha1').update(PASSWORD).digest('base64')}`;
 const auth = [{ scheme: 'digest', credential: PASSWORD }];
-const FOUNDERS = 3;
+const INITIAL_MEMBERS = 3;
 const ADDED = 4;
 
 const run = promisify(execFile);
@@ -38,8 +38,8 @@ function votersSeenBy(cluster: GroveCluster, id: number): Promise<string> {
 test('writes on an unaffected replica never fail while a fourth replica is added and then the leader and a dead replica are removed', async () => {
   const options = {
     name: 'membership',
-    replicas: FOUNDERS + 1,
-    founders: FOUNDERS,
+    replicas: INITIAL_MEMBERS + 1,
+    founders: INITIAL_MEMBERS,
     zooKeeper: true,
     flags: { 'superuser-digest': SUPERUSER },
     env: { GROVE_ZOOKEEPER_RECONFIG: 'true' },
@@ -93,7 +93,7 @@ test('writes on an unaffected replica never fail while a fourth replica is added
 }, 90_000);
 
 test('writes on the remaining original replica never fail while one command replaces two of three voters, including the leader', async () => {
-  const options = { name: 'replacement', replicas: FOUNDERS + 2, founders: FOUNDERS, flags: { 'superuser-digest': SUPERUSER } };
+  const options = { name: 'replacement', replicas: INITIAL_MEMBERS + 2, founders: INITIAL_MEMBERS, flags: { 'superuser-digest': SUPERUSER } };
   await withCluster(options, async (cluster) => {
     const leader = await cluster.leader();
     const [stays = 0, other = 0] = [1, 2, 3].filter((id) => id !== leader);
@@ -153,8 +153,8 @@ async function removeByZooKeeper(cluster: GroveCluster, by: number, gone: number
     const data = reply?.result?.type === 'reconfig' ? Buffer.from(reply.result.data ?? []).toString() : '';
     expect(data).toContain(`server.${by}=${cluster.peerAddress(by)}:`);
     expect(data).not.toContain(`server.${gone}=`);
-    const told = client.received.map(({ what }) => what);
-    expect(told.indexOf('event')).toBe(told.length - 2);
+    const messageTypes = client.received.map(({ what }) => what);
+    expect(messageTypes.indexOf('event')).toBe(messageTypes.length - 2);
     expect(await client.request({ type: 'getData', path: '/zookeeper/config', watch: false })).toMatchObject({
       result: { data: Buffer.from(data), stat: { mzxid: Number.parseInt(data.split('version=')[1] ?? '', 16) } },
     });

@@ -59,11 +59,11 @@ describe('a replica without a quorum', () => {
       await client.create('/app/setting', 'kept', { parents: true });
       await client.close();
       for (const id of others) await cluster.kill(id);
-      const folder = mkdtempSync(join(tmpdir(), 'grove-export-'));
+      const directory = mkdtempSync(join(tmpdir(), 'grove-export-'));
       const command = [join(repositoryRoot, 'services', 'cli', 'bin', 'grove.cjs'), '--read-only', '--endpoints', cluster.endpoint(left)];
-      await promisify(execFile)(process.execPath, [...command, 'export', '/app', folder]);
-      expect(readFileSync(join(folder, 'setting'), 'utf8')).toBe('kept');
-      rmSync(folder, { recursive: true });
+      await promisify(execFile)(process.execPath, [...command, 'export', '/app', directory]);
+      expect(readFileSync(join(directory, 'setting'), 'utf8')).toBe('kept');
+      rmSync(directory, { recursive: true });
     });
   }, 60_000);
 

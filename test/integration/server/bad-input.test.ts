@@ -59,9 +59,9 @@ describe('bad input', () => {
 
   test('a wrong secret for a live session returns SESSIONEXPIRED and does not affect the session', async () => {
     const session = await client.openSession(6_000);
-    const stranger = { ...session, session_secret: Buffer.alloc(16, 1) };
-    await expect(client.keepAlive(stranger)).rejects.toMatchObject({ status: grpcStatus.FAILED_PRECONDITION, reason: 'SESSIONEXPIRED' });
-    await expect(client.closeSession(stranger)).rejects.toMatchObject({ reason: 'SESSIONEXPIRED' });
+    const wrongSecret = { ...session, session_secret: Buffer.alloc(16, 1) };
+    await expect(client.keepAlive(wrongSecret)).rejects.toMatchObject({ status: grpcStatus.FAILED_PRECONDITION, reason: 'SESSIONEXPIRED' });
+    await expect(client.closeSession(wrongSecret)).rejects.toMatchObject({ reason: 'SESSIONEXPIRED' });
     await client.keepAlive(session);
     await client.closeSession(session);
     await expect(client.keepAlive(session)).rejects.toMatchObject({ reason: 'SESSIONEXPIRED' });

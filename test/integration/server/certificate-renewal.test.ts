@@ -29,13 +29,13 @@ const inDays = (days: number): Date => new Date(Math.floor(Date.now() / 1_000) *
 
 /** Keeps one certificate directory per replica and listener (client or peer), as in a Kubernetes pod. */
 class CertificateDirectories {
-  private readonly folder = mkdtempSync(join(tmpdir(), 'grove-renewal-'));
+  private readonly root = mkdtempSync(join(tmpdir(), 'grove-renewal-'));
   private version = 0;
 
   environment(id: number): Record<string, string> {
     const of = (side: Side) => {
       const name = `GROVE_${side.toUpperCase()}_TLS`;
-      const file = (each: string): string => join(this.folder, `${side}-${id}`, each);
+      const file = (each: string): string => join(this.root, `${side}-${id}`, each);
       return { [`${name}_CERT`]: file('tls.crt'), [`${name}_KEY`]: file('tls.key'), [`${name}_CA`]: file('ca.crt') };
     };
     return { ...of('client'), ...of('peer') };
@@ -46,32 +46,32 @@ class CertificateDirectories {
    * replicas, switches a symlink to a new directory, as Kubernetes does.
    */
   async write(id: number, side: Side, issued: Issued, authorities: readonly Authority[]): Promise<void> {
-    const folder = join(this.folder, `${side}-${id}`);
+    const directory = join(this.root, `${side}-${id}`);
     const contents = { 'tls.crt': issued.cert, 'tls.key': issued.key, 'ca.crt': Buffer.concat(authorities.map(({ cert }) => cert)) };
-    const isFirst = !existsSync(folder);
+    const isFirst = !existsSync(directory);
     this.version += 1;
-    mkdirSync(folder, { recursive: true });
+    mkdirSync(directory, { recursive: true });
     if (id === 3) {
       for (const [name, content] of Object.entries(contents)) {
-        writeFileSync(join(folder, name), content.subarray(0, content.length / 2));
+        writeFileSync(join(directory, name), content.subarray(0, content.length / 2));
         if (!isFirst) await pause(100);
-        writeFileSync(join(folder, name), content);
+        writeFileSync(join(directory, name), content);
         if (!isFirst) await pause(100);
       }
       return;
     }
     const data = `..${this.version}`;
-    mkdirSync(join(folder, data));
+    mkdirSync(join(directory, data));
     for (const [name, content] of Object.entries(contents)) {
-      writeFileSync(join(folder, data, name), content);
-      if (isFirst) symlinkSync(join('..data', name), join(folder, name));
+      writeFileSync(join(directory, data, name), content);
+      if (isFirst) symlinkSync(join('..data', name), join(directory, name));
     }
-    symlinkSync(data, join(folder, '..data_tmp'));
-    renameSync(join(folder, '..data_tmp'), join(folder, '..data'));
+    symlinkSync(data, join(directory, '..data_tmp'));
+    renameSync(join(directory, '..data_tmp'), join(directory, '..data'));
   }
 
   remove(): void {
-    rmSync(this.folder, { recursive: true });
+    rmSync(this.root, { recursive: true });
   }
 }
 
@@ -123,9 +123,9 @@ class Load {
     this.requests += 3;
   }
 
-  private async counted(what: () => Promise<void>): Promise<void> {
+  private async counted(action: () => Promise<void>): Promise<void> {
     try {
-      await what();
+      await action();
     } catch (error) {
       this.failures.push(String(error));
       await pause(20);
@@ -152,17 +152,17 @@ const metricOf = async (cluster: GroveCluster, id: number, side: Side): Promise<
 const logOf = (cluster: GroveCluster, id: number): string => readFileSync(cluster.logFile(id), 'utf8');
 
 describe('certificate renewal', () => {
-  let folders: CertificateDirectories;
+  let directories: CertificateDirectories;
   beforeEach(() => {
-    folders = new CertificateDirectories();
+    directories = new CertificateDirectories();
   });
-  afterEach(() => folders.remove());
+  afterEach(() => directories.remove());
 
   test('no request fails while all certificates and then the CAs are rotated under load', async () => {
     const [old, next] = [new TestAuthority('CN=old'), new TestAuthority('CN=next')];
     const renew = async (name: string, issuer: Authority, authorities: readonly Authority[], days: number): Promise<void> => {
       const write = (id: number, side: Side) =>
-        folders.write(id, side, issuer.issue(`CN=${name}`, undefined, { until: inDays(days) }), authorities);
+        directories.write(id, side, issuer.issue(`CN=${name}`, undefined, { until: inDays(days) }), authorities);
       await Promise.all(ids.flatMap((id) => sides.map((side) => write(id, side))));
     };
     await renew('first', old, [old], 30);
@@ -172,7 +172,7 @@ describe('certificate renewal', () => {
         name: 'certificate-renewal',
         zooKeeper: true,
         env,
-        envOf: (_folder, id) => ({ ...folders.environment(id), GROVE_CLIENT_WORKERS: id === 1 ? '1' : '0' }),
+        envOf: (_dataDir, id) => ({ ...directories.environment(id), GROVE_CLIENT_WORKERS: id === 1 ? '1' : '0' }),
       },
       async (cluster) => {
         const startMs = performance.now();
@@ -195,17 +195,17 @@ describe('certificate renewal', () => {
             const shown = await Promise.all(ports.map((port) => presentedSubject(port, own)));
             return shown.every((each) => each === `CN=${name}`);
           });
-        const isSaid = (days: number): Promise<unknown> =>
+        const untilReported = (days: number): Promise<unknown> =>
           until(`the metric reports ${days} days`, 5_000, async () => {
-            const said = await Promise.all(ids.flatMap((id) => sides.map((side) => metricOf(cluster, id, side))));
-            return said.every((seconds) => Math.abs(seconds - inDays(days).getTime() / 1_000) < 60);
+            const reported = await Promise.all(ids.flatMap((id) => sides.map((side) => metricOf(cluster, id, side))));
+            return reported.every((seconds) => Math.abs(seconds - inDays(days).getTime() / 1_000) < 60);
           });
 
         await isShown('first');
-        await isSaid(30);
+        await untilReported(30);
         await renew('second', old, [old], 60);
         await isShown('second');
-        await isSaid(60);
+        await untilReported(60);
 
         const young = next.issue('CN=user');
         await expect(connect({ ...options(1), tls: { ca, ...young }, connectTimeoutMs: 2_000 })).rejects.toThrow();
@@ -217,7 +217,7 @@ describe('certificate renewal', () => {
         await isShown('fourth');
         await renew('fifth', next, [next], 90);
         await isShown('fifth');
-        await isSaid(90);
+        await untilReported(90);
         await load.stop();
         const seconds = ((performance.now() - startMs) / 1_000).toFixed(1);
         process.stdout.write(
@@ -240,15 +240,15 @@ describe('certificate renewal', () => {
   test('replicas with expired certificates reconnect as soon as the certificates are renewed', async () => {
     const authority = new TestAuthority('CN=replicas');
     const write = (until: Date): Promise<unknown> =>
-      Promise.all(ids.map((id) => folders.write(id, 'peer', authority.issue('CN=peer', undefined, { until }), [authority])));
+      Promise.all(ids.map((id) => directories.write(id, 'peer', authority.issue('CN=peer', undefined, { until }), [authority])));
     await write(inDays(30));
-    const onlyPeers = (id: number) => Object.fromEntries(Object.entries(folders.environment(id)).filter(([name]) => name.includes('PEER')));
-    await withCluster({ name: 'certificate-expiry', envOf: (_folder, id) => onlyPeers(id) }, async (cluster) => {
+    const onlyPeers = (id: number) => Object.fromEntries(Object.entries(directories.environment(id)).filter(([name]) => name.includes('PEER')));
+    await withCluster({ name: 'certificate-expiry', envOf: (_dataDir, id) => onlyPeers(id) }, async (cluster) => {
       const endsAt = new Date(Math.ceil(Date.now() / 1_000) * 1_000 + 10_000);
       await write(endsAt);
       await until('short-lived certificates are in use', 10_000, async () => {
-        const said = await Promise.all(ids.map((id) => metricOf(cluster, id, 'peer')));
-        return said.every((seconds) => seconds === endsAt.getTime() / 1_000);
+        const reported = await Promise.all(ids.map((id) => metricOf(cluster, id, 'peer')));
+        return reported.every((seconds) => seconds === endsAt.getTime() / 1_000);
       });
       await until('each replica logs that its certificate has expired', 15_000, () =>
         ids.every((id) => logOf(cluster, id).includes('the peer certificate has expired')),

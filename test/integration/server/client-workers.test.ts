@@ -78,14 +78,14 @@ onLinux(
 onLinux(
   'the connection limit applies across all workers, and the replica exits if a worker cannot be replaced',
   async () => {
-    const folder = newDataDirectory('worker-preload');
-    const preload = join(folder, 'preload.js');
+    const directory = newDataDirectory('worker-preload');
+    const preload = join(directory, 'preload.js');
     writeFileSync(preload, '');
     const flags = { 'client-workers': 2, 'client-connections-max': 2 };
     await withCluster({ name: 'full-workers', replicas: 1, flags, nodeArgs: ['--require', preload] }, async (cluster) => {
       // Remove the preload script's directory, so that no new worker thread can start. Worker threads inherit the replica's `--require`
       // option, and fail if the script is missing.
-      rmSync(folder, { recursive: true });
+      rmSync(directory, { recursive: true });
       const [host = '', port] = cluster.endpoint(1).split(':');
       const sockets = [1, 2].map(() => createConnection(Number(port), host).on('error', () => undefined));
       await Promise.all(sockets.map((socket) => once(socket, 'connect')));

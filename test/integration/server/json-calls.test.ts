@@ -45,9 +45,9 @@ testWithCurl(
         await until('the watch is live', 10_000, () => lines.includes('\n'));
 
         const { stdout } = await run('bash', ['-c', here(exampleUnder('Read and write'))]);
-        const answers = stdout.trimEnd().split('\n');
-        expect(answers).toHaveLength(4);
-        expect(JSON.parse(answers[1] ?? '')).toMatchObject({
+        const responses = stdout.trimEnd().split('\n');
+        expect(responses).toHaveLength(4);
+        expect(JSON.parse(responses[1] ?? '')).toMatchObject({
           data: Buffer.from('one').toString('base64'),
           stat: { version: 0, dataLength: 3 },
         });
@@ -115,11 +115,11 @@ test('the Connect client can call, watch and receive errors over every transport
 testWithCurl(
   `a client certificate authenticates over HTTP/1.1 and HTTP/2, and a graceful shutdown ends open streams${needs}`,
   async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'grove-json-'));
+    const directory = mkdtempSync(join(tmpdir(), 'grove-json-'));
     const authority = new TestAuthority('CN=Root');
     const file = (name: string, content: Buffer): string => {
-      writeFileSync(join(folder, name), content);
-      return join(folder, name);
+      writeFileSync(join(directory, name), content);
+      return join(directory, name);
     };
     const server = authority.issue('CN=server');
     const alice = authority.issue('CN=alice');
@@ -151,7 +151,7 @@ testWithCurl(
         expect(text()).toMatch(/\{"error":\{"code":"unavailable","message":".*\}\}\n$/);
       }
     });
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   },
   60_000,
 );

@@ -29,8 +29,8 @@ describe('limits', () => {
   test('the reported limits are enforced: exceeding one returns an error that names it, and the session continues', async () => {
     await withCluster({ name: 'limits', replicas: 1, flags }, async (cluster) => {
       const unary = new UnaryClient(cluster.endpoint(1));
-      const told = await unary.call<ServerInfo>('GetServerInfo', {});
-      expect(told).toMatchObject({
+      const info = await unary.call<ServerInfo>('GetServerInfo', {});
+      expect(info).toMatchObject({
         max_data_bytes: 1_000,
         max_frame_bytes: 131_072,
         max_multi_parts: 5,
@@ -41,18 +41,18 @@ describe('limits', () => {
       });
       const client = await connect({ endpoints: cluster.endpoints(), maxInFlight: 40 });
 
-      await client.create('/data', Buffer.alloc(told.max_data_bytes));
-      await expect(client.setData('/data', Buffer.alloc(told.max_data_bytes + 1))).rejects.toMatchObject({ name: 'DATATOOLARGE' });
-      await expect(unary.setData('/data', Buffer.alloc(told.max_data_bytes + 1))).rejects.toMatchObject({ reason: 'DATATOOLARGE' });
+      await client.create('/data', Buffer.alloc(info.max_data_bytes));
+      await expect(client.setData('/data', Buffer.alloc(info.max_data_bytes + 1))).rejects.toMatchObject({ name: 'DATATOOLARGE' });
+      await expect(unary.setData('/data', Buffer.alloc(info.max_data_bytes + 1))).rejects.toMatchObject({ reason: 'DATATOOLARGE' });
 
       const parts = (count: number): MultiPart[] => Array.from({ length: count }, () => ({ type: 'check', path: '/data', version: null }));
-      await client.multi(parts(told.max_multi_parts));
-      await expect(client.multi(parts(told.max_multi_parts + 1))).rejects.toMatchObject({ name: 'BADARGUMENTS' });
+      await client.multi(parts(info.max_multi_parts));
+      await expect(client.multi(parts(info.max_multi_parts + 1))).rejects.toMatchObject({ name: 'BADARGUMENTS' });
 
-      for (let n = 0; n < told.max_watches_per_session; n++) await client.addWatch(`/w${n}`, () => undefined);
+      for (let n = 0; n < info.max_watches_per_session; n++) await client.addWatch(`/w${n}`, () => undefined);
       await expect(client.addWatch('/one-more', () => undefined)).rejects.toBeInstanceOf(GroveError);
 
-      for (let n = 1; n < told.max_sessions; n++) await unary.openSession(10_000);
+      for (let n = 1; n < info.max_sessions; n++) await unary.openSession(10_000);
       await expect(unary.openSession(10_000)).rejects.toMatchObject({ reason: 'THROTTLEDOP' });
       await expect(connect({ endpoints: cluster.endpoints(), connectTimeoutMs: 1_500 })).rejects.toBeInstanceOf(GroveError);
 

@@ -23,7 +23,7 @@ interface Stall {
   readonly waitedMs: number;
 }
 
-const stallFile = (dataFolder: string): string => `${dataFolder}.stalls`;
+const stallFile = (dataDir: string): string => `${dataDir}.stalls`;
 
 /** Returns each replica's longest event loop stall after `since`, in milliseconds, excluding time spent waiting for a CPU. */
 function longestStalls(cluster: GroveCluster, since: number): number[] {
@@ -42,9 +42,9 @@ function probe(client: GroveClient, path: string): () => Promise<number> {
   let longestMs = 0;
   const loop = (async () => {
     while (running) {
-      const askedAt = performance.now();
+      const sentAt = performance.now();
       await client.setData(path, Buffer.alloc(8));
-      longestMs = Math.max(longestMs, performance.now() - askedAt);
+      longestMs = Math.max(longestMs, performance.now() - sentAt);
       await new Promise((resolve) => setTimeout(resolve, PROBE_EVERY_MS));
     }
   })();
@@ -61,7 +61,7 @@ describe(`${EPHEMERALS} ephemeral znodes in one session`, () => {
       {
         name: 'ephemerals',
         nodeArgs: ['--require', join(repositoryRoot, 'test', 'cluster', 'loop-stalls.cjs')],
-        envOf: (dataFolder) => ({ GROVE_TEST_STALLS: stallFile(dataFolder) }),
+        envOf: (dataDir) => ({ GROVE_TEST_STALLS: stallFile(dataDir) }),
       },
       async (cluster) => {
         const lost: string[] = [];
@@ -78,13 +78,13 @@ describe(`${EPHEMERALS} ephemeral znodes in one session`, () => {
         await watcher.sync();
         let received: SessionWatchEvent[] = [];
         await watcher.addWatch('/e', (event) => received.push(event), { recursive: true });
-        const parentTold: SessionWatchEvent[] = [];
-        await bystander.addWatch('/e', (event) => parentTold.push(event), { types: ['childrenChanged'] });
+        const parentEvents: SessionWatchEvent[] = [];
+        await bystander.addWatch('/e', (event) => parentEvents.push(event), { types: ['childrenChanged'] });
 
         /** Runs one phase of the test and reports its measurements. */
         const phase = async (name: string, type: SessionWatchEvent['type'], body: () => Promise<number>): Promise<void> => {
           received = [];
-          parentTold.length = 0;
+          parentEvents.length = 0;
           const since = Date.now();
           const stopProbe = probe(bystander, '/bystander');
           const startedAt = performance.now();
@@ -96,7 +96,7 @@ describe(`${EPHEMERALS} ephemeral znodes in one session`, () => {
           expect(new Set(received.map(({ path }) => path)).size).toBe(count);
           expect(received.every((event, n) => event.type === type && event.zxid >= (received[n - 1]?.zxid ?? 0))).toBe(true);
           if (type === 'deleted') expect(new Set(received.map(({ zxid }) => zxid)).size).toBe(1);
-          await until('the parent’s watcher receives as many events', 10_000, () => parentTold.length >= count);
+          await until('the parent’s watcher receives as many events', 10_000, () => parentEvents.length >= count);
           const stalls = longestStalls(cluster, since);
           console.log(
             `${name}: ${tookMs.toFixed(0)} ms until the last event; longest event loop stalls ${stalls.map((ms) => ms.toFixed(0)).join(', ')} ms; a bystander’s write waited ${waitMs.toFixed(0)} ms at most`,

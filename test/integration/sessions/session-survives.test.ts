@@ -2,7 +2,7 @@ import { connect, type GroveClient } from '@grove/client';
 import { until } from '../../cluster/until';
 import { withCluster } from '../../cluster/with-cluster';
 
-const UNDER_WAY = 50;
+const IN_FLIGHT = 50;
 const SESSION_TIMEOUT_MS = 10_000;
 
 describe('a TypeScript client session while each replica is killed once', () => {
@@ -29,7 +29,7 @@ describe('a TypeScript client session while each replica is killed once', () => 
       // A sequential create that was applied twice would leave a gap in the returned sequence numbers.
       const created: string[] = [];
       let stopped = false;
-      const lanes = Array.from({ length: UNDER_WAY }, async () => {
+      const lanes = Array.from({ length: IN_FLIGHT }, async () => {
         while (!stopped && !cluster.closed.aborted) {
           const { path, zxid } = await writer.create('/queue/n-', Buffer.from('x'), { sequential: true });
           created.push(`created ${path} ${zxid}`);

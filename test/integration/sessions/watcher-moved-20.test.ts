@@ -10,7 +10,7 @@ const CHANGES_EACH_ROUND = CHANGES / ROUNDS;
 const WRITERS = 2;
 /** Number of in-flight changes per writer. */
 const IN_FLIGHT = 400;
-const FOLDERS = 20;
+const PARENTS = 20;
 const SESSION_TIMEOUT_MS = 20_000;
 
 /** A change, as reported by a watch event or by the response to the write. */
@@ -26,17 +26,17 @@ describe(`a recursive watcher that is disconnected, loses its replica and fails 
       const [first] = writers;
       if (first === undefined) throw new Error('no session');
       await first.create('/tree', Buffer.alloc(0));
-      for (let n = 0; n < FOLDERS; n++) await first.create(`/tree/f${n}`, Buffer.alloc(0));
+      for (let n = 0; n < PARENTS; n++) await first.create(`/tree/f${n}`, Buffer.alloc(0));
 
       const endpoints = relays.map((relay) => relay.endpoint);
       const watcher = await connect({ endpoints, sessionTimeoutMs: SESSION_TIMEOUT_MS });
       await watcher.sync();
-      const told: Change[] = [];
+      const observed: Change[] = [];
       const lost: string[] = [];
       watcher.onState((state) => {
         if (state === 'EXPIRED') lost.push('the watcher’s session expired');
       });
-      await watcher.addWatch('/tree', (event) => told.push(event), { recursive: true, onLost: (error) => lost.push(error.message) });
+      await watcher.addWatch('/tree', (event) => observed.push(event), { recursive: true, onLost: (error) => lost.push(error.message) });
       const stream = watchStream('/tree', { endpoints, recursive: true, minZxid: watcher.lastZxid });
       await stream.live();
       const streamed: Change[] = [];
@@ -46,11 +46,11 @@ describe(`a recursive watcher that is disconnected, loses its replica and fails 
       // This promise is awaited below. The empty handler prevents an unhandled rejection in the meantime.
       reading.catch(() => undefined);
 
-      const made: Change[] = [];
+      const performed: Change[] = [];
       let running = -1;
       for (let round = 0; round < ROUNDS; round++) {
         // Inject the round's faults while its changes are in progress.
-        const changes = Promise.all(writers.map((writer, n) => change(writer, n, CHANGES_EACH_ROUND / WRITERS, made)));
+        const changes = Promise.all(writers.map((writer, n) => change(writer, n, CHANGES_EACH_ROUND / WRITERS, performed)));
         changes.catch(() => undefined);
         if (running >= 0) await cluster.waitReady([running]);
         running = await injectFaults(cluster, relays, watcher, endpoints, round);
@@ -58,15 +58,15 @@ describe(`a recursive watcher that is disconnected, loses its replica and fails 
       }
       await cluster.waitReady();
 
-      expect(made).toHaveLength(CHANGES);
-      await until('the session receives all events', 30_000, () => told.length >= CHANGES);
+      expect(performed).toHaveLength(CHANGES);
+      await until('the session receives all events', 30_000, () => observed.length >= CHANGES);
       await until('the Watch stream delivers all events', 30_000, () => streamed.length >= CHANGES);
       await stream.return();
       await reading;
       expect(lost).toEqual([]);
-      made.sort((one, other) => one.zxid - other.zxid);
-      expectSame(told, made);
-      expectSame(streamed, made);
+      performed.sort((one, other) => one.zxid - other.zxid);
+      expectSame(observed, performed);
+      expectSame(streamed, performed);
       await Promise.all([...writers, watcher].map((client) => client.close()));
       await Promise.all(relays.map((relay) => relay.close()));
       await cluster.waitSameDigest();
@@ -85,10 +85,10 @@ async function injectFaults(
   endpoints: readonly string[],
   round: number,
 ): Promise<number> {
-  const place = (): Promise<number> =>
+  const connectedReplica = (): Promise<number> =>
     until('the watcher is connected', 15_000, () => (watcher.endpoint === null ? null : endpoints.indexOf(watcher.endpoint) + 1));
-  relays[(await place()) - 1]?.disconnect();
-  const victim = await place();
+  relays[(await connectedReplica()) - 1]?.disconnect();
+  const victim = await connectedReplica();
   await cluster.kill(victim);
   cluster.startReplica(victim);
   const next = await until('the watcher has moved', 15_000, () => {
@@ -104,7 +104,7 @@ async function injectFaults(
 }
 
 /** Creates, updates and deletes znodes, and records each change from its response. */
-async function change(client: GroveClient, writer: number, count: number, made: Change[]): Promise<void> {
+async function change(client: GroveClient, writer: number, count: number, performed: Change[]): Promise<void> {
   let begun = 0;
   const lane = async (): Promise<void> => {
     while (begun < count) {
@@ -113,13 +113,13 @@ async function change(client: GroveClient, writer: number, count: number, made: 
       // parent znode.
       if (n + 3 <= count && n % 4 === 0) {
         begun += 2;
-        const path = `/tree/f${n % FOLDERS}/w${writer}-${made.length}-${n}`;
-        made.push({ type: 'created', path, zxid: (await client.create(path, Buffer.from('x'))).zxid });
-        made.push({ type: 'dataChanged', path, zxid: (await client.setData(path, Buffer.from('y'))).zxid });
-        made.push({ type: 'deleted', path, zxid: (await client.delete(path)).zxid });
+        const path = `/tree/f${n % PARENTS}/w${writer}-${performed.length}-${n}`;
+        performed.push({ type: 'created', path, zxid: (await client.create(path, Buffer.from('x'))).zxid });
+        performed.push({ type: 'dataChanged', path, zxid: (await client.setData(path, Buffer.from('y'))).zxid });
+        performed.push({ type: 'deleted', path, zxid: (await client.delete(path)).zxid });
       } else {
-        const path = `/tree/f${n % FOLDERS}`;
-        made.push({ type: 'dataChanged', path, zxid: (await client.setData(path, Buffer.from('z'))).zxid });
+        const path = `/tree/f${n % PARENTS}`;
+        performed.push({ type: 'dataChanged', path, zxid: (await client.setData(path, Buffer.from('z'))).zxid });
       }
     }
   };
@@ -127,14 +127,14 @@ async function change(client: GroveClient, writer: number, count: number, made: 
 }
 
 /** Like `toEqual` on the two lists, but faster, and reports the first difference. */
-function expectSame(told: readonly Change[], made: readonly Change[]): void {
-  const at = made.findIndex(({ type, path, zxid }, n) => told[n]?.type !== type || told[n].path !== path || told[n].zxid !== zxid);
+function expectSame(observed: readonly Change[], performed: readonly Change[]): void {
+  const at = performed.findIndex(({ type, path, zxid }, n) => observed[n]?.type !== type || observed[n].path !== path || observed[n].zxid !== zxid);
   if (at >= 0)
-    expect({ at, events: told.slice(Math.max(0, at - 2), at + 3).map(show) }).toEqual({
+    expect({ at, events: observed.slice(Math.max(0, at - 2), at + 3).map(show) }).toEqual({
       at,
-      events: made.slice(Math.max(0, at - 2), at + 3).map(show),
+      events: performed.slice(Math.max(0, at - 2), at + 3).map(show),
     });
-  expect(told).toHaveLength(made.length);
+  expect(observed).toHaveLength(performed.length);
 }
 
 function show({ type, path, zxid }: Change): string {

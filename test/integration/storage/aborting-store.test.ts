@@ -11,14 +11,14 @@ import { withCluster } from '../../cluster/with-cluster';
 const WAIT_MS = 30_000;
 
 /** Flips one bit in a property name of every RocksDB table file, so that RocksDB fails an assertion when it opens the database. */
-function corruptTables(folder: string): void {
-  const tables = readdirSync(folder).filter((name) => name.endsWith('.sst'));
+function corruptTables(directory: string): void {
+  const tables = readdirSync(directory).filter((name) => name.endsWith('.sst'));
   expect(tables).not.toEqual([]);
   for (const name of tables) {
-    const bytes = readFileSync(join(folder, name));
+    const bytes = readFileSync(join(directory, name));
     const at = bytes.lastIndexOf('raw.key.size') + 1;
     bytes.writeUInt8(bytes.readUInt8(at) ^ 1, at);
-    writeFileSync(join(folder, name), bytes);
+    writeFileSync(join(directory, name), bytes);
   }
 }
 
@@ -50,11 +50,11 @@ test('a corrupted store that crashes RocksDB is moved aside and rebuilt from the
   await withCluster({ name: 'aborting-store', flags: { 'snapshot-every-entries': 10 } }, async (cluster) => {
     const victim = await cluster.follower();
     const others = cluster.ids.filter((id) => id !== victim);
-    const folder = cluster.dataFolder(victim);
+    const dataDir = cluster.dataFolder(victim);
     const acknowledged = await write(cluster, victim);
     await cluster.kill(victim);
 
-    const marker = join(folder, 'log', 'OPENING');
+    const marker = join(dataDir, 'log', 'OPENING');
     expect(existsSync(marker)).toBe(false);
     cluster.startReplica(victim);
     // Poll for the OPENING marker file without yielding to the event loop, because the file exists only briefly.
@@ -67,8 +67,8 @@ test('a corrupted store that crashes RocksDB is moved aside and rebuilt from the
 
     const { term } = await cluster.status(victim);
     await cluster.killAll();
-    corruptTables(join(folder, 'log'));
-    corruptTables(join(folder, 'snapshots'));
+    corruptTables(join(dataDir, 'log'));
+    corruptTables(join(dataDir, 'snapshots'));
     await startAndWaitForExit(cluster, victim);
     expect(setAside(cluster, victim)).toEqual([]);
     cluster.startReplica(victim);

@@ -50,7 +50,7 @@ onThisMachine('RocksDB table write failures', () => {
   test.each(['leader', 'follower'] as const)(
     'S63 if a RocksDB flush fails on the %s, that replica logs the cause and exits, the others keep serving, and no write is missing after its restart',
     async (role) => {
-      const envOf = (folder: string): Record<string, string> => shimEnvironment(library ?? '', shimFiles(folder));
+      const envOf = (dataDir: string): Record<string, string> => shimEnvironment(library ?? '', shimFiles(dataDir));
       await withCluster({ name: `failed-flush-${role}`, env: SMALL_TABLES, envOf }, async (cluster) => {
         const victim = await cluster[role]();
         const files = shimFiles(cluster.dataFolder(victim));

@@ -10,10 +10,10 @@ const WAIT_MS = 30_000;
 
 /** Simulates an operator testing a file-level backup: copies the data directories of running replicas into a cluster on other ports. */
 async function copyOf(cluster: GroveCluster, ids: readonly number[]): Promise<GroveCluster> {
-  const folder = join(cluster.folder, `copy-${ids.join('')}`);
-  mkdirSync(folder);
-  for (const id of ids) cpSync(cluster.dataFolder(id), join(folder, `replica-${id}`), { recursive: true });
-  return GroveCluster.make({ name: 'copy', folder });
+  const directory = join(cluster.folder, `copy-${ids.join('')}`);
+  mkdirSync(directory);
+  for (const id of ids) cpSync(cluster.dataFolder(id), join(directory, `replica-${id}`), { recursive: true });
+  return GroveCluster.make({ name: 'copy', folder: directory });
 }
 
 test('S61: replicas started from copies of live data directories log the cause and exit, and the cluster keeps serving, even with one replica down', async () => {

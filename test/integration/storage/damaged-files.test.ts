@@ -15,30 +15,30 @@ const WRITES = 55;
 const STARTS_MAX = 3;
 
 /** Returns the newest file with the given extension in a RocksDB directory. */
-function fileOf(folder: string, ending: string): string {
-  const [newest] = readdirSync(folder)
+function fileOf(directory: string, ending: string): string {
+  const [newest] = readdirSync(directory)
     .filter((name) => name.endsWith(ending))
     .sort()
     .reverse();
-  if (newest === undefined) throw new Error(`no ${ending} in ${folder}`);
-  return join(folder, newest);
+  if (newest === undefined) throw new Error(`no ${ending} in ${directory}`);
+  return join(directory, newest);
 }
 
 /** Corrupts the bytes at the given offsets. Negative offsets count from the end of the file. */
-function flip(file: string, ...places: readonly number[]): void {
+function flip(file: string, ...offsets: readonly number[]): void {
   const bytes = readFileSync(file);
-  for (const place of places) {
-    const at = place < 0 ? bytes.length + place : place;
+  for (const offset of offsets) {
+    const at = offset < 0 ? bytes.length + offset : offset;
     bytes[at] = (bytes[at] ?? 0) ^ 0x10;
   }
   writeFileSync(file, bytes);
 }
 
-const DAMAGES: readonly (readonly [string, (dataFolder: string) => void])[] = [
-  ['a block in a table of the log', (folder) => flip(fileOf(join(folder, 'log'), '.sst'), 2_000)],
-  ['the end of a table of the log', (folder) => flip(fileOf(join(folder, 'log'), '.sst'), -3)],
-  ['both slots of the tail marker', (folder) => flip(join(folder, 'witness'), 20, 4096 + 20)],
-  ['a table of the snapshots', (folder) => flip(fileOf(join(folder, 'snapshots'), '.sst'), 40)],
+const DAMAGES: readonly (readonly [string, (dataDir: string) => void])[] = [
+  ['a block in a table of the log', (dataDir) => flip(fileOf(join(dataDir, 'log'), '.sst'), 2_000)],
+  ['the end of a table of the log', (dataDir) => flip(fileOf(join(dataDir, 'log'), '.sst'), -3)],
+  ['both slots of the tail marker', (dataDir) => flip(join(dataDir, 'witness'), 20, 4096 + 20)],
+  ['a table of the snapshots', (dataDir) => flip(fileOf(join(dataDir, 'snapshots'), '.sst'), 40)],
 ];
 
 /**
@@ -121,20 +121,20 @@ const RECORD_MAGIC = 'GRVR';
  */
 function recordsOf(file: string): number[] {
   const bytes = readFileSync(file);
-  const places: number[] = [];
+  const offsets: number[] = [];
   let previous: bigint | null = null;
   for (let at = JOURNAL_PAGE_BYTES; at < bytes.length; at += JOURNAL_PAGE_BYTES) {
     if (bytes.toString('latin1', at, at + 4) !== RECORD_MAGIC) continue;
     const sequence = bytes.readBigUInt64LE(at + 16);
     if (previous !== null && sequence !== previous + 1n) break;
-    places.push(at);
+    offsets.push(at);
     previous = sequence;
   }
-  if (places.length < SEQUENTIAL_WRITES) throw new Error(`${places.length} records in ${file}`);
-  return places;
+  if (offsets.length < SEQUENTIAL_WRITES) throw new Error(`${offsets.length} records in ${file}`);
+  return offsets;
 }
 
-const nth = (places: readonly number[], n: number): number => places.at(n) ?? 0;
+const nth = (offsets: readonly number[], n: number): number => offsets.at(n) ?? 0;
 
 /**
  * Each case has a name, a function that corrupts the journal (write-ahead file), and the message expected at startup. The message is null
@@ -159,7 +159,7 @@ onThisMachine('journal corruption while the newest writes are only in the journa
   const journalOf = (cluster: GroveCluster, id: number): string => join(cluster.dataFolder(id), 'journal');
 
   const withPreloadedCluster = (name: string, body: (cluster: GroveCluster) => Promise<void>): Promise<void> =>
-    withCluster({ name, envOf: (dataFolder) => shimEnvironment(library ?? '', shimFiles(dataFolder)) }, body);
+    withCluster({ name, envOf: (dataDir) => shimEnvironment(library ?? '', shimFiles(dataDir)) }, body);
 
   /** Writes sequentially, waiting for each acknowledgement. */
   async function writeSequentially(endpoint: string, prefix: string, acknowledged: Map<string, string>): Promise<void> {

@@ -15,8 +15,8 @@ const RESERVE_BYTES = 32 * MIB;
 /** How long to wait for a replica to notice a change in free disk space, which it checks every 2 s. */
 const NOTICED_MS = 10_000;
 
-const way = SmallVolumes.detectMethod();
-const onThisMachine = way === null ? describe.skip : describe;
+const method = SmallVolumes.detectMethod();
+const onThisMachine = method === null ? describe.skip : describe;
 
 onThisMachine('full disks (needs a mount namespace: root or user namespaces, with `unshare` and `nsenter`)', () => {
   let cluster: GroveCluster;
@@ -25,15 +25,15 @@ onThisMachine('full disks (needs a mount namespace: root or user namespaces, wit
   let load: WriteLoad;
 
   beforeAll(async () => {
-    if (way === null) throw new Error('skipped: cannot create a mount namespace');
+    if (method === null) throw new Error('skipped: cannot create a mount namespace');
     let launcher: readonly string[] = [];
     cluster = await GroveCluster.make({
       name: 'disk-reserve',
       flags: { 'disk-reserve-bytes': RESERVE_BYTES },
       hostOf: () => ({ address: '127.0.0.1', launcher }),
     });
-    const folders = cluster.ids.map((id) => cluster.dataFolder(id));
-    volumes = await SmallVolumes.make(way, folders, VOLUME_BYTES);
+    const directories = cluster.ids.map((id) => cluster.dataFolder(id));
+    volumes = await SmallVolumes.make(method, directories, VOLUME_BYTES);
     ({ launcher } = volumes);
     cluster.startAll();
     await cluster.waitReady();
@@ -51,10 +51,10 @@ onThisMachine('full disks (needs a mount namespace: root or user namespaces, wit
     await volumes.close();
   });
 
-  const folder = (id: number): string => cluster.dataFolder(id);
+  const dataDir = (id: number): string => cluster.dataFolder(id);
 
   function fill(ids: readonly number[]): void {
-    for (const id of ids) volumes.fill(folder(id), RESERVE_BYTES - MIB);
+    for (const id of ids) volumes.fill(dataDir(id), RESERVE_BYTES - MIB);
   }
 
   async function diskLow(id: number): Promise<boolean> {
@@ -63,8 +63,8 @@ onThisMachine('full disks (needs a mount namespace: root or user namespaces, wit
   }
 
   async function readiness(id: number): Promise<string> {
-    const answer = await fetch(cluster.httpUrl(id, '/readyz'));
-    return `${answer.status} ${(await answer.text()).trimEnd()}`;
+    const response = await fetch(cluster.httpUrl(id, '/readyz'));
+    return `${response.status} ${(await response.text()).trimEnd()}`;
   }
 
   /** Waits until `more` additional writes are acknowledged. */
@@ -86,7 +86,7 @@ onThisMachine('full disks (needs a mount namespace: root or user namespaces, wit
     await waitForMoreWrites(100);
     const { commitIndex } = await cluster.status(await cluster.leader());
     await until('the old leader catches up', NOTICED_MS, async () => (await cluster.status(full)).appliedIndex >= commitIndex);
-    expect(volumes.freeBytes(folder(full))).toBeGreaterThan(0);
+    expect(volumes.freeBytes(dataDir(full))).toBeGreaterThan(0);
     expect(cluster.pids).toEqual(pids);
   }, 60_000);
 
@@ -104,13 +104,13 @@ onThisMachine('full disks (needs a mount namespace: root or user namespaces, wit
       await expect(client.getData('/load', { consistency: 'CONSISTENCY_LINEARIZABLE' })).resolves.toBeDefined();
       if (id === leader) await client.delete('/to-be-deleted');
       client.close();
-      expect(volumes.freeBytes(folder(id))).toBeGreaterThan(0);
+      expect(volumes.freeBytes(dataDir(id))).toBeGreaterThan(0);
     }
     expect(cluster.pids).toEqual(pids);
   }, 60_000);
 
   test('S08 writes resume automatically once space is freed, and no replica is missing an acknowledged write', async () => {
-    for (const id of cluster.ids) volumes.empty(folder(id));
+    for (const id of cluster.ids) volumes.empty(dataDir(id));
     for (const id of cluster.ids) {
       await until(
         `replica ${id} accepts writes`,
@@ -125,7 +125,7 @@ onThisMachine('full disks (needs a mount namespace: root or user namespaces, wit
       expect(await missingWrites(cluster.endpoint(id), load.acknowledged)).toEqual([]);
     }
     // Every failure must be an explicit rejection or the result of a leader change.
-    expect([...load.failures.keys()].filter((what) => !/ (THROTTLEDOP|OUTCOMEUNKNOWN|CONNECTIONLOSS)$/.test(what))).toEqual([]);
+    expect([...load.failures.keys()].filter((failure) => !/ (THROTTLEDOP|OUTCOMEUNKNOWN|CONNECTIONLOSS)$/.test(failure))).toEqual([]);
     await cluster.waitSameDigest();
     expect(cluster.pids).toEqual(pids);
   }, 60_000);

@@ -8,9 +8,9 @@ const MIB = 1024 * 1024;
 const FILLED_MS = 40_000;
 const BACK_MS = 30_000;
 
-type Shortage = 'refusedForMemory' | 'refusedForDisk';
+type RejectionCause = 'refusedForMemory' | 'refusedForDisk';
 
-async function isRefused(cluster: GroveCluster, why: Shortage): Promise<readonly boolean[]> {
+async function isRefused(cluster: GroveCluster, why: RejectionCause): Promise<readonly boolean[]> {
   return (await Promise.all(cluster.ids.map((id) => cluster.status(id)))).map((status: ReplicaStatus) => status[why]);
 }
 
@@ -18,7 +18,7 @@ async function isRefused(cluster: GroveCluster, why: Shortage): Promise<readonly
  * Writes until all replicas reject writes for lack of space, then deletes data and writes again. Verifies that no replica restarts and no
  * acknowledged write is lost.
  */
-async function expectFillAndRecovery(cluster: GroveCluster, why: Shortage, dataBytes: number): Promise<void> {
+async function expectFillAndRecovery(cluster: GroveCluster, why: RejectionCause, dataBytes: number): Promise<void> {
   await cluster.waitReady();
   const { pids } = cluster;
   const clients = cluster.endpoints().map((endpoint) => new UnaryClient(endpoint));
@@ -42,7 +42,7 @@ async function expectFillAndRecovery(cluster: GroveCluster, why: Shortage, dataB
   for (const each of clients) each.close();
   await cluster.waitSameDigest();
   expect(cluster.pids).toEqual(pids);
-  expect([...load.failures.keys()].filter((what) => !/ (THROTTLEDOP|OUTCOMEUNKNOWN|CONNECTIONLOSS)$/.test(what))).toEqual([]);
+  expect([...load.failures.keys()].filter((failure) => !/ (THROTTLEDOP|OUTCOMEUNKNOWN|CONNECTIONLOSS)$/.test(failure))).toEqual([]);
 }
 
 test('S08 at the memory limit, all replicas keep running but reject writes that add data, and writes resume after znodes are deleted', async () => {
@@ -55,12 +55,12 @@ test('S08 at the memory limit, all replicas keep running but reject writes that 
   }
 }, 110_000);
 
-const way = SmallVolumes.detectMethod();
+const method = SmallVolumes.detectMethod();
 
-(way === null ? test.skip : test)(
+(method === null ? test.skip : test)(
   'S08 the data fills the volumes: growth is refused everywhere, no process ends, and deletions bring the space back (needs a mount namespace)',
   async () => {
-    if (way === null) throw new Error('skipped: cannot create a mount namespace');
+    if (method === null) throw new Error('skipped: cannot create a mount namespace');
     let launcher: readonly string[] = [];
     const cluster = await GroveCluster.make({
       name: 'full-disk',
@@ -68,7 +68,7 @@ const way = SmallVolumes.detectMethod();
       hostOf: () => ({ address: '127.0.0.1', launcher }),
     });
     const volumes = await SmallVolumes.make(
-      way,
+      method,
       cluster.ids.map((id) => cluster.dataFolder(id)),
       160 * MIB,
     );

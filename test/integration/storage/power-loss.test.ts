@@ -54,8 +54,8 @@ onThisMachine('power loss of all replicas at once', () => {
         const holders = cluster.ids.map((id) => storesContaining(newest, cluster.dataFolder(id)));
         // On a majority of replicas, the write must be in the journal (write-ahead file). It is not in RocksDB, which has not synced it
         // yet.
-        expect(holders.filter((places) => places.includes('journal')).length).toBeGreaterThan(cluster.ids.length / 2);
-        expect(holders.filter((places) => places.includes('log'))).toEqual([]);
+        expect(holders.filter((stores) => stores.includes('journal')).length).toBeGreaterThan(cluster.ids.length / 2);
+        expect(holders.filter((stores) => stores.includes('log'))).toEqual([]);
         await checkAfterRestart(cluster, acknowledged, READY_MS);
       }
       expect(acknowledged.size).toBeGreaterThanOrEqual(ROUNDS * SEQUENTIAL_WRITES_PER_ROUND);
@@ -162,7 +162,7 @@ onThisMachine('disk failure', () => {
 
 function withPreloadedCluster(name: string, body: (cluster: GroveCluster) => Promise<void>, flags = {}): Promise<void> {
   if (library === null) throw new Error('no library to preload');
-  return withCluster({ name, flags, envOf: (dataFolder) => shimEnvironment(library, shimFiles(dataFolder)) }, body);
+  return withCluster({ name, flags, envOf: (dataDir) => shimEnvironment(library, shimFiles(dataDir)) }, body);
 }
 
 async function writeAndLosePower(
@@ -194,18 +194,18 @@ async function checkAfterRestart(cluster: GroveCluster, acknowledged: ReadonlyMa
 }
 
 /** Returns the stores that currently contain the text: the journal (write-ahead file), the RocksDB log store, or both. */
-function storesContaining(text: string, dataFolder: string): readonly ('journal' | 'log')[] {
-  const log = join(dataFolder, 'log');
+function storesContaining(text: string, dataDir: string): readonly ('journal' | 'log')[] {
+  const log = join(dataDir, 'log');
   const isIn = (file: string): boolean => readFileSync(file).includes(text);
   return [
-    ...(isIn(join(dataFolder, 'journal')) ? (['journal'] as const) : []),
+    ...(isIn(join(dataDir, 'journal')) ? (['journal'] as const) : []),
     ...(readdirSync(log).some((name) => isIn(join(log, name))) ? (['log'] as const) : []),
   ];
 }
 
 /** Erases all records in the journal (write-ahead file) but keeps its header, as if no record had ever been written. */
-function emptyJournal(dataFolder: string): void {
-  const file = join(dataFolder, 'journal');
+function emptyJournal(dataDir: string): void {
+  const file = join(dataDir, 'journal');
   const bytes = readFileSync(file);
   writeFileSync(file, bytes.fill(0, JOURNAL_PAGE_BYTES));
 }

@@ -14,7 +14,7 @@ const WRITES = 1_100;
 const WRITES_WITHOUT = 100;
 const NOTICED_MS = 20_000;
 
-const plantFile = (dataFolder: string): string => `${dataFolder}.plant`;
+const plantFile = (dataDir: string): string => `${dataDir}.plant`;
 
 async function injectDivergence(cluster: GroveCluster, id: number): Promise<void> {
   const file = plantFile(cluster.dataFolder(id));
@@ -39,7 +39,7 @@ test('P11 a diverged follower or leader exits and is rebuilt on restart without 
       name: 'rebuilt',
       program: REPLICA_MODULES,
       nodeArgs: ['--require', PRELOAD],
-      envOf: (dataFolder) => ({ GROVE_TEST_PLANT: plantFile(dataFolder) }),
+      envOf: (dataDir) => ({ GROVE_TEST_PLANT: plantFile(dataDir) }),
     },
     async (cluster) => {
       const acknowledged = new Map<string, string>();

@@ -62,11 +62,11 @@ describe('grove import --from and grove export --to', () => {
 async function fill(client: GroveClient): Promise<void> {
   await client.create('/old', Buffer.from('root'));
   for (let f = 0; f < 4; f++) await client.create(`/old/folder-${f}`, Buffer.from(''), f === 3 ? { acl: BOBS } : {});
-  const made: Promise<unknown>[] = [client.create('/old/alive', Buffer.from(''), { ephemeral: true })];
+  const writes: Promise<unknown>[] = [client.create('/old/alive', Buffer.from(''), { ephemeral: true })];
   for (let n = 0; n < 200; n++) {
-    made.push(client.create(`/old/folder-${n % 4}/znode-${n}`, Buffer.alloc(n, n), { acl: n % 3 === 0 ? BOBS : openAcl }));
+    writes.push(client.create(`/old/folder-${n % 4}/znode-${n}`, Buffer.alloc(n, n), { acl: n % 3 === 0 ? BOBS : openAcl }));
   }
-  await Promise.all(made);
+  await Promise.all(writes);
   // Build a queue from which most items have been consumed.
   const taken = await Promise.all(Array.from({ length: 9_000 }, () => client.create('/old/folder-1/job-', '', { sequential: true })));
   await Promise.all(taken.map(({ path }) => client.delete(path)));
@@ -80,9 +80,9 @@ async function change(client: GroveClient, text: string): Promise<void> {
 }
 
 async function same(client: GroveClient): Promise<void> {
-  const wanted = await contents(client, '/old');
+  const expected = await contents(client, '/old');
   await until('the copy matches the source', CHANGE_MS, async () => {
-    return JSON.stringify([...(await contents(client, '/new/place'))]) === JSON.stringify([...wanted]);
+    return JSON.stringify([...(await contents(client, '/new/place'))]) === JSON.stringify([...expected]);
   });
 }
 

@@ -11,7 +11,7 @@ const OPEN = [{ rights: 31, scheme: 'world', id: 'anyone' }];
 const REPLICAS = 3;
 const SEQUENTIAL = 2;
 const EPHEMERAL = 1;
-const UNDER_WAY = 200;
+const IN_FLIGHT = 200;
 
 interface Session {
   readonly client: TestConnection;
@@ -47,7 +47,7 @@ async function create(client: TestConnection, path: string, flags = 0): Promise<
 }
 
 function eventsOf(client: TestConnection): string[] {
-  return client.received.flatMap((told) => (told.what === 'event' ? [`${told.type} ${told.path}`] : []));
+  return client.received.flatMap((message) => (message.what === 'event' ? [`${message.type} ${message.path}`] : []));
 }
 
 /** Runs `body` against a cluster that also serves the ZooKeeper protocol. `ports` has each replica's ZooKeeper port. */
@@ -58,7 +58,7 @@ async function withBothProtocols(name: string, body: (cluster: GroveCluster, por
       name,
       flags: { 'session-timeout-min-ms': 500 },
       env: { GROVE_ZOOKEEPER: 'true' },
-      envOf: (_folder, id) => ({ GROVE_ZOOKEEPER_PORT: String(ports[id - 1]) }),
+      envOf: (_dataDir, id) => ({ GROVE_ZOOKEEPER_PORT: String(ports[id - 1]) }),
     },
     (cluster) => body(cluster, ports),
   );
@@ -117,10 +117,10 @@ describe("ZooKeeper's wire protocol", () => {
       await silent.client.until(({ what }) => what === 'closed');
       const late = await session(first, resumeRequest(silent.response));
       expect([late.response.timeoutMs, late.response.sessionId]).toEqual([0, 0n]);
-      const look = await session(first);
-      await look.client.request({ type: 'sync', path: '/' });
-      expect(await look.client.request({ type: 'exists', path: '/silent', watch: false })).toMatchObject({ error: -101 });
-      look.socket.destroy();
+      const observer = await session(first);
+      await observer.client.request({ type: 'sync', path: '/' });
+      expect(await observer.client.request({ type: 'exists', path: '/silent', watch: false })).toMatchObject({ error: -101 });
+      observer.socket.destroy();
       await cluster.waitSameDigest();
     });
   }, 60_000);
@@ -133,7 +133,7 @@ describe("ZooKeeper's wire protocol", () => {
       await create(client, '/queue');
       const paths: string[] = [];
       let stopped = false;
-      const lanes = Array.from({ length: UNDER_WAY }, async () => {
+      const lanes = Array.from({ length: IN_FLIGHT }, async () => {
         while (!stopped) {
           const { result, error } = await create(client, '/queue/n-', SEQUENTIAL);
           if (result?.type !== 'create') throw new Error(`error ${error}`);
@@ -142,10 +142,10 @@ describe("ZooKeeper's wire protocol", () => {
       });
       const all = Promise.all(lanes);
       all.catch(() => undefined);
-      await until('writes continue', 15_000, () => paths.length > UNDER_WAY);
+      await until('writes continue', 15_000, () => paths.length > IN_FLIGHT);
       await cluster.kill(leader);
       const atKill = paths.length;
-      await until('writes continue without the killed replica', 15_000, () => paths.length > atKill + UNDER_WAY);
+      await until('writes continue without the killed replica', 15_000, () => paths.length > atKill + IN_FLIGHT);
       stopped = true;
       await all;
       // Check that the created paths are numbered consecutively. A lost or duplicated request would leave a gap, and reordered responses
@@ -159,8 +159,8 @@ describe("ZooKeeper's wire protocol", () => {
       await cluster.kill(other);
       const readOnly = await session(ports[follower - 1] ?? 0, { readOnly: true, timeoutMs: 30_000 });
       expect([readOnly.response.readOnly, readOnly.response.sessionId]).toEqual([true, 0n]);
-      const proof = Buffer.from('ann:secret');
-      expect(await readOnly.client.request({ type: 'auth', scheme: 'digest', proof })).toMatchObject({ error: 0 });
+      const credential = Buffer.from('ann:secret');
+      expect(await readOnly.client.request({ type: 'auth', scheme: 'digest', proof: credential })).toMatchObject({ error: 0 });
       const read = await readOnly.client.request({ type: 'exists', path: '/queue', watch: false });
       expect(read?.result).toMatchObject({ type: 'exists', stat: { numChildren: paths.length } });
       expect(await readOnly.client.request({ type: 'delete', path: '/queue', version: -1 })).toMatchObject({ error: -119 });

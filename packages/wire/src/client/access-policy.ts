@@ -175,7 +175,7 @@ function list<Item>(value: unknown, at: string, itemOf: (item: unknown, at: stri
   return value.map((item, index) => itemOf(item, `${at}[${index}]`));
 }
 
-function text(value: unknown, at: string, form: RegExp, wanted: string): string {
+function text(value: unknown, at: string, form: RegExp, requirement: string): string {
   if (typeof value === 'string' && form.test(value)) return value;
-  throw new PolicyError(`${at}: ${wanted}`);
+  throw new PolicyError(`${at}: ${requirement}`);
 }

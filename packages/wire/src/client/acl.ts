@@ -65,16 +65,16 @@ export function writeAcl(writer: ByteWriter, field: number, acl: Acl): void {
 
 /** Reads the Acl message at the reader's current field. */
 export function readAcl(reader: ByteReader): Acl {
-  let rights = 0;
+  let permissions = 0;
   let identity: Identity = { scheme: '', id: '' };
   const outer = reader.enter();
   while (reader.next()) {
-    if (reader.key === 1 << 3) rights = reader.int32();
+    if (reader.key === 1 << 3) permissions = reader.int32();
     else if (reader.key === ((2 << 3) | 2)) identity = readIdentity(reader);
     else reader.skip();
   }
   reader.leave(outer);
-  return { rights, identity };
+  return { rights: permissions, identity };
 }
 
 export function writeCredential(writer: ByteWriter, field: number, credential: Credential): void {

@@ -243,7 +243,7 @@ export function decodeExamination(bytes: Uint8Array): Examination | null {
   let status: ReplicaStatus | null = null;
   const findings: Finding[] = [];
   let clockMs = 0;
-  const figures: Record<string, number> = {};
+  const measurements: Record<string, number> = {};
   const listed = new ByteWriter(512);
   const inStep: number[] = [];
   let featureLevelSupported = 0;
@@ -252,7 +252,7 @@ export function decodeExamination(bytes: Uint8Array): Examination | null {
     if (reader.key === key(ExaminationField.status, BYTES)) status = decodeStatusResponse(reader.bytes());
     else if (reader.key === key(ExaminationField.findings, BYTES)) findings.push(readFinding(reader));
     else if (reader.key === key(ExaminationField.clockMs, INTEGER)) clockMs = reader.unsigned();
-    else if (reader.key === key(ExaminationField.figures, BYTES)) readFigure(reader, figures);
+    else if (reader.key === key(ExaminationField.figures, BYTES)) readFigure(reader, measurements);
     else if (reader.key === key(ExaminationField.members, BYTES)) listed.presentBytesField(LISTED_MEMBERS, reader.bytes());
     else if (reader.key === key(ExaminationField.inStep, INTEGER)) inStep.push(reader.int32());
     else if (reader.key === key(ExaminationField.inStep, BYTES)) readPacked(reader, inStep);
@@ -261,7 +261,7 @@ export function decodeExamination(bytes: Uint8Array): Examination | null {
   }
   const membership = decodeMembership(listed.take());
   if (reader.failed || status === null || membership === null) return null;
-  return { status, findings, clockMs, figures, members: membership.members, inStep, featureLevelSupported };
+  return { status, findings, clockMs, figures: measurements, members: membership.members, inStep, featureLevelSupported };
 }
 
 function readFinding(reader: ByteReader): Finding {
@@ -284,7 +284,7 @@ function readFinding(reader: ByteReader): Finding {
   return { severity, name, problem, remedy, ofCluster };
 }
 
-function readFigure(reader: ByteReader, figures: Record<string, number>): void {
+function readFigure(reader: ByteReader, measurements: Record<string, number>): void {
   let name = '';
   let value = 0;
   const outer = reader.enter();
@@ -294,7 +294,7 @@ function readFigure(reader: ByteReader, figures: Record<string, number>): void {
     else reader.skip();
   }
   reader.leave(outer);
-  figures[name] = value;
+  measurements[name] = value;
 }
 
 /** Reads a repeated field in packed encoding, which other protobuf encoders may produce. */

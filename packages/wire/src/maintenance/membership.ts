@@ -223,8 +223,8 @@ function decodeDryRun(bytes: Uint8Array, call: Required<CallOptions>): ReturnTyp
     if (reader.key === key(Field.dryRun, BYTES)) return null;
     reader.skip();
   }
-  const asked = decodeMembershipChange(bytes);
-  return asked === null ? null : { change: { ...asked.change, dryRun: true }, call };
+  const request = decodeMembershipChange(bytes);
+  return request === null ? null : { change: { ...request.change, dryRun: true }, call };
 }
 
 /** Reads a repeated int32 field, in packed or unpacked encoding. */

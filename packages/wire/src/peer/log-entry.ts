@@ -220,8 +220,8 @@ export function withOriginEpoch(group: Uint8Array, originEpoch: number): Uint8Ar
   writer.integerField(3, header.firstNumber);
   writer.integerField(4, header.count);
   const entries = group.subarray(reader.position);
-  const made = new Uint8Array(writer.byteLength + entries.length);
-  made.set(writer.view());
-  made.set(entries, writer.byteLength);
-  return made;
+  const copy = new Uint8Array(writer.byteLength + entries.length);
+  copy.set(writer.view());
+  copy.set(entries, writer.byteLength);
+  return copy;
 }

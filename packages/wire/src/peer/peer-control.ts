@@ -216,8 +216,8 @@ function readVote(reader: ByteReader): MessageOf<ControlMessage, 'vote'> {
     else if (reader.key === ((6 << 3) | 2)) voterIncarnation = reader.string();
     else reader.skip();
   }
-  const asked = voterIncarnation === '' ? {} : { voterIncarnation };
-  return { type: 'vote', term, preVote, lastIndex, lastTerm, transfer, ...asked };
+  const optionalFields = voterIncarnation === '' ? {} : { voterIncarnation };
+  return { type: 'vote', term, preVote, lastIndex, lastTerm, transfer, ...optionalFields };
 }
 
 function readVoteReply(reader: ByteReader): MessageOf<ControlMessage, 'voteReply'> {
