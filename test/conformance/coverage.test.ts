@@ -103,43 +103,43 @@ const requestErrors: Partial<Record<OperationType, readonly Code[]>> = {
 /** The combinations of error and operation that cannot occur, each with the reason. */
 const unreachable: Partial<Record<Code, readonly (readonly [why: string, of: Applies])[]>> = {
   RUNTIMEINCONSISTENCY: [['reported only for sub-operations after the one that failed', () => true]],
-  DATAINCONSISTENCY: [['kept for ZooKeeper’s numbering: damage ends the process or is repaired from peers', () => true]],
-  REQUESTTIMEOUT: [['kept for ZooKeeper’s numbering', () => true]],
-  NEWCONFIGNOQUORUM: [['belongs to changes of membership', () => true]],
-  RECONFIGINPROGRESS: [['belongs to changes of membership', () => true]],
-  RECONFIGDISABLED: [['belongs to changes of membership', () => true]],
+  DATAINCONSISTENCY: [['reserved for ZooKeeper compatibility: on corruption, a replica exits or repairs itself from peers', () => true]],
+  REQUESTTIMEOUT: [['reserved for ZooKeeper compatibility', () => true]],
+  NEWCONFIGNOQUORUM: [['returned only by membership changes', () => true]],
+  RECONFIGINPROGRESS: [['returned only by membership changes', () => true]],
+  RECONFIGDISABLED: [['returned only by membership changes', () => true]],
   EPHEMERALONLOCALSESSION: [['there are no local sessions', () => true]],
-  SESSIONCLOSEDREQUIRESASLAUTH: [['belongs to ZooKeeper’s own wire protocol', () => true]],
-  UNIMPLEMENTED: [['every replica knows it: situations.test.ts has an operation of a later version', () => true]],
+  SESSIONCLOSEDREQUIRESASLAUTH: [['specific to the ZooKeeper wire protocol', () => true]],
+  UNIMPLEMENTED: [['every replica supports these operations; situations.test.ts sends one from a later version', () => true]],
   OUTCOMEUNKNOWN: [
-    ['a close that is sent again finds no session', oneOf('close')],
+    ['the session no longer exists when a close is resent', oneOf('close')],
     ['reads have no side effects', (operation) => !isWrite(operation)],
   ],
   OPERATIONTIMEOUT: [
     ['a stream closes if its replica loses the leader', (_, callType) => callType === 'stream'],
     ['a write either completes or returns OUTCOMEUNKNOWN', isWrite],
   ],
-  SESSIONMOVED: [['a unary call names the session, not one of its connections', (_, callType) => callType === 'unary']],
+  SESSIONMOVED: [['a unary call is not bound to one of the session’s connections', (_, callType) => callType === 'unary']],
   GAP: [
     ['a unary call has no sequence number', (_, callType) => callType === 'unary'],
     ['a read has no sequence number', (operation) => !isWrite(operation)],
   ],
   THROTTLEDOP: [['unary reads are not queued behind writes', (operation, callType) => callType === 'unary' && !isWrite(operation)]],
-  AUTHFAILED: [['on a stream addAuth alone proves anything', (operation, callType) => callType === 'stream' && operation !== 'addAuth']],
+  AUTHFAILED: [['on a stream, only addAuth carries a credential', (operation, callType) => callType === 'stream' && operation !== 'addAuth']],
   MARSHALLINGERROR: [
     ['sync ignores its path', oneOf('sync')],
-    ['has no content', oneOf('close')],
+    ['the request has no fields', oneOf('close')],
   ],
   NOTREADONLY: [
-    ['a unary call to a replica without a quorum waits for one: OUTCOMEUNKNOWN or OPERATIONTIMEOUT', (_, callType) => callType === 'unary'],
+    ['a unary call waits for a quorum, and then fails with OUTCOMEUNKNOWN or OPERATIONTIMEOUT', (_, callType) => callType === 'unary'],
   ],
   NOAUTH: [
     ['permissions are checked per sub-operation', oneOf('multiRead')],
-    ['is about the caller', oneOf('whoAmI', 'getEphemerals', 'addAuth', 'close')],
-    ['reveals nothing about a znode', oneOf('sync')],
+    ['the operation concerns only the caller or its session', oneOf('whoAmI', 'getEphemerals', 'addAuth', 'close')],
+    ['sync reveals nothing about a znode', oneOf('sync')],
     ['READ is checked when an event is delivered', oneOf('addWatch', 'removeWatches', 'setWatches', 'checkWatches')],
   ],
-  COMPACTED: [['goes back to no earlier state', (operation) => operation !== 'setWatches']],
+  COMPACTED: [['the operation does not read the watch history', (operation) => operation !== 'setWatches']],
   LISTTOOLONG: [
     [
       'returns no list, or a list whose size is limited on insertion',
@@ -148,27 +148,27 @@ const unreachable: Partial<Record<Code, readonly (readonly [why: string, of: App
     ['reported per sub-operation', oneOf('multiRead')],
     ['oversized multi reads return DATATOOLARGE', oneOf('multi')],
   ],
-  BADARGUMENTS: [['has no content', oneOf('close')]],
+  BADARGUMENTS: [['the request has no fields', oneOf('close')]],
   DATATOOLARGE: [
-    ['a read, a credential and a close carry no data', (operation) => !isWrite(operation) || ofSession.includes(operation)],
+    ['reads, addAuth and close carry no znode data', (operation) => !isWrite(operation) || ofSession.includes(operation)],
     [
-      'carries no data, and a request above the bound of frames ends the stream with its frame',
+      'the operation carries no znode data, and a frame over the size limit ends the stream',
       (operation, callType) => callType === 'stream' && isWrite(operation) && !['create', 'setData', 'multi', ...ofSession].includes(operation),
     ],
   ],
-  INVALIDACL: [['the operation carries no list', (operation) => !['create', 'setAcl', 'multi'].includes(operation)]],
+  INVALIDACL: [['the operation carries no ACL', (operation) => !['create', 'setAcl', 'multi'].includes(operation)]],
   NONODE: [
     [
-      'the operation names no znode that has to be there',
+      'the operation does not require a znode to exist',
       (operation) => isStreamOnly(operation) || ['getEphemerals', 'multiRead', 'whoAmI', 'listQuotas', 'sync'].includes(operation),
     ],
   ],
-  NODEEXISTS: [['the operation makes no znode', (operation) => !['create', 'multi'].includes(operation)]],
-  NOCHILDRENFOREPHEMERALS: [['the operation makes no znode', (operation) => !['create', 'multi'].includes(operation)]],
+  NODEEXISTS: [['the operation creates no znode', (operation) => !['create', 'multi'].includes(operation)]],
+  NOCHILDRENFOREPHEMERALS: [['the operation creates no znode', (operation) => !['create', 'multi'].includes(operation)]],
   NOTEMPTY: [['the operation deletes no znode', (operation) => !['delete', 'multi'].includes(operation)]],
-  BADVERSION: [['the operation names no version', (operation) => !['delete', 'setData', 'setAcl', 'multi'].includes(operation)]],
+  BADVERSION: [['the operation has no expected version', (operation) => !['delete', 'setData', 'setAcl', 'multi'].includes(operation)]],
   QUOTAEXCEEDED: [['the operation adds neither znodes nor bytes', (operation) => !['create', 'setData', 'multi'].includes(operation)]],
-  NOWATCHER: [['the operation names no watch', (operation) => !['removeWatches', 'checkWatches'].includes(operation)]],
+  NOWATCHER: [['the operation does not refer to an existing watch', (operation) => !['removeWatches', 'checkWatches'].includes(operation)]],
 };
 
 const pairs = operations.flatMap((operation) =>
