@@ -8,7 +8,7 @@ import { until } from '../../cluster/until';
 import { withCluster } from '../../cluster/with-cluster';
 import { overlaps, tokensOutOfOrder, type HoldRecord, type RecipeRecord, type WrittenRecord } from './recipes-records';
 
-/** For a longer manual run: `RECIPE_ROUNDS=50 npm run test:long -- test/integration/recipes-faults`. */
+/** For a longer manual run: `RECIPE_ROUNDS=50 npm run test:long -- test/integration/recipes/recipes-faults`. */
 const ROUNDS = Number(process.env['RECIPE_ROUNDS'] ?? 4);
 const SESSION_MS = 1_000;
 /**

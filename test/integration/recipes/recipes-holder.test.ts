@@ -6,7 +6,7 @@ import { until } from '../../cluster/until';
 import { withCluster } from '../../cluster/with-cluster';
 import type { HolderRecord } from './recipes-holder';
 
-/** For a longer manual run: `RECIPE_ROUNDS=50 npm test -- test/integration/recipes-holder`. */
+/** For a longer manual run: `RECIPE_ROUNDS=50 npm test -- test/integration/recipes/recipes-holder`. */
 const ROUNDS = Number(process.env['RECIPE_ROUNDS'] ?? 2);
 const SESSION_MS = 1_000;
 
