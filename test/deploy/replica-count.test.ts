@@ -47,7 +47,7 @@ describe.each(hasIpv6 ? ['127.0.0.1', '::1'] : ['127.0.0.1'])('the replica count
     ['hangs', 'timed out after'],
     ['breaks', 'is unreachable'],
     ['forbids', 'access.yaml'],
-    ['fails', 'returned 500: etcdserver'],
+    ['fails', 'returned HTTP status 500: etcdserver'],
     ['garbage', 'does not describe the StatefulSet grove'],
     ['another kind', 'does not describe the StatefulSet grove'],
     ['no replicas', 'does not describe the StatefulSet grove'],

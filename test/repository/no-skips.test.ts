@@ -6,7 +6,7 @@ test.each([
   ['test/integration/cli/shell.test.ts: completion in other shells fish', true],
   ['test/deploy/prometheus.test.ts: the alerts fire when they should (needs promtool)', true],
   ['test/browser/tree.test.ts: a hundred thousand children open (npm run test:long)', false],
-  ['services/replica/src/process/v8-settings.test.ts: Node 20: a function is compiled well after far fewer calls', false],
+  ['services/replica/src/process/v8-settings.test.ts: on Node.js 20, functions are optimized after far fewer calls', false],
 ])('skipping "%s" fails CI: %s', (skipped, fails) => {
   expect(unexpectedSkips([skipped])).toEqual(fails ? [skipped] : []);
 });

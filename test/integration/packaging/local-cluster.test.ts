@@ -97,7 +97,7 @@ describe('startReplica', () => {
 
   test('reports the cause and remedy if the replica cannot start', async () => {
     await expect(startReplica({ settings: { 'data-max-byte': 10 } })).rejects.toThrow(
-      /^replica 1 rejected its settings; run `node .*replica\.js --help` to list the valid ones\. Last log lines:\n.*unknown option '--data-max-byte'/,
+      /^replica 1 rejected its settings; run `node .*replica\.js --help` to list the valid settings\. Last log lines:\n.*unknown option '--data-max-byte'/,
     );
     await expect(startReplica({ settings: { 'client-port': 7411 } })).rejects.toThrow(
       "settings: 'client-port' is managed by the local cluster",

@@ -23,7 +23,7 @@ describe('grove import --from and grove export --to', () => {
 
       const copy = grove([...endpoints, 'import', '--from', `${servers}/old`, '/new/place'], cluster.closed);
       await until('the copy is in sync', CHANGE_MS, () => Promise.resolve(/^in sync at zxid 0x\w+, 205 znodes, /.test(copy.out())));
-      expect(copy.errors()).toBe('skipped 1 ephemeral znodes; their clients recreate them after migrating\n');
+      expect(copy.errors()).toBe('skipped 1 ephemeral znodes; the clients that own them must recreate them after migrating\n');
       expect(await contents(client, '/new/place')).toEqual(await contents(client, '/old'));
 
       // The copy must assign the same next sequence number as the original, which counts deleted children as well as existing children.
