@@ -22,6 +22,8 @@ export const Feature = {
    * system clock without affecting TTLs.
    */
   clockOffset: 4,
+  /** Failed writes return the current wording of their error messages instead of the wording in released-messages.ts. */
+  revisedMessages: 4,
 } as const;
 
 /** The highest feature level that this version supports. Levels 0 and 1 both mean the first release. */

@@ -92,7 +92,7 @@ export class Tree implements TreeApi {
     this.access = new AccessCheck(state.store);
     this.audit = new OperationAudit(state, this.access);
     this.callers = new CallerViews(state.sessions, this.access, this.decoder);
-    this.encoder = new AnswerEncoder(state.store.columns, state.store.arena, this.access.rules);
+    this.encoder = new AnswerEncoder(state.store.columns, state.store.arena, this.access.rules, state);
     this.commands = new CommandExecutor(state, this.access);
     this.sessionEntries = new SessionExecutor(state, this.decoder, this.commands);
     this.accessOperations = new AccessOperations(state.store, this.access, this.commands, this.encoder);
@@ -397,7 +397,7 @@ export class Tree implements TreeApi {
         if (outcome.repeated && outcome.code === ErrorCode.OK && this.callers.readsHidden(entry)) {
           // The policy no longer lets the caller see the stored response of this retried write. Return OUTCOMEUNKNOWN, because NOAUTH would
           // wrongly imply that the write was not applied.
-          this.reject(zxid, ErrorCode.OUTCOMEUNKNOWN, outcome, 'it was done, but its answer holds what the caller may no longer read');
+          this.reject(zxid, ErrorCode.OUTCOMEUNKNOWN, outcome, 'the write was applied, but its response contains data that the caller may no longer read');
         }
         return;
       case EntryKind.sessionOpen:
@@ -432,7 +432,7 @@ export class Tree implements TreeApi {
     const { requestIds } = this.state;
     const { requestId, buffer } = entry;
     if (requestId.length !== REQUEST_ID_BYTES) {
-      this.reject(zxid, ErrorCode.BADARGUMENTS, outcome, `a request id has ${REQUEST_ID_BYTES} bytes`);
+      this.reject(zxid, ErrorCode.BADARGUMENTS, outcome, `a request ID must be ${REQUEST_ID_BYTES} bytes long`);
       return;
     }
     const hash = this.operationHash;

@@ -148,7 +148,7 @@ export class RecordReader {
     }
     // The negated comparison also rejects NaN, which results when a long run of zero groups overflows `factor`.
     if (!(value <= SAFE_INTEGER_MAX)) {
-      throw new Error(`snapshot number ${value} exceeds 2^53`);
+      throw new Error(`the snapshot contains an integer (${value}) that exceeds 2^53`);
     }
     return value;
   }

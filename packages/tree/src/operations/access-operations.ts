@@ -64,7 +64,7 @@ export class AccessOperations {
       return ErrorCode.NOAUTH;
     }
     if (row === this.access.policyZnode.row || this.request.marksPolicy(buffer, operation)) {
-      return commands.badArguments('the list of the access policy is set when it is created');
+      return commands.badArguments('the ACL of the access policy znode can be set only when the znode is created');
     }
     if (operation.version !== VERSION_ANY && operation.version !== columns.get(row, Field.aversion)) {
       return ErrorCode.BADVERSION;

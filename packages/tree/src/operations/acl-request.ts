@@ -99,10 +99,10 @@ export class AclRequest {
     }
     const permissionsMin = noPermissions && this.state.featureLevel >= Feature.emptyRights ? 0 : 1;
     if (decoder.malformed || permissions < permissionsMin || permissions > ALL_PERMISSIONS) {
-      return this.refuse('rights must be a sum of 1, 2, 4, 8 and 16');
+      return this.refuse('ACL permissions must be a sum of 1 (read), 2 (write), 4 (create), 8 (delete) and 16 (admin)');
     }
     if (identity === null) {
-      return this.refuse('an entry names nobody');
+      return this.refuse('an ACL entry has no identity');
     }
     let scheme: string | null = '';
     let id: string | null = '';
@@ -124,7 +124,7 @@ export class AclRequest {
     }
     const text = `${scheme}:${id}`;
     if (parseAnyIdentity(text) === null || (this.state.featureLevel < Feature.accessPolicy && parseIdentity(text) === null)) {
-      return this.refuse('unknown scheme, or an id that is not of its form');
+      return this.refuse('the identity has an unknown scheme, or an ID that is invalid for its scheme');
     }
     return this.add(permissions, text);
   }
@@ -140,7 +140,7 @@ export class AclRequest {
         }
       }
     }
-    return found || this.refuse('auth without an identity');
+    return found || this.refuse('an ACL with the auth scheme requires an authenticated caller');
   }
 
   private add(permissions: number, identity: string): boolean {

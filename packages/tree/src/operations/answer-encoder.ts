@@ -1,8 +1,10 @@
+import { Feature } from '../feature-level';
 import { copyBytes, type ByteArena } from '../memory/byte-arena';
 import { writeUtf8 } from '../memory/utf8';
 import { numberBytes, varintBytes, writeInt32, writeVarint } from '../memory/varint';
 import { Field, NumberField, RowKind, type ZnodeColumns } from '../memory/znode-columns';
 import type { RuleCheck, StatMask } from '../policy/rule-check';
+import { releasedWording } from './released-messages';
 
 /**
  * Encodes a response (grove.v1.Answer, without its `id`) into a shared buffer. Every response starts at offset 0, so views of the buffer
@@ -48,6 +50,7 @@ export class AnswerEncoder {
     private readonly columns: ZnodeColumns,
     private readonly arena: ByteArena,
     private readonly rules: RuleCheck,
+    private readonly state: { readonly featureLevel: number },
   ) {}
 
   /** Returns the encoded response as a view that is valid until the next `begin`. */
@@ -82,13 +85,15 @@ export class AnswerEncoder {
     if (code !== 0) {
       this.bytes[this.length++] = TAG_CODE;
       this.length = writeInt32(this.bytes, this.length, code);
-      if (message !== '') {
-        this.bytes[this.length++] = TAG_MESSAGE;
-        // Error messages are ASCII and short, so the length always fits in one byte.
-        this.bytes[this.length++] = message.length;
-        this.length = writeUtf8(message, this.bytes, this.length);
-      }
+      if (message !== '') this.putMessage(this.state.featureLevel >= Feature.revisedMessages ? message : releasedWording(message));
     }
+  }
+
+  private putMessage(message: string): void {
+    this.bytes[this.length++] = TAG_MESSAGE;
+    // Error messages are ASCII and short, so the length always fits in one byte.
+    this.bytes[this.length++] = message.length;
+    this.length = writeUtf8(message, this.bytes, this.length);
   }
 
   /**

@@ -20,7 +20,7 @@ import type { ValueRecorder } from './value-recorder';
 import { ZnodeCreation } from './znode-creation';
 import { ZnodeDeletion } from './znode-deletion';
 
-const TOO_MANY_RULE_STEPS = 'too many parts on paths with many rules below them';
+const TOO_MANY_RULE_STEPS = 'the multi requires too many access rule checks; split it into smaller requests';
 const VERSION_ANY = -1;
 /** ZooKeeper limits a path only by the request size, 1 MiB - 1. */
 const PATH_BYTES_MAX = 1024 * 1024 - 1;
@@ -90,7 +90,7 @@ export class CommandExecutor implements CreationContext, DeletionContext {
   validateData(operation: Operation): number {
     const length = operation.dataEnd - operation.dataStart;
     if (length > 0 && this.wantsNoData(operation)) {
-      return this.badArguments('data is given and no data is asked for');
+      return this.badArguments('the request contains data but also sets no_data');
     }
     return length > this.options.maxDataBytes ? ErrorCode.DATATOOLARGE : ErrorCode.OK;
   }
@@ -298,10 +298,10 @@ export class CommandExecutor implements CreationContext, DeletionContext {
   private checkRead(buffer: Uint8Array, operation: Operation): number {
     const { pathStart, pathEnd } = operation;
     if (operation.watch || operation.pageSize !== 0 || operation.pageTokenEnd > operation.pageTokenStart) {
-      return this.badArguments('a read within another operation has no watch and no pages');
+      return this.badArguments('a read inside a multi cannot set a watch or use pagination');
     }
     if (operation.withData || operation.withStat) {
-      return this.badArguments('a read within another operation gives names alone');
+      return this.badArguments('getChildren inside a multi returns only names; do not set with_data or with_stat');
     }
     if (!this.isValidPath(buffer, pathStart, pathEnd, false)) {
       return this.badArguments('invalid path');

@@ -31,7 +31,7 @@ export class MultiExecutor {
   execute(zxid: number, buffer: Uint8Array, { parts, partCount }: OperationDecoder, session: Session | null, storesResponse: boolean): number {
     const { encoder, commands, undo, results, state } = this;
     if (partCount > state.options.maxMultiParts) {
-      encoder.begin(zxid, ErrorCode.BADARGUMENTS, 'too many parts');
+      encoder.begin(zxid, ErrorCode.BADARGUMENTS, 'the multi contains too many operations');
       return ErrorCode.BADARGUMENTS;
     }
     results.reset();

@@ -58,11 +58,11 @@ export class QuotaOperations {
     }
     const limits = this.readLimits(buffer, operation);
     if (limits === null) {
-      return commands.badArguments('a limit is -1, 0 or more, and one is not -1');
+      return commands.badArguments('each quota limit must be -1 (unlimited) or at least 0, and at least one limit must be set');
     }
     const path = readUtf8(buffer, operation.pathStart, operation.pathEnd);
     if (!mayHaveQuota(path)) {
-      return commands.badArguments('no quota is on /zookeeper');
+      return commands.badArguments('a quota cannot be set on /zookeeper or its descendants');
     }
     if (utf8Bytes(limitsZnodePath(path)).length > QUOTA_ZNODE_PATH_BYTES_MAX) {
       return commands.badArguments('the path is too long for a quota');
@@ -110,7 +110,7 @@ export class QuotaOperations {
     const limits = this.rowOf(limitsZnodePath(path));
     const stats = this.rowOf(statsZnodePath(path));
     if (columns.get(limits, Field.childCount) > 0) {
-      return this.commands.badArguments('something is below the limits');
+      return this.commands.badArguments('cannot remove the quota: its zookeeper_limits znode has children');
     }
     let above = columns.get(limits, Field.parent);
     this.commands.remove(limits);

@@ -182,7 +182,7 @@ export class Reader {
     const { parts, partCount } = this.decoder;
     const bytesMax = Math.max(LIST_BYTES_MAX, this.listBytesMax) - partCount * CODE_PART_BYTES;
     if (partCount > this.state.options.maxMultiParts || bytesMax < 0) {
-      return this.badArguments('too many parts');
+      return this.badArguments('the multi contains too many operations');
     }
     results.reset();
     // Charge a fixed cost for each read in the multiRead, to cover its path lookup and the encoding of its result.

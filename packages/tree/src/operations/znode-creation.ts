@@ -86,7 +86,7 @@ export class ZnodeCreation {
         return ErrorCode.NOAUTH;
       }
       if (this.aclRequest.marksPolicy(buffer, { pathStart, pathEnd: this.missingEnd })) {
-        return commands.badArguments('the access policy is not made as a parent');
+        return commands.badArguments('the access policy znode cannot be created implicitly as a parent');
       }
       if (this.missing > CREATED_PARENTS_MAX) {
         return commands.badArguments(`more than ${CREATED_PARENTS_MAX} parents are missing`);
@@ -160,7 +160,7 @@ export class ZnodeCreation {
       return ErrorCode.NOAUTH;
     }
     const isPlain = operation.kind <= RowKind.persistent && !operation.sequential;
-    const policy = isPlain ? this.commands.parsePolicyData(buffer, operation) : 'the access policy is a persistent znode';
+    const policy = isPlain ? this.commands.parsePolicyData(buffer, operation) : 'the access policy znode must be persistent and not sequential';
     return typeof policy === 'string' ? this.commands.badArguments(policy) : policy;
   }
 
@@ -184,7 +184,7 @@ export class ZnodeCreation {
       }
     }
     if (store.columns.get(parent, Field.kind) === RowKind.ephemeral) {
-      return commands.badArguments('an ephemeral znode is in the way');
+      return commands.badArguments('cannot create the znode: one of its ancestors is ephemeral');
     }
     const quotaError = this.quotaError(path, 0, path.length, 0);
     if (quotaError !== '') {
@@ -308,9 +308,9 @@ function validateKind(operation: Operation): string {
     return 'unknown kind of znode';
   }
   if (kind === RowKind.ttl ? ttlMs < 1 || ttlMs > TTL_MS_MAX : ttlMs !== 0) {
-    return kind === RowKind.ttl ? `a time to live is 1 to ${TTL_MS_MAX} ms` : 'a time to live is for TTL znodes';
+    return kind === RowKind.ttl ? `the TTL must be from 1 to ${TTL_MS_MAX} ms` : 'only a TTL znode can have a TTL';
   }
-  return kind === RowKind.container && operation.sequential ? 'a container is not sequential' : '';
+  return kind === RowKind.container && operation.sequential ? 'a container znode cannot be sequential' : '';
 }
 
 /** Returns the position of the first slash at or after `start`, or `end`. */

@@ -59,7 +59,7 @@ export class ZnodeDeletion {
     if (row === this.access.policyZnode.row) {
       // Deleting the policy removes all access rules, so the delete must be a standalone operation with an explicit version.
       if (commands.undo !== null) return commands.badArguments(POLICY_IN_MULTI);
-      if (operation.version < 0) return commands.badArguments('the access policy is deleted only with its version');
+      if (operation.version < 0) return commands.badArguments('deleting the access policy requires its expected version');
       if (columns.get(row, Field.childCount) > 0) return ErrorCode.NOTEMPTY;
       this.access.policyZnode.set(0, null);
     }
@@ -78,7 +78,7 @@ export class ZnodeDeletion {
     const { columns } = this.store;
     const count = columns.get(root, Field.descendants) + 1;
     if (this.deletedBySubtrees + count > SUBTREE_DELETIONS_MAX) {
-      return commands.badArguments(`${count} znodes are to be deleted, of at most ${SUBTREE_DELETIONS_MAX}`);
+      return commands.badArguments(`${count} znodes would be deleted, but the limit per request is ${SUBTREE_DELETIONS_MAX}`);
     }
     if (!this.allowsAllBelow(root)) {
       return ErrorCode.NOAUTH;

@@ -224,7 +224,7 @@ export class SnapshotWriter implements SnapshotCursor, RowSaver, SessionSaver {
     while (this.requestIdPosition < this.requestIdEnd && out.length < maxBytes) {
       const segment = this.requestIdSegments[this.requestIdSegment];
       if (segment === undefined) {
-        throw new Error(`request id at position ${this.requestIdPosition} has no segment`);
+        throw new Error(`request ID at position ${this.requestIdPosition} has no segment`);
       }
       const index = this.requestIdPosition - segment.firstPosition;
       if (index >= segment.count) {

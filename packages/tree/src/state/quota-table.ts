@@ -81,7 +81,7 @@ export class QuotaTable implements RowObserver {
       return '';
     }
     if (this.paths.hasAboveOrBelow(path)) {
-      return 'a quota stands above or below';
+      return 'quotas cannot be nested: an ancestor or descendant already has a quota';
     }
     return this.byPath.size >= QUOTAS_MAX ? 'too many quotas' : '';
   }
@@ -94,7 +94,7 @@ export class QuotaTable implements RowObserver {
   validateCreation(path: Uint8Array, start: number, end: number, parentEnd: number, existingEnd: number): string {
     for (let at = existingEnd + 1; at <= parentEnd; at += 1) {
       if ((at === parentEnd || path[at] === SLASH) && quotaZnodeOf(path, start, at)?.what === 'limits') {
-        return 'limits of a quota are no parents to be made on the way';
+        return 'a zookeeper_limits znode cannot be created implicitly as a parent';
       }
     }
     const znode = quotaZnodeOf(path, start, end);

@@ -80,7 +80,7 @@ export const PASSWORD_HASH = /^\$scrypt\$ln=(1[0-6]),r=8,p=([1-5])\$([A-Za-z0-9+
 /** The scrypt parameters for new hashes: 32 MiB of memory and three passes. */
 export const PASSWORD_COST = { ln: 15, p: 3 } as const;
 const NAME = /^[A-Za-z0-9_][A-Za-z0-9_.@/-]{0,127}$/;
-const NAME_FORM = 'a name has 1 to 128 letters, digits and _ . @ / -';
+const NAME_FORM = 'a name must consist of 1 to 128 letters, digits and the characters _ . @ / -';
 
 class PolicyError extends Error {}
 
@@ -97,7 +97,7 @@ export function decodePolicy(bytes: Uint8Array): AccessPolicy | string {
   try {
     value = JSON.parse(decodeUtf8(bytes) ?? '');
   } catch {
-    return 'the policy is no JSON in UTF-8';
+    return 'the policy is not valid UTF-8 JSON';
   }
   return validatePolicy(value);
 }
@@ -106,14 +106,14 @@ export function decodePolicy(bytes: Uint8Array): AccessPolicy | string {
 export function validatePolicy(value: unknown): AccessPolicy | string {
   try {
     const { anonymous, users = [], roles, rules = [] } = fields(value, 'the policy', ['anonymous', 'users', 'roles', 'rules']);
-    if (typeof anonymous !== 'boolean') return 'anonymous: true or false is wanted';
+    if (typeof anonymous !== 'boolean') return 'anonymous: expected true or false';
     const policy = {
       anonymous,
       users: list(users, 'users', userOf),
       roles: list(roles, 'roles', roleOf),
       rules: list(rules, 'rules', ruleOf),
     };
-    if (policy.rules.length > RULES_MAX) return `rules: at most ${RULES_MAX}`;
+    if (policy.rules.length > RULES_MAX) return `rules: a policy can have at most ${RULES_MAX} rules`;
     for (const key of ['users', 'roles'] as const) {
       if (new Set(policy[key].map(({ name }) => name)).size < policy[key].length) return `${key}: a name is used twice`;
     }
@@ -128,9 +128,9 @@ function userOf(value: unknown, at: string): AccessUser {
   const { name, id, password, sasl } = fields(value, at, ['name', 'id', 'password', 'sasl']);
   return {
     name: text(name, `${at}.name`, NAME, NAME_FORM),
-    id: text(id, `${at}.id`, /^[0-9a-f]{16}$/, '16 hexadecimal digits are wanted'),
-    password: text(password, `${at}.password`, PASSWORD_HASH, 'a hash is wanted, as `grove access user add` makes it'),
-    ...(sasl !== undefined && { sasl: text(sasl, `${at}.sasl`, /^[0-9a-f]{32}$/, '32 hexadecimal digits are wanted') }),
+    id: text(id, `${at}.id`, /^[0-9a-f]{16}$/, 'expected 16 hexadecimal digits'),
+    password: text(password, `${at}.password`, PASSWORD_HASH, 'expected a password hash created by `grove access user add`'),
+    ...(sasl !== undefined && { sasl: text(sasl, `${at}.sasl`, /^[0-9a-f]{32}$/, 'expected 32 hexadecimal digits') }),
   };
 }
 
@@ -142,9 +142,9 @@ function roleOf(value: unknown, at: string): AccessRole {
 function ruleOf(value: unknown, at: string): AccessRule {
   const { path, who, allow, deny } = fields(value, at, ['path', 'who', 'allow', 'deny']);
   if (typeof path !== 'string' || path.length > RULE_PATH_LENGTH_MAX || path.split('/').length > RULE_DEPTH_MAX + 1) {
-    throw new PolicyError(`${at}.path: a path of at most ${RULE_PATH_LENGTH_MAX} characters and ${RULE_DEPTH_MAX} levels is wanted`);
+    throw new PolicyError(`${at}.path: expected a path of at most ${RULE_PATH_LENGTH_MAX} characters and ${RULE_DEPTH_MAX} levels`);
   }
-  if (allow === undefined && deny === undefined) throw new PolicyError(`${at}: allow or deny is wanted`);
+  if (allow === undefined && deny === undefined) throw new PolicyError(`${at}: a rule must have allow or deny`);
   return {
     path,
     who: identityOf(who, `${at}.who`),
@@ -154,12 +154,12 @@ function ruleOf(value: unknown, at: string): AccessRule {
 }
 
 function identityOf(value: unknown, at: string): string {
-  return text(value, at, /^[a-z0-9]{1,16}:(?! )[^\n\r]{0,1000}(?<! )$/, 'SCHEME:ID is wanted, without spaces around the id');
+  return text(value, at, /^[a-z0-9]{1,16}:(?! )[^\n\r]{0,1000}(?<! )$/, 'expected SCHEME:ID, without spaces around the ID');
 }
 
 function rightOf(value: unknown, at: string): RightName {
   const right = rightNames.find((name) => name === value);
-  if (right === undefined) throw new PolicyError(`${at}: one of ${rightNames.join(', ')} is wanted`);
+  if (right === undefined) throw new PolicyError(`${at}: expected one of ${rightNames.join(', ')}`);
   return right;
 }
 
@@ -167,11 +167,11 @@ function rightOf(value: unknown, at: string): RightName {
 function fields<Name extends string>(value: unknown, at: string, names: readonly Name[]): Partial<Record<Name, unknown>> {
   const isObject = typeof value === 'object' && value !== null && !Array.isArray(value);
   if (isObject && Object.keys(value).every((key) => names.some((name) => name === key))) return value;
-  throw new PolicyError(`${at}: an object with no other fields than ${names.join(', ')} is wanted`);
+  throw new PolicyError(`${at}: expected an object with only these fields: ${names.join(', ')}`);
 }
 
 function list<Item>(value: unknown, at: string, itemOf: (item: unknown, at: string) => Item): Item[] {
-  if (!Array.isArray(value)) throw new PolicyError(`${at}: a list is wanted`);
+  if (!Array.isArray(value)) throw new PolicyError(`${at}: expected an array`);
   return value.map((item, index) => itemOf(item, `${at}[${index}]`));
 }
 
