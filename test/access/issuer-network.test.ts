@@ -85,7 +85,7 @@ test('a replica fetches keys through HTTPS_PROXY, accepts a 20 KB token, and kee
     expect(tunnels.size).toBe(0);
 
     isDown = true;
-    writeFileSync(join(cluster.dataFolder(1), 'issuer-keys-oidc.json'), '{"keys":');
+    writeFileSync(join(cluster.dataDirectory(1), 'issuer-keys-oidc.json'), '{"keys":');
     await restart();
     expect((await call(signer.token({ sub: 'ann' }))).status).not.toBe(200);
   }).finally(() => {

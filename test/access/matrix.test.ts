@@ -20,21 +20,21 @@ const oidc = new TestSigner('https://login.example');
 const kubernetes = new TestSigner('https://kubernetes.default.svc');
 const bearer = (credential: string): TestCredential => ({ scheme: 'bearer', credential });
 
-const callers: readonly { name: string; standing: CallerKind; proof?: TestCredential; certificate?: typeof own }[] = [
-  { name: 'a password', standing: 'team', proof: { scheme: 'password', credential: 'ann:of ann' } },
-  { name: 'SASL', standing: 'team', proof: { scheme: 'sasl', credential: 'ann:of ann' } },
-  { name: "a token's subject", standing: 'team', proof: bearer(oidc.token({ sub: 'bo' })) },
-  { name: "a token's group", standing: 'team', proof: bearer(oidc.token({ sub: 'cy', groups: ['other', 'dev'] })) },
-  { name: 'a service account', standing: 'team', proof: bearer(kubernetes.token({ sub: 'system:serviceaccount:shop:cart' })) },
-  { name: "a certificate's subject", standing: 'team', certificate: authority.issue('CN=di') },
-  { name: 'a SPIFFE id', standing: 'team', certificate: authority.issue('O=SPIRE', authority.cert, {}, ['spiffe://example.org/ed']) },
-  { name: 'a digest in the policy', standing: 'team', proof: { scheme: 'digest', credential: 'flo:of flo' } },
-  { name: 'an administrator', standing: 'admin', proof: bearer(oidc.token({ sub: 'boss' })) },
-  { name: "another issuer's service account", standing: 'stranger', proof: bearer(oidc.token({ sub: 'system:serviceaccount:shop:cart' })) },
-  { name: 'nobody', standing: 'anonymous' },
-  { name: 'any other digest', standing: 'anonymous', proof: { scheme: 'digest', credential: 'flo:guess' } },
-  { name: 'an expired token', standing: 'refused', proof: bearer(oidc.token({ sub: 'bo', exp: Date.now() / 1000 - 1 })) },
-  { name: 'a wrong password by SASL', standing: 'refused', proof: { scheme: 'sasl', credential: 'ann:guess' } },
+const callers: readonly { name: string; peerStatus: CallerKind; proof?: TestCredential; certificate?: typeof own }[] = [
+  { name: 'a password', peerStatus: 'team', proof: { scheme: 'password', credential: 'ann:of ann' } },
+  { name: 'SASL', peerStatus: 'team', proof: { scheme: 'sasl', credential: 'ann:of ann' } },
+  { name: "a token's subject", peerStatus: 'team', proof: bearer(oidc.token({ sub: 'bo' })) },
+  { name: "a token's group", peerStatus: 'team', proof: bearer(oidc.token({ sub: 'cy', groups: ['other', 'dev'] })) },
+  { name: 'a service account', peerStatus: 'team', proof: bearer(kubernetes.token({ sub: 'system:serviceaccount:shop:cart' })) },
+  { name: "a certificate's subject", peerStatus: 'team', certificate: authority.issue('CN=di') },
+  { name: 'a SPIFFE id', peerStatus: 'team', certificate: authority.issue('O=SPIRE', authority.cert, {}, ['spiffe://example.org/ed']) },
+  { name: 'a digest in the policy', peerStatus: 'team', proof: { scheme: 'digest', credential: 'flo:of flo' } },
+  { name: 'an administrator', peerStatus: 'admin', proof: bearer(oidc.token({ sub: 'boss' })) },
+  { name: "another issuer's service account", peerStatus: 'stranger', proof: bearer(oidc.token({ sub: 'system:serviceaccount:shop:cart' })) },
+  { name: 'nobody', peerStatus: 'anonymous' },
+  { name: 'any other digest', peerStatus: 'anonymous', proof: { scheme: 'digest', credential: 'flo:guess' } },
+  { name: 'an expired token', peerStatus: 'refused', proof: bearer(oidc.token({ sub: 'bo', exp: Date.now() / 1000 - 1 })) },
+  { name: 'a wrong password by SASL', peerStatus: 'refused', proof: { scheme: 'sasl', credential: 'ann:guess' } },
 ];
 const members = [
   'user:ann',
@@ -103,7 +103,7 @@ afterAll(async () => {
 
 describe.each(Object.entries(ways))('over %s', (protocol, open) => {
   const fitting = callers.filter(({ proof }) => proof?.scheme !== 'sasl' || protocol === 'zookeeper');
-  test.each(fitting)('S47 $name is authorized as $standing', async ({ name, standing, proof, certificate }) => {
+  test.each(fitting)('S47 $name is authorized as $standing', async ({ name, peerStatus, proof, certificate }) => {
     const pathOf = (area: string, row: number): string => `/m/${area}/in/${protocol} ${name} ${row}`;
     const createZnode = (area: string, row: number) =>
       root.create(pathOf(area, row), '', { parents: true, acl: area === 'listed' ? readOnlyAcl : openAcl });
@@ -111,11 +111,11 @@ describe.each(Object.entries(ways))('over %s', (protocol, open) => {
     const [endpoint = ''] = protocol === 'zookeeper' ? cluster.zooKeeperEndpoints() : cluster.endpoints();
     const protocolClient = await open(await relayTo(endpoint, certificate), proof);
     try {
-      for (const [row, [verb, exists, ...answers]] of table.entries()) {
-        const got = await Promise.all(areas.map((area) => protocolClient.do(verb, pathOf(area, row))));
-        expect([verb, exists, ...got]).toEqual([verb, exists, ...expected(standing, ['stream', 'zookeeper'].includes(protocol), answers)]);
+      for (const [row, [subcommand, exists, ...answers]] of table.entries()) {
+        const got = await Promise.all(areas.map((area) => protocolClient.do(subcommand, pathOf(area, row))));
+        expect([subcommand, exists, ...got]).toEqual([subcommand, exists, ...expected(peerStatus, ['stream', 'zookeeper'].includes(protocol), answers)]);
       }
-      if (standing !== 'team') return;
+      if (peerStatus !== 'team') return;
       const [children, count] = await protocolClient.list('/m');
       expect([[...children].sort(), count]).toEqual([visibleAreas, visibleAreas.length]);
     } finally {

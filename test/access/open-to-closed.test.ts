@@ -24,7 +24,7 @@ async function admin(...args: string[]): Promise<string> {
   return out;
 }
 const call = (method: string, request: object, credential?: TestCredential) => post(cluster.endpoint(1), method, request, credential);
-const auditText = (): string => readFileSync(join(cluster.dataFolder(1), 'audit.log'), 'utf8');
+const auditText = (): string => readFileSync(join(cluster.dataDirectory(1), 'audit.log'), 'utf8');
 const auditLines = (): Record<string, unknown>[] =>
   auditText()
     .trimEnd()

@@ -32,11 +32,11 @@ export const backupSuite: Suite = {
   summary: 'back up and restore 1,000,000 znodes under write load: duration, size and client impact',
   targets: ['grove'],
   async run(context) {
-    const figures = new Figures('backup', context.say);
+    const figures = new Figures('backup', context.log);
     const generator = context.generator();
     const znodes = context.quick ? QUICK_ZNODES : ZNODES;
     const record = (workload: string, metric: string, unit: string, value: number): void =>
-      figures.tell(workload, 'grove', metric, unit, value);
+      figures.record(workload, 'grove', metric, unit, value);
     const directory = newDataDirectory('bench-backup');
     const file = join(directory, 'saved.backup');
     try {
@@ -107,9 +107,9 @@ async function measureClientImpact(target: RunningTarget, generator: GeneratorOp
 async function recoverBeside(file: string): Promise<void> {
   const fresh = await GroveCluster.make({ name: 'bench-recovered' });
   try {
-    rmSync(fresh.dataFolder(1), { recursive: true, force: true });
-    const { code, said } = await recover(fresh, 1, '--from', file);
-    if (code !== 0) throw new Error(`the recover command exited with code ${code}: ${said}`);
+    rmSync(fresh.dataDirectory(1), { recursive: true, force: true });
+    const { code, output } = await recover(fresh, 1, '--from', file);
+    if (code !== 0) throw new Error(`the recover command exited with code ${code}: ${output}`);
     fresh.startAll();
     await fresh.waitReady(undefined, 120_000);
   } finally {

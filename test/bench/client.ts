@@ -37,19 +37,19 @@ export const clientSuite: Suite = {
   summary: 'client CPU per request: the TypeScript client, ZooKeeper clients and the raw load generator',
   targets: ['grove', 'zookeeper'],
   run: (context) => {
-    const { say } = context;
+    const { log } = context;
     const workloads = WORKLOADS.filter(({ name }) => name.includes(context.only));
     if (workloads.length === 0) throw new RangeError(`no workload's name contains "${context.only}"`);
     const generator = context.generator();
     const measureMs = (context.seconds ?? (context.quick ? 1 : SECONDS)) * 1000;
     const rounds = context.rounds ?? (context.quick ? 1 : ROUNDS);
     return withClusters({ ...context, start: {} }, async (running) => {
-      const figures = new Figures('client', say);
+      const figures = new Figures('client', log);
       const lanes = running.flatMap((target) => {
         const clients = target.name === 'grove' || target.name === 'zookeeper' ? CLIENTS[target.name] : [];
         const found = clients.filter(({ name, missing }) => {
           const how = missing();
-          if (how !== null) say(`${name}: SKIPPED: ${how}`);
+          if (how !== null) log(`${name}: SKIPPED: ${how}`);
           return how === null;
         });
         return [{ target, clients: found }];
@@ -62,7 +62,7 @@ export const clientSuite: Suite = {
             const cpuOf = async (name: string, protocol: Protocol): Promise<number> => {
               const { load } = await measure(one, target, { warmUpMs: WARM_UP_MS, measureMs, protocol }, generator);
               const cpuUs = (load.cpuMs * 1000) / load.operations;
-              figures.tell(one.name, name, 'client cpu', 'us/op', cpuUs);
+              figures.record(one.name, name, 'client cpu', 'us/op', cpuUs);
               figures.note(one.name, name, 'throughput', 'op/s', (load.operations * 1000) / load.durationMs);
               figures.note(one.name, name, 'latency p50', 'ms', load.p50Ms);
               return cpuUs;

@@ -39,20 +39,20 @@ export function installed(names: readonly TargetName[], log: (line: string) => v
 
 export interface ClustersOptions {
   readonly targets: readonly TargetName[];
-  readonly say: (line: string) => void;
+  readonly log: (line: string) => void;
   readonly signal: AbortSignal;
   readonly start?: Omit<TargetOptions, 'folder'>;
 }
 
 /** Runs `work` with a cluster per target, then always stops the servers and removes their data. */
 export async function withClusters<T>(options: ClustersOptions, work: (running: readonly RunningTarget[]) => Promise<T>): Promise<T> {
-  const { say, signal } = options;
+  const { log, signal } = options;
   const directory = newDataDirectory('bench');
   const running: RunningTarget[] = [];
   try {
-    for (const name of installed(options.targets, say)) {
+    for (const name of installed(options.targets, log)) {
       signal.throwIfAborted();
-      say(`${name}: starting its servers`);
+      log(`${name}: starting its servers`);
       const own = join(directory, name);
       mkdirSync(own);
       running.push(await TARGETS[name].start({ ...options.start, folder: own }));

@@ -27,7 +27,7 @@ export const compareSuite: Suite = {
   run(context) {
     const workloads = (context.quick ? QUICK_WORKLOADS : WORKLOADS).filter(({ name }) => name.includes(context.only));
     if (workloads.length === 0) throw new RangeError(`no workload's name contains "${context.only}"`);
-    return withClusters({ ...context, start: { profileFolder: context.profileFolder } }, async (running) => {
+    return withClusters({ ...context, start: { profileDirectory: context.profileDirectory } }, async (running) => {
       if (running.length < 2) throw new RangeError('the compare suite needs two targets, for example --targets grove,grove-access');
       for (const target of running) {
         for (const dataBytes of SIZES) await prepare(target, dataBytes, context.generator());
@@ -67,7 +67,7 @@ async function compare(one: Workload, running: readonly RunningTarget[], context
         if (at === 0) continue;
         const ratio = ratioOfSums(ratesOf(at), ratesOf(0));
         rows.push({ ...row, metric: `throughput / ${running[0]?.name}`, unit: 'x', ...ratio });
-        context.say(`${one.name}  ${target.name}: ${shown(ratio.median)}`);
+        context.log(`${one.name}  ${target.name}: ${shown(ratio.median)}`);
       }
     },
   );

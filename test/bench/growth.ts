@@ -15,26 +15,26 @@ export const growthSuite: Suite = {
   summary: 'one replica with 1,000,000 and with 10,000,000 znodes: time and memory per znode',
   targets: ['grove', 'baseline'],
   async run(context) {
-    const figures = new Figures('growth', context.say);
+    const figures = new Figures('growth', context.log);
     for (const name of context.targets) {
       await withClusters({ ...context, targets: [name], start: { servers: 1 } }, async ([target]) => {
         let from = 0;
         for (const to of context.quick ? QUICK_ZNODES : ZNODES) {
           const workload = `${to.toLocaleString('en-US')} znodes of 100 B`;
           if (target === undefined || freemem() < to * NEEDED_BYTES_PER_ZNODE)
-            return context.say(`${workload}: SKIPPED: not enough free memory`);
-          context.say(`${workload}  ${name}: creating them`);
+            return context.log(`${workload}: SKIPPED: not enough free memory`);
+          context.log(`${workload}  ${name}: creating them`);
           const { protocol, endpoints } = target;
           const job = { type: 'fill', protocol, endpoints, root: '/fill', perParent: 1_000, dataBytes: 100, from, to } as const;
           const { durationMs, longestGapMs } = await resultOf('filled', job, context.generator());
-          figures.tell(workload, name, 'create', 'op/s', ((to - from) * 1000) / durationMs);
-          figures.tell(workload, name, 'longest time without an answer', 'ms', longestGapMs);
-          figures.tell(workload, name, 'resident memory', 'MiB', Math.max(...residentBytesOf(target)) / 2 ** 20);
+          figures.record(workload, name, 'create', 'op/s', ((to - from) * 1000) / durationMs);
+          figures.record(workload, name, 'longest time without an answer', 'ms', longestGapMs);
+          figures.record(workload, name, 'resident memory', 'MiB', Math.max(...residentBytesOf(target)) / 2 ** 20);
           await target.kill(0);
           const beganMs = performance.now();
           target.restart(0);
           await until('the replica serves again', RESTART_MS_MAX, () => target.serves(0));
-          figures.tell(workload, name, 'restart until it serves', 'ms', performance.now() - beganMs);
+          figures.record(workload, name, 'restart until it serves', 'ms', performance.now() - beganMs);
           from = to;
         }
       });

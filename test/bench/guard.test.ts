@@ -157,7 +157,7 @@ describe('cost of a 1 KiB write on three replicas', () => {
       batches: 0,
       fsyncs: 3,
       journalBytes: 3 * JOURNAL_PAGE_BYTES,
-      witnessWrites: 0,
+      tailMarkerWrites: 0,
       deferred: 2,
       genericMessages: 0,
     });
@@ -179,7 +179,7 @@ describe('cost of a 1 KiB write on three replicas', () => {
       batches: 0,
       fsyncs: 3,
       journalBytes: 3 * JOURNAL_PAGE_BYTES,
-      witnessWrites: 0,
+      tailMarkerWrites: 0,
       deferred: 2,
       genericMessages: 0,
     });
@@ -216,7 +216,7 @@ describe('cost of a 1 KiB write on three replicas', () => {
       batches: 3,
       fsyncs: 3,
       rows: 3,
-      witnessWrites: 0,
+      tailMarkerWrites: 0,
       deferred: 2,
       genericMessages: 0,
     });
@@ -231,7 +231,7 @@ describe('cost of a 1 KiB write on three replicas', () => {
       batches: 3,
       fsyncs: 3,
       rows: 3,
-      witnessWrites: 0,
+      tailMarkerWrites: 0,
       deferred: 3,
       genericMessages: 0,
     });

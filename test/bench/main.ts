@@ -44,10 +44,10 @@ function contextOf(options: BenchOptions): SuiteContext {
   const { signal } = broken;
   const log = (line: string): void => void process.stderr.write(`${line}\n`);
   let unaryGenerator: string | null | undefined;
-  const { profileFolder } = options;
+  const { profileDirectory } = options;
   return {
     ...options,
-    say: log,
+    log,
     signal,
     failed: (line) => {
       log(line);
@@ -56,7 +56,7 @@ function contextOf(options: BenchOptions): SuiteContext {
     generator: () => {
       const unary = options.targets.some((name) => name.startsWith('etcd')) || options.suites.some(([name]) => name === 'unary');
       if (unaryGenerator === undefined) unaryGenerator = unary ? buildUnaryGenerator(log) : null;
-      return { unaryGenerator, profileFolder, signal };
+      return { unaryGenerator, profileDirectory, signal };
     },
   };
 }

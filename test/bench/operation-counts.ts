@@ -20,7 +20,7 @@ export interface OperationCounts {
   journalBytes: number;
   rows: number;
   rowBytes: number;
-  witnessWrites: number;
+  tailMarkerWrites: number;
   /** Number of callbacks deferred to the end of an event loop iteration (setImmediate in a real replica). */
   deferred: number;
   /** Total bytes allocated for buffers. `copiedBytes` is the total copied between buffers. */
@@ -41,7 +41,7 @@ const NOTHING: OperationCounts = {
   journalBytes: 0,
   rows: 0,
   rowBytes: 0,
-  witnessWrites: 0,
+  tailMarkerWrites: 0,
   deferred: 0,
   allocatedBytes: 0,
   copiedBytes: 0,
@@ -106,7 +106,7 @@ export class CountedCluster extends TestCluster {
     };
     const write = witness.write.bind(witness);
     witness.write = (content, sync, done) => {
-      this.counts.witnessWrites += 1;
+      this.counts.tailMarkerWrites += 1;
       if (sync) this.counts.fsyncs += 1;
       write(content, sync, done);
     };

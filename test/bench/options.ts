@@ -77,7 +77,7 @@ export interface BenchOptions {
   readonly quick: boolean;
   readonly json: string | undefined;
   readonly svg: string | undefined;
-  readonly profileFolder: string | undefined;
+  readonly profileDirectory: string | undefined;
 }
 
 /** Parses the command line. Returns the help text for --help. @throws UsageError */
@@ -104,7 +104,7 @@ export function readOptions(args: readonly string[]): BenchOptions | string {
     quick: values.quick,
     json: values.json,
     svg: values.svg,
-    profileFolder: values.profile,
+    profileDirectory: values.profile,
   };
 }
 

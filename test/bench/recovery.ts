@@ -90,7 +90,7 @@ async function partitionSuite(context: SuiteContext, generator: GeneratorOptions
 async function partitionInHub(context: SuiteContext): Promise<Row[]> {
   const missing = namespacesMissing();
   if (missing !== null) {
-    context.say(`${PARTITION}: SKIPPED: ${missing}`);
+    context.log(`${PARTITION}: SKIPPED: ${missing}`);
     return [];
   }
   const directory = mkdtempSync(join(tmpdir(), 'grove-bench-'));
@@ -123,7 +123,7 @@ async function faultsInTurn(
   context: SuiteContext,
   generator: GeneratorOptions,
 ): Promise<Row[]> {
-  const figures = new Figures('recovery', context.say);
+  const figures = new Figures('recovery', context.log);
   for (const { protocol, endpoints } of running) {
     await resultOf(
       'filled',
@@ -139,7 +139,7 @@ async function faultsInTurn(
       if (able.includes(target)) continue;
       const why =
         target.name === 'etcd' ? 'Go makes system calls directly, bypassing the preloaded library' : 'the library could not be built';
-      context.say(`${fault.name}  ${target.name}: SKIPPED: ${why}`);
+      context.log(`${fault.name}  ${target.name}: SKIPPED: ${why}`);
     }
     for (let round = 1; round <= Math.max(0, ...able.map(roundsOf)); round++) {
       figures.round = round;
@@ -215,7 +215,7 @@ function note(
   inForceMs: number,
 ): void {
   const after = accepted.filter(({ sentMs }) => sentMs > inForceMs).map(({ answeredMs }) => answeredMs - faultMs);
-  figures.tell(name, target.name, 'time to the next accepted write', 'ms', Math.min(RECOVERY_MS_MAX, ...after));
+  figures.record(name, target.name, 'time to the next accepted write', 'ms', Math.min(RECOVERY_MS_MAX, ...after));
   // Also measure the longest gap between successful writes, because writes can stall again after the first one succeeds.
   const responseTimes = [0, ...after.sort((a, b) => a - b)];
   const gaps = responseTimes.slice(1).map((ms, n) => ms - (responseTimes[n] ?? 0));

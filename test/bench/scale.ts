@@ -52,7 +52,7 @@ export const scaleSuite: Suite = {
   targets: ['grove', 'baseline', 'zookeeper', 'etcd'],
   async run(context) {
     const generator = context.generator();
-    const figures = new Figures('scale', context.say);
+    const figures = new Figures('scale', context.log);
     const rounds = context.rounds ?? 1;
     if (!PARTS.some(([part]) => part.includes(context.only))) throw new RangeError(`no part of the scale suite has a name that contains "${context.only}"`);
     for (let round = 0; round < rounds; round++) {
@@ -65,7 +65,7 @@ export const scaleSuite: Suite = {
         for (const [part, measurePart] of PARTS) {
           if (!part.includes(context.only)) continue;
           if (name === 'etcd' && part === SESSIONS_PART) {
-            context.say(`${part}  etcd: SKIPPED: etcd has no sessions, and its watches belong to streams`);
+            context.log(`${part}  etcd: SKIPPED: etcd has no sessions, and its watches belong to streams`);
             continue;
           }
           try {
@@ -90,7 +90,7 @@ async function znodes(target: RunningTarget, figures: Figures, context: SuiteCon
   let from = 0;
   for (const count of context.quick ? QUICK_ZNODES : ZNODES) {
     const name = `${count.toLocaleString('en-US')} znodes of 100 B`;
-    const record = (metric: string, unit: string, value: number): void => figures.tell(name, target.name, metric, unit, value);
+    const record = (metric: string, unit: string, value: number): void => figures.record(name, target.name, metric, unit, value);
     const fillOptions = { protocol, endpoints, root: '/fill', perParent: PER_PARENT, dataBytes: DATA_BYTES };
     const first = from;
     const [filled, fillStallMs] = await withStalls(target, () =>
@@ -136,7 +136,7 @@ async function writesAndSnapshot(target: RunningTarget, record: RecordMetric, co
     }
     if (run === 1) noteStall(record, 'while written', load.longestGapMs, stall);
   }
-  context.say(`${target.name}: no snapshot was taken during ${SNAPSHOT_RUNS_MAX} write runs of ${WRITE_MS / 1000} s each`);
+  context.log(`${target.name}: no snapshot was taken during ${SNAPSHOT_RUNS_MAX} write runs of ${WRITE_MS / 1000} s each`);
 }
 
 function noteStall(record: RecordMetric, when: string, gapMs: number, stallMs: number | null): void {
@@ -200,8 +200,8 @@ async function children(target: RunningTarget, figures: Figures, { quick }: Suit
   const [{ callsMs }, stallMs] = await withStalls(target, () => resultOf('listed', job, generator));
   const name = `children: ${count.toLocaleString('en-US')} of one znode`;
   for (const ms of callsMs) figures.note(name, target.name, 'list', 'ms', ms);
-  figures.tell(name, target.name, 'list, worst', 'ms', Math.max(...callsMs));
-  if (stallMs !== null) figures.tell(name, target.name, 'longest stall of an event loop', 'ms', stallMs);
+  figures.record(name, target.name, 'list, worst', 'ms', Math.max(...callsMs));
+  if (stallMs !== null) figures.record(name, target.name, 'longest stall of an event loop', 'ms', stallMs);
 }
 
 async function sessions(target: RunningTarget, figures: Figures, { quick }: SuiteContext, generator: GeneratorOptions): Promise<void> {
@@ -214,19 +214,19 @@ async function sessions(target: RunningTarget, figures: Figures, { quick }: Suit
   const count = quick ? QUICK_SESSIONS : SESSIONS;
   const watches = quick ? QUICK_WATCHES : WATCHES;
   const name = `${count.toLocaleString('en-US')} sessions`;
-  const record = (metric: string, unit: string, value: number): void => figures.tell(name, target.name, metric, unit, value);
+  const record = (metric: string, unit: string, value: number): void => figures.record(name, target.name, metric, unit, value);
   const watchName = `${watches.toLocaleString('en-US')} watches`;
   let beforeBytes = total(target);
   await runJob({ type: 'watchers', protocol, endpoints, sessions: count, watches, changes: CHANGES }, generator, (report, sendCommand) => {
     if (report.type !== 'step') return;
     const nowBytes = total(target);
     if (report.name === 'sessions') record('memory per session', 'KB', (nowBytes - beforeBytes) / count / 1000);
-    if (report.name === 'watches') figures.tell(watchName, target.name, 'memory per watch', 'B', (nowBytes - beforeBytes) / watches);
+    if (report.name === 'watches') figures.record(watchName, target.name, 'memory per watch', 'B', (nowBytes - beforeBytes) / watches);
     if (report.name === 'fan-out') {
       const [events = 0, firstMs = 0, lastMs = 0] = report.values;
       const fanOut = `one change to ${events.toLocaleString('en-US')} watchers`;
       figures.note(fanOut, target.name, 'first event', 'ms', firstMs);
-      figures.tell(fanOut, target.name, 'last event', 'ms', lastMs);
+      figures.record(fanOut, target.name, 'last event', 'ms', lastMs);
       figures.note(fanOut, target.name, 'events', 'events/s', (events * 1000) / lastMs);
     }
     beforeBytes = nowBytes;

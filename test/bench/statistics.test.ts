@@ -11,12 +11,12 @@ test('the median of an even number of rounds lies between the middle two', () =>
 test('histogram quantiles are accurate to one bucket', () => {
   const histogram = new LatencyHistogram();
   for (let n = 1; n <= 1000; n++) histogram.count(n / 10);
-  for (const [share, wantedMs] of [
+  for (const [share, expectedMs] of [
     [0.5, 50],
     [0.99, 99],
     [1, 100],
   ] as const) {
-    expect(Math.abs(histogram.quantileMs(share) / wantedMs - 1)).toBeLessThan(0.025);
+    expect(Math.abs(histogram.quantileMs(share) / expectedMs - 1)).toBeLessThan(0.025);
   }
   histogram.reset();
   expect(histogram.quantileMs(0.5)).toBe(0);

@@ -30,12 +30,12 @@ export const steadySuite: Suite = {
     const generator = context.generator();
     const measureMs = (context.minutes ?? (context.quick ? QUICK_MINUTES : MINUTES)) * 60_000;
     return withClusters({ ...context, start: { snapshotEvery: SNAPSHOT_EVERY } }, async (running) => {
-      const figures = new Figures('steady', context.say);
+      const figures = new Figures('steady', context.log);
       for (const target of running) await prepare(target, LOAD.dataBytes, generator);
       for (let round = 0; round < (context.rounds ?? 1); round++) {
         figures.round = round;
         for (const target of running) {
-          context.say(`${LOAD.name}  ${target.name}: ${(measureMs / 60_000).toFixed(1)} minutes`);
+          context.log(`${LOAD.name}  ${target.name}: ${(measureMs / 60_000).toFixed(1)} minutes`);
           const probe = new DiskProbe();
           const termBefore = await target.term();
           const snapshotsBefore = await target.snapshots();
@@ -49,7 +49,7 @@ export const steadySuite: Suite = {
           }
           const seconds = sorted(secondsOf(measurement.load.steps));
           const median = quantile(seconds, 0.5);
-          const record = (metric: string, unit: string, value: number): void => figures.tell(LOAD.name, target.name, metric, unit, value);
+          const record = (metric: string, unit: string, value: number): void => figures.record(LOAD.name, target.name, metric, unit, value);
           noteMeasurement(figures, LOAD.name, target.name, measurement);
           record('median second', 'op/s', median);
           record('1st percentile of the seconds / median', 'x', quantile(seconds, 0.01) / median);

@@ -17,9 +17,9 @@ export interface SuiteContext {
   readonly quick: boolean;
   /** Run only workloads whose name contains this text. */
   readonly only: string;
-  readonly profileFolder: string | undefined;
+  readonly profileDirectory: string | undefined;
   /** Prints a line of progress. */
-  readonly say: (line: string) => void;
+  readonly log: (line: string) => void;
   /** Aborted on interrupt. The suite must then stop and clean up. */
   readonly signal: AbortSignal;
   /** Reports a failed measurement. The run continues, but exits with code 1. */
@@ -64,7 +64,7 @@ export class Figures {
   }
 
   /** Records a value and prints it as progress. */
-  tell(workload: string, target: string, metric: string, unit: string, value: number): void {
+  record(workload: string, target: string, metric: string, unit: string, value: number): void {
     this.note(workload, target, metric, unit, value);
     this.log(`${workload}  ${target}: ${metric} ${shown(value)} ${unit}`);
   }

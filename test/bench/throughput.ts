@@ -64,7 +64,7 @@ function measureInTurn(
   protocolOf: (target: RunningTarget) => Protocol,
   base = 'zookeeper',
 ): Promise<Row[]> {
-  const { say, profileFolder } = context;
+  const { log, profileDirectory } = context;
   if (workloads.length === 0) throw new RangeError(`no workload's name contains "${context.only}"`);
   const generator = context.generator();
   const measureMs = (context.seconds ?? (context.quick ? QUICK_SECONDS : SECONDS)) * 1000;
@@ -74,12 +74,12 @@ function measureInTurn(
     protocol: protocolOf(target),
   });
   const rounds = context.rounds ?? (context.quick ? 1 : ROUNDS);
-  return withClusters({ ...context, start: { profileFolder } }, async (running) => {
+  return withClusters({ ...context, start: { profileDirectory } }, async (running) => {
     for (const dataBytes of new Set(workloads.map((one) => one.dataBytes))) {
       for (const target of running) await prepare(target, dataBytes, generator);
     }
     for (const target of running) {
-      say(`${target.name}: warming up`);
+      log(`${target.name}: warming up`);
       const options = {
         ...optionsOf(target),
         warmUpMs: 0,
@@ -87,7 +87,7 @@ function measureInTurn(
       };
       await measure(warmUpOf(workloads), target, options, generator);
     }
-    const figures = new Figures(suite, say);
+    const figures = new Figures(suite, log);
     for (const one of workloads) {
       for (let round = 1; round <= rounds; round++) {
         // Reverse the order every other round. A target leaves dirty pages that slow down the next target, and that should not always be
@@ -97,7 +97,7 @@ function measureInTurn(
           try {
             const measurement = await measure(one, target, optionsOf(target), generator);
             noteMeasurement(figures, one.name, target.name, measurement);
-            say(`${one.name}  round ${round}/${rounds}  ${target.name}: ${inShort(measurement.load)}`);
+            log(`${one.name}  round ${round}/${rounds}  ${target.name}: ${inShort(measurement.load)}`);
           } catch (error) {
             context.signal.throwIfAborted();
             context.failed(`${one.name}  round ${round}/${rounds}  FAILED: ${error instanceof Error ? error.message : String(error)}`);

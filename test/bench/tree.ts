@@ -157,9 +157,9 @@ export const treeSuite: Suite = {
   summary: 'the state machine alone: a million znodes, with the longest stall of the event loop',
   targets: ['grove'],
   async run(context: SuiteContext) {
-    const figures = new Figures('tree', context.say);
+    const figures = new Figures('tree', context.log);
     const options = { znodes: context.quick ? QUICK_ZNODES : ZNODES, measureMs: (context.seconds ?? SECONDS) * 1000 };
-    const note: Note = (workload, metric, unit, value) => figures.tell(workload, 'grove', metric, unit, value);
+    const note: Note = (workload, metric, unit, value) => figures.record(workload, 'grove', metric, unit, value);
     for (let round = 0; round < (context.rounds ?? (context.quick ? 1 : ROUNDS)); round += 1) {
       context.signal.throwIfAborted();
       await smallTree(options, note);

@@ -18,7 +18,7 @@ export const workersSuite: Suite = {
   summary: 'event loop CPU per read on one replica, with and without a client worker',
   targets: ['grove', 'grove-tls'],
   async run(context) {
-    const figures = new Figures('workers', context.say);
+    const figures = new Figures('workers', context.log);
     for (const name of context.targets) {
       const having = (workers: string) => ({ ...context, targets: [name], start: { servers: 1, flags: { 'client-workers': workers } } });
       await withClusters(having('0'), (alone) => withClusters(having('1'), (helped) => inTurn([...alone, ...helped], figures, context)));
@@ -43,7 +43,7 @@ async function inTurn(targets: readonly RunningTarget[], figures: Figures, conte
           generator,
         );
         const row = [`${reads.name}, ${target.name}`, `workers ${targets.indexOf(target)}`] as const;
-        figures.tell(...row, 'event loop cpu', 'us/op', (loopCpuMs * 1000) / load.operations);
+        figures.record(...row, 'event loop cpu', 'us/op', (loopCpuMs * 1000) / load.operations);
         figures.note(...row, 'throughput', 'op/s', (load.operations * 1000) / load.durationMs);
         figures.note(...row, 'generator cpu', '% of a core', (load.cpuMs * 100) / load.durationMs);
       }

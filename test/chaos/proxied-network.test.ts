@@ -42,7 +42,7 @@ class Pair {
     this.socket?.write(text);
   }
 
-  hears(text: string): Promise<boolean> {
+  receives(text: string): Promise<boolean> {
     return until(`'${text}' comes back`, WAIT_MS, () => this.received === text);
   }
 
@@ -72,14 +72,14 @@ test.each([
   const pair = await newPair();
   pair.dial();
   pair.say('a');
-  await pair.hears('a');
+  await pair.receives('a');
   pair.network.cut(from, to);
   pair.say('b');
   await pause(50);
   expect(pair.received).toBe('a');
   expect(pair.isClosed).toBe(false);
   pair.network.heal();
-  await pair.hears('ab');
+  await pair.receives('ab');
 });
 
 test('no connection is established while one direction is cut', async () => {
@@ -87,26 +87,26 @@ test('no connection is established while one direction is cut', async () => {
   expect(() => pair.network.cut(2, 1)).toThrow('no replica has connected through the proxies');
   pair.dial();
   pair.say('a');
-  await pair.hears('a');
+  await pair.receives('a');
   pair.network.cut(2, 1);
   pair.dial();
   pair.say('b');
   await pause(50);
   expect(pair.received).toBe('a');
   pair.network.heal();
-  await pair.hears('ab');
+  await pair.receives('ab');
 });
 
 test('throttling delays the data that a replica sends', async () => {
   const pair = await newPair();
   pair.dial();
   pair.say('a');
-  await pair.hears('a');
+  await pair.receives('a');
   pair.network.slow(1, 400);
   const text = 'x'.repeat(10_000);
   const startMs = performance.now();
   pair.say(text);
-  await pair.hears(`a${text}`);
+  await pair.receives(`a${text}`);
   // The payload is 80 kbit, which takes 200 ms at 400 kbit/s.
   expect(performance.now() - startMs).toBeGreaterThan(190);
 });

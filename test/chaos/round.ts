@@ -118,7 +118,7 @@ export async function runRound(options: RoundOptions): Promise<RoundResult> {
     await network.start(peersOf(cluster));
   }
   const smallDisk = mountSmallDisk(cluster);
-  for (const id of cluster.ids) if (clock !== null) moveClock(cluster.dataFolder(id), 0);
+  for (const id of cluster.ids) if (clock !== null) moveClock(cluster.dataDirectory(id), 0);
   const world: NemesisContext = {
     cluster,
     random,
@@ -169,7 +169,7 @@ export async function runRound(options: RoundOptions): Promise<RoundResult> {
   for (const id of cluster.ids) if (cluster.isRunning(id)) cluster.resume(id);
   await cluster.close({ keepData: false });
   recorder.close();
-  if (smallDisk !== null) spawnSync('umount', ['--lazy', cluster.dataFolder(smallDisk)]);
+  if (smallDisk !== null) spawnSync('umount', ['--lazy', cluster.dataDirectory(smallDisk)]);
   await network.close();
   const history = new History(recorder.lines);
   // Do not check an aborted run: its history is incomplete, which the rules would mistake for data loss. The round has already failed, and
@@ -209,8 +209,8 @@ function peersOf(cluster: GroveCluster): Map<number, { readonly host: string; re
 function mountSmallDisk(cluster: GroveCluster): number | null {
   const id = cluster.ids[cluster.ids.length - 1];
   if (id === undefined || isolationMissing() !== null) return null;
-  mkdirSync(cluster.dataFolder(id), { recursive: true });
-  const { status } = spawnSync('mount', ['-t', 'tmpfs', '-o', `size=${SMALL_DISK}`, 'none', cluster.dataFolder(id)]);
+  mkdirSync(cluster.dataDirectory(id), { recursive: true });
+  const { status } = spawnSync('mount', ['-t', 'tmpfs', '-o', `size=${SMALL_DISK}`, 'none', cluster.dataDirectory(id)]);
   return status === 0 ? id : null;
 }
 
@@ -232,7 +232,7 @@ async function injectFaultsInSequence(
   missing: Map<string, string>,
 ): Promise<void> {
   const { random } = world;
-  const { log: say, stopped } = options;
+  const { log, stopped } = options;
   const possible = options.nemeses.filter((nemesis) => {
     const why = nemesis.unavailableReason(world);
     if (why !== null) missing.set(nemesis.name, why);
@@ -255,7 +255,7 @@ async function injectFaultsInSequence(
     const startMs = performance.now();
     const { what, heal } = await nemesis.inject(world);
     recorder.note(what);
-    say(`  ${what}`);
+    log(`  ${what}`);
     await wait(random.between(500, nemesis.longestMs ?? STAYS_MS));
     await heal();
     recorder.note(`healed: ${what}`);

@@ -41,7 +41,7 @@ describe('a Python client generated from proto/', () => {
           env: { ...process.env, PYTHONPATH: stubs, PYTHONDONTWRITEBYTECODE: '1' },
           timeout: 60_000,
         });
-        expect({ status: client.status, said: client.stderr }).toEqual({ status: 0, said: '' });
+        expect({ status: client.status, output: client.stderr }).toEqual({ status: 0, output: '' });
         expect(client.stdout.trim().split('\n')).toHaveLength(12);
       });
     },

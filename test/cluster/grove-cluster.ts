@@ -142,7 +142,7 @@ export class GroveCluster {
     return `http://${this.host(id).address}:${this.member(id).httpPort}${path}`;
   }
 
-  dataFolder(id: number): string {
+  dataDirectory(id: number): string {
     return join(this.folder, `replica-${id}`);
   }
 
@@ -172,7 +172,7 @@ export class GroveCluster {
     const why = whyNotRunnable();
     if (why !== null) throw new Error(why);
     const member = this.member(id);
-    mkdirSync(this.dataFolder(id), { recursive: true });
+    mkdirSync(this.dataDirectory(id), { recursive: true });
     const [file = process.execPath, ...args] = [
       ...this.host(id).launcher,
       process.execPath,
@@ -187,7 +187,7 @@ export class GroveCluster {
       file,
       args,
       // Set MALLOC_ARENA_MAX to the same value as deploy/Dockerfile and packages/local-cluster do.
-      env: { MALLOC_ARENA_MAX: '2', ...this.options.env, ...this.options.envOf?.(this.dataFolder(id), id) },
+      env: { MALLOC_ARENA_MAX: '2', ...this.options.env, ...this.options.envOf?.(this.dataDirectory(id), id) },
       logFile: this.logFile(id),
     });
   }
@@ -326,7 +326,7 @@ export class GroveCluster {
     const members = known.map((member) => `${member.id}=${this.peerAddress(member.id)}/${this.endpoint(member.id)}`);
     const flags = {
       replica: id,
-      'data-dir': this.dataFolder(id),
+      'data-dir': this.dataDirectory(id),
       'client-port': clientPort,
       'peer-port': peerPort,
       'http-port': httpPort,

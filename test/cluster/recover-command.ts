@@ -5,14 +5,14 @@ import { REPLICA_PROGRAM } from './replica-program';
 export interface RecoverResult {
   readonly code: number;
   readonly out: string;
-  readonly said: string;
+  readonly output: string;
 }
 
 /** Runs `grove-replica recover` with the replica's settings. */
 export function recover(cluster: GroveCluster, id: number, ...more: readonly string[]): Promise<RecoverResult> {
   return new Promise((done) => {
     execFile(process.execPath, [REPLICA_PROGRAM, 'recover', ...more, ...cluster.settings(id)], (error, out, stderr) => {
-      done({ code: typeof error?.code === 'number' ? error.code : error === null ? 0 : -1, out, said: stderr });
+      done({ code: typeof error?.code === 'number' ? error.code : error === null ? 0 : -1, out, output: stderr });
     });
   });
 }

@@ -20,7 +20,7 @@ const MINUTE = 60;
 function expectAlerts(cluster: GroveCluster, recorded: RecordedSeries, firing: ReadonlyMap<number, readonly string[]>): void {
   const file = recorded.writeTest(join(cluster.folder, 'alerts'), firing, HOST_DEPENDENT_ALERTS);
   const { status, stdout, stderr } = spawnSync('promtool', ['test', 'rules', file], { encoding: 'utf8' });
-  expect({ status, said: `${stdout}${stderr}` }).toEqual({ status: 0, said: expect.stringContaining('SUCCESS') as string });
+  expect({ status, output: `${stdout}${stderr}` }).toEqual({ status: 0, output: expect.stringContaining('SUCCESS') as string });
 }
 
 async function loaded(cluster: GroveCluster): Promise<WriteLoad> {

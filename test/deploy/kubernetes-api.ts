@@ -39,7 +39,7 @@ export interface KubernetesApiOptions {
  * service account without permissions.
  */
 export class KubernetesApi {
-  manner: ApiBehavior = 'answers';
+  behavior: ApiBehavior = 'answers';
   /** Number of requests received for the StatefulSet, including failed ones. */
   requests = 0;
   /** The service account directory mounted into a pod: `token`, `ca.crt` and `namespace`. */
@@ -113,7 +113,7 @@ export class KubernetesApi {
   }
 
   private accept(socket: Duplex): void {
-    if (this.manner === 'breaks') {
+    if (this.behavior === 'breaks') {
       socket.destroy();
       return;
     }
@@ -127,7 +127,7 @@ export class KubernetesApi {
     if (request.headers.authorization !== `Bearer ${this.token}`) return status(response, 401, 'Unauthorized', 'Unauthorized');
     if (request.method !== 'GET' || request.url !== path) return this.forbid(response);
     this.requests += 1;
-    switch (this.manner) {
+    switch (this.behavior) {
       case 'hangs':
         return;
       case 'breaks':

@@ -54,9 +54,9 @@ describe.each(hasIpv6 ? ['127.0.0.1', '::1'] : ['127.0.0.1'])('the replica count
   ])(
     'is unknown if the API server behavior is "%s"',
     async (behavior, words) => {
-      api.manner = behavior;
+      api.behavior = behavior;
       expect(await counter.fetch()).toEqual({ type: 'unknown', problem: expect.stringContaining(words) as string });
-      api.manner = 'answers';
+      api.behavior = 'answers';
       expect(await counter.fetch()).toEqual({ type: 'wanted', replicas: 3 });
     },
     20_000,

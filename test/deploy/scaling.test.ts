@@ -56,10 +56,10 @@ describe('kubectl scale', () => {
   };
 
   it('bootstraps with the desired replica count once the API is available', async () => {
-    api.manner = 'forbids';
+    api.behavior = 'forbids';
     set.start(0);
     await until('it says what is missing', WITHIN_MS, () => set.log(0).includes('access.yaml'));
-    api.manner = 'answers';
+    api.behavior = 'answers';
     await until('it waits for three', WITHIN_MS, () => readFileSync(join(set.volume(0), 'founders'), 'utf8') === '3');
     await until('it has begun', WITHIN_MS, () => set.log(0).includes('listening'));
     // Simulate a cluster in which the other pods cannot be scheduled, and scale down to the one running pod.
@@ -90,7 +90,7 @@ describe('kubectl scale', () => {
 
   it('keeps the membership and logs once if the API is unavailable or returns invalid data', async () => {
     for (const behavior of ['forbids', 'garbage', 'another kind', 'no replicas', 'fails', 'breaks'] as const) {
-      api.manner = behavior;
+      api.behavior = behavior;
       const { requests } = api;
       if (behavior === 'breaks') continue;
       await until(`the leader has polled the API, ${behavior}`, WITHIN_MS, () => api.requests > requests + 1);
@@ -106,7 +106,7 @@ describe('kubectl scale', () => {
       const found = saying('ignores kubectl scale');
       return found === undefined ? null : { ordinal: found };
     });
-    api.manner = 'answers';
+    api.behavior = 'answers';
     await until('the recovery is logged', WITHIN_MS, () => saying('is reachable again') !== undefined);
     expect(set.log(leader.ordinal).split('ignores kubectl scale')).toHaveLength(2);
     await voters(3);

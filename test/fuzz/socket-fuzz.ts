@@ -82,7 +82,7 @@ interface EntryPoint {
 }
 
 export interface SocketFinding {
-  readonly door: string;
+  readonly protocol: string;
   readonly seed: number;
   readonly error: unknown;
 }
@@ -163,7 +163,7 @@ export class SocketFuzz {
       await this.settled();
       return null;
     } catch (error) {
-      return { door: at, seed, error };
+      return { protocol: at, seed, error };
     }
   }
 
@@ -238,7 +238,7 @@ async function command(endpoint: string, input: Uint8Array): Promise<void> {
   expectThat(!/\n\s+at .*:\d+:\d+/.test(output), `a stack trace: ${output}`);
 }
 
-export function describeSocketFinding({ door, seed, error }: SocketFinding): string {
+export function describeSocketFinding({ protocol, seed, error }: SocketFinding): string {
   const why = error instanceof Error ? (error.stack ?? error.message) : String(error);
-  return `${door}: ${why}\nreproduce with: npm run fuzz -- --target ${SOCKETS} --from ${seed} --seeds 1`;
+  return `${protocol}: ${why}\nreproduce with: npm run fuzz -- --target ${SOCKETS} --from ${seed} --seeds 1`;
 }

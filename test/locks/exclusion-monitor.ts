@@ -4,7 +4,7 @@ export interface Claim {
   readonly znode: string;
   readonly token: number;
   /** Whether the client would use the protected resource at this moment. */
-  isBelieved(): boolean;
+  isClaimed(): boolean;
 }
 
 const VIOLATIONS_MAX = 5;
@@ -37,7 +37,7 @@ export class ExclusionMonitor {
   ) {}
 
   onClaim(claim: Claim): void {
-    if (!claim.isBelieved()) return;
+    if (!claim.isClaimed()) return;
     this.claims.add(claim);
     if (!this.evictions.has(claim.znode) && claim.token < this.newestToken) {
       this.report(`fencing token ${claim.token} of ${claim.client} is not greater than the previous token ${this.newestToken}`);
@@ -74,7 +74,7 @@ export class ExclusionMonitor {
 
   /** Checks that the lock has at most one holder. Clients call this before each step of their work. */
   check(): void {
-    const activeClaims = [...this.claims].filter((claim) => claim.isBelieved());
+    const activeClaims = [...this.claims].filter((claim) => claim.isClaimed());
     const holders = activeClaims.filter(({ znode }) => !this.evictions.has(znode));
     if (holders.length > 1) this.report(`${holders.map(({ client }) => client).join(' and ')} hold the lock at the same time`);
     for (const { client, znode } of activeClaims) {

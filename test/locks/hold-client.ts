@@ -27,14 +27,14 @@ export class HoldClient {
     let claim: Claim | null = null;
     let validUntilMs = 0;
     let workUntilMs = Infinity;
-    while (!isStopping() && environment.nowMs() < workUntilMs && (claim?.isBelieved() ?? true)) {
+    while (!isStopping() && environment.nowMs() < workUntilMs && (claim?.isClaimed() ?? true)) {
       const sentMs = environment.nowMs();
       const response = await this.call(id, token, false);
       if (response?.state === 'lost') break;
       token = response?.token ?? token;
       if (response?.state === 'held') {
         validUntilMs = sentMs + response.validMs;
-        claim ??= { client: user, znode: response.znode, token, isBelieved: () => environment.nowMs() < validUntilMs };
+        claim ??= { client: user, znode: response.znode, token, isClaimed: () => environment.nowMs() < validUntilMs };
         if (workUntilMs === Infinity) workUntilMs = environment.nowMs() + environment.random() * WORK_MS_MAX;
         monitor.onRenewal(claim, user, sentMs);
         monitor.onClaim(claim);

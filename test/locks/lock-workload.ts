@@ -87,7 +87,7 @@ export class LockWorkload {
     await recipes.lock(
       LOCK_PATH,
       async (hold) => {
-        const claim = { client, znode: hold.znode, token: hold.token, isBelieved: () => hold.isHeld };
+        const claim = { client, znode: hold.znode, token: hold.token, isClaimed: () => hold.isHeld };
         this.counts.recipeTurns += 1;
         monitor.onClaim(claim);
         // Sometimes hold the lock for longer than the time within which a client must notice an eviction.

@@ -109,7 +109,7 @@ export interface SimulationPlan {
    */
   readonly upgradeEveryMs: number | null;
   /** Interval between membership requests from a second operator, or null to disable them. */
-  readonly meddleEveryMs: number | null;
+  readonly adminActionEveryMs: number | null;
   /** Probability that a replica crashes and restarts right after voting, which tests that its vote is durable. */
   readonly crashAfterVoteChance: number;
   readonly downMsMax: number;
@@ -244,7 +244,7 @@ export function planOf(seed: number, planted: PlantedFault | null = null): Simul
     weights,
     latecomers: needsJointChanges ? 2 : changesMembers ? 1 + membershipRandom.below(2) : 0,
     upgradeEveryMs: ofVersions.chance(UPGRADES_CHANCE) && !changesMembers ? ofVersions.between(300, 2_500) : null,
-    meddleEveryMs: changesMembers ? membershipRandom.between(300, 2_000) : null,
+    adminActionEveryMs: changesMembers ? membershipRandom.between(300, 2_000) : null,
     crashAfterVoteChance: random.chance(0.5) ? 0.3 : 0,
     downMsMax: random.chance(0.4) ? 8_000 : 2_000,
     network: {

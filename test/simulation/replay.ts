@@ -108,7 +108,7 @@ export function replay(blocks: readonly DurableBlock[], reads: readonly RequestR
       acknowledgedSequence: entry.acknowledgedSequence,
       operation,
       refusalCode: entry.kind === EntryKind.noop ? entry.refusalCode : 0,
-      ...(authenticated !== undefined && { proved: authenticated }),
+      ...(authenticated !== undefined && { verified: authenticated }),
       requestId,
       caller: entry.caller,
     });

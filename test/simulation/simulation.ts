@@ -282,7 +282,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
       DRAIN_MS_MAX,
       () => this.users.watchers.every((watcher) => watcher.receivedZxid >= lastZxid),
       () =>
-        `Watch streams have not reached zxid ${lastZxid}: ${this.users.watchers.map(({ name, receivedZxid: toldZxid }) => `${name} ${toldZxid}`).join(', ')}`,
+        `Watch streams have not reached zxid ${lastZxid}: ${this.users.watchers.map(({ name, receivedZxid }) => `${name} ${receivedZxid}`).join(', ')}`,
     );
     this.await(
       'bounded memory',
@@ -360,7 +360,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
     if (status.role === 'leader' && this.electionSafety.onLeader(replica.id, status.term)) {
       this.leaderCompleteness.onElected(replica.id, status.term, log);
       this.sessionExpiry.onElected(status.term);
-      if (this.plan.meddleEveryMs !== null) this.membership.requestEarlyChanges(replica);
+      if (this.plan.adminActionEveryMs !== null) this.membership.requestEarlyChanges(replica);
     }
     const raft = status.role === 'leader' ? internalsOf(replica)?.live?.consensus.raft : undefined;
     if (raft?.role === 'leader') this.membershipRules.onLeader(replica.id, raft);
@@ -417,7 +417,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
   }
 
   onSessionActivity(replica: SimulatedReplica, sessionId: number): void {
-    this.sessionExpiry.onHeard(replica.id, sessionId);
+    this.sessionExpiry.onSessionContact(replica.id, sessionId);
   }
 
   onBacklog(replica: SimulatedReplica, backlogBytes: number, frameBytes: number): void {

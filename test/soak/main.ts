@@ -83,7 +83,7 @@ async function main(): Promise<void> {
 }
 
 async function overload(sessions: number): Promise<void> {
-  const findings = await runOverload({ sessions, say: printLine });
+  const findings = await runOverload({ sessions, log: printLine });
   const broken = findings.filter(({ seen, most }) => seen > most);
   const descriptions = broken.map(({ what, seen, most, unit }) => `${what}: ${number(seen)} ${unit}, at most ${most}`);
   process.stdout.write(`overload with ${sessions} sessions: ${descriptions.length === 0 ? `${findings.length} checks passed` : descriptions.join('; ')}\n`);
@@ -135,7 +135,7 @@ function conclude(minutes: number, load: SoakLoad, measurements: Measurements, d
       `${measurements.total('grove_leader_changes_total')} leader changes; all replicas have digest ${digest}\n`,
   );
   for (const trouble of load.troubles.slice(0, 20)) process.stdout.write(`error: ${trouble}\n`);
-  const growing = verdicts.filter(({ judged, trend }) => judged && trend.grows);
+  const growing = verdicts.filter(({ isChecked, trend }) => isChecked && trend.grows);
   const descriptions = growing.map(
     ({ replica, name, scale, unit, trend }) => `replica ${replica} ${name} +${number(trend.growth / scale)} ${unit}`,
   );

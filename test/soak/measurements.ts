@@ -4,17 +4,17 @@ import { trendOf, type Sample, type Trend } from './trend';
 
 const MIB = 1024 * 1024;
 
-/** The metrics to sample from `/metrics`. The test fails if a metric marked `judged` grows; the other metrics are only reported. */
+/** The metrics to sample from `/metrics`. The test fails if a metric marked `isChecked` grows; the other metrics are only reported. */
 export const MEASURES = [
-  { name: 'resident', metric: 'process_resident_memory_bytes', unit: 'MiB', scale: MIB, judged: true, floor: false },
-  { name: 'heap', metric: 'nodejs_heap_size_used_bytes', unit: 'MiB', scale: MIB, judged: true, floor: true },
-  { name: 'external', metric: 'nodejs_external_memory_bytes', unit: 'MiB', scale: MIB, judged: true, floor: true },
-  { name: 'history', metric: 'grove_history_bytes', unit: 'MiB', scale: MIB, judged: true, floor: false },
-  { name: 'loop delay p99', metric: 'grove_event_loop_lag_p99_seconds', unit: 'ms', scale: 0.001, judged: false, floor: false },
-  { name: 'loop delay max', metric: 'grove_event_loop_lag_max_seconds', unit: 'ms', scale: 0.001, judged: false, floor: false },
-  { name: 'znodes', metric: 'grove_znodes', unit: '', scale: 1, judged: false, floor: false },
-  { name: 'sessions', metric: 'grove_sessions', unit: '', scale: 1, judged: false, floor: false },
-  { name: 'watches', metric: 'grove_watches', unit: '', scale: 1, judged: false, floor: false },
+  { name: 'resident', metric: 'process_resident_memory_bytes', unit: 'MiB', scale: MIB, isChecked: true, floor: false },
+  { name: 'heap', metric: 'nodejs_heap_size_used_bytes', unit: 'MiB', scale: MIB, isChecked: true, floor: true },
+  { name: 'external', metric: 'nodejs_external_memory_bytes', unit: 'MiB', scale: MIB, isChecked: true, floor: true },
+  { name: 'history', metric: 'grove_history_bytes', unit: 'MiB', scale: MIB, isChecked: true, floor: false },
+  { name: 'loop delay p99', metric: 'grove_event_loop_lag_p99_seconds', unit: 'ms', scale: 0.001, isChecked: false, floor: false },
+  { name: 'loop delay max', metric: 'grove_event_loop_lag_max_seconds', unit: 'ms', scale: 0.001, isChecked: false, floor: false },
+  { name: 'znodes', metric: 'grove_znodes', unit: '', scale: 1, isChecked: false, floor: false },
+  { name: 'sessions', metric: 'grove_sessions', unit: '', scale: 1, isChecked: false, floor: false },
+  { name: 'watches', metric: 'grove_watches', unit: '', scale: 1, isChecked: false, floor: false },
 ] as const;
 
 const TOTALS = [
@@ -36,7 +36,7 @@ export interface Verdict {
   readonly name: string;
   readonly unit: string;
   readonly scale: number;
-  readonly judged: boolean;
+  readonly isChecked: boolean;
   readonly first: number;
   readonly most: number;
   readonly trend: Trend;
@@ -79,11 +79,11 @@ export class Measurements {
 
   verdicts(): Verdict[] {
     return this.cluster.ids.flatMap((replica) =>
-      MEASURES.map(({ name, unit, scale, judged, floor }) => {
+      MEASURES.map(({ name, unit, scale, isChecked, floor }) => {
         const samples = this.samples.get(`${replica} ${name}`) ?? [];
         const trend = trendOf(samples, floor, ALLOWANCE_BYTES);
         const most = samples.reduce((max, { value }) => Math.max(max, value), 0);
-        return { replica, name, unit, scale, judged, first: samples[0]?.value ?? 0, most, trend };
+        return { replica, name, unit, scale, isChecked, first: samples[0]?.value ?? 0, most, trend };
       }),
     );
   }

@@ -13,7 +13,7 @@ import { Crowd } from './crowd';
 
 export interface OverloadOptions {
   readonly sessions: number;
-  readonly say: (line: string) => void;
+  readonly log: (line: string) => void;
 }
 
 const TIMEOUT_MS = 30_000;
@@ -47,7 +47,7 @@ interface Stall {
 }
 
 /** Runs the overload scenarios in sequence against real processes, while a bystander session keeps writing. */
-export async function runOverload({ sessions, say }: OverloadOptions): Promise<Finding[]> {
+export async function runOverload({ sessions, log }: OverloadOptions): Promise<Finding[]> {
   const stallsOf = (dataDir: string): string => join(dataDir, 'stalls.jsonl');
   const cluster = await GroveCluster.start({
     name: 'overload',
@@ -58,7 +58,7 @@ export async function runOverload({ sessions, say }: OverloadOptions): Promise<F
   let small: Bystander | undefined;
   const note = (label: string, seen: number, most: number, unit: string): void => {
     findings.push({ what: label, seen, most, unit });
-    say(`${label}: ${seen.toFixed(0)} ${unit} (at most ${most})`);
+    log(`${label}: ${seen.toFixed(0)} ${unit} (at most ${most})`);
   };
   /** Returns the longest event loop stall on any running replica since `sinceMs`, excluding time spent waiting for a CPU. */
   const longestStall = (sinceMs: number): number =>
@@ -67,7 +67,7 @@ export async function runOverload({ sessions, say }: OverloadOptions): Promise<F
       ...cluster.ids
         .filter((id) => cluster.isRunning(id))
         .flatMap((id) => {
-          const file = stallsOf(cluster.dataFolder(id));
+          const file = stallsOf(cluster.dataDirectory(id));
           if (!existsSync(file)) return [];
           const lines = readFileSync(file, 'utf8').trimEnd().split('\n');
           return lines
@@ -91,7 +91,7 @@ export async function runOverload({ sessions, say }: OverloadOptions): Promise<F
 
     const crowd = new Crowd(cluster.endpoints([victim, ...survivors]), TIMEOUT_MS);
     await crowd.open(sessions);
-    say(`${sessions} sessions at replica ${victim}; resident ${resident().map(Math.round).join(' ')} MiB`);
+    log(`${sessions} sessions at replica ${victim}; resident ${resident().map(Math.round).join(' ')} MiB`);
     await small.take();
 
     let began = Date.now();

@@ -114,7 +114,7 @@ export class SavedState {
     }
   }
 
-  private read<Asked extends Operation & { readonly type: 'getAcl' | 'getChildren' }>(operation: Asked): ResultOf<Asked['type']> | null {
+  private read<Query extends Operation & { readonly type: 'getAcl' | 'getChildren' }>(operation: Query): ResultOf<Query['type']> | null {
     const request = encodeOperation(operation);
     const out: ReadOutcome = { code: 0, answer: request, rows: 0, watch: null };
     this.tree.read(request, 0, request.length, out, OPERATOR);
@@ -127,6 +127,6 @@ export class SavedState {
       else reader.skip();
     }
     if (result === null) throw new Error(`${operation.type} of ${operation.path} in the backup failed with code ${out.code}`);
-    return result as ResultOf<Asked['type']>;
+    return result as ResultOf<Query['type']>;
   }
 }

@@ -29,7 +29,7 @@ import { TIMER_MS_MAX, nodeClock, nodeRandom } from './node-clock';
 import { addWatchTypes, checkPart, checkReadOptions, checkReadParts, checkVersionedOptions } from './option-types';
 import { connectTypes, createTypes, quotaTypes, removeWatchesTypes } from './option-types';
 import { GroveError, SessionCore, defaultSessionOptions } from './session';
-import type { AnswerTaker, PersistentListener, RequestCallback, SessionPorts, SessionState, StateListener, WatchListener } from './session';
+import type { ResponseHandler, PersistentListener, RequestCallback, SessionPorts, SessionState, StateListener, WatchListener } from './session';
 import { PromisedRequest } from './promised-request';
 import type { ResultMapper } from './promised-request';
 import { channelCredentials } from './tls';
@@ -565,7 +565,7 @@ export class GroveClient {
     path: string,
     options: ReadOptions,
     outcome: ResultMapper<Type, Value>,
-    deliveryMode: AnswerTaker = 'promise',
+    deliveryMode: ResponseHandler = 'promise',
   ): Promise<Value> {
     const promise = new Promise<Value>(captureSettlers);
     const resolve = settlers.resolve as (value: Value) => void;

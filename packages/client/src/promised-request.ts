@@ -4,7 +4,7 @@ import type { ReadOptions } from './client-options';
 import { detachResult } from './data';
 import { MultiError } from './multi-error';
 import { GroveError, PendingRequest } from './session';
-import type { Answer, AnswerTaker } from './session';
+import type { Answer, ResponseHandler } from './session';
 
 /** Maps a response to the value returned to the caller. */
 export interface ResultMapper<Type extends OperationType, Value> {
@@ -25,7 +25,7 @@ export class PromisedRequest<Type extends OperationType, Value> extends PendingR
     type: Type,
     isWrite: boolean,
     options: ReadOptions,
-    deliveryMode: AnswerTaker,
+    deliveryMode: ResponseHandler,
     private readonly path: string,
     private readonly outcome: ResultMapper<Type, Value>,
     private readonly resolve: (value: Value) => void,

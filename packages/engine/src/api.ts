@@ -34,7 +34,7 @@ export interface StreamOptions {
   /**
    * If true, the front end applies backpressure with `EngineApi.hasRoomFor`, so its writes are not rejected when the pending queue is full.
    */
-  readonly waitsForRoom?: boolean;
+  readonly waitsForCapacity?: boolean;
   /** Maximum size of a list in a response, in bytes. Defaults to the size that fits in a gRPC message. */
   readonly listBytesMax?: number;
   /** If true, any text is accepted as a `digest` credential, as in ZooKeeper. Otherwise the credential must be `user:password`. */
@@ -258,7 +258,7 @@ export interface EngineApi extends PeerEvents {
    * Returns true if a write of this `OperationField` can be queued for the leader now. Used by front ends that apply backpressure. The
    * result ignores memory and disk pressure, which make the write fail with an error instead.
    */
-  hasRoomFor(operationField: number): boolean;
+  hasCapacityFor(operationField: number): boolean;
   /** Same as `EngineStatus.ready`. */
   readonly isReady: boolean;
   /**

@@ -228,8 +228,8 @@ export class Engine implements EngineApi {
     return !this.retiring && this.serving?.isReady === true;
   }
 
-  hasRoomFor(): boolean {
-    return this.serving?.clients.admission.hasRoom !== false;
+  hasCapacityFor(): boolean {
+    return this.serving?.clients.admission.hasCapacity !== false;
   }
 
   openStream(sink: ClientSink, caller?: Caller, streamOptions?: StreamOptions): SessionStream {

@@ -270,7 +270,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
         lineage: this.recovered.log.lineage,
         levelSupported: options.featureLevel,
         bootstrapLevel,
-        objectionToLevel: (level) => this.levels.objectionTo(level),
+        blockerOfLevel: (level) => this.levels.blockerOf(level),
         barrier: this.barrier,
         transport,
         unary: this.clients.unary,
@@ -495,7 +495,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     this.connectPeers();
   }
 
-  digestNews(): DigestReport {
+  digestReport(): DigestReport {
     return this.digests.report();
   }
 

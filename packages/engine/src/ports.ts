@@ -186,8 +186,8 @@ export interface DiskSpace {
  * The result of verifying a credential. `unavailable` means that this replica cannot verify it now, but another might. `reason` never
  * contains the credential.
  */
-export type Verdict<Proved = null> =
-  { readonly type: 'valid'; readonly proved: Proved } | { readonly type: 'refused' | 'unavailable'; readonly reason: string };
+export type Verdict<Verified = null> =
+  { readonly type: 'valid'; readonly verified: Verified } | { readonly type: 'refused' | 'unavailable'; readonly reason: string };
 
 export interface TokenClaims {
   /** Identities as `scheme:id`, with the token's subject first. */

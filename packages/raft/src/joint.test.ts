@@ -44,7 +44,7 @@ describe('joint consensus (§4.3)', () => {
       if (id === 1 && effect.type === 'configChanged') steps.push([effect.index, effect.config.joint !== undefined, effect.committed]);
     };
     expect(notes(change(cluster, TARGET))).toBe('');
-    expect(cluster.at(1).raft.objectionTo(BEFORE)?.kind).toBe('inProgress');
+    expect(cluster.at(1).raft.blockerOf(BEFORE)?.kind).toBe('inProgress');
     cluster.advance(100);
     expect(steps).toEqual([
       [2, true, false],

@@ -141,10 +141,10 @@ describe('membership', () => {
     expect(notes(cluster.input(1, { type: 'proposeConfig', config: moved(cluster, [1]) }))).toBe('');
     cluster.advance(100);
     const without = (id: number): ClusterConfig => change(cluster.at(1).raft.config, (members) => members.filter((one) => one.id !== id));
-    expect(cluster.at(1).raft.objectionTo(without(2))).toMatchObject({ kind: 'settling' });
-    expect(cluster.at(1).raft.objectionTo(without(1))).toBeNull();
+    expect(cluster.at(1).raft.blockerOf(without(2))).toMatchObject({ kind: 'settling' });
+    expect(cluster.at(1).raft.blockerOf(without(1))).toBeNull();
     cluster.advance(2_000);
-    expect(cluster.at(1).raft.objectionTo(without(2))).toBeNull();
+    expect(cluster.at(1).raft.blockerOf(without(2))).toBeNull();
   });
 
   it('reports the commit of a change on every member', () => {

@@ -144,7 +144,7 @@ export class Raft {
   }
 
   /** Returns the reason why `proposeConfig` would reject this configuration, or null if it would be accepted. */
-  objectionTo(config: ClusterConfig): ConfigRejection | null {
+  blockerOf(config: ClusterConfig): ConfigRejection | null {
     return checkConfigChange(this.core, config);
   }
 

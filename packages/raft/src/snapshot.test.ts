@@ -103,20 +103,20 @@ describe('snapshots', () => {
   });
 
   it('S05 are stored in chunk order, and the reply to an early chunk names the expected one', () => {
-    const { receive: hear } = receiver();
-    expect(hear(chunkOf(1))).toMatchObject([{ message: { nextChunk: 0, refused: false } }]);
-    expect(hear(chunkOf(0))).toMatchObject([{ type: 'storeChunk', chunk: 0 }]);
-    expect(hear(chunkOf(2))).toMatchObject([{ message: { nextChunk: 0, refused: false } }]);
-    expect(hear(chunkOf(0))).toMatchObject([{ message: { nextChunk: 0, refused: false } }]);
-    expect(hear(chunkOf(1))).toMatchObject([{ type: 'storeChunk', chunk: 1 }]);
+    const { receive } = receiver();
+    expect(receive(chunkOf(1))).toMatchObject([{ message: { nextChunk: 0, refused: false } }]);
+    expect(receive(chunkOf(0))).toMatchObject([{ type: 'storeChunk', chunk: 0 }]);
+    expect(receive(chunkOf(2))).toMatchObject([{ message: { nextChunk: 0, refused: false } }]);
+    expect(receive(chunkOf(0))).toMatchObject([{ message: { nextChunk: 0, refused: false } }]);
+    expect(receive(chunkOf(1))).toMatchObject([{ type: 'storeChunk', chunk: 1 }]);
   });
 
   it('S05 are abandoned if the log catches up during the transfer (ZK-3642, 2872)', () => {
-    const { raft, step, receive: hear } = receiver();
-    for (const chunk of [0, 1, 2]) hear(chunkOf(chunk));
+    const { raft, step, receive } = receiver();
+    for (const chunk of [0, 1, 2]) receive(chunkOf(chunk));
     for (const chunk of [0, 1]) step({ type: 'chunkStored', from: 1, lastIndex: 1, chunk, ok: true });
     // The blocks covered by the snapshot arrive and are committed through an append.
-    const [persist] = effectsOf(hear({ type: 'append', term: 2, prev: origin, commitIndex: 1, blocks: [first] }), 'persist');
+    const [persist] = effectsOf(receive({ type: 'append', term: 2, prev: origin, commitIndex: 1, blocks: [first] }), 'persist');
     step({ type: 'persisted', token: persist?.token ?? 0 });
     expect(raft).toMatchObject({ commitIndex: 1, durableIndex: 1 });
     const effects = step({ type: 'chunkStored', from: 1, lastIndex: 1, chunk: 2, ok: true });
@@ -124,7 +124,7 @@ describe('snapshots', () => {
     expect(sentOf(effects, 'snapshotChunkReply')).toMatchObject([{ nextChunk: 3, refused: false }]);
     // The log is unchanged and the transfer has ended, so further chunks are not stored.
     expect(raft).toMatchObject({ commitIndex: 1, lastIndex: 1, logStart: { index: 0 } });
-    expect(effectsOf(hear(chunkOf(0)), 'storeChunk')).toEqual([]);
+    expect(effectsOf(receive(chunkOf(0)), 'storeChunk')).toEqual([]);
   });
 
   it('S19 restart with a newer snapshot if the old one is deleted (etcd 20650, 18055, 20271)', () => {
@@ -194,14 +194,14 @@ describe('snapshots', () => {
   });
 
   it('S04 suspend elections and commit reports during installation (ZK-3104)', () => {
-    const { raft, step, receive: hear } = receiver();
-    const [persist] = effectsOf(hear({ type: 'append', term: 2, prev: origin, commitIndex: 0, blocks: [first] }), 'persist');
+    const { raft, step, receive } = receiver();
+    const [persist] = effectsOf(receive({ type: 'append', term: 2, prev: origin, commitIndex: 0, blocks: [first] }), 'persist');
     step({ type: 'persisted', token: persist?.token ?? 0 });
     const at = { index: 7, term: 2, chain: 77 };
-    for (const chunk of [0, 1, 2]) hear(chunkOf(chunk, at));
+    for (const chunk of [0, 1, 2]) receive(chunkOf(chunk, at));
     for (const chunk of [0, 1]) step({ type: 'chunkStored', from: 1, lastIndex: 7, chunk, ok: true });
     expect(effectsOf(step({ type: 'chunkStored', from: 1, lastIndex: 7, chunk: 2, ok: true }), 'installSnapshot')).toHaveLength(1);
-    expect(hear({ type: 'heartbeat', term: 2, commitIndex: 1, round: 0 })).toEqual([]);
+    expect(receive({ type: 'heartbeat', term: 2, commitIndex: 1, round: 0 })).toEqual([]);
     // The leader stops responding during the installation.
     for (let round = 0; round < 5; round++) expect(raft.step(raft.nextDeadlineMs, { type: 'tick' })).toEqual([]);
     expect(raft).toMatchObject({ role: 'follower', term: 2, commitIndex: 0 });

@@ -62,7 +62,7 @@ export class HoldCall implements QueueListener {
     if (known === undefined) this.find();
     else {
       this.holds = known.holds;
-      this.onNodeFound(known.place);
+      this.onNodeFound(known.lockNode);
     }
   }
 
@@ -109,16 +109,16 @@ export class HoldCall implements QueueListener {
       return;
     }
     const done = this.onSuccess((created: CreatedLockNode | IdAlreadyUsed) =>
-      'place' in created ? this.onCreated(created) : this.findExistingNode(created, ID_ALREADY_USED),
+      'lockNode' in created ? this.onCreated(created) : this.findExistingNode(created, ID_ALREADY_USED),
     );
-    parts.nodeCreator.make({ request, keys, who, exists: order.exists, isWanted: () => !this.isDone, done });
+    parts.nodeCreator.make({ request, keys, who, exists: order.exists, isNeeded: () => !this.isDone, done });
   }
 
-  private onCreated({ place, confirmation }: CreatedLockNode): void {
-    this.deps.nodeCache.add(this.keys.prefix, place);
-    this.lockNode = place;
+  private onCreated({ lockNode, confirmation }: CreatedLockNode): void {
+    this.deps.nodeCache.add(this.keys.prefix, lockNode);
+    this.lockNode = lockNode;
     this.confirmation = confirmation;
-    this.waitForLock(place);
+    this.waitForLock(lockNode);
   }
 
   /** Looks for the existing lock node of a caller whose ID has already been used, possibly in a call to another replica. */
@@ -226,10 +226,10 @@ export class HoldCall implements QueueListener {
   }
 
   private confirm(): void {
-    const { lockNode: place } = this;
-    if (place === null) return;
+    const { lockNode } = this;
+    if (lockNode === null) return;
     this.confirmation = null;
-    const session = { sessionId: place.sessionId, sessionSecret: this.keys.secret };
+    const session = { sessionId: lockNode.sessionId, sessionSecret: this.keys.secret };
     confirmSession(
       this.deps.ports,
       session,
@@ -259,9 +259,9 @@ export class HoldCall implements QueueListener {
   }
 
   onOrder(order: QueueSnapshot): void {
-    const { lockNode: place } = this;
+    const { lockNode } = this;
     // Ignore a snapshot of the lock queue that was read before this caller's lock node was created.
-    if (this.isDone || place === null || order.zxid < place.token) return;
+    if (this.isDone || lockNode === null || order.zxid < lockNode.token) return;
     const ahead = order.aheadOf(this.keys.prefix);
     if (ahead === null) {
       this.lose(NODE_GONE);
@@ -279,8 +279,8 @@ export class HoldCall implements QueueListener {
 
   /** Responds once the leader has confirmed the session and either the lock is granted or the wait time has elapsed. */
   private respondIfReady(): void {
-    const { confirmation, lockNode: place, order, request } = this;
-    if (this.isDone || confirmation === null || place === null) return;
+    const { confirmation, lockNode, order, request } = this;
+    if (this.isDone || confirmation === null || lockNode === null) return;
     const { clock } = this.deps.ports;
     const nowMs = clock.nowMs();
     const { atMs, timeoutMs } = confirmation;
@@ -292,7 +292,7 @@ export class HoldCall implements QueueListener {
       if (nowMs - atMs > timeoutMs / 3) this.confirm();
       else {
         const validMs = Math.floor((timeoutMs * 2) / 3 + atMs - this.arrivedMs);
-        this.settle({ ok: true, value: { state: 'held', token: place.token, validMs, znode: place.znode } });
+        this.settle({ ok: true, value: { state: 'held', token: lockNode.token, validMs, znode: lockNode.znode } });
       }
       return;
     }
@@ -302,7 +302,7 @@ export class HoldCall implements QueueListener {
       const ahead = order.aheadOf(this.keys.prefix) ?? 0;
       const queue = this.queue;
       const respondQueued = (holder: Uint8Array): void => {
-        this.settle({ ok: true, value: { state: 'queued', token: place.token, ahead, holder, znode: place.znode } });
+        this.settle({ ok: true, value: { state: 'queued', token: lockNode.token, ahead, holder, znode: lockNode.znode } });
       };
       if (queue === null) respondQueued(NO_BYTES);
       else queue.holderData(order, respondQueued);

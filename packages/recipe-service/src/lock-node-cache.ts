@@ -6,7 +6,7 @@ export interface LockNodeRef {
 }
 
 interface CachedLockNode {
-  readonly place: LockNodeRef;
+  readonly lockNode: LockNodeRef;
   /**
    * True once the lock has been granted to this node. It stays granted until the node is deleted, because no other node can be inserted
    * ahead of it in the queue.
@@ -33,7 +33,7 @@ export class LockNodeCache {
 
   add(prefix: string, lockNode: LockNodeRef): void {
     if (lockNode.znode.length > ZNODE_LENGTH_MAX) return;
-    this.entries.set(prefix, { place: lockNode, holds: false });
+    this.entries.set(prefix, { lockNode, holds: false });
     const [oldest] = this.entries.size > CACHE_ENTRIES_MAX ? this.entries.keys() : [];
     if (oldest !== undefined) this.entries.delete(oldest);
   }

@@ -17,7 +17,7 @@ export interface IdAlreadyUsed {
 }
 
 export interface CreatedLockNode {
-  readonly place: LockNodeRef;
+  readonly lockNode: LockNodeRef;
   readonly confirmation: Confirmation;
 }
 
@@ -28,7 +28,7 @@ export interface LockNodeRequest {
   readonly who: CallerAuth;
   /** Whether the lock path exists. */
   readonly exists: boolean;
-  readonly isWanted: () => boolean;
+  readonly isNeeded: () => boolean;
   readonly done: (result: Result<CreatedLockNode | IdAlreadyUsed>) => void;
 }
 
@@ -68,11 +68,11 @@ export class LockNodeCreator {
     this.inProgress.set(prefix, creations);
     const done = (result: Result<CreatedLockNode | IdAlreadyUsed>): void => {
       this.inProgress.delete(prefix);
-      for (const each of creations) if (each.isWanted()) each.done(result);
+      for (const each of creations) if (each.isNeeded()) each.done(result);
     };
     if (creation.exists) this.open(creation, creations, done);
     else {
-      const shouldContinue = (): boolean => creations.some((each) => each.isWanted());
+      const shouldContinue = (): boolean => creations.some((each) => each.isNeeded());
       createLockPath(this.calls, creation.request.path, creation.who, shouldContinue, (failure) =>
         failure === null ? this.open(creation, creations, done) : done(failure),
       );
@@ -114,7 +114,7 @@ export class LockNodeCreator {
       }
       const { sessionId, sessionSecret, timeoutMs } = result.value;
       const session = { sessionId, sessionSecret };
-      if (creations.some(({ isWanted }) => isWanted())) this.create(creation, session, { atMs, timeoutMs }, done);
+      if (creations.some(({ isNeeded }) => isNeeded())) this.create(creation, session, { atMs, timeoutMs }, done);
       else {
         this.close(session);
         done({ ok: false, code: ErrorCode.CONNECTIONLOSS, message: 'the caller has disconnected' });
@@ -136,7 +136,7 @@ export class LockNodeCreator {
       ({ code, message, retryAfterMs, zxid, result }) => {
         if (result !== null) {
           const lockNode = { znode: result.path, token: result.stat.czxid, sessionId: session.sessionId };
-          done({ ok: true, value: { place: lockNode, confirmation } });
+          done({ ok: true, value: { lockNode, confirmation } });
           return;
         }
         // Keep the session if the znode may have been created: the caller may already hold the lock through another replica.

@@ -153,13 +153,13 @@ export class Queue {
   }
 
   private async next(call: QueueCall): Promise<ClaimedItem> {
-    const { signal, deadline: patience } = call;
+    const { signal, deadline } = call;
     for (;;) {
       const client = await call.client();
       try {
         await call.wait(ensureDirectories(this.sessions, client, this.path));
         // Only the first waiting worker searches for items, so that a new item does not wake all workers.
-        const searchLock = patience.isImmediate ? null : await acquire(this.sessions, `${this.path}/line`, exclusiveLock, { signal });
+        const searchLock = deadline.isImmediate ? null : await acquire(this.sessions, `${this.path}/line`, exclusiveLock, { signal });
         try {
           return await this.search(client, call);
         } finally {
@@ -171,7 +171,7 @@ export class Queue {
     }
   }
 
-  private async search(client: GroveClient, { signal, deadline: patience }: QueueCall): Promise<ClaimedItem> {
+  private async search(client: GroveClient, { signal, deadline }: QueueCall): Promise<ClaimedItem> {
     let watch: Promise<WatchHandle> | null = null;
     let wake = (): void => undefined;
     let change = new Promise<void>((resolve) => (wake = resolve));
@@ -186,7 +186,7 @@ export class Queue {
           throw error;
         });
         if ('claim' in found) return found;
-        if (patience.isImmediate) throw patience.timeoutError();
+        if (deadline.isImmediate) throw deadline.timeoutError();
         if (watch === null) {
           const options = { recursive: true, types: ['created', 'deleted'] as const, onLost: () => wake() };
           watch = client.addWatch(this.path, ({ path }) => path.startsWith(`${this.path}/line/`) || wake(), options);

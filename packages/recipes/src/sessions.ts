@@ -76,7 +76,7 @@ export class Sessions {
     return () => this.listeners.delete(listener);
   }
 
-  tell(event: RecipeEvent): void {
+  notify(event: RecipeEvent): void {
     for (const listener of [...this.listeners]) listener(event);
   }
 
@@ -95,7 +95,7 @@ export class Sessions {
         client = await this.ports.open(this.closed);
         await abortable(this.closed, waitForZxid(client, previous.lastZxid));
         this.current = client;
-        this.tell({ type: 'renewed', sessionId: client.sessionId, previousSessionId: previous.sessionId });
+        this.notify({ type: 'renewed', sessionId: client.sessionId, previousSessionId: previous.sessionId });
         return client;
       } catch (error) {
         if (client !== this.current) void client?.close();

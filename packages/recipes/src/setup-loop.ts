@@ -48,7 +48,7 @@ export class SetupLoop {
           failed(error);
           return;
         }
-        this.sessions.tell({ type: 'failed', path: this.path, error });
+        this.sessions.notify({ type: 'failed', path: this.path, error });
         if (!this.isRerunRequested)
           await Promise.race([this.sessions.sleep(RETRY_MS), new Promise<void>((resolve) => (this.wake = resolve))]);
       }

@@ -184,10 +184,10 @@ test.each([
     expect(turns).toBeGreaterThan(4);
     for (let turn = 0; turn <= turns; turn++) {
       for (const keep of KEEPS) {
-        for (const [witnessKeep, journalKeep] of OTHER_KEEPS) {
+        for (const [tailMarkerKeep, journalKeep] of OTHER_KEEPS) {
           const { machine, asked, answered } = runFor(script, turn, pipelined, journaled);
-          crash(machine, keep, witnessKeep, journalKeep);
-          const at = `turn ${turn}, keep ${keep}/${witnessKeep}/${journalKeep}, asked ${asked}, answered ${answered}`;
+          crash(machine, keep, tailMarkerKeep, journalKeep);
+          const at = `turn ${turn}, keep ${keep}/${tailMarkerKeep}/${journalKeep}, asked ${asked}, answered ${answered}`;
           const opened = open(machine);
           expectOneOf(opened, script.contents.slice(answered, asked + 1), at);
           // The recovered log accepts new writes.

@@ -19,7 +19,7 @@ function unexpected(error: Error | null): void {
 class SegmentedLogFixture {
   readonly machine;
   readonly segments = new Map<number, MemoryKeyValueStore>();
-  hasRoom = true;
+  hasCapacity = true;
   private boot = 0;
 
   constructor(
@@ -84,7 +84,7 @@ class SegmentedLogFixture {
       numbers: [...stretches.keys()],
       read,
       open: (number, done) => {
-        if (this.hasRoom && !stretches.has(number))
+        if (this.hasCapacity && !stretches.has(number))
           stretches.set(number, new MemoryKeyValueStore({ schedule: this.machine.queue.schedule, random }));
         read(number, done);
       },
@@ -197,9 +197,9 @@ test.each([
 test('keeps writing to the newest segment if there is no space for another', () => {
   const volume = new SegmentedLogFixture();
   const { store } = volume.restart();
-  volume.hasRoom = false;
+  volume.hasCapacity = false;
   const blocks = volume.append(store, 20);
-  volume.hasRoom = true;
+  volume.hasCapacity = true;
   blocks.push(...volume.append(store, 20));
   expect(volume.segments.size).toBeGreaterThan(0);
   expect(volume.restart()).toMatchObject({ damaged: false, blocks });

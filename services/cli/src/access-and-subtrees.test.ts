@@ -164,7 +164,7 @@ describe('znode kinds and subtrees', () => {
       { op: 'exists', path: '/m/t' },
       { op: 'delete', path: '/m', subtree: true },
     ];
-    const file = join(fixture.folder, 'parts.json');
+    const file = join(fixture.directory, 'parts.json');
     writeFileSync(file, JSON.stringify(parts));
     expect(await grove('multi', file)).toEqual(ok('ok\n/m/n\n/m/t\n"a\\"b"\nn t\nok\nok\n'));
     const { results } = JSON.parse((await grove('--output', 'json', 'multi', file)).out) as { results: { result: object | null }[] };

@@ -30,12 +30,12 @@ describe('znode names that are too long for the file system', () => {
       await client.create(`/app/${name}`, `data of ${name}`);
     }
     for (let depth = 1; depth <= 45; depth++) await client.create(`/app${`/${'d'.repeat(200)}`.repeat(depth)}`, depth % 2 ? 'x' : '');
-    expect(await grove.run(['export', '/app', grove.folder])).toMatchObject({
+    expect(await grove.run(['export', '/app', grove.directory])).toMatchObject({
       code: 0,
       err: expect.stringContaining('too long') as string,
     });
-    expect(readdirSync(grove.folder)).toContain('m'.repeat(255));
-    expect(await grove.run(['import', grove.folder, '/copy'])).toMatchObject({ code: 0, err: '' });
+    expect(readdirSync(grove.directory)).toContain('m'.repeat(255));
+    expect(await grove.run(['import', grove.directory, '/copy'])).toMatchObject({ code: 0, err: '' });
     expect(contentsOf('/copy')).toEqual(contentsOf('/app'));
   });
 
@@ -45,9 +45,9 @@ describe('znode names that are too long for the file system', () => {
     ['saved by a Windows editor', (file) => writeFileSync(file, `\ufeff/${long}\r\n`, 'utf16le'), 0],
   ])('import either restores the exact name or imports nothing if the .path file was %s', async (_, change, code) => {
     await client.create(`/app/${long}`, 'x');
-    await grove.run(['export', '/app', grove.folder]);
-    change(join(grove.folder, readdirSync(grove.folder).find((name) => name.endsWith('.path')) ?? ''));
-    expect((await grove.run(['import', grove.folder, '/copy'])).code).toBe(code);
+    await grove.run(['export', '/app', grove.directory]);
+    change(join(grove.directory, readdirSync(grove.directory).find((name) => name.endsWith('.path')) ?? ''));
+    expect((await grove.run(['import', grove.directory, '/copy'])).code).toBe(code);
     expect(contentsOf('/copy')).toEqual(code === 0 ? { [`/${long}`]: 'x' } : {});
   });
 });
@@ -57,9 +57,9 @@ test.each<[string, (path: string) => void]>([
   ['directory', (path) => mkdirSync(path)],
 ])('import --force writes nothing if a local %s has the same name as an ephemeral znode in the target', async (_, make) => {
   await client.create('/app/b', 'alive', { ephemeral: true });
-  writeFileSync(join(grove.folder, 'a'), 'imported');
-  make(join(grove.folder, 'b'));
-  const ran = await grove.run(['import', '--force', grove.folder, '/app']);
+  writeFileSync(join(grove.directory, 'a'), 'imported');
+  make(join(grove.directory, 'b'));
+  const ran = await grove.run(['import', '--force', grove.directory, '/app']);
   expect(ran).toMatchObject({ code: 1, err: expect.stringContaining('/app/b is ephemeral') as string });
   expect(contentsOf('/app')).toEqual({ '/b': 'alive' });
 });

@@ -11,7 +11,7 @@ let directory: string;
 
 beforeEach(async () => {
   fixture = await newCliFixture();
-  ({ server, endpoint, folder: directory } = fixture);
+  ({ server, endpoint, directory } = fixture);
 });
 
 afterEach(() => {

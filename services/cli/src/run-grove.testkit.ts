@@ -29,7 +29,7 @@ export interface CliFixture {
   readonly server: FakeServer;
   readonly endpoint: string;
   /** An empty temporary directory. */
-  readonly folder: string;
+  readonly directory: string;
   run(args: readonly string[], options?: RunOptions): Promise<RunResult>;
   connect(): Promise<GroveClient>;
   stop(): void;
@@ -44,7 +44,7 @@ export async function newCliFixture(): Promise<CliFixture> {
   return {
     server,
     endpoint,
-    folder: directory,
+    directory,
     run: async (args, options = {}) => {
       let out = '';
       let err = '';

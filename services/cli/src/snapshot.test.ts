@@ -20,7 +20,7 @@ const snapshot = (args: readonly string[], options?: RunOptions): Promise<RunRes
 
 beforeEach(async () => {
   fixture = await newCliFixture();
-  file = join(fixture.folder, 'saved');
+  file = join(fixture.directory, 'saved');
   fixture.server.snapshot = snapshotOf(sample());
 });
 afterEach(() => fixture.stop());
@@ -94,7 +94,7 @@ describe('grove snapshot save', () => {
       const ran = await snapshot(['save', file], { endpoints: `127.0.0.1:1,${fixture.endpoint},${follower.endpoint}` });
       expect(ran).toMatchObject({ code: 0, out: expect.stringContaining(`from ${fixture.endpoint}`) as string });
       expect(ran.err).toBe(`earlier attempts failed: ${follower.endpoint}: CONNECTIONLOSS: broken on purpose\n`);
-      expect(readdirSync(fixture.folder)).toEqual(['saved']);
+      expect(readdirSync(fixture.directory)).toEqual(['saved']);
     } finally {
       follower.stop();
     }
@@ -112,17 +112,17 @@ describe('grove snapshot save', () => {
       err: expect.stringContaining('no replica delivered a snapshot, so nothing was written') as string,
     });
     expect(ran.err).toContain(name);
-    expect(readdirSync(fixture.folder)).toEqual([]);
+    expect(readdirSync(fixture.directory)).toEqual([]);
   });
 
   test('leaves no file behind after Ctrl-C', async () => {
     fixture.server.snapshot = { ...snapshotOf(sample()), stopsAfter: 2 };
     let interrupt = (): void => {};
     const saving = snapshot(['save', file], { interrupted: new Promise<void>((resolve) => (interrupt = resolve)) });
-    while (readdirSync(fixture.folder).length === 0) await new Promise((resolve) => setTimeout(resolve, 5));
+    while (readdirSync(fixture.directory).length === 0) await new Promise((resolve) => setTimeout(resolve, 5));
     interrupt();
     expect(await saving).toMatchObject({ code: 130, out: '' });
-    expect(readdirSync(fixture.folder)).toEqual([]);
+    expect(readdirSync(fixture.directory)).toEqual([]);
   });
 
   test('with "-" as the file, writes the backup to standard output and the summary to standard error', async () => {
@@ -140,7 +140,7 @@ describe('grove snapshot save', () => {
   });
 
   test('writes into a FIFO without replacing it, and stops waiting for a reader at Ctrl-C', async () => {
-    const fifo = join(fixture.folder, 'fifo');
+    const fifo = join(fixture.directory, 'fifo');
     execFileSync('mkfifo', [fifo]);
     expect((await snapshot(['save', fifo], { interrupted: Promise.resolve() })).code).toBe(130);
     const [ran, bytes] = await Promise.all([snapshot(['save', '--force', fifo]), readFile(fifo)]);
@@ -150,7 +150,7 @@ describe('grove snapshot save', () => {
   });
 
   test.each([true, false])('keeps a symbolic link and writes its target (target exists: %s)', async (exists) => {
-    const link = join(fixture.folder, 'link');
+    const link = join(fixture.directory, 'link');
     symlinkSync('saved', link);
     if (exists) writeFileSync(file, 'old');
     expect((await snapshot(['save', link])).code).toBe(1);
@@ -160,7 +160,7 @@ describe('grove snapshot save', () => {
   });
 
   test('--dir with --keep retains the newest backups', async () => {
-    const directory = join(fixture.folder, 'daily');
+    const directory = join(fixture.directory, 'daily');
     for (let day = 0; day < 4; day++) {
       const saved = snapshotOf(sample());
       fixture.server.snapshot = { ...saved, header: { ...saved.header, cluster: day === 0 ? 'other' : 'grove' } };

@@ -131,7 +131,7 @@ const engineFaults: Record<string, () => Promise<unknown>> = {
     return zooKeeperUntilClosed();
   },
   "a peer's greeting": () => {
-    engine.standingOf = planted;
+    engine.peerStatusOf = planted;
     return greet();
   },
 };

@@ -12,7 +12,7 @@ import { UNARY_METHODS } from './unary-methods';
 export interface GeneratorOptions {
   /** Path of the Go generator for unary calls, or null to use the Node generator. */
   readonly unaryGenerator: string | null;
-  readonly profileFolder?: string | undefined;
+  readonly profileDirectory?: string | undefined;
   /** Aborting kills the generator. */
   readonly signal: AbortSignal;
 }
@@ -73,10 +73,10 @@ export async function resultOf<T extends JobReport['type']>(
 function startNode(
   generator: string,
   job: Job,
-  { profileFolder }: GeneratorOptions,
+  { profileDirectory }: GeneratorOptions,
   onReport: (report: JobReport, child: ChildProcess) => void,
 ): ChildProcess {
-  const execArgv = profileFolder === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${join(profileFolder, 'generator')}`];
+  const execArgv = profileDirectory === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${join(profileDirectory, 'generator')}`];
   const child = fork(generator, { execArgv });
   child.on('message', (report: JobReport) => onReport(report, child));
   child.send(job);

@@ -40,7 +40,7 @@ function groveBy(name: TargetName, program = REPLICA_PROGRAM): Target {
     missing: whyNotRunnable,
 
     async start(options) {
-      const { folder, profileFolder, shim, snapshotEvery, tls, servers = SERVERS.length } = options;
+      const { folder, profileDirectory, shim, snapshotEvery, tls, servers = SERVERS.length } = options;
       const flags = { ...options.flags, ...(tls === undefined ? {} : tlsFlags(tls)) };
       const ports = protocol === 'grove' ? [] : await freePorts(SERVERS.length);
       const portOf = (id: number): Record<string, string> =>
@@ -54,7 +54,7 @@ function groveBy(name: TargetName, program = REPLICA_PROGRAM): Target {
         nodeArgs: [
           '--require',
           EVENT_LOOP_METER,
-          ...(profileFolder === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${join(profileFolder, 'replicas')}`]),
+          ...(profileDirectory === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${join(profileDirectory, 'replicas')}`]),
         ],
         flags: snapshotEvery === undefined ? flags : { ...flags, 'snapshot-every-entries': snapshotEvery },
         hostOf: (id) => hostOf(options, id - 1),
@@ -94,7 +94,7 @@ function groveBy(name: TargetName, program = REPLICA_PROGRAM): Target {
         kill: (server) => cluster.kill(server + 1),
         restart: (server) => cluster.startReplica(server + 1),
         signal: (server, signal) => (signal === 'SIGSTOP' ? cluster.pause(server + 1) : cluster.resume(server + 1)),
-        hangDisk: shim === undefined ? null : (server, hangs) => hangDisk(cluster.dataFolder(server + 1), hangs),
+        hangDisk: shim === undefined ? null : (server, hangs) => hangDisk(cluster.dataDirectory(server + 1), hangs),
         // Use a graceful shutdown, so that CPU profiles are written.
         stop: async () => {
           for (const id of cluster.ids) if (cluster.isRunning(id)) cluster.resume(id);

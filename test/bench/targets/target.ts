@@ -57,7 +57,7 @@ export interface TargetOptions {
   /** An empty directory for the servers' data and logs. */
   readonly folder: string;
   /** Output directory for the servers' V8 profiles (Grove only). */
-  readonly profileFolder?: string | undefined;
+  readonly profileDirectory?: string | undefined;
   /** The host of each server. By default, all servers listen on the loopback address. */
   readonly hosts?: readonly Host[];
   /** Path of a library to preload into the servers. The library makes disk syncs hang on demand. */

@@ -12,11 +12,11 @@ export const clockJump: Nemesis = {
     const moved = shuffled(world)
       .slice(0, 1 + random.below(cluster.ids.length))
       .map((id) => ({ id, minutes: random.pick([-525_600, -60, -1, 1, 60, 525_600]) }));
-    for (const { id, minutes } of moved) moveClock(cluster.dataFolder(id), minutes * MINUTE_MS);
+    for (const { id, minutes } of moved) moveClock(cluster.dataDirectory(id), minutes * MINUTE_MS);
     return Promise.resolve({
       what: `clocks jumped: ${moved.map(({ id, minutes }) => `${id} by ${minutes} min`).join(', ')}`,
       heal: () => {
-        for (const { id } of moved) moveClock(cluster.dataFolder(id), 0);
+        for (const { id } of moved) moveClock(cluster.dataDirectory(id), 0);
         return Promise.resolve();
       },
     });

@@ -47,7 +47,7 @@ export const corrupted: Nemesis = {
     const { cluster, random } = world;
     const id = await follower(world);
     await cluster.kill(id);
-    const where = flip(cluster.dataFolder(id), random);
+    const where = flip(cluster.dataDirectory(id), random);
     world.damaged.add(id);
     return {
       what: `corrupted ${where} on replica ${id}`,

@@ -11,12 +11,12 @@ export const failedDisk: Nemesis = {
   async inject(world) {
     const { cluster } = world;
     const ids = await minority(world);
-    for (const id of ids) setFault(shimFiles(cluster.dataFolder(id)), 'eio');
+    for (const id of ids) setFault(shimFiles(cluster.dataDirectory(id)), 'eio');
     return {
       what: `fsync fails on replicas ${ids.join(', ')}`,
       heal: async () => {
         await until('replicas with a failed disk exit', EXIT_TIMEOUT_MS, () => ids.every((id) => !cluster.isRunning(id))).finally(() => {
-          for (const id of ids) clearFault(shimFiles(cluster.dataFolder(id)));
+          for (const id of ids) clearFault(shimFiles(cluster.dataDirectory(id)));
         });
         restartStopped(world);
       },

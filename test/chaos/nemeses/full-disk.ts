@@ -50,7 +50,7 @@ export const fullDisk: Nemesis = {
   unavailableReason: ({ smallDisk }) => (smallDisk === null ? 'could not mount a small file system' : null),
   inject({ cluster, smallDisk, random }) {
     const id = smallDisk ?? 0;
-    const dataDir = cluster.dataFolder(id);
+    const dataDir = cluster.dataDirectory(id);
     const filler = join(dataDir, 'filler');
     const leftBytes = random.chance(0.5) ? 0 : DISK_RESERVE_BYTES / 2;
     fill(dataDir, filler, leftBytes);

@@ -8,11 +8,11 @@ export const hungDisk: Nemesis = {
   async inject(world) {
     const { cluster } = world;
     const ids = await minority(world);
-    for (const id of ids) setFault(shimFiles(cluster.dataFolder(id)), 'hang');
+    for (const id of ids) setFault(shimFiles(cluster.dataDirectory(id)), 'hang');
     return {
       what: `fsync hangs on replicas ${ids.join(', ')}`,
       heal: () => {
-        for (const id of ids) clearFault(shimFiles(cluster.dataFolder(id)));
+        for (const id of ids) clearFault(shimFiles(cluster.dataDirectory(id)));
         return Promise.resolve();
       },
     };

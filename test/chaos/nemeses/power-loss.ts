@@ -8,7 +8,7 @@ export const powerLoss: Nemesis = {
   async inject(world) {
     const { cluster } = world;
     await cluster.killAll();
-    const lost = cluster.ids.map((id) => losePower(cluster.dataFolder(id), shimFiles(cluster.dataFolder(id))));
+    const lost = cluster.ids.map((id) => losePower(cluster.dataDirectory(id), shimFiles(cluster.dataDirectory(id))));
     return {
       what: `power loss: ${lost.join(', ')} bytes were not synced`,
       heal: () => {

@@ -5,7 +5,7 @@ import { follower, waitVoting, type Nemesis, type NemesisContext } from '../neme
 
 /** Deletes the contents of a data directory but not the directory itself, which may be a mount point. */
 export function wipeDataDirectory({ cluster, hasShim }: NemesisContext, id: number): void {
-  const dataDir = cluster.dataFolder(id);
+  const dataDir = cluster.dataDirectory(id);
   for (const name of readdirSync(dataDir)) rmSync(join(dataDir, name), { recursive: true, force: true });
   if (hasShim) forgetSynced(shimFiles(dataDir));
 }

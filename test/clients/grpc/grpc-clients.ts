@@ -55,13 +55,13 @@ function h2spec(): Prepared {
       const cluster = await GroveCluster.start({ name: 'h2spec', replicas: 1 });
       const report = join(cluster.folder, 'h2spec.xml');
       const [host = '', port = ''] = cluster.endpoint(1).split(':');
-      const { said } = await runProgram({ file: join(kept.folder, 'h2spec'), args: ['-h', host, '-p', port, '-j', report] });
+      const { output } = await runProgram({ file: join(kept.folder, 'h2spec'), args: ['-h', host, '-p', port, '-j', report] });
       const results = resultsOf(readFileSync(report, 'utf8'));
       await cluster.close();
       const failed = results.filter(({ hasFailed }) => hasFailed).map(({ title }) => title);
       const unknown = failed.filter((title) => !refused.has(title));
       if (results.length < 100 || unknown.length > 0)
-        throw new Error(`failures not listed in ${list}:\n${unknown.join('\n')}\n${said.slice(-2_000)}`);
+        throw new Error(`failures not listed in ${list}:\n${unknown.join('\n')}\n${output.slice(-2_000)}`);
       const passed = [...refused.keys()].filter((title) => !failed.includes(title));
       if (passed.length > 0) throw new Error(`cases listed in ${list} now pass:\n${passed.join('\n')}`);
       return [`ok ${results.length - failed.length} cases`, ...failed.map((title) => `refused ${title}: ${refused.get(title) ?? ''}`)];
@@ -116,8 +116,8 @@ async function interop(programs: (port: number) => readonly Program[]): Promise<
   const server = await startInteropServer();
   try {
     for (const program of programs(server.port)) {
-      const { code, said } = await runProgram(program);
-      if (code !== 0) throw new Error(`${program.args.at(-1) ?? ''} exited with ${code}:\n${said}`);
+      const { code, output } = await runProgram(program);
+      if (code !== 0) throw new Error(`${program.args.at(-1) ?? ''} exited with ${code}:\n${output}`);
     }
   } finally {
     await server.stop();

@@ -6,7 +6,7 @@ import { fetchedJars, fetchedZooKeeper, installedZooKeeper } from '../../cluster
 import type { ForeignClient } from '../foreign-client';
 import { cachedBuild, runBuildCommand } from '../build-cache';
 import { pythonWith } from '../python-environment';
-import { KAFKA_FOLDER, kafkaMessages, securedKafkaMessages } from './kafka/kafka-messages';
+import { KAFKA_DIRECTORY, kafkaMessages, securedKafkaMessages } from './kafka/kafka-messages';
 import { runProgram, type Program } from './run-program';
 import { withSaslCluster } from './sasl-cluster';
 import { shellSession } from './shell-session';
@@ -92,9 +92,9 @@ function javaProgram(name: string, mainClass: string): ReturnType<ForeignClient[
 }
 
 function kafka(isSecured: boolean): ReturnType<ForeignClient['prepare']> {
-  const found = fetchedJars('kafka', join(KAFKA_FOLDER, 'pom.xml'));
+  const found = fetchedJars('kafka', join(KAFKA_DIRECTORY, 'pom.xml'));
   if ('missing' in found) return found;
-  const classes = compiled('kafka-messages', join(KAFKA_FOLDER, 'kafka-messages.java'), found.classPath);
+  const classes = compiled('kafka-messages', join(KAFKA_DIRECTORY, 'kafka-messages.java'), found.classPath);
   if ('missing' in classes) return classes;
   if (isSecured) return { run: () => securedKafkaMessages(`${classes.folder}:${found.classPath}`) };
   return { run: (endpoints, cluster) => kafkaMessages(`${classes.folder}:${found.classPath}`, endpoints, cluster ?? null) };
@@ -131,9 +131,9 @@ function goClient(): ReturnType<ForeignClient['prepare']> {
 function runs(program: (endpoints: readonly string[]) => Program): ReturnType<ForeignClient['prepare']> {
   return {
     run: async (endpoints) => {
-      const { code, said } = await runProgram(program(endpoints));
-      const oks = said.split('\n').filter((line) => line.startsWith('ok '));
-      if (code !== 0 || oks.length === 0) throw new Error(`the client exited with ${code}:\n${said}`);
+      const { code, output } = await runProgram(program(endpoints));
+      const oks = output.split('\n').filter((line) => line.startsWith('ok '));
+      if (code !== 0 || oks.length === 0) throw new Error(`the client exited with ${code}:\n${output}`);
       return oks;
     },
   };

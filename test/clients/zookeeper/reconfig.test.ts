@@ -31,20 +31,20 @@ async function byKazoo(python: string, cluster: GroveCluster): Promise<void> {
   const [endpoint = ''] = cluster.zooKeeperEndpoints();
   const { requested, listed } = serverLines(cluster, 8);
   const program = join(repositoryRoot, 'test', 'clients', 'zookeeper', 'kazoo_reconfig.py');
-  const { code, said } = await runProgram({
+  const { code, output } = await runProgram({
     file: python,
     args: [program, endpoint, PASSWORD, requested, listed],
     env: { PYTHONDONTWRITEBYTECODE: '1' },
   });
-  expect({ code, oks: said.split('\n').filter((line) => line.startsWith('ok ')).length, said }).toMatchObject({ code: 0, oks: 4 });
+  expect({ code, oks: output.split('\n').filter((line) => line.startsWith('ok ')).length, output }).toMatchObject({ code: 0, oks: 4 });
 }
 
 /** Runs the commands in the ZooKeeper CLI and returns its output. */
 async function typed(classPath: string, endpoint: string, commands: readonly string[]): Promise<string> {
   const main = ['org.apache.zookeeper.ZooKeeperMain', '-server', endpoint, '-waitforconnection'];
   const args = ['-XX:TieredStopAtLevel=1', '-cp', classPath, ...main];
-  const { said } = await runProgram({ file: 'java', args, input: `${commands.join('\n')}\nquit\n` });
-  return said;
+  const { output } = await runProgram({ file: 'java', args, input: `${commands.join('\n')}\nquit\n` });
+  return output;
 }
 
 async function byShell(classPath: string, cluster: GroveCluster): Promise<void> {

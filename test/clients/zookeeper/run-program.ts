@@ -14,7 +14,7 @@ export interface ProgramEnd {
   /** The exit code, or null if a signal killed the process. */
   readonly code: number | null;
   /** Standard output and standard error, interleaved. */
-  readonly said: string;
+  readonly output: string;
 }
 
 /** Runs a program to completion, and kills it on timeout. */
@@ -31,8 +31,8 @@ export function runProgram({ file, args, env, input }: Program): Promise<Program
       stream.setEncoding('utf8');
       stream.on('data', (piece: string) => (output += piece));
     }
-    child.once('error', (error) => resolve({ code: null, said: `${output}${error.message}` }));
-    child.once('close', (code) => resolve({ code, said: output }));
+    child.once('error', (error) => resolve({ code: null, output: `${output}${error.message}` }));
+    child.once('close', (code) => resolve({ code, output }));
     // Ignore EPIPE: a program that exits early reports its own error.
     child.stdin.on('error', () => undefined);
     child.stdin.end(input ?? '');

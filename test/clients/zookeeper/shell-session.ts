@@ -75,18 +75,18 @@ export async function shellSession(classPath: string, endpoint: string): Promise
     endpoint,
     '-waitforconnection',
   ];
-  const { said } = await runProgram({ file: 'java', args, input: `${input}\n` });
-  const events = [...said.matchAll(/type:(Node\w+) path:(\S+)/g)].map(([, type, path]) => `${type} ${path}`);
-  const lines = said.split('\n').map((line) => line.trim());
+  const { output } = await runProgram({ file: 'java', args, input: `${input}\n` });
+  const events = [...output.matchAll(/type:(Node\w+) path:(\S+)/g)].map(([, type, path]) => `${type} ${path}`);
+  const lines = output.split('\n').map((line) => line.trim());
   let from = 0;
   for (const [command, ...says] of COMMANDS) {
     for (const pattern of says) {
       const expectedPattern = new RegExp(named(pattern.source));
       const found = lines.findIndex((line, at) => at >= from && expectedPattern.test(line));
-      if (found < 0) throw new Error(`'${named(command)}' did not print ${expectedPattern}; full output:\n${said}`);
+      if (found < 0) throw new Error(`'${named(command)}' did not print ${expectedPattern}; full output:\n${output}`);
       from = found + 1;
     }
   }
-  if (JSON.stringify(events) !== JSON.stringify(EVENTS.map(named))) throw new Error(`events: ${events.join(', ')}; full output:\n${said}`);
+  if (JSON.stringify(events) !== JSON.stringify(EVENTS.map(named))) throw new Error(`events: ${events.join(', ')}; full output:\n${output}`);
   return [`ok ${COMMANDS.length} commands, ${EVENTS.length} events`];
 }

@@ -104,7 +104,7 @@ test.each(RELEASES)(
   async ({ commit }) => {
     const { cluster, state } = await openRecording(commit, 'three.br', 3);
     expect(await recover(cluster, 3)).toMatchObject({ code: 0 });
-    for (const id of [1, 2]) rmSync(cluster.dataFolder(id), { recursive: true });
+    for (const id of [1, 2]) rmSync(cluster.dataDirectory(id), { recursive: true });
     await start(cluster);
     expect(persistentContents(await listAll(await connectAs(cluster, SUPERUSER_AUTH)))).toEqual(persistentContents(state.listing));
   },

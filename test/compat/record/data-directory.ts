@@ -115,7 +115,7 @@ export async function recordDataDirectories(
     };
     await cluster.killAll();
     const dataFiles = cluster.ids.flatMap((id) =>
-      [...readDirectory(cluster.dataFolder(id))].map(([path, bytes]) => [`replica-${id}/${path}`, bytes] as const),
+      [...readDirectory(cluster.dataDirectory(id))].map(([path, bytes]) => [`replica-${id}/${path}`, bytes] as const),
     );
     const stateFile = ['state.json', Buffer.from(JSON.stringify(state))] as const;
     return {

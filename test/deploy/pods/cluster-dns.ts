@@ -23,7 +23,7 @@ export class ClusterDns {
   static async start(address: string, keptMs: number, lookup: Lookup): Promise<ClusterDns> {
     const kept = cached(keptMs, lookup);
     const socket = createSocket(isIP(address) === 6 ? 'udp6' : 'udp4');
-    socket.on('message', (question, { port, address: asker }) => socket.send(buildResponse(question, kept), port, asker));
+    socket.on('message', (question, { port, address: sender }) => socket.send(buildResponse(question, kept), port, sender));
     await new Promise<void>((resolve, reject) => {
       socket.once('error', reject);
       socket.bind(PORT, address, resolve);

@@ -18,7 +18,7 @@ export interface Divergence {
   readonly step: number;
   readonly differences: readonly string[];
   /** The most recent steps, ending with the one that diverged. */
-  readonly story: readonly string[];
+  readonly steps: readonly string[];
 }
 
 /**
@@ -60,7 +60,7 @@ export class LockStep {
         .map((line) => `${at === 0 ? 'itself' : `then session ${at - 1}`}: ${line}`),
     );
     this.taken += 1;
-    return differences.length > 0 ? { step: this.taken - 1, differences, story: this.recentSteps } : (left[0] ?? []);
+    return differences.length > 0 ? { step: this.taken - 1, differences, steps: this.recentSteps } : (left[0] ?? []);
   }
 
   /** Closes the sessions, so that their ephemeral znodes do not expire during a later test. */
@@ -158,6 +158,6 @@ function probesOf(lists: WatchLists): readonly Operation[] {
   return [...paths].map((path) => ({ op: 'getData', path, watch: false }));
 }
 
-export function describeDivergence({ step, differences, story }: Divergence): string {
-  return `step ${step}:\n  ${story.join('\n  ')}\n  => ${differences.join('\n  => ')}`;
+export function describeDivergence({ step, differences, steps }: Divergence): string {
+  return `step ${step}:\n  ${steps.join('\n  ')}\n  => ${differences.join('\n  => ')}`;
 }

@@ -36,20 +36,20 @@ describe('permanent loss of two of three replicas', () => {
     await cluster.kill(1);
     const ended = await recover(cluster, 1);
     expect(ended).toMatchObject({ code: 1, out: '' });
-    expect(ended.said).toMatch(/replica [23] is running at .* and has data.*start this replica with an empty data directory/s);
+    expect(ended.output).toMatch(/replica [23] is running at .* and has data.*start this replica with an empty data directory/s);
   });
 
   test('recover rejects the data directory of a different replica ID', async () => {
     await cluster.kill(2);
-    renameSync(cluster.dataFolder(2), `${cluster.dataFolder(1)}.other`);
-    renameSync(cluster.dataFolder(1), `${cluster.dataFolder(1)}.own`);
-    renameSync(`${cluster.dataFolder(1)}.other`, cluster.dataFolder(1));
+    renameSync(cluster.dataDirectory(2), `${cluster.dataDirectory(1)}.other`);
+    renameSync(cluster.dataDirectory(1), `${cluster.dataDirectory(1)}.own`);
+    renameSync(`${cluster.dataDirectory(1)}.other`, cluster.dataDirectory(1));
     await cluster.kill(3).catch(() => undefined);
     const ended = await recover(cluster, 1);
     expect(ended.code).toBe(1);
-    expect(ended.said).toContain('belongs to replica 2; recover and start it with --replica 2');
-    renameSync(cluster.dataFolder(1), cluster.dataFolder(2));
-    renameSync(`${cluster.dataFolder(1)}.own`, cluster.dataFolder(1));
+    expect(ended.output).toContain('belongs to replica 2; recover and start it with --replica 2');
+    renameSync(cluster.dataDirectory(1), cluster.dataDirectory(2));
+    renameSync(`${cluster.dataDirectory(1)}.own`, cluster.dataDirectory(1));
     for (const id of [1, 2, 3]) cluster.startReplica(id);
     await cluster.waitReady();
   });
@@ -57,7 +57,7 @@ describe('permanent loss of two of three replicas', () => {
   test('recover does not touch a data directory that is in use', async () => {
     const ended = await recover(cluster, 1, '--force');
     expect(ended.code).toBe(1);
-    expect(ended.said).toContain('is in use; stop the replica that uses it');
+    expect(ended.output).toContain('is in use; stop the replica that uses it');
     expect(cluster.isRunning(1)).toBe(true);
   });
 
@@ -83,9 +83,9 @@ describe('permanent loss of two of three replicas', () => {
   });
 
   test('the survivor bootstraps a new cluster with all its writes, and the others join with empty data directories', async () => {
-    for (const id of [1, 3]) renameSync(cluster.dataFolder(id), `${cluster.dataFolder(id)}.lost`);
+    for (const id of [1, 3]) renameSync(cluster.dataDirectory(id), `${cluster.dataDirectory(id)}.lost`);
     const ended = await recover(cluster, 2);
-    expect(ended.said).not.toContain('grove-replica recover:');
+    expect(ended.output).not.toContain('grove-replica recover:');
     expect(ended.code).toBe(0);
     expect(ended.out).toContain(`contains ${acknowledged.length + 4} znodes`);
     expect(ended.out).toContain('Possibly lost: any later writes that replica 1 and replica 3 committed without this replica.');
@@ -108,16 +108,16 @@ describe('permanent loss of two of three replicas', () => {
     const { term } = await cluster.status(2);
     for (const id of [1, 3]) {
       await cluster.stopReplica(id);
-      renameSync(cluster.dataFolder(id), `${cluster.dataFolder(id)}.new`);
-      renameSync(`${cluster.dataFolder(id)}.lost`, cluster.dataFolder(id));
+      renameSync(cluster.dataDirectory(id), `${cluster.dataDirectory(id)}.new`);
+      renameSync(`${cluster.dataDirectory(id)}.lost`, cluster.dataDirectory(id));
     }
     cluster.startReplica(1);
     cluster.startReplica(3);
     for (const id of [1, 3]) {
       await until(`replica ${id} exits`, 15_000, () => Promise.resolve(!cluster.isRunning(id)));
       expect(cluster.readLog(id)).toContain('this data directory predates a recovery of the cluster');
-      rmSync(cluster.dataFolder(id), { recursive: true });
-      renameSync(`${cluster.dataFolder(id)}.new`, cluster.dataFolder(id));
+      rmSync(cluster.dataDirectory(id), { recursive: true });
+      renameSync(`${cluster.dataDirectory(id)}.new`, cluster.dataDirectory(id));
     }
     expect(cluster.isRunning(2)).toBe(true);
     // After restarting with their new data directories, the two replicas rejoin as members.
@@ -128,9 +128,9 @@ describe('permanent loss of two of three replicas', () => {
     expect(await client.exists('/after')).not.toBeNull();
     await client.close();
     expect((await cluster.status(2)).term).toBeLessThan(term + 10);
-    const kept = readdirSync(cluster.dataFolder(2)).filter((name) => name.startsWith('before-recovery-'));
+    const kept = readdirSync(cluster.dataDirectory(2)).filter((name) => name.startsWith('before-recovery-'));
     expect(kept).toHaveLength(1);
-    expect(readdirSync(join(cluster.dataFolder(2), kept[0] ?? ''))).toContain('log');
+    expect(readdirSync(join(cluster.dataDirectory(2), kept[0] ?? ''))).toContain('log');
   });
 });
 
@@ -146,7 +146,7 @@ test('a backup bootstraps a new cluster without affecting the old cluster, which
     await grove(['snapshot', 'save', backup, '--endpoints', old.endpoints().join(','), '--auth', 'digest:super:secret']);
     const { stat } = await client.create('/later', 'data');
 
-    rmSync(fresh.dataFolder(1), { recursive: true, force: true });
+    rmSync(fresh.dataDirectory(1), { recursive: true, force: true });
     const first = await recover(fresh, 1, '--from', backup);
     // Recover a second time from the same file. The new cluster must not reuse any zxid that the first recovered cluster may have issued.
     const ended = await recover(fresh, 1, '--from', backup);

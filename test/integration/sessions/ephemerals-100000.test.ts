@@ -28,7 +28,7 @@ const stallFile = (dataDir: string): string => `${dataDir}.stalls`;
 /** Returns each replica's longest event loop stall after `since`, in milliseconds, excluding time spent waiting for a CPU. */
 function longestStalls(cluster: GroveCluster, since: number): number[] {
   return cluster.ids.map((id) => {
-    const file = stallFile(cluster.dataFolder(id));
+    const file = stallFile(cluster.dataDirectory(id));
     // Reading the file throws if it is missing. That fails the test, because a missing file means that stalls were not monitored.
     const lines = readFileSync(file, 'utf8').trim().split('\n');
     const stalls = lines.filter((line) => line !== '').map((line) => JSON.parse(line) as Stall);

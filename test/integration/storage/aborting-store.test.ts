@@ -44,13 +44,13 @@ async function startAndWaitForExit(cluster: GroveCluster, id: number): Promise<v
 }
 
 const setAside = (cluster: GroveCluster, id: number): string[] =>
-  readdirSync(cluster.dataFolder(id)).filter((name) => name.includes('.corrupt-'));
+  readdirSync(cluster.dataDirectory(id)).filter((name) => name.includes('.corrupt-'));
 
 test('a corrupted store that crashes RocksDB is moved aside and rebuilt from the other replicas, but being killed during startup does not trigger a rebuild', async () => {
   await withCluster({ name: 'aborting-store', flags: { 'snapshot-every-entries': 10 } }, async (cluster) => {
     const victim = await cluster.follower();
     const others = cluster.ids.filter((id) => id !== victim);
-    const dataDir = cluster.dataFolder(victim);
+    const dataDir = cluster.dataDirectory(victim);
     const acknowledged = await write(cluster, victim);
     await cluster.kill(victim);
 
@@ -88,7 +88,7 @@ test('if a corrupted store crashes RocksDB on the only voter, the replica exits 
   await withCluster({ name: 'aborting-sole', replicas: 1, flags: { 'snapshot-every-entries': 10 } }, async (cluster) => {
     const acknowledged = await write(cluster, 1);
     await flushAndKill(cluster, 1);
-    corruptTables(join(cluster.dataFolder(1), 'snapshots'));
+    corruptTables(join(cluster.dataDirectory(1), 'snapshots'));
     const recovery = spawnSync(process.execPath, [REPLICA_PROGRAM, 'recover', ...cluster.settings(1)], { encoding: 'utf8' });
     expect(recovery).toMatchObject({ status: 0, stderr: expect.stringContaining('snapshots.corrupt-1') as string });
     cluster.startReplica(1);
@@ -96,7 +96,7 @@ test('if a corrupted store crashes RocksDB on the only voter, the replica exits 
     expect(await missingWrites(cluster.endpoint(1), acknowledged)).toEqual([]);
 
     await cluster.kill(1);
-    corruptTables(join(cluster.dataFolder(1), 'log'));
+    corruptTables(join(cluster.dataDirectory(1), 'log'));
     await startAndWaitForExit(cluster, 1);
     await startAndWaitForExit(cluster, 1);
     expect(cluster.readLog(1)).toContain('To restore a backup, run `grove-replica recover --from');

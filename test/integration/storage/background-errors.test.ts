@@ -25,7 +25,7 @@ async function startLoad(cluster: GroveCluster): Promise<WriteLoad> {
  * all writes after it restarts.
  */
 async function expectExitAndRecovery(cluster: GroveCluster, id: number, load: WriteLoad, why: RegExp, repair: () => void): Promise<void> {
-  const rocksDbLog = join(cluster.dataFolder(id), 'log', 'LOG');
+  const rocksDbLog = join(cluster.dataDirectory(id), 'log', 'LOG');
   await until('RocksDB fails', FAILS_MS, () => readFileSync(rocksDbLog, 'utf8').includes('Waiting after background'));
   await until('the process exits', EXIT_DEADLINE_MS, () => !cluster.isRunning(id));
 
@@ -53,7 +53,7 @@ onThisMachine('RocksDB table write failures', () => {
       const envOf = (dataDir: string): Record<string, string> => shimEnvironment(library ?? '', shimFiles(dataDir));
       await withCluster({ name: `failed-flush-${role}`, env: SMALL_TABLES, envOf }, async (cluster) => {
         const victim = await cluster[role]();
-        const files = shimFiles(cluster.dataFolder(victim));
+        const files = shimFiles(cluster.dataDirectory(victim));
         setFault(files, 'tables');
         const load = await startLoad(cluster);
         await expectExitAndRecovery(cluster, victim, load, /^IO error: .*\.sst: Input\/output error \(in a flush\)$/, () =>
@@ -68,7 +68,7 @@ onThisMachine('RocksDB table write failures', () => {
 test('S63 if a compaction reads a corrupted byte, the replica logs the cause and exits, and is healthy after a restart', async () => {
   await withCluster({ name: 'flipped-table', env: SMALL_TABLES }, async (cluster) => {
     const victim = await cluster.follower();
-    const log = join(cluster.dataFolder(victim), 'log');
+    const log = join(cluster.dataDirectory(victim), 'log');
     const load = await startLoad(cluster);
     // Keep corrupting more table files until the replica fails. Corrupting one file is not enough, because a compaction may already have
     // read that file and be about to delete it.

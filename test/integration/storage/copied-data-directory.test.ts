@@ -12,7 +12,7 @@ const WAIT_MS = 30_000;
 async function copyOf(cluster: GroveCluster, ids: readonly number[]): Promise<GroveCluster> {
   const directory = join(cluster.folder, `copy-${ids.join('')}`);
   mkdirSync(directory);
-  for (const id of ids) cpSync(cluster.dataFolder(id), join(directory, `replica-${id}`), { recursive: true });
+  for (const id of ids) cpSync(cluster.dataDirectory(id), join(directory, `replica-${id}`), { recursive: true });
   return GroveCluster.make({ name: 'copy', folder: directory });
 }
 
@@ -70,21 +70,21 @@ test('S61: a voter restored from an older copy of its data directory detects the
     const backup = join(cluster.folder, 'backup');
     const client = new UnaryClient(cluster.endpoint(leader));
     await client.create('/first');
-    cpSync(cluster.dataFolder(voter), backup, { recursive: true });
+    cpSync(cluster.dataDirectory(voter), backup, { recursive: true });
     // Keep writing for a few seconds, because the leader checks the other replicas' progress only once per second.
     for (let n = 0; n < 10; n++) {
       await client.create(`/later-${n}`);
       await pause(500);
     }
     await cluster.stopReplica(voter);
-    rmSync(cluster.dataFolder(voter), { recursive: true });
-    cpSync(backup, cluster.dataFolder(voter), { recursive: true });
+    rmSync(cluster.dataDirectory(voter), { recursive: true });
+    cpSync(backup, cluster.dataDirectory(voter), { recursive: true });
     cluster.startReplica(voter);
     await until('the replica exits', WAIT_MS, () => !cluster.isRunning(voter));
     expect(readFileSync(cluster.logFile(voter), 'utf8')).toContain(
       `this data directory is older than the state that replica ${voter} acknowledged to replica`,
     );
-    rmSync(cluster.dataFolder(voter), { recursive: true });
+    rmSync(cluster.dataDirectory(voter), { recursive: true });
     cluster.startReplica(voter);
     await cluster.waitReady();
     await until('the replica is a voter again', WAIT_MS, async () =>

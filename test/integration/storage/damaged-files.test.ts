@@ -82,7 +82,7 @@ test('S23 a replica recovers from its peers after each kind of file corruption, 
     await start();
     for (const [at, [what, damage]] of DAMAGES.entries()) {
       await cluster.kill(victim);
-      damage(cluster.dataFolder(victim));
+      damage(cluster.dataDirectory(victim));
       await write(`damage${at}`);
       await start();
       const missing = await until(`${what}: every write can be read`, READY_MS, async () => {
@@ -156,7 +156,7 @@ const JOURNAL_DAMAGES: readonly (readonly [string, (file: string, otherJournal: 
 ];
 
 onThisMachine('journal corruption while the newest writes are only in the journal', () => {
-  const journalOf = (cluster: GroveCluster, id: number): string => join(cluster.dataFolder(id), 'journal');
+  const journalOf = (cluster: GroveCluster, id: number): string => join(cluster.dataDirectory(id), 'journal');
 
   const withPreloadedCluster = (name: string, body: (cluster: GroveCluster) => Promise<void>): Promise<void> =>
     withCluster({ name, envOf: (dataDir) => shimEnvironment(library ?? '', shimFiles(dataDir)) }, body);
@@ -175,7 +175,7 @@ onThisMachine('journal corruption while the newest writes are only in the journa
   /** Kills the replica and simulates a power loss, which reverts RocksDB to its last sync. */
   async function killAndLosePower(cluster: GroveCluster, id: number): Promise<void> {
     await cluster.kill(id);
-    losePower(cluster.dataFolder(id), shimFiles(cluster.dataFolder(id)));
+    losePower(cluster.dataDirectory(id), shimFiles(cluster.dataDirectory(id)));
   }
 
   const reportedDamage = (cluster: GroveCluster, id: number, fromByte: number): string | null =>
@@ -220,8 +220,8 @@ onThisMachine('journal corruption while the newest writes are only in the journa
       await cluster.kill(behind);
       await writeSequentially(cluster.endpoint(leader), 'lone', acknowledged);
       await cluster.killAll();
-      for (const id of [leader, victim]) losePower(cluster.dataFolder(id), shimFiles(cluster.dataFolder(id)));
-      removeFile(shimFiles(cluster.dataFolder(victim)), journalOf(cluster, victim));
+      for (const id of [leader, victim]) losePower(cluster.dataDirectory(id), shimFiles(cluster.dataDirectory(id)));
+      removeFile(shimFiles(cluster.dataDirectory(victim)), journalOf(cluster, victim));
       cluster.startReplica(victim);
       cluster.startReplica(behind);
       await expect(cluster.waitReady([victim, behind], REFUSED_MS)).rejects.toThrow('timed out after');

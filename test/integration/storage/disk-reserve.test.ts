@@ -32,7 +32,7 @@ onThisMachine('full disks (needs a mount namespace: root or user namespaces, wit
       flags: { 'disk-reserve-bytes': RESERVE_BYTES },
       hostOf: () => ({ address: '127.0.0.1', launcher }),
     });
-    const directories = cluster.ids.map((id) => cluster.dataFolder(id));
+    const directories = cluster.ids.map((id) => cluster.dataDirectory(id));
     volumes = await SmallVolumes.make(method, directories, VOLUME_BYTES);
     ({ launcher } = volumes);
     cluster.startAll();
@@ -51,7 +51,7 @@ onThisMachine('full disks (needs a mount namespace: root or user namespaces, wit
     await volumes.close();
   });
 
-  const dataDir = (id: number): string => cluster.dataFolder(id);
+  const dataDir = (id: number): string => cluster.dataDirectory(id);
 
   function fill(ids: readonly number[]): void {
     for (const id of ids) volumes.fill(dataDir(id), RESERVE_BYTES - MIB);

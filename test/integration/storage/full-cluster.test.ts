@@ -69,7 +69,7 @@ const method = SmallVolumes.detectMethod();
     });
     const volumes = await SmallVolumes.make(
       method,
-      cluster.ids.map((id) => cluster.dataFolder(id)),
+      cluster.ids.map((id) => cluster.dataDirectory(id)),
       160 * MIB,
     );
     ({ launcher } = volumes);

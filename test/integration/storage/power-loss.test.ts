@@ -39,7 +39,7 @@ onThisMachine('power loss of all replicas at once', () => {
           await checkAfterRestart(cluster, acknowledged, READY_MS);
         }
         expect(acknowledged.size).toBeGreaterThanOrEqual(ROUNDS * WRITES_A_ROUND);
-        expect(readdirSync(join(cluster.dataFolder(1), 'log')).filter((name) => name.startsWith('stretch-')).length).toBeGreaterThan(1);
+        expect(readdirSync(join(cluster.dataDirectory(1), 'log')).filter((name) => name.startsWith('stretch-')).length).toBeGreaterThan(1);
       },
       SHORT_STRETCHES,
     );
@@ -51,7 +51,7 @@ onThisMachine('power loss of all replicas at once', () => {
       for (let round = 1; round <= ROUNDS; round++) {
         await writeAndLosePower(cluster, `/round${round}`, acknowledged, LONE);
         const newest = [...acknowledged.keys()].pop() ?? '';
-        const holders = cluster.ids.map((id) => storesContaining(newest, cluster.dataFolder(id)));
+        const holders = cluster.ids.map((id) => storesContaining(newest, cluster.dataDirectory(id)));
         // On a majority of replicas, the write must be in the journal (write-ahead file). It is not in RocksDB, which has not synced it
         // yet.
         expect(holders.filter((stores) => stores.includes('journal')).length).toBeGreaterThan(cluster.ids.length / 2);
@@ -70,9 +70,9 @@ onThisMachine('power loss of all replicas at once', () => {
     async (_, amount) => {
       await withPreloadedCluster('power-loss-unsynced', async (cluster) => {
         const acknowledged = new Map<string, string>();
-        for (const id of cluster.ids) setFault(shimFiles(cluster.dataFolder(id)), 'skip');
+        for (const id of cluster.ids) setFault(shimFiles(cluster.dataDirectory(id)), 'skip');
         await writeAndLosePower(cluster, '/unsynced', acknowledged, amount);
-        for (const id of cluster.ids) clearFault(shimFiles(cluster.dataFolder(id)));
+        for (const id of cluster.ids) clearFault(shimFiles(cluster.dataDirectory(id)));
         await expect(checkAfterRestart(cluster, acknowledged, REFUSED_MS)).rejects.toThrow();
       });
     },
@@ -83,7 +83,7 @@ onThisMachine('power loss of all replicas at once', () => {
     await withPreloadedCluster('power-loss-no-journal', async (cluster) => {
       const acknowledged = new Map<string, string>();
       await writeAndLosePower(cluster, '/unsynced', acknowledged, LONE);
-      for (const id of cluster.ids) emptyJournal(cluster.dataFolder(id));
+      for (const id of cluster.ids) emptyJournal(cluster.dataDirectory(id));
       await expect(checkAfterRestart(cluster, acknowledged, REFUSED_MS)).rejects.toThrow();
     });
   }, 60_000);
@@ -98,7 +98,7 @@ onThisMachine('disk failure', () => {
       const leader = await cluster.leader();
       const load = new WriteLoad({ endpoints: cluster.endpoints(), closed: cluster.closed, root: '/load', workers: 8, dataBytes: 100 });
       await until('writes are acknowledged', 10_000, () => load.acknowledged.size > 100);
-      const files = shimFiles(cluster.dataFolder(leader));
+      const files = shimFiles(cluster.dataDirectory(leader));
       setFault(files, 'eio');
       await until('the replica with the failed disk exits', 5_000, () => !cluster.isRunning(leader));
       clearFault(files);
@@ -120,7 +120,7 @@ onThisMachine('disk failure', () => {
       const leader = await cluster.leader();
       const load = new WriteLoad({ endpoints: cluster.endpoints(), closed: cluster.closed, root: '/load', workers: 1, dataBytes: 100 });
       await until('writes are acknowledged', 10_000, () => load.acknowledged.size > 20);
-      const files = shimFiles(cluster.dataFolder(leader));
+      const files = shimFiles(cluster.dataDirectory(leader));
       setFault(files, 'eio');
       await until('the replica with the failed disk exits', 5_000, () => !cluster.isRunning(leader));
       clearFault(files);
@@ -130,7 +130,7 @@ onThisMachine('disk failure', () => {
       const before = load.acknowledged.size;
       await until('writes continue', 10_000, () => load.acknowledged.size > before + 20);
       // Simulate a power loss too. Any data that the failed write left in the page cache is not on disk, so recovery must not depend on it.
-      losePower(cluster.dataFolder(leader), files);
+      losePower(cluster.dataDirectory(leader), files);
       cluster.startReplica(leader);
       await cluster.waitReady();
       await load.stop();
@@ -144,7 +144,7 @@ onThisMachine('disk failure', () => {
       const client = new UnaryClient(cluster.endpoint(await cluster.follower()));
       await client.create('/before');
       const leader = await cluster.leader();
-      const files = shimFiles(cluster.dataFolder(leader));
+      const files = shimFiles(cluster.dataDirectory(leader));
       setFault(files, 'hang');
       const start = performance.now();
       await until('a write is accepted', 10_000, async () =>
@@ -179,7 +179,7 @@ async function writeAndLosePower(
   await cluster.killAll();
   await load.stop();
   for (const [path, data] of load.acknowledged) acknowledged.set(path, data);
-  for (const id of cluster.ids) losePower(cluster.dataFolder(id), shimFiles(cluster.dataFolder(id)));
+  for (const id of cluster.ids) losePower(cluster.dataDirectory(id), shimFiles(cluster.dataDirectory(id)));
 }
 
 /** @throws If the cluster does not restart, or any replica is missing an acknowledged write. */

@@ -17,7 +17,7 @@ const NOTICED_MS = 20_000;
 const plantFile = (dataDir: string): string => `${dataDir}.plant`;
 
 async function injectDivergence(cluster: GroveCluster, id: number): Promise<void> {
-  const file = plantFile(cluster.dataFolder(id));
+  const file = plantFile(cluster.dataDirectory(id));
   writeFileSync(file, '');
   await until('the divergence is injected', NOTICED_MS, () => !existsSync(file));
 }

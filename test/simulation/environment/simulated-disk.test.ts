@@ -1,7 +1,7 @@
 import type { KeyValueRow } from '@grove/storage';
 import { EventQueue, type EventOwner } from './event-queue';
 import { SeededRandom } from '@grove/test-kit';
-import { SimulatedDisk, StorePort, WitnessPort, type DiskPlan, type DurableObserver } from './simulated-disk';
+import { SimulatedDisk, StorePort, TailMarkerPort, type DiskPlan, type DurableObserver } from './simulated-disk';
 
 const plan: DiskPlan = {
   writeMs: 0.1,
@@ -151,7 +151,7 @@ describe('the simulated disk', () => {
 
   it('replaces the tail marker file atomically', () => {
     const { queue, disk } = setUp(1);
-    const tailMarker = new WitnessPort(disk.witness, process, () => {});
+    const tailMarker = new TailMarkerPort(disk.witness, process, () => {});
     tailMarker.write(bytes('one'), false, () => {});
     tailMarker.write(bytes('two'), true, () => {});
     while (queue.step(Infinity));

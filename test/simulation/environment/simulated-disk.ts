@@ -390,7 +390,7 @@ export class StorePort implements KeyValueStore {
   }
 }
 
-export class WitnessPort implements TailMarkerFile {
+export class TailMarkerPort implements TailMarkerFile {
   constructor(
     private readonly store: SimulatedStore,
     private readonly owner: EventOwner,

@@ -9,7 +9,7 @@ interface Seen {
   readonly process: NetworkProcess & { alive: boolean };
   readonly port: PeerTransport;
   readonly messages: number[];
-  readonly news: string[];
+  readonly notifications: string[];
 }
 
 function setUp(seed: number) {
@@ -17,7 +17,7 @@ function setUp(seed: number) {
   const network = new SimulatedNetwork(queue, new SeededRandom(seed), plan, { onSend: () => {} });
   const join = (id: number): Seen => {
     const messages: number[] = [];
-    const news: string[] = [];
+    const notifications: string[] = [];
     const process = {
       id,
       alive: true,
@@ -26,12 +26,12 @@ function setUp(seed: number) {
       peerEvents: {
         onPeerHello: (_from: number, _dialler: PeerIdentity, onVerified: (peerStatus: PeerStatus) => void) => onVerified('counts'),
         onPeerMessage: (_from: number, _channel: PeerChannel, bytes: Uint8Array) => void messages.push(bytes[0] ?? 0),
-        onPeerConnected: (peer: number, channel: PeerChannel) => void news.push(`connected ${peer} ${channel}`),
-        onPeerReset: (peer: number) => void news.push(`reset ${peer}`),
+        onPeerConnected: (peer: number, channel: PeerChannel) => void notifications.push(`connected ${peer} ${channel}`),
+        onPeerReset: (peer: number) => void notifications.push(`reset ${peer}`),
       },
     };
     network.join(process);
-    return { process, port: network.portOf(process, () => {}), messages, news };
+    return { process, port: network.portOf(process, () => {}), messages, notifications };
   };
   const a = join(1);
   const b = join(2);
@@ -58,7 +58,7 @@ const upTo = (count: number): number[] => Array.from({ length: count }, (_, n) =
 describe('the simulated network', () => {
   it('opens one connection per pair of replicas and channel, and delivers messages in order', () => {
     const { a, b, run, send } = setUp(1);
-    expect([...a.news].sort()).toEqual(['connected 2 append', 'connected 2 control', 'connected 2 snapshot']);
+    expect([...a.notifications].sort()).toEqual(['connected 2 append', 'connected 2 control', 'connected 2 snapshot']);
     send(a, 2, 50);
     run(500);
     expect(b.messages).toEqual(upTo(50));
@@ -74,9 +74,9 @@ describe('the simulated network', () => {
       run(500);
       expect(b.messages).toEqual(upTo(b.messages.length));
       lengths.add(b.messages.length);
-      expect(a.news).toContain('reset 2');
-      expect(b.news).toContain('reset 1');
-      expect(a.news.filter((item) => item === 'connected 2 append')).toHaveLength(2);
+      expect(a.notifications).toContain('reset 2');
+      expect(b.notifications).toContain('reset 1');
+      expect(a.notifications.filter((item) => item === 'connected 2 append')).toHaveLength(2);
     }
     expect(lengths.size).toBeGreaterThan(2);
   });
@@ -93,7 +93,7 @@ describe('the simulated network', () => {
       network.unblock(1, 2);
       run(500);
       // The messages either arrive late or are lost in a reset.
-      expect(b.messages.length === 5 || a.news.includes('reset 2')).toBe(true);
+      expect(b.messages.length === 5 || a.notifications.includes('reset 2')).toBe(true);
       expect(b.messages).toEqual(upTo(b.messages.length));
     }
   });
@@ -103,7 +103,7 @@ describe('the simulated network', () => {
     network.block(1, 2);
     send(a, 2, 1);
     run(1_500);
-    expect(a.news).toContain('reset 2');
+    expect(a.notifications).toContain('reset 2');
   });
 
   it('drops messages in a black hole without notifying either end while it lasts', () => {
@@ -112,11 +112,11 @@ describe('the simulated network', () => {
     send(a, 2, 3);
     send(b, 1, 3);
     run(5_000);
-    expect([...a.news, ...b.news].filter((item) => item.startsWith('reset'))).toEqual([]);
+    expect([...a.notifications, ...b.notifications].filter((item) => item.startsWith('reset'))).toEqual([]);
     network.endSwallow(1, 2);
     run(500);
     expect([...a.messages, ...b.messages]).toEqual([]);
-    expect(a.news).toContain('reset 2');
+    expect(a.notifications).toContain('reset 2');
     send(a, 2, 1);
     run(500);
     expect(b.messages).toHaveLength(1);
@@ -127,10 +127,10 @@ describe('the simulated network', () => {
     b.process.alive = false;
     network.leave(b.process);
     run(300);
-    expect(a.news.filter((item) => item === 'reset 2').length).toBeGreaterThan(3);
+    expect(a.notifications.filter((item) => item === 'reset 2').length).toBeGreaterThan(3);
     const again = join(2);
     run(300);
-    expect(a.news.filter((item) => item === 'connected 2 append')).toHaveLength(2);
+    expect(a.notifications.filter((item) => item === 'connected 2 append')).toHaveLength(2);
     a.port.send(2, 'append', Uint8Array.of(7));
     run(100);
     expect(again.messages).toEqual([7]);

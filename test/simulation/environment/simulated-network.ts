@@ -60,7 +60,7 @@ interface Connection {
   /** The remote process, while the connection is open or the dialer is being verified. */
   peer: NetworkProcess | null;
   /** Whether the remote process has verified the dialer's identity. */
-  standing: PeerStatus;
+  peerStatus: PeerStatus;
   /** Number of dial attempts. Results of earlier attempts are ignored. */
   dials: number;
   lastArrivalMs: number;
@@ -113,7 +113,7 @@ export class SimulatedNetwork {
         connection.state = 'closed';
         connection.peer = null;
         const from = connection.from;
-        if (!this.isCut(from, process.id, true) && connection.standing === 'counts') this.notifyReset(from, process.id);
+        if (!this.isCut(from, process.id, true) && connection.peerStatus === 'counts') this.notifyReset(from, process.id);
         this.dialLater(connection, this.random.between(0.5, 1) * this.plan.redialBackoffMs);
       }
     }
@@ -282,7 +282,7 @@ export class SimulatedNetwork {
           address,
           state: 'closed',
           peer: null,
-          standing: 'counts',
+          peerStatus: 'counts',
           dials: 0,
           lastArrivalMs: 0,
           inFlight: [],
@@ -332,7 +332,7 @@ export class SimulatedNetwork {
 
   private onVerified(connection: Connection, peer: NetworkProcess, peerStatus: PeerStatus): void {
     const { from, to, channel, dials } = connection;
-    connection.standing = peerStatus;
+    connection.peerStatus = peerStatus;
     if (peerStatus === 'counts') {
       for (const other of this.connections.values()) {
         if (other.from.id === from.id && other.from !== from && other.peer === peer && other.state === 'open') this.hangUp(other);
@@ -350,7 +350,7 @@ export class SimulatedNetwork {
       // The dialer can now reach the peer. Reset the peer's connections that the dialer could not verify earlier, so that they are verified
       // again.
       for (const other of this.connections.values()) {
-        if (other.from === peer && other.peer === from && other.standing === 'unreached') this.hangUp(other);
+        if (other.from === peer && other.peer === from && other.peerStatus === 'unreached') this.hangUp(other);
       }
       from.peerEvents?.onPeerConnected(to, channel, peerStatus);
     });
@@ -409,7 +409,7 @@ export class SimulatedNetwork {
     connection.heldSinceMs = null;
     if (connection.keepalive !== null) connection.keepalive.cancelled = true;
     connection.keepalive = null;
-    if (connection.standing === 'counts') this.notifyReset(from, to);
+    if (connection.peerStatus === 'counts') this.notifyReset(from, to);
     if (peer !== null && !this.isCut(from, to)) this.notifyReset(peer, from.id, connection.lastArrivalMs, from);
     this.dialLater(connection, this.random.between(0.5, 1) * this.plan.redialBackoffMs);
   }

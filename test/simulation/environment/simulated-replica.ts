@@ -2,7 +2,7 @@ import type { Clock, EngineApi, EngineOptions, EnginePorts, EngineStatus, Host, 
 import { Phase, isSimulatedEvent, type EventQueue } from './event-queue';
 import type { ReplicaClockPlan } from '../plan';
 import type { SeededRandom } from '@grove/test-kit';
-import { StorePort, WitnessPort, type SimulatedDisk } from './simulated-disk';
+import { StorePort, TailMarkerPort, type SimulatedDisk } from './simulated-disk';
 import { JournalPort } from './simulated-journal';
 import type { NetworkProcess, SimulatedNetwork } from './simulated-network';
 
@@ -221,7 +221,7 @@ export class SimulatedReplica {
       transport: this.network.portOf(process, process.effect),
       log: new StorePort(disk.log, process, process.effect),
       snapshots: new StorePort(disk.snapshots, process, process.effect),
-      witness: new WitnessPort(disk.witness, process, process.effect),
+      witness: new TailMarkerPort(disk.witness, process, process.effect),
       ...(disk.journal === null ? {} : { journal: new JournalPort(disk.journal, process, process.effect) }),
       host: this.hostOf(process),
     };

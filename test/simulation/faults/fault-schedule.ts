@@ -93,8 +93,8 @@ export class FaultSchedule {
 
   start(firstAfterMs: number): void {
     this.later(firstAfterMs + this.random.exponential(this.plan.faultEveryMs));
-    if (this.plan.meddleEveryMs === null) return;
-    this.scheduleConcurrentRequest(firstAfterMs, this.plan.meddleEveryMs);
+    if (this.plan.adminActionEveryMs === null) return;
+    this.scheduleConcurrentRequest(firstAfterMs, this.plan.adminActionEveryMs);
     this.membership.watchAddresses();
   }
 

@@ -22,7 +22,7 @@ export interface MembershipRequestRecord {
   /** A unique client address that identifies this change in the log, or null if the change does not set a client address. */
   readonly mark: string | null;
   /** The highest membership version that had been returned before this request was sent. */
-  readonly versionTold: number;
+  readonly reportedVersion: number;
   /** The response, or null until it arrives. It stays null if the replica exits before responding. */
   result: SessionResult<Membership> | null;
 }
@@ -30,7 +30,7 @@ export interface MembershipRequestRecord {
 /** Sends operators' membership requests and records the responses. */
 export class MembershipRequests {
   readonly all: MembershipRequestRecord[] = [];
-  private versionTold = 0;
+  private reportedVersion = 0;
   private marks = FIRST_MARK;
 
   constructor(
@@ -65,15 +65,15 @@ export class MembershipRequests {
   ): boolean {
     const { process } = replica;
     if (process === null) return false;
-    const { versionTold } = this;
-    const request: MembershipRequestRecord = { by: replica.id, change, mark, versionTold, result: null };
+    const { reportedVersion } = this;
+    const request: MembershipRequestRecord = { by: replica.id, change, mark, reportedVersion, result: null };
     this.all.push(request);
     this.queue.after(0, process, Phase.io, () => {
       const onResponse = (result: SessionResult<Membership>): void => {
         request.result = result;
         if (result.ok) {
           const { members, version } = result.value;
-          this.versionTold = Math.max(this.versionTold, version);
+          this.reportedVersion = Math.max(this.reportedVersion, version);
           // Report the version as exposed state only if the replica is still a member. A removed replica learns the new version from a peer
           // without applying it.
           if (members.some((member) => member.replica === replica.id && member.incarnation !== ''))

@@ -39,7 +39,7 @@ export class SessionExpiry {
     private readonly isTrusted: (sessionId: number) => boolean,
   ) {}
 
-  onHeard(replica: number, sessionId: number): void {
+  onSessionContact(replica: number, sessionId: number): void {
     if (sessionId === 0) return;
     let byReplica = this.activity.get(sessionId);
     if (byReplica === undefined) this.activity.set(sessionId, (byReplica = new Map<number, number[]>()));

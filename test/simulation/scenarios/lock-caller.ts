@@ -209,15 +209,15 @@ export class LockCaller implements EventOwner {
   }
 
   private work(leftMs: number): void {
-    const { claim: belief } = this;
-    if (belief === null || this.releases) return;
-    if (this.holds) this.checker.onStep(belief);
+    const { claim } = this;
+    if (claim === null || this.releases) return;
+    if (this.holds) this.checker.onStep(claim);
     // Abandon the work once the lock is lost.
     if (this.holds && leftMs > 0) {
       this.later(STEP_MS, () => this.work(leftMs - STEP_MS));
       return;
     }
-    belief.isOver = true;
+    claim.isOver = true;
     this.releases = true;
     this.call();
   }

@@ -17,7 +17,7 @@ const PASSWORD_HASH = `$scrypt$ln=10,r=8,p=1$${'A'.repeat(22)}$${'A'.repeat(43)}
 const verifier: Verifier = {
   takesTokens: false,
   password: (_password, hash, _address, done) =>
-    done(hash === null ? { type: 'refused', reason: 'no such user' } : { type: 'valid', proved: null }),
+    done(hash === null ? { type: 'refused', reason: 'no such user' } : { type: 'valid', verified: null }),
   token: (_token, _address, done) => done({ type: 'refused', reason: 'no issuer' }),
 };
 

@@ -10,7 +10,7 @@ import type { ClientClock } from './ports';
  * - `generator`: through a generator or a chained promise, which takes more microtasks.
  * @internal
  */
-export type AnswerTaker = 'callback' | 'promise' | 'generator';
+export type ResponseHandler = 'callback' | 'promise' | 'generator';
 
 /** Sentinel value of `awaitedZxid` for when the delivered items have more than one zxid. It never equals a real zxid. */
 const MULTIPLE_ZXIDS = -1;
@@ -38,7 +38,7 @@ export class DeliveryOrder implements ItemHold {
    * Returns true if the delivery of a response or event must be postponed. A postponed item is visited again later. For events, `deliveryMode` is
    * `callback`.
    */
-  holds(zxid: number, deliveryMode: AnswerTaker): boolean {
+  holds(zxid: number, deliveryMode: ResponseHandler): boolean {
     this.isHeld = this.awaitedZxid !== null && this.awaitedZxid !== zxid && !(this.isSameDepth && deliveryMode !== 'callback');
     return this.isHeld;
   }

@@ -1,6 +1,6 @@
 import { OperationField, decodeResult, operationTypeOf } from '@grove/wire';
 import type { AnswerView, OperationSlice, OperationResult, OperationType } from '@grove/wire';
-import type { AnswerTaker } from './delivery-order';
+import type { ResponseHandler } from './delivery-order';
 import { RETAINED_BYTES_MIN } from './buffer-views';
 
 const noBytes: Uint8Array = new Uint8Array(0);
@@ -107,7 +107,7 @@ export abstract class PendingRequest implements OperationSlice {
     /** The read consistency: 0 or 1 for local, 2 for linearizable. */
     readonly consistency: number,
     readonly minZxid: number,
-    readonly taker: AnswerTaker,
+    readonly responseHandler: ResponseHandler,
   ) {}
 
   get byteLength(): number {
@@ -125,7 +125,7 @@ export class CallbackRequest extends PendingRequest {
     isWrite: boolean,
     consistency: number,
     minZxid: number,
-    deliveryMode: AnswerTaker,
+    deliveryMode: ResponseHandler,
     operation: Uint8Array,
     private readonly callback: RequestCallback,
     override readonly isInternal = false,

@@ -13,7 +13,7 @@ import { Answer, CallbackRequest, PendingRequests } from './pending-requests';
 import type { PendingRequest, RequestCallback } from './pending-requests';
 import type { ClientClock, ClientConnection, ClientRandom, ClientTransport, TimerHandle } from './ports';
 import { DeliveryOrder } from './delivery-order';
-import type { AnswerTaker } from './delivery-order';
+import type { ResponseHandler } from './delivery-order';
 import { Confirmation } from './session-state';
 import type { SessionState, StateListener } from './session-state';
 import type { SessionOptions } from './session-options';
@@ -195,7 +195,7 @@ export class SessionCore implements SessionResponseVisitor {
     consistency: number,
     minZxid: number,
     callback: RequestCallback,
-    deliveryMode: AnswerTaker = 'callback',
+    deliveryMode: ResponseHandler = 'callback',
   ): void {
     this.request(new CallbackRequest(type, isWrite, consistency, minZxid, deliveryMode, operation, callback));
   }
@@ -447,12 +447,12 @@ export class SessionCore implements SessionResponseVisitor {
       this.onLost(`${attempt.endpoint} has not received a write that precedes sequence number ${request.sequence}`);
       return;
     }
-    if (this.order.holds(view.zxid, request.taker)) return;
+    if (this.order.holds(view.zxid, request.responseHandler)) return;
     this.pending.pop();
     if (!request.isInternal) attempt.hasServed = true;
     this.observeZxid(view.zxid);
     if (request.sequence > this.acknowledgedSequence) this.acknowledgedSequence = request.sequence;
-    if (request.taker !== 'callback') this.order.markDelivered(view.zxid, request.taker === 'promise');
+    if (request.responseHandler !== 'callback') this.order.markDelivered(view.zxid, request.responseHandler === 'promise');
     this.deliver(request, this.response.show(frame, view));
   }
 

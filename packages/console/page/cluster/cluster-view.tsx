@@ -11,10 +11,10 @@ import { useTraffic } from './use-traffic';
 
 /** The Cluster view: health, findings with their remedies, and load. */
 export function ClusterView(): JSX.Element {
-  const { look, error } = useCluster();
+  const { poll, error } = useCluster();
   const rates = useTraffic();
-  if (look === null) return error === null ? <p class="faint">Contacting replicas…</p> : <Unreachable error={error} />;
-  const { cluster, findings, activity, atMs, isRefused } = look;
+  if (poll === null) return error === null ? <p class="faint">Contacting replicas…</p> : <Unreachable error={error} />;
+  const { cluster, findings, activity, atMs, isRefused } = poll;
   const isHealthy = findings.every(({ severity }) => severity !== 'problem');
   return (
     <div class="cluster-view">
@@ -25,7 +25,7 @@ export function ClusterView(): JSX.Element {
       {isRefused ? <SuperuserNote what="resource usage and traffic" /> : <Charts activity={activity} nowMs={atMs} />}
       <section>
         <h2>Replicas</h2>
-        <MemberTable look={look} />
+        <MemberTable poll={poll} />
       </section>
       {!isRefused && (
         <section>

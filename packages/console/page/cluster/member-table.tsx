@@ -7,8 +7,8 @@ import { memberState } from './member-state';
 import type { ClusterPoll } from './use-cluster';
 
 /** Table of cluster members with their role, replication lag and resource usage. */
-export function MemberTable({ look }: { readonly look: ClusterPoll }): JSX.Element {
-  const { members, asked } = look.cluster;
+export function MemberTable({ poll }: { readonly poll: ClusterPoll }): JSX.Element {
+  const { members, asked } = poll.cluster;
   const rows = asked.map((each) => ({ asked: each, member: members.find(({ replica }) => replica === each.replica) }));
   return (
     <table class="cards members">
@@ -26,7 +26,7 @@ export function MemberTable({ look }: { readonly look: ClusterPoll }): JSX.Eleme
       </thead>
       <tbody>
         {rows.map((row) => (
-          <MemberRow key={row.asked.replica ?? row.asked.endpoint} {...row} look={look} />
+          <MemberRow key={row.asked.replica ?? row.asked.endpoint} {...row} poll={poll} />
         ))}
       </tbody>
     </table>
@@ -36,14 +36,14 @@ export function MemberTable({ look }: { readonly look: ClusterPoll }): JSX.Eleme
 interface RowProps {
   readonly asked: ProbedReplica;
   readonly member: ClusterMember | undefined;
-  readonly look: ClusterPoll;
+  readonly poll: ClusterPoll;
 }
 
-function MemberRow({ asked, member, look }: RowProps): JSX.Element {
+function MemberRow({ asked, member, poll }: RowProps): JSX.Element {
   const { replica, endpoint, status, examination } = asked;
-  const { tone, text } = memberState(asked, member, look);
+  const { tone, text } = memberState(asked, member, poll);
   const { 'disk-free-bytes': diskFree, 'uptime-ms': uptimeMs } = examination?.figures ?? {};
-  const behind = look.cluster.behind.find((lag) => lag.replica === replica)?.entries ?? 0;
+  const behind = poll.cluster.behind.find((lag) => lag.replica === replica)?.entries ?? 0;
   return (
     <tr data-replica={replica}>
       <th scope="row">

@@ -31,8 +31,8 @@ export interface ClusterPoll {
 const log = new ActivityLog();
 
 /** Polls the cluster's health. `error` is set if the member list could not be loaded. */
-export function useCluster(): { readonly look: ClusterPoll | null; readonly error: unknown } {
-  const [state, setState] = useState<{ readonly look: ClusterPoll | null; readonly error: unknown }>({ look: null, error: null });
+export function useCluster(): { readonly poll: ClusterPoll | null; readonly error: unknown } {
+  const [state, setState] = useState<{ readonly poll: ClusterPoll | null; readonly error: unknown }>({ poll: null, error: null });
   const last = useRef<ClusterPoll | null>(null);
   usePolling(
     POLL_INTERVAL_MS,
@@ -41,9 +41,9 @@ export function useCluster(): { readonly look: ClusterPoll | null; readonly erro
         const poll = await pollCluster(last.current);
         if (signal.aborted) return;
         last.current = poll;
-        setState({ look: poll, error: null });
+        setState({ poll, error: null });
       } catch (error) {
-        if (!signal.aborted) setState({ look: last.current, error });
+        if (!signal.aborted) setState({ poll: last.current, error });
       }
     },
     [],

@@ -30,9 +30,9 @@ export function LockPicker({ chosen }: { readonly chosen: string }): JSX.Element
       {busy === 'untold' && <p class="faint">Could not list active locks. Enter a lock path instead.</p>}
       {busy !== 'untold' && busy?.locks.length === 0 && <p class="faint">{noneText(busy)}</p>}
       <ul>
-        {locks.map(({ path, places }) => (
+        {locks.map(({ path, lockNodeCount }) => (
           <li key={path}>
-            <LockLink path={path} chosen={chosen} note={places === 1 ? 'held' : `${formatCount(places - 1)} queued`} />
+            <LockLink path={path} chosen={chosen} note={lockNodeCount === 1 ? 'held' : `${formatCount(lockNodeCount - 1)} queued`} />
           </li>
         ))}
       </ul>
@@ -52,8 +52,8 @@ export function LockPicker({ chosen }: { readonly chosen: string }): JSX.Element
   );
 }
 
-function noneText({ sessions, isComplete: isWhole }: BusyLocks): string {
-  if (isWhole) return 'No locks are held.';
+function noneText({ sessions, isComplete }: BusyLocks): string {
+  if (isComplete) return 'No locks are held.';
   return `No locks found in the first ${formatCount(sessions)} sessions (up to 100 znodes each). Enter a lock path instead.`;
 }
 

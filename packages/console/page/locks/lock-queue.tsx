@@ -50,7 +50,7 @@ export function LockQueue({ path }: { readonly path: string }): JSX.Element {
               <HolderRow
                 key={stateOf(holder)}
                 holder={holder}
-                place={at + 1}
+                position={at + 1}
                 address={addresses.get(holder.sessionId) ?? ''}
                 isNew={before !== null && !before.has(stateOf(holder))}
               />
@@ -85,18 +85,18 @@ function summary(holders: readonly Holder[], count: number): string {
 
 interface RowProps {
   readonly holder: Holder;
-  readonly place: number;
+  readonly position: number;
   readonly address: string;
   readonly isNew: boolean;
 }
 
-function HolderRow({ holder, place, address, isNew }: RowProps): JSX.Element {
+function HolderRow({ holder, position, address, isNew }: RowProps): JSX.Element {
   const { znode, holds, name, sinceMs, sessionId } = holder;
   return (
     <tr class={isNew ? 'flash' : ''} data-holds={holds}>
       <td data-label="Position">
         <span>
-          <span class="faint">{place}.</span> <span class={`state is-${holds ? 'good' : 'plain'}`}>{holds ? 'holding' : 'waiting'}</span>
+          <span class="faint">{position}.</span> <span class={`state is-${holds ? 'good' : 'plain'}`}>{holds ? 'holding' : 'waiting'}</span>
         </span>
       </td>
       <td data-label="Name">{name || <span class="faint">unnamed</span>}</td>

@@ -9,8 +9,8 @@ test('finds the locks of every recipe among ephemeral znodes, most contended fir
     '/lock-0000000009',
   ];
   expect(locksAmong([...paths, '/free', '/locks/a/other'])).toEqual([
-    { path: '/locks/report', places: 4 },
-    { path: '/', places: 1 },
-    { path: '/locks/a', places: 1 },
+    { path: '/locks/report', lockNodeCount: 4 },
+    { path: '/', lockNodeCount: 1 },
+    { path: '/locks/a', lockNodeCount: 1 },
   ]);
 });

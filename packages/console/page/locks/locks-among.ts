@@ -4,7 +4,7 @@ import { parseLockNode } from '@grove/lock-rules';
 export interface BusyLock {
   readonly path: string;
   /** Number of holders and waiters. */
-  readonly places: number;
+  readonly lockNodeCount: number;
 }
 
 /**
@@ -23,6 +23,6 @@ export function locksAmong(paths: readonly string[]): readonly BusyLock[] {
     const parent = path.slice(0, slash) || '/';
     if (isLockNode(path.slice(slash + 1))) lockNodeCounts.set(parent, (lockNodeCounts.get(parent) ?? 0) + 1);
   }
-  const locks = [...lockNodeCounts].map(([path, count]) => ({ path, places: count }));
-  return locks.sort((one, other) => other.places - one.places || (one.path < other.path ? -1 : 1));
+  const locks = [...lockNodeCounts].map(([path, count]) => ({ path, lockNodeCount: count }));
+  return locks.sort((one, other) => other.lockNodeCount - one.lockNodeCount || (one.path < other.path ? -1 : 1));
 }

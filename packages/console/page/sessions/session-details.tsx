@@ -35,14 +35,14 @@ export function SessionDetails({ sessionId }: { readonly sessionId: number }): J
     POLL_INTERVAL_MS,
     async (signal) => {
       try {
-        const tell = (read: SessionsRead): void =>
+        const notify = (read: SessionsRead): void =>
           // Keep the last known state while no replica responds.
           setState((before) => ({
             session: read.hasResponse ? (read.sessions.get(sessionId) ?? null) : before.session,
             read,
             error: null,
           }));
-        await readSessions({ sessionId: String(sessionId) }, signal, tell, PATHS_MAX);
+        await readSessions({ sessionId: String(sessionId) }, signal, notify, PATHS_MAX);
       } catch (error) {
         if (!signal.aborted) setState((before) => ({ ...before, error }));
       }

@@ -12,9 +12,9 @@ export function DataView({ znode }: { readonly znode: Znode }) {
   const bytes = useMemo(() => fromBase64(znode.data ?? ''), [znode.data]);
   const { isDamaged, unpacked } = useUnpacked(bytes);
   const { kind, text, remark } = useMemo(() => displayOf(unpacked ?? bytes), [bytes, unpacked]);
-  const [isWhole, setWhole] = useState(false);
+  const [showsAll, setShowsAll] = useState(false);
   if (kind === 'empty') return <p class="faint">{znode.noData === true ? 'No data.' : 'Empty data.'}</p>;
-  const isShort = isWhole || text.length <= charactersAtFirst;
+  const isShort = showsAll || text.length <= charactersAtFirst;
   return (
     <>
       <p class="faint data-kind">
@@ -27,7 +27,7 @@ export function DataView({ znode }: { readonly znode: Znode }) {
         {isShort ? text : text.slice(0, charactersAtFirst)}
       </pre>
       {!isShort && (
-        <button type="button" onClick={() => setWhole(true)}>
+        <button type="button" onClick={() => setShowsAll(true)}>
           Show all
         </button>
       )}
@@ -40,12 +40,12 @@ function useUnpacked(bytes: Bytes): { readonly isDamaged: boolean; readonly unpa
   const [result, setResult] = useState<{ readonly of: Bytes; readonly unpacked: Bytes | null } | null>(null);
   useEffect(() => {
     if (!isGzip(bytes)) return undefined;
-    let isWanted = true;
+    let isNeeded = true;
     void gunzip(bytes).then((unpacked) => {
-      if (isWanted) setResult({ of: bytes, unpacked });
+      if (isNeeded) setResult({ of: bytes, unpacked });
     });
     return () => {
-      isWanted = false;
+      isNeeded = false;
     };
   }, [bytes]);
   const unpacked = result?.of === bytes ? result.unpacked : null;

@@ -5,16 +5,16 @@ import { findZnodes } from './find-znodes';
 
 /** The search pauses after this many results until the user asks for more. */
 const foundAtOnce = 200;
-const lookedAtOnce = 200_000;
+const scannedPerBatch = 200_000;
 
 interface Progress {
   readonly paths: readonly string[];
-  readonly lookedAt: number;
+  readonly scannedCount: number;
   readonly state: 'searching' | 'waiting' | 'over';
   readonly error: unknown;
 }
 
-const nothing: Progress = { paths: [], lookedAt: 0, state: 'searching', error: null };
+const nothing: Progress = { paths: [], scannedCount: 0, state: 'searching', error: null };
 
 /** Shows search results as they arrive. */
 export function SearchResults({ text, onChosen }: { readonly text: string; readonly onChosen: () => void }) {
@@ -24,26 +24,26 @@ export function SearchResults({ text, onChosen }: { readonly text: string; reado
   useEffect(() => {
     const over = new AbortController();
     const search = async (): Promise<void> => {
-      let { paths, lookedAt } = nothing;
-      let [foundMax, lookedMax] = [foundAtOnce, lookedAtOnce];
+      let { paths, scannedCount } = nothing;
+      let [foundMax, scannedMax] = [foundAtOnce, scannedPerBatch];
       for await (const step of findZnodes(text, over.signal)) {
         if (over.signal.aborted) return;
-        lookedAt += step.scanned;
+        scannedCount += step.scanned;
         // A single search step can return thousands of matches, so show them in batches up to the current limit.
         let left = step.paths;
         do {
           const room = foundMax - paths.length;
           paths = [...paths, ...left.slice(0, room)];
           left = left.slice(room);
-          const isEnough = paths.length >= foundMax || lookedAt >= lookedMax;
-          setProgress({ paths, lookedAt, state: isEnough ? 'waiting' : 'searching', error: null });
+          const isEnough = paths.length >= foundMax || scannedCount >= scannedMax;
+          setProgress({ paths, scannedCount, state: isEnough ? 'waiting' : 'searching', error: null });
           if (!isEnough) break;
           await new Promise<void>((resolve) => (goOn.current = resolve));
           if (over.signal.aborted) return;
-          [foundMax, lookedMax] = [paths.length + foundAtOnce, lookedAt + lookedAtOnce];
+          [foundMax, scannedMax] = [paths.length + foundAtOnce, scannedCount + scannedPerBatch];
         } while (left.length > 0);
       }
-      setProgress({ paths, lookedAt, state: 'over', error: null });
+      setProgress({ paths, scannedCount, state: 'over', error: null });
     };
     setProgress(nothing);
     // Debounce while the user is typing.
@@ -59,8 +59,8 @@ export function SearchResults({ text, onChosen }: { readonly text: string; reado
     };
   }, [text]);
 
-  const { paths, lookedAt, state, error } = progress;
-  const counted = `${formatCount(paths.length)} found, ${formatCount(lookedAt)} scanned`;
+  const { paths, scannedCount, state, error } = progress;
+  const counted = `${formatCount(paths.length)} found, ${formatCount(scannedCount)} scanned`;
   return (
     <div class="search-results" onKeyDown={moveFocus}>
       <p class="faint" role="status">

@@ -127,7 +127,7 @@ export function TreeList({ selected }: { readonly selected: string }) {
 }
 
 function TreeRow({
-  row: { path, name, level, isOpen, place, siblings },
+  row: { path, name, level, isOpen, position, siblings },
   top,
   isActive,
   isSelected,
@@ -147,7 +147,7 @@ function TreeRow({
       class={classes}
       role="treeitem"
       aria-level={level}
-      aria-posinset={place}
+      aria-posinset={position}
       aria-setsize={siblings}
       aria-selected={isSelected}
       {...(mayOpen && { 'aria-expanded': isOpen })}

@@ -19,7 +19,7 @@ test('sorts children below their parent regardless of arrival order', () => {
   expect(paths(tree)).toEqual(all);
   expect(tree.count).toBe(all.length);
   expect(all.map((path) => tree.indexOf(path))).toEqual(all.map((_, index) => index));
-  expect(tree.slice(1, 1)).toEqual([{ path: '/a', name: 'a', level: 2, isOpen: true, place: 1, siblings: 3 }]);
+  expect(tree.slice(1, 1)).toEqual([{ path: '/a', name: 'a', level: 2, isOpen: true, position: 1, siblings: 3 }]);
   for (let first = 0; first < all.length; first += 1) {
     for (let count = 1; count < 4; count += 1) expect(paths(tree, first, count)).toEqual(all.slice(first, first + count));
   }

@@ -9,7 +9,7 @@ export interface Row {
   readonly level: number;
   readonly isOpen: boolean;
   /** 1-based position of the znode among its siblings. */
-  readonly place: number;
+  readonly position: number;
   readonly siblings: number;
 }
 
@@ -26,11 +26,11 @@ class OpenNode {
   isComplete = false;
 
   /** Returns the expanded children with their indexes, in order. */
-  openChildren(): { readonly place: number; readonly node: OpenNode }[] {
+  openChildren(): { readonly position: number; readonly node: OpenNode }[] {
     return [...this.opened]
-      .map(([name, node]) => ({ name, place: lowerBound(this.names, name), node }))
-      .filter(({ name, place }) => this.names[place] === name)
-      .sort((one, other) => one.place - other.place);
+      .map(([name, node]) => ({ name, position: lowerBound(this.names, name), node }))
+      .filter(({ name, position }) => this.names[position] === name)
+      .sort((one, other) => one.position - other.position);
   }
 
   /** Returns the number of rows below this znode. */
@@ -136,7 +136,7 @@ export class TreeRows {
   slice(first: number, count: number): readonly Row[] {
     const rows: Row[] = [];
     if (first <= 0 && count > 0) {
-      rows.push({ path: '/', name: '/', level: 1, isOpen: this.root !== null, place: 1, siblings: 1 });
+      rows.push({ path: '/', name: '/', level: 1, isOpen: this.root !== null, position: 1, siblings: 1 });
     }
     if (this.root !== null) this.collect(this.root, '/', 2, Math.max(0, first - 1), count, rows);
     return rows;
@@ -150,7 +150,7 @@ export class TreeRows {
     for (const name of path.slice(1).split('/')) {
       if (node === null || !has(node.names, name)) return -1;
       const position = lowerBound(node.names, name);
-      const before = node.openChildren().filter((child) => child.place < position);
+      const before = node.openChildren().filter((child) => child.position < position);
       index += 1 + position + before.reduce((sum, child) => sum + child.node.lines(), 0);
       node = node.opened.get(name) ?? null;
     }
@@ -167,17 +167,17 @@ export class TreeRows {
       for (let position = from + passed; position < to && rows.length < count; position += 1) {
         const name = node.names[position] ?? '';
         const isOpen = isLastOpen && position === to - 1;
-        rows.push({ path: childOf(path, name), name, level, isOpen, place: position + 1, siblings: node.names.length });
+        rows.push({ path: childOf(path, name), name, level, isOpen, position: position + 1, siblings: node.names.length });
       }
       left -= passed;
       from = to;
     };
     for (const child of node.openChildren()) {
-      add(child.place + 1, true);
+      add(child.position + 1, true);
       if (rows.length >= count) return 0;
       const lines = left > 0 ? child.node.lines() : 0;
       if (left > 0 && left >= lines) left -= lines;
-      else left = this.collect(child.node, childOf(path, node.names[child.place] ?? ''), level + 1, left, count, rows);
+      else left = this.collect(child.node, childOf(path, node.names[child.position] ?? ''), level + 1, left, count, rows);
     }
     add(node.names.length, false);
     return left;

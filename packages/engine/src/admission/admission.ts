@@ -55,7 +55,7 @@ export class Admission {
   ) {}
 
   /** True if the forwarder can accept another write. */
-  get hasRoom(): boolean {
+  get hasCapacity(): boolean {
     return this.forwarder.pendingBytes < this.limits.maxPendingBytes;
   }
 
@@ -63,7 +63,7 @@ export class Admission {
    * Returns the error code that rejects a write before it is logged, or 0 to admit it. The operation is buffer[start, end), including its
    * tag. Malformed operations are admitted and fail when applied. `outstanding` counts the session's unanswered requests.
    *
-   * `waits` is set for front ends that use backpressure (`waitsForRoom`). Under resource pressure these front ends get QUOTAEXCEEDED,
+   * `waits` is set for front ends that use backpressure (`waitsForCapacity`). Under resource pressure these front ends get QUOTAEXCEEDED,
    * because THROTTLEDOP would make their clients retry for a long time.
    *
    * A stream request or an operation inside a multi is rejected with BADARGUMENTS if it has `call` options. These options contain secrets,
@@ -71,7 +71,7 @@ export class Admission {
    */
   refusal(field: number, buffer: Uint8Array, start: number, end: number, outstanding: number, waits = false): number {
     const { limits, pressure } = this;
-    if (outstanding >= limits.maxOutstandingRequests || !(waits || this.hasRoom)) return ErrorCode.THROTTLEDOP;
+    if (outstanding >= limits.maxOutstandingRequests || !(waits || this.hasCapacity)) return ErrorCode.THROTTLEDOP;
     if (pressure.refused !== 0 && grows(pressure.refused, field, buffer.subarray(start, end), this.dataSizeOf))
       return waits ? ErrorCode.QUOTAEXCEEDED : ErrorCode.THROTTLEDOP;
     if (end - start > limits.maxFrameBytes) return ErrorCode.DATATOOLARGE;

@@ -168,8 +168,8 @@ export class Authenticator {
           done(failureOf(verdict));
           return;
         }
-        const login = encodeLogin({ ...verdict.proved, userId: '' });
-        if (verdict.proved.expiresAtMs <= clock.wallMs()) done(authFailure(EXPIRED));
+        const login = encodeLogin({ ...verdict.verified, userId: '' });
+        if (verdict.verified.expiresAtMs <= clock.wallMs()) done(authFailure(EXPIRED));
         else if (login.length > LOGIN_LENGTH_MAX)
           done(
             authFailure(

@@ -8,7 +8,7 @@ import type { Emit } from '../watches/watch-rearm';
 import type { ReadingConnection, SessionWatcher } from './connection-roles';
 import { emptyAnswer } from './empty-answer';
 import type { SessionServices } from './session-services';
-import { OVER_BUDGET, changeWatches, hasRoomFor, isWatchOperation, setWatches } from './watch-operations';
+import { OVER_BUDGET, changeWatches, hasCapacityFor, isWatchOperation, setWatches } from './watch-operations';
 import type { WatchContext } from './watch-operations';
 
 /** A frame is sent once it reaches this size, so large responses in one tick are split across frames. */
@@ -43,7 +43,7 @@ export class ReadExecutor {
       const watch = outcome.watch;
       if (watch === null || (outcome.code !== 0 && (watch.kind !== 'exists' || outcome.code !== ErrorCode.NONODE))) {
         this.builder.answer(id, outcome.answer);
-      } else if (!hasRoomFor(watch.kind, watch.path, watcher, host.watches, host.limits.maxWatchesPerSession, host.watchBudget)) {
+      } else if (!hasCapacityFor(watch.kind, watch.path, watcher, host.watches, host.limits.maxWatchesPerSession, host.watchBudget)) {
         this.refuseWatch(id);
       } else {
         this.builder.answer(id, outcome.answer);

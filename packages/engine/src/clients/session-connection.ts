@@ -383,7 +383,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   }
 
   private get waits(): boolean {
-    return this.options.waitsForRoom === true;
+    return this.options.waitsForCapacity === true;
   }
 
   private takeWrite(frame: Uint8Array, request: RequestView): void {

@@ -33,7 +33,7 @@ function closed(rules: readonly AccessRule[], seed = 1) {
     token: (token, _address, done) => {
       const verified = { identities: [identity], expiresAtMs: 1_700_000_000_000 + Number(decodeUtf8(token)) };
       cluster.clock.after(30, () =>
-        done(Number.isNaN(verified.expiresAtMs) ? { type: 'unavailable', reason: 'no keys' } : { type: 'valid', proved: verified }),
+        done(Number.isNaN(verified.expiresAtMs) ? { type: 'unavailable', reason: 'no keys' } : { type: 'valid', verified }),
       );
     },
   };

@@ -31,7 +31,7 @@ export interface WatchContext<W> {
 }
 
 /** Returns true if one more watch fits within the session's limit and the replica's budget, or if the watch is already set. */
-export function hasRoomFor<W>(
+export function hasCapacityFor<W>(
   kind: WatchKind,
   path: string,
   watcher: W,
@@ -80,7 +80,7 @@ export function changeWatches<W>(field: number, operation: Uint8Array, watching:
         watching.logins.record('addWatch', watching.reader, ErrorCode.NOAUTH, request.path);
         return ErrorCode.NOAUTH;
       }
-      if (!hasRoomFor(request.kind, request.path, watcher, watches, watching.maxWatches, watching.budget)) return ErrorCode.THROTTLEDOP;
+      if (!hasCapacityFor(request.kind, request.path, watcher, watches, watching.maxWatches, watching.budget)) return ErrorCode.THROTTLEDOP;
       watches.add(request.kind, request.path, watcher, request.options);
       return 0;
     }

@@ -31,7 +31,7 @@ export interface ConsensusEvents {
   onLoadChunk(peer: ReplicaId, lastIndex: number, chunk: number): void;
   onInstallSnapshot(from: ReplicaId, meta: SnapshotMeta): void;
   /** Returns the state digests (checksums used to detect divergence) to piggyback on the next heartbeat. */
-  digestNews(): DigestReport;
+  digestReport(): DigestReport;
 }
 
 type Append = Extract<Message, { type: 'append' }>;
@@ -251,7 +251,7 @@ export class Consensus {
     }
     const beats = message.type === 'heartbeat' || message.type === 'heartbeatReply';
     const wallMs = message.type === 'heartbeatReply' || message.type === 'voteReply' ? Math.floor(this.clock.wallMs()) : 0;
-    const { channel, bytes } = encodeRaftMessage(message, beats ? this.events.digestNews() : undefined, wallMs);
+    const { channel, bytes } = encodeRaftMessage(message, beats ? this.events.digestReport() : undefined, wallMs);
     this.transport.send(to, channel, bytes);
   }
 

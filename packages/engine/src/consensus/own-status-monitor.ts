@@ -11,7 +11,7 @@ export interface OwnStatusDeps extends Pick<Host, 'log' | 'fatal'> {
 /** Grace period for DNS updates and for a peer's listener to start. */
 const WARN_AFTER_MS = 3_000;
 
-const warnings: { readonly [Standing in PeerStatus]?: string } = {
+const warnings: { readonly [Status in PeerStatus]?: string } = {
   other:
     'another process with a different data directory is running at the registered address of this replica; stop one of the two processes. If the stopped process should rejoin the cluster, empty its data directory first',
   unreached:
@@ -31,7 +31,7 @@ export class OwnStatusMonitor {
    * The latest status that each peer has reported for this process. A report is kept while its peer is down, because the peer may accept
    * this process again.
    */
-  private readonly reports = new Map<ReplicaId, { readonly standing: PeerStatus; readonly sinceMs: number; isLogged: boolean }>();
+  private readonly reports = new Map<ReplicaId, { readonly peerStatus: PeerStatus; readonly sinceMs: number; isLogged: boolean }>();
 
   /** Peers that have accepted this process since it started. */
   private readonly acceptedBy = new Set<ReplicaId>();
@@ -41,7 +41,7 @@ export class OwnStatusMonitor {
   onPeerReport(peer: ReplicaId, status: PeerStatus): void {
     const nowMs = this.host.nowMs();
     const known = this.reports.get(peer);
-    const report = known?.standing === status ? known : { standing: status, sinceMs: nowMs, isLogged: false };
+    const report = known?.peerStatus === status ? known : { peerStatus: status, sinceMs: nowMs, isLogged: false };
     this.reports.set(peer, report);
     if (status === 'counts') {
       this.acceptedBy.add(peer);
@@ -58,7 +58,7 @@ export class OwnStatusMonitor {
         `this data directory predates a recovery of the cluster, and replica ${peer} has the recovered data; move the directory aside and restart with an empty one to resynchronize from the other replicas`,
         null,
       );
-    } else if (status === 'copy' && ![...this.reports.values()].some((each) => each.standing === 'counts')) {
+    } else if (status === 'copy' && ![...this.reports.values()].some((each) => each.peerStatus === 'counts')) {
       this.host.fatal(
         `this data directory is a copy: replica ${this.host.replica} is already running ${address === null ? 'at its address' : `at ${address}`}, according to replica ${peer}; exiting`,
         null,

@@ -27,20 +27,20 @@ class Peers {
     isRolledBack: (_peer, { process }) => process === this.forgotten,
   });
 
-  asks(dialler: PeerIdentity): { standing: PeerStatus | null; answer(): void } {
-    const lookup: { standing: PeerStatus | null; answer(): void } = { standing: null, answer: () => undefined };
+  asks(dialler: PeerIdentity): { peerStatus: PeerStatus | null; answer(): void } {
+    const lookup: { peerStatus: PeerStatus | null; answer(): void } = { peerStatus: null, answer: () => undefined };
     const before = this.open.length;
     this.processes.verify(2, dialler, (status) => {
-      lookup.standing = status;
+      lookup.peerStatus = status;
     });
     lookup.answer = this.open[before] ?? lookup.answer;
     return lookup;
   }
 
-  judged(dialler: PeerIdentity): PeerStatus | null {
+  statusOf(dialler: PeerIdentity): PeerStatus | null {
     const lookup = this.asks(dialler);
     lookup.answer();
-    return lookup.standing;
+    return lookup.peerStatus;
   }
 
   counts(...processes: string[]): boolean[] {
@@ -58,30 +58,30 @@ test('S61 accepts the process at the registered address and never a copy, whiche
   ]) {
     const peers = new Peers();
     peers.there = first;
-    expect(order.map((each) => peers.judged(each))).toEqual(order.map((each) => (each === first ? 'counts' : 'copy')));
+    expect(order.map((each) => peers.statusOf(each))).toEqual(order.map((each) => (each === first ? 'counts' : 'copy')));
     expect(peers.counts('first', 'copy')).toEqual([true, false]);
   }
 });
 
 test('S61 keeps the accepted process and accepts no new one while the address is unreachable', () => {
   const peers = new Peers();
-  expect([peers.judged(copy), ...peers.counts('copy')]).toEqual(['unreached', false]);
+  expect([peers.statusOf(copy), ...peers.counts('copy')]).toEqual(['unreached', false]);
   peers.there = first;
-  peers.judged(first);
+  peers.statusOf(first);
   peers.there = null;
-  expect([peers.judged(copy), peers.judged(first), ...peers.counts('first')]).toEqual(['unreached', 'counts', true]);
+  expect([peers.statusOf(copy), peers.statusOf(first), ...peers.counts('first')]).toEqual(['unreached', 'counts', true]);
 });
 
 test('accepts a restarted process when it connects, and drops the connections to its predecessor', () => {
   const peers = new Peers();
   peers.there = first;
-  peers.judged(first);
+  peers.statusOf(first);
   const second = identity('second');
   peers.there = second;
-  expect([peers.judged(second), ...peers.counts('second', 'first')]).toEqual(['counts', true, false]);
+  expect([peers.statusOf(second), ...peers.counts('second', 'first')]).toEqual(['counts', true, false]);
   expect(peers.left).toEqual(['first', 'second']);
   // The first process is still running, but the member's host name no longer resolves to its address.
-  expect(peers.judged(first)).toBe('copy');
+  expect(peers.statusOf(first)).toBe('copy');
 });
 
 test('ignores the result of an outdated lookup', () => {
@@ -90,15 +90,15 @@ test('ignores the result of an outdated lookup', () => {
   const late = peers.asks(first);
   const second = identity('second');
   peers.there = second;
-  expect(peers.judged(second)).toBe('counts');
+  expect(peers.statusOf(second)).toBe('counts');
   late.answer();
-  expect([late.standing, ...peers.counts('second')]).toEqual(['unreached', true]);
+  expect([late.peerStatus, ...peers.counts('second')]).toEqual(['unreached', true]);
 });
 
 test('does not report a copy if the process at the address has a different incarnation', () => {
   const peers = new Peers();
   peers.there = identity('wiped', 'new volume');
-  expect(peers.judged(first)).toBe('other');
+  expect(peers.statusOf(first)).toBe('other');
 });
 
 test('accepts an older version without a process ID, unless a process with an ID is at the address', () => {
@@ -106,21 +106,21 @@ test('accepts an older version without a process ID, unless a process with an ID
   const old = identity('', 'volume');
   const peers = new Peers();
   // No process has connected yet, and the address is unreachable.
-  expect([...peers.counts(''), peers.judged(old)]).toEqual([true, 'counts']);
+  expect([...peers.counts(''), peers.statusOf(old)]).toEqual([true, 'counts']);
   peers.there = unnamed;
-  expect([peers.judged(old), peers.judged(copy)]).toEqual(['counts', 'other']);
+  expect([peers.statusOf(old), peers.statusOf(copy)]).toEqual(['counts', 'other']);
   // The replica is upgraded and then downgraded.
   peers.there = first;
-  expect([peers.judged(first), peers.judged(old), ...peers.counts('')]).toEqual(['counts', 'copy', false]);
+  expect([peers.statusOf(first), peers.statusOf(old), ...peers.counts('')]).toEqual(['counts', 'copy', false]);
   peers.there = unnamed;
-  expect([peers.judged(old), ...peers.counts('', 'first')]).toEqual(['counts', true, false]);
+  expect([peers.statusOf(old), ...peers.counts('', 'first')]).toEqual(['counts', true, false]);
 });
 
 test('rejects a rolled-back data directory even at the registered address', () => {
   const peers = new Peers();
   peers.there = first;
-  peers.judged(first);
+  peers.statusOf(first);
   peers.there = copy;
   peers.forgotten = 'copy';
-  expect([peers.judged(copy), ...peers.counts('copy', 'first')]).toEqual(['forgotten', false, true]);
+  expect([peers.statusOf(copy), ...peers.counts('copy', 'first')]).toEqual(['forgotten', false, true]);
 });

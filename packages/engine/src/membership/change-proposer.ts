@@ -5,7 +5,7 @@ import type { TreeApi } from '@grove/tree';
 import { ErrorCode, encodeMembership } from '@grove/wire';
 import type { ControlMessage, DryRun, MembershipChange } from '@grove/wire';
 import { applyChange, clusterMembers, hasJoint, versionOf } from './configuration-rules';
-import type { LevelObjection } from './feature-levels';
+import type { LevelBlocker } from './feature-levels';
 
 export type MembershipReply = Extract<ControlMessage, { type: 'membershipChangeReply' }>;
 
@@ -20,7 +20,7 @@ export interface ChangeProposerDeps {
   /** Returns true if this replica is the leader and has committed its no-op entry. */
   isReadyLeader(): boolean;
   /** Returns the reason why the feature level cannot be raised to `level` now, or null. */
-  objectionToLevel(level: number): LevelObjection | null;
+  blockerOfLevel(level: number): LevelBlocker | null;
 }
 
 /** Maximum number of membership change requests whose replies are remembered in one term. */
@@ -76,7 +76,7 @@ export class ChangeProposer {
       entryTerm,
     });
     // The latest configuration must be applied before its version can be read from the tree.
-    const current = raft.objectionTo(raft.config);
+    const current = raft.blockerOf(raft.config);
     if (current?.kind === 'inProgress') return buildReply(ErrorCode.RECONFIGINPROGRESS, 'another membership change is in progress');
     if (current?.kind === 'handingOver' || host.appliedIndex() < raft.configIndex) return null;
     const version = versionOf(host.tree());
@@ -88,7 +88,7 @@ export class ChangeProposer {
     if (typeof requested === 'string') return buildReply(ErrorCode.BADARGUMENTS, requested);
     if (requested === raft.config && change.dryRun !== true) return buildReply(0, '', version);
     const config = stepTowards(raft.config, requested);
-    const rejection = raft.objectionTo(config);
+    const rejection = raft.blockerOf(config);
     if (rejection?.kind === 'notLeading' || rejection?.kind === 'settling') return null;
     if (rejection?.kind === 'noQuorum' && !this.hasPersisted(key)) return null;
     if (change.dryRun === true) return { ...buildReply(0, ''), dryRun: this.encodeDryRun(requested, rejection) };
@@ -140,7 +140,7 @@ export class ChangeProposer {
     }
     const isRaised = host.tree().featureLevel >= featureLevel;
     if (isRaised && change.dryRun !== true) return buildReply(0, '', versionOf(host.tree()));
-    const rejection = isRaised ? null : host.objectionToLevel(featureLevel);
+    const rejection = isRaised ? null : host.blockerOfLevel(featureLevel);
     if (rejection?.mayPass === true && !this.hasPersisted(key, NO_REPORT_POLLS)) return null;
     if (change.dryRun === true) {
       const refusal = rejection === null ? null : ({ kind: 'notAllowed', text: rejection.text } as const);

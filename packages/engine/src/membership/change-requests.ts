@@ -5,7 +5,7 @@ import type { Membership, MembershipChange } from '@grove/wire';
 import type { PeerTransport } from '../ports';
 import type { ReadBarrier } from '../reads/read-barrier';
 import type { ChangeProposer, MembershipReply } from './change-proposer';
-import { clusterMembers, hasJoint, isInEffect, levelObjection, versionOf } from './configuration-rules';
+import { clusterMembers, hasJoint, isInEffect, levelBlocker, versionOf } from './configuration-rules';
 
 type Done = (membership: Membership) => void;
 type Fail = (code: number, message: string) => void;
@@ -86,7 +86,7 @@ export class ChangeRequests {
 
   /** Submits a membership change. The caller must have caught up with the leader at some point after the request arrived. */
   submit(change: MembershipChange, done: Done, fail: Fail): void {
-    const rejection = levelObjection(change, hasJoint(this.host.tree()));
+    const rejection = levelBlocker(change, hasJoint(this.host.tree()));
     if (rejection !== null) {
       fail(ErrorCode.BADARGUMENTS, rejection);
       return;

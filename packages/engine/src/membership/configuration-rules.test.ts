@@ -75,7 +75,7 @@ test('a learner that cannot be promoted does not block other promotions', () => 
     commitIndex: 10,
     matchIndexOf: () => 9,
     // Replica 2 is unreachable.
-    objectionTo: ({ members }: ClusterConfig) => (members[1]?.voter === true ? { kind: 'notAllowed', text: '' } : null),
+    blockerOf: ({ members }: ClusterConfig) => (members[1]?.voter === true ? { kind: 'notAllowed', text: '' } : null),
   };
   expect(promotion(raft as unknown as Raft)?.members.map(({ voter }) => voter)).toEqual([true, false, true]);
 });

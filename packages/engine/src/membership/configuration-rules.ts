@@ -38,14 +38,14 @@ export function promotion(raft: Raft): ClusterConfig | null {
   if (config.joint !== undefined) return null;
   const learners = config.members.filter(({ voter, observer }) => !voter && observer !== true);
   // A learner that cannot be promoted now must not block the promotion of other learners.
-  const next = learners.find((member) => hasCaughtUp(raft, member) && raft.objectionTo(withVote(config, member))?.kind !== 'notAllowed');
+  const next = learners.find((member) => hasCaughtUp(raft, member) && raft.blockerOf(withVote(config, member))?.kind !== 'notAllowed');
   if (next === undefined) return null;
   const promoted = withVote(config, next);
   const isLast = config.members.filter(isNew).every((member) => member === next) && isNew(next);
   const stay = promoted.members.filter(({ replaced }) => replaced !== true);
   if (!isLast || stay.length === promoted.members.length) return promoted;
   const complete = stepTowards(config, { members: stay });
-  return raft.objectionTo(complete) === null ? complete : null;
+  return raft.blockerOf(complete) === null ? complete : null;
 }
 
 /** Returns true for a learner that will become a voter. Voters that are being replaced remain members while such a learner exists. */
@@ -78,7 +78,7 @@ export function replacement(config: ClusterConfig, probe: { replica: ReplicaId; 
  * Returns an error message if the change needs a higher feature level, or null. The replica that receives the request performs this check,
  * because a leader that runs an older version would ignore the fields that it does not know and apply only part of the change.
  */
-export function levelObjection(change: MembershipChange, allowsJoint: boolean): string | null {
+export function levelBlocker(change: MembershipChange, allowsJoint: boolean): string | null {
   return isExtended(change) && !allowsJoint ? `observers and voter replacement require ${LEVEL_NEEDED}` : null;
 }
 
@@ -98,7 +98,7 @@ export function applyChange(config: ClusterConfig, change: MembershipChange, all
   if (change.members !== null && (change.joining.length > 0 || change.leaving.length > 0 || isExtended(change))) {
     return 'specify either the complete member list or incremental changes, not both';
   }
-  const rejection = levelObjection(change, allowsJoint);
+  const rejection = levelBlocker(change, allowsJoint);
   if (rejection !== null) return rejection;
   const { joining, leaving } = change.members === null ? change : differences(config, change.members);
   const error = validationError(config, [...(change.members ?? joining), ...observing], [...leaving, ...promoting, ...replacing]);

@@ -1,7 +1,7 @@
 import type { ClusterConfig, ReplicaId } from '@grove/raft';
 import type { TreeApi } from '@grove/tree';
 
-export interface LevelObjection {
+export interface LevelBlocker {
   readonly text: string;
   readonly mayPass: boolean;
 }
@@ -58,17 +58,17 @@ export class FeatureLevels {
 
   /** Called when this replica is elected leader. If the cluster is new, sets the highest feature level that all initial members support. */
   beginNewCluster(): void {
-    const { host, bootstrapLevel: foundersLevel } = this;
+    const { host, bootstrapLevel } = this;
     const tree = host.tree();
     if (tree.lastTimeMs !== 0 || tree.featureLevel !== 0 || host.hasUnapplied()) return;
-    if (foundersLevel > INITIAL_LEVEL) host.propose(foundersLevel);
+    if (bootstrapLevel > INITIAL_LEVEL) host.propose(bootstrapLevel);
   }
 
   /**
    * Returns the reason why the feature level cannot be raised now, or null if it can. `mayPass` marks a reason that may be transient, such
    * as a missing report from a member that has just started.
    */
-  objectionTo(level: number): LevelObjection | null {
+  blockerOf(level: number): LevelBlocker | null {
     const { host } = this;
     if (level > host.supported) {
       return { text: `the leader, replica ${host.replica}, supports feature levels up to ${host.supported}`, mayPass: false };

@@ -13,7 +13,7 @@ import type { ReadBarrier } from '../reads/read-barrier';
 import { ChangeProposer } from './change-proposer';
 import { ChangeRequests } from './change-requests';
 import { clusterMembers, versionOf } from './configuration-rules';
-import type { LevelObjection } from './feature-levels';
+import type { LevelBlocker } from './feature-levels';
 import { IncarnationAdmission } from './incarnation-admission';
 import type { Probe } from './incarnation-admission';
 
@@ -33,7 +33,7 @@ export interface MembershipServiceDeps {
   /** The cluster's lineage (its ID, which changes on recovery or restore). It is sent to joining replicas. */
   readonly lineage: Lineage;
   /** Returns the reason why the feature level cannot be raised to `level`, or null. */
-  objectionToLevel(level: number): LevelObjection | null;
+  blockerOfLevel(level: number): LevelBlocker | null;
   raft(): Raft;
   step(input: Input): void;
   leaderId(): ReplicaId | null;
@@ -316,9 +316,9 @@ export class MembershipService {
 
   /** Encodes the newest committed configuration as a probe reply for replica `to`. */
   encodeAnnouncement(to: ReplicaId): Uint8Array {
-    const { replica, incarnation, bootstrapLevel: foundersLevel, lineage } = this.host;
+    const { replica, incarnation, bootstrapLevel, lineage } = this.host;
     const challenge = this.replacement.challengeOf(to);
-    return probeReply(replica, incarnation, this.host.committedConfig(), versionOf(this.host.tree()), challenge, foundersLevel, lineage);
+    return probeReply(replica, incarnation, this.host.committedConfig(), versionOf(this.host.tree()), challenge, bootstrapLevel, lineage);
   }
 
   onLevelApplied(config: ClusterConfig, index: number, term: number): void {

@@ -116,9 +116,9 @@ export class TestReplica {
     this.peerAddress = `r${id}:7420`;
     const disk = {
       schedule: (_operation: unknown, run: () => void): void => {
-        const { generation: life } = this;
+        const { generation } = this;
         cluster.clock.after(0.3, () => {
-          if (life === this.generation) this.whenAwake('messages', run);
+          if (generation === this.generation) this.whenAwake('messages', run);
         });
       },
       random: () => cluster.random(),
@@ -142,9 +142,9 @@ export class TestReplica {
   newProcess(): EnginePorts {
     const { cluster } = this;
     this.generation += 1;
-    const { generation: life } = this;
+    const { generation } = this;
     const alive = (fire: () => void) => (): void => {
-      if (life === this.generation) this.whenAwake('timers', fire);
+      if (generation === this.generation) this.whenAwake('timers', fire);
     };
     return {
       clock: {
@@ -161,7 +161,7 @@ export class TestReplica {
       random: { next: () => cluster.random(), bytes: (length) => Uint8Array.from({ length }, () => Math.floor(cluster.random() * 256)) },
       transport: {
         setPeers: (peers) => {
-          if (life === this.generation) this.peers = new Map(peers.map((peer) => [peer.id, peer.address]));
+          if (generation === this.generation) this.peers = new Map(peers.map((peer) => [peer.id, peer.address]));
         },
         send: (to, channel, bytes) => {
           cluster.send(this.id, to, channel, bytes, this);
@@ -320,11 +320,11 @@ export class TestCluster {
     const address = sender.peers.get(to);
     const receiver = [...this.replicas, ...this.duplicates].find(({ id, peerAddress }) => id === to && peerAddress === address);
     if (receiver === undefined) return;
-    const { generation: life } = receiver;
-    const { generation: senderLife } = sender;
+    const { generation } = receiver;
+    const { generation: senderGeneration } = sender;
     const incarnation = sender.engine?.incarnation ?? '';
     const arrive = (): void => {
-      if (this.cut.has(`${from}-${to}`) || receiver.generation !== life || sender.generation !== senderLife) return;
+      if (this.cut.has(`${from}-${to}`) || receiver.generation !== generation || sender.generation !== senderGeneration) return;
       receiver.whenAwake('messages', () => receiver.engine?.onPeerMessage(from, channel, bytes, incarnation));
     };
     if (this.slow?.channel === channel && (this.slow.from === 0 || this.slow.from === from)) this.slow.held.push(arrive);

@@ -26,17 +26,18 @@ describe('znode kinds', () => {
   // A create checks the znode kind and TTL first, then the session, then the path. To verify this order, each case fails its own check and
   // all later checks.
   it.each<[string, CreateOperation, string]>([
-    ['a TTL znode without a TTL', create('bad', 'ttl'), 'a time to live is 1 to 1099511627775 ms'],
-    ['a TTL of 0', create('bad', 'ttl', { ttlMs: 0 }), 'a time to live is 1 to 1099511627775 ms'],
-    ['a negative TTL', create('bad', 'ttl', { ttlMs: -1 }), 'a time to live is 1 to 1099511627775 ms'],
-    ['a TTL above the maximum', create('bad', 'ttl', { ttlMs: TTL_MS_MAX + 1 }), 'a time to live is 1 to 1099511627775 ms'],
-    ['a TTL for another kind', create('bad', 'ephemeral', { ttlMs: 1 }), 'a time to live is for TTL znodes'],
-    ['a TTL for a container', create('bad', 'container', { ttlMs: 1 }), 'a time to live is for TTL znodes'],
-    ['a sequential container', create('bad', 'container', { sequential: true }), 'a container is not sequential'],
+    ['a TTL znode without a TTL', create('bad', 'ttl'), 'the TTL must be from 1 to 1099511627775 ms'],
+    ['a TTL of 0', create('bad', 'ttl', { ttlMs: 0 }), 'the TTL must be from 1 to 1099511627775 ms'],
+    ['a negative TTL', create('bad', 'ttl', { ttlMs: -1 }), 'the TTL must be from 1 to 1099511627775 ms'],
+    ['a TTL above the maximum', create('bad', 'ttl', { ttlMs: TTL_MS_MAX + 1 }), 'the TTL must be from 1 to 1099511627775 ms'],
+    ['a TTL for another kind', create('bad', 'ephemeral', { ttlMs: 1 }), 'only a TTL znode can have a TTL'],
+    ['a TTL for a container', create('bad', 'container', { ttlMs: 1 }), 'only a TTL znode can have a TTL'],
+    ['a sequential container', create('bad', 'container', { sequential: true }), 'a container znode cannot be sequential'],
     ['an ephemeral without a session', create('bad', 'ephemeral'), 'an ephemeral znode needs a session'],
     ['an invalid path', create('bad', 'ttl', { ttlMs: 1 }), 'invalid path'],
   ])('%s is BADARGUMENTS', (_, operation, reason) => {
     const driver = new TreeDriver();
+    driver.raiseFeatureLevel(4);
     const applied = driver.write(operation);
     expect(applied.code).toBe(ErrorCode.BADARGUMENTS);
     expect(applied.answer?.message).toBe(reason);

@@ -94,7 +94,7 @@ export interface ReferenceWrite {
   /** Error code with which admission control rejected the write, or 0 if the write was accepted. */
   readonly refusalCode?: number;
   /** For addAuth, the authenticated identities. */
-  readonly proved?: readonly string[];
+  readonly authenticated?: readonly string[];
   /** The request ID as a string, or empty if there is none. */
   readonly requestId?: string;
   readonly caller?: readonly string[];
@@ -380,7 +380,7 @@ export class ReferenceTree {
 
   private perform(write: ReferenceWrite, sessionId: number): ReferenceAnswer {
     if (write.refusalCode !== undefined && write.refusalCode !== 0) return this.refuse(write.refusalCode);
-    if (write.proved !== undefined) return this.authenticate(sessionId, write.proved);
+    if (write.authenticated !== undefined) return this.authenticate(sessionId, write.authenticated);
     const { operation } = write;
     if (operation === null) return this.refuse(ErrorCode.MARSHALLINGERROR);
     const response = this.execute(operation, sessionId);

@@ -1,4 +1,4 @@
-import { status as askStatus } from '@grove/client';
+import { status as fetchStatus } from '@grove/client';
 import type { ReplicaStatus } from '@grove/client';
 import type { Context } from '../client/context';
 import { formatError } from '../errors/cli-error';
@@ -13,7 +13,7 @@ export async function status(context: Context): Promise<number> {
       try {
         return {
           endpoint,
-          status: await askStatus(endpoint, { timeoutMs: Math.min(context.timeoutMs, 3_000), ...context.connection }),
+          status: await fetchStatus(endpoint, { timeoutMs: Math.min(context.timeoutMs, 3_000), ...context.connection }),
           error: null,
         };
       } catch (error) {

@@ -132,10 +132,10 @@ function createPart(restoration: RestoreRequest, path: string): Extract<MultiPar
  */
 function counterRaisingParts(restoration: RestoreRequest, path: string, serverPartsMax: number): MultiPart[] {
   const { state } = restoration;
-  const { count, restored, hasSequentialChild: isProved, isSkipped: isGivenUp } = counterOf(state, path);
-  if (count === 0 || isGivenUp || state.stat(path)?.kind === 'container') return [];
+  const { count, restored, hasSequentialChild, isSkipped } = counterOf(state, path);
+  if (count === 0 || isSkipped || state.stat(path)?.kind === 'container') return [];
   const isAbove = relativePath(restoration.path, path) === null;
-  const by = Math.min(isProved || isAbove ? count : count - restored, Math.floor((serverPartsMax - 1) / 2));
+  const by = Math.min(hasSequentialChild || isAbove ? count : count - restored, Math.floor((serverPartsMax - 1) / 2));
   if (by <= 0) return [];
   return temporaryChildren(targetOf(restoration, path), by).flatMap((child): MultiPart[] => [
     { type: 'create', path: child, data: new Uint8Array(0), kind: 'persistent', sequential: false },

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ErrorCode, GroveError, examine, status as askStatus } from '@grove/client';
+import { ErrorCode, GroveError, examine, status as fetchStatus } from '@grove/client';
 import type { MembershipOptions } from '@grove/client';
 import type { ProbedReplica, ProbeFailure } from '@grove/diagnosis';
 import type { Context } from '../client/context';
@@ -29,7 +29,7 @@ export async function probeReplica(context: Context, endpoint: string, known: nu
   } catch (error) {
     const silence = probeFailureOf(error, options.timeoutMs);
     const isReachable = silence.kind === 'refuses' || silence.kind === 'old';
-    const status = isReachable ? await askStatus(endpoint, options).catch(() => null) : null;
+    const status = isReachable ? await fetchStatus(endpoint, options).catch(() => null) : null;
     return { endpoint, replica: status?.replica ?? known, status, examination: null, silence, clockAheadMs: null };
   }
 }

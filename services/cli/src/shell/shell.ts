@@ -79,20 +79,20 @@ export async function shell(terminal: Terminal, context: () => Context, program:
       continue;
     }
     const words = wordsOf(line);
-    const [verb] = words ?? [];
-    isLeft = verb === 'exit' || verb === 'quit';
+    const [subcommand] = words ?? [];
+    isLeft = subcommand === 'exit' || subcommand === 'quit';
     if (isLeft) break;
     if (words === null) {
       note('grove: unterminated quote; close it or escape it with \\');
       exitCode = USAGE_ERROR;
-    } else if (verb === 'shell') note('grove: already in the shell');
-    else if (verb !== undefined) {
+    } else if (subcommand === 'shell') note('grove: already in the shell');
+    else if (subcommand !== undefined) {
       history.add(line);
       // Leave raw mode while the command runs, so that Ctrl-C arrives as SIGINT.
       if (isOpen) lines.pause();
       if (isTyped) stdin.setRawMode(false);
       const interrupted = new Promise<void>((resolve) => (interrupt = resolve));
-      exitCode = await runLine(verb === 'help' ? [...words.slice(1), '--help'] : words, atPrompt(terminal, interrupted));
+      exitCode = await runLine(subcommand === 'help' ? [...words.slice(1), '--help'] : words, atPrompt(terminal, interrupted));
       interrupt = () => undefined;
       if (isTyped && isOpen) stdin.setRawMode(true);
       if (isOpen) lines.resume();

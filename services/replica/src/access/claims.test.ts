@@ -7,7 +7,7 @@ const signer = new TestSigner('https://login.example');
 const { keys } = JSON.parse(signer.keySet) as { keys: object[] };
 const files = writeTempFiles({ once: signer.keySet, twice: JSON.stringify({ keys: [...keys, ...keys] }) });
 afterAll(() => files.remove());
-const valid = (...groups: string[]) => ({ proved: { identities: ['oidc:a@b', ...groups] } });
+const valid = (...groups: string[]) => ({ verified: { identities: ['oidc:a@b', ...groups] } });
 const omitted = { type: 'refused', reason: expect.stringContaining('omitted') as string };
 
 test.each([

@@ -11,10 +11,10 @@ export const BUSY = { type: 'unavailable', reason: 'too many credential checks a
  * Caches successful credential checks, because unary clients send credentials with every call. It stores keyed hashes, never the
  * credentials.
  */
-export class CredentialCache<Proved> {
+export class CredentialCache<Verified> {
   private readonly secret = randomBytes(32);
-  private valid = new Map<string, Verdict<Proved>>();
-  private readonly inFlight = new Map<string, Promise<Verdict<Proved>>>();
+  private valid = new Map<string, Verdict<Verified>>();
+  private readonly inFlight = new Map<string, Promise<Verdict<Verified>>>();
   private readonly waiting = new Map<string, number>();
 
   isFull(address: string): boolean {
@@ -29,8 +29,8 @@ export class CredentialCache<Proved> {
     credential: Uint8Array,
     against: string,
     address: string,
-    check: () => Promise<Verdict<Proved>>,
-    done: (verdict: Verdict<Proved>) => void,
+    check: () => Promise<Verdict<Verified>>,
+    done: (verdict: Verdict<Verified>) => void,
   ): void {
     const key = createHmac('sha256', this.secret).update(`${against}\n`).update(credential).digest('base64');
     const known = this.valid.get(key) ?? (this.isFull(address) ? BUSY : undefined);

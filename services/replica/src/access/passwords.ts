@@ -34,7 +34,7 @@ function compare(password: Uint8Array, hash: string): Promise<Verdict> {
   return new Promise((resolve) => {
     scrypt(password, Buffer.from(salt, 'base64'), expected.length, cost, (error, derived) => {
       if (error !== null) resolve({ type: 'unavailable', reason: `the password could not be checked: ${error.message}` });
-      else resolve(timingSafeEqual(derived, expected) ? { type: 'valid', proved: null } : { type: 'refused', reason: 'wrong password' });
+      else resolve(timingSafeEqual(derived, expected) ? { type: 'valid', verified: null } : { type: 'refused', reason: 'wrong password' });
     });
   });
 }

@@ -36,7 +36,7 @@ test.each([
 
 test('accepts a new key on first use, rejects a revoked key, and ignores an invalid key file', async () => {
   const old = signer.token({ email, groups: 'dev' });
-  expect(await check(old)).toMatchObject({ proved: { identities: [`oidc:${email}`, 'group:dev'] } });
+  expect(await check(old)).toMatchObject({ verified: { identities: [`oidc:${email}`, 'group:dev'] } });
   const next = new TestSigner(signer.issuer, signer.kid);
   writeFileSync(files.file('keys'), `\ufeff${next.keySet}\r\n`, 'utf16le');
   expect((await check(next.token({ email }))).type).toBe('valid');

@@ -72,7 +72,7 @@ export class TokenVerifier {
     const { payload } = await verifyWithAnyKey(token, keys, options);
     const identities = issuer.identitiesOf(payload);
     if (typeof identities === 'string') return { type: 'refused', reason: identities };
-    return { type: 'valid', proved: { identities, expiresAtMs: Math.floor((payload.exp ?? 0) * 1000) } };
+    return { type: 'valid', verified: { identities, expiresAtMs: Math.floor((payload.exp ?? 0) * 1000) } };
   }
 }
 

@@ -255,9 +255,9 @@ onJournal('the journal beside them', () => {
       ['cut-short', (journal) => truncateSync(journal, 20 * 4096), /missing or corrupted/],
       ['of-other', (journal) => cpSync(join(other.dataDir, 'journal'), journal), /does not belong to this log/],
     ];
-    for (const [name, spoil, reason] of corruptions) {
+    for (const [name, corrupt, reason] of corruptions) {
       const { dataDir, blocks } = await abandoned(name);
-      spoil(join(dataDir, 'journal'));
+      corrupt(join(dataDir, 'journal'));
       const stores = await openStores(dataDir);
       const opened = await openJournaled(stores);
       if (opened.kind !== 'formed') throw new Error(opened.kind);

@@ -16,7 +16,7 @@ interface Task {
   readonly decompress: Decompress;
   readonly message: Buffer;
   readonly bytesMax: number;
-  readonly isWanted: () => boolean;
+  readonly isNeeded: () => boolean;
   readonly done: (message: Decompressed) => void;
 }
 
@@ -55,7 +55,7 @@ export class DecompressionQueue {
         this.tasks = this.tasks.slice(this.head);
         this.head = 0;
       }
-      if (task.isWanted()) return task;
+      if (task.isNeeded()) return task;
       task.done('malformed');
     }
     return undefined;

@@ -178,7 +178,7 @@ export class GrpcCall implements Call, CallEvents, Expiring {
       decompress,
       message,
       bytesMax: messageBytesMax,
-      isWanted: () => !this.isOver,
+      isNeeded: () => !this.isOver,
       done: (plain) => {
         this.onDecompressed(plain);
         goOn();

@@ -68,7 +68,7 @@ describe('a gRPC server', () => {
     path: string,
     body: Uint8Array,
     fields: Record<string, string> = {},
-  ): Promise<{ says: IncomingHttpHeaders; bytes: Buffer }> {
+  ): Promise<{ trailers: IncomingHttpHeaders; bytes: Buffer }> {
     const stream = session.request({ ':method': 'POST', ':path': path, 'content-type': 'application/grpc', te: 'trailers', ...fields });
     const parts: Buffer[] = [];
     let responseHeaders: IncomingHttpHeaders = {};
@@ -78,7 +78,7 @@ describe('a gRPC server', () => {
     stream.on('error', () => undefined);
     stream.end(body);
     await new Promise((resolve) => stream.once('close', resolve));
-    return { says: responseHeaders, bytes: Buffer.concat(parts) };
+    return { trailers: responseHeaders, bytes: Buffer.concat(parts) };
   }
 
   async function until(condition: () => boolean): Promise<void> {
@@ -87,9 +87,9 @@ describe('a gRPC server', () => {
 
   test('returns the response and a status', async () => {
     const message = Buffer.alloc(70_000, 7);
-    const { says, bytes } = await call('/x.Y/Echo', framed(message));
+    const { trailers, bytes } = await call('/x.Y/Echo', framed(message));
     expect(bytes.equals(framed(message))).toBe(true);
-    expect(says).toMatchObject({ ':status': 200, 'content-type': 'application/grpc', 'grpc-status': '0' });
+    expect(trailers).toMatchObject({ ':status': 200, 'content-type': 'application/grpc', 'grpc-status': '0' });
     expect(gone).toEqual(['Echo']);
   });
 
@@ -137,12 +137,12 @@ describe('a gRPC server', () => {
     ['with a timeout without a unit', '/x.Y/Echo', framed(Buffer.of(1)), { 'grpc-timeout': '12' }, GrpcStatus.INTERNAL, 'timeout'],
     ['with an unknown compression', '/x.Y/Echo', framed(Buffer.of(1)), { 'grpc-encoding': 'snappy' }, GrpcStatus.UNIMPLEMENTED, 'snappy'],
   ])('a call %s fails with a message and does not affect other calls', async (_description, path, body, fields, status, words) => {
-    const { says } = await call(path, body, fields);
-    expect(says).toMatchObject({ ':status': 200, 'grpc-status': String(status) });
-    expect(says['grpc-message']).toContain(words);
-    if (words === 'snappy') expect(says['grpc-accept-encoding']).toBe('identity,gzip,deflate');
+    const { trailers } = await call(path, body, fields);
+    expect(trailers).toMatchObject({ ':status': 200, 'grpc-status': String(status) });
+    expect(trailers['grpc-message']).toContain(words);
+    if (words === 'snappy') expect(trailers['grpc-accept-encoding']).toBe('identity,gzip,deflate');
     expect(held).toEqual([]);
-    expect((await call('/x.Y/Echo', framed(Buffer.of(1)))).says['grpc-status']).toBe('0');
+    expect((await call('/x.Y/Echo', framed(Buffer.of(1)))).trailers['grpc-status']).toBe('0');
   });
 
   test.each([
@@ -165,10 +165,10 @@ describe('a gRPC server', () => {
     }));
     const zip = (letter: string): Buffer => framed(gzipSync(Buffer.alloc(MESSAGE_BYTES_MAX, letter)), true);
     const plain = (letter: string): Buffer => framed(Buffer.from(letter));
-    const { says } = await call('/x.Y/Many', Buffer.concat([zip('a'), plain('b'), zip('c'), zip('d'), plain('e')]), {
+    const { trailers } = await call('/x.Y/Many', Buffer.concat([zip('a'), plain('b'), zip('c'), zip('d'), plain('e')]), {
       'grpc-encoding': 'gzip',
     });
-    expect(says['grpc-status']).toBe('0');
+    expect(trailers['grpc-status']).toBe('0');
     expect(seen).toEqual(['a', 'b', 'c', 'd', 'e', 'end', 'gone']);
   });
 
@@ -192,9 +192,9 @@ describe('a gRPC server', () => {
 
   test("enforces a call's deadline on the server and closes the call", async () => {
     const startMs = performance.now();
-    const { says } = await call('/x.Y/Hold', framed(Buffer.of(1)), { 'grpc-timeout': '120m' });
+    const { trailers } = await call('/x.Y/Hold', framed(Buffer.of(1)), { 'grpc-timeout': '120m' });
     expect(performance.now() - startMs).toBeGreaterThanOrEqual(119);
-    expect(says).toMatchObject({ ':status': 200, 'grpc-status': String(GrpcStatus.DEADLINE_EXCEEDED) });
+    expect(trailers).toMatchObject({ ':status': 200, 'grpc-status': String(GrpcStatus.DEADLINE_EXCEEDED) });
     expect(gone).toEqual(['Hold']);
   });
 
@@ -218,18 +218,18 @@ describe('a gRPC server', () => {
   });
 
   test.each(['application/json', 'application/grpcx', ''])('rejects the non-gRPC content type %s with HTTP 415', async (type) => {
-    const { says } = await call('/x.Y/Echo', framed(Buffer.of(1)), { 'content-type': type });
-    expect(says[':status']).toBe(415);
+    const { trailers } = await call('/x.Y/Echo', framed(Buffer.of(1)), { 'content-type': type });
+    expect(trailers[':status']).toBe(415);
   });
 
   test('rejects a non-gRPC request with oversized headers with HTTP 431', async () => {
-    const { says } = await call('/', Buffer.alloc(0), { 'content-type': 'text/html', 'x-much': 'x'.repeat(70_000) });
-    expect(says[':status']).toBe(431);
+    const { trailers } = await call('/', Buffer.alloc(0), { 'content-type': 'text/html', 'x-much': 'x'.repeat(70_000) });
+    expect(trailers[':status']).toBe(431);
   });
 
   test.each(['application/grpc+proto', 'application/grpc;charset=utf-8'])('accepts the content type %s as gRPC', async (type) => {
-    const { says } = await call('/x.Y/Echo', framed(Buffer.of(1)), { 'content-type': type });
-    expect(says['grpc-status']).toBe('0');
+    const { trailers } = await call('/x.Y/Echo', framed(Buffer.of(1)), { 'content-type': type });
+    expect(trailers['grpc-status']).toBe('0');
   });
 
   test('on close, finishes active calls, rejects new ones and then closes the connection', async () => {
@@ -278,8 +278,8 @@ describe('a gRPC server', () => {
         return { onClose: () => gone.push('AtOnce') };
       }),
     );
-    const { says } = await call('/x.Y/AtOnce', framed(Buffer.of(1)));
-    expect(says).toMatchObject({ 'grpc-status': '5', 'grpc-message': '%C3%BC %25' });
+    const { trailers } = await call('/x.Y/AtOnce', framed(Buffer.of(1)));
+    expect(trailers).toMatchObject({ 'grpc-status': '5', 'grpc-message': '%C3%BC %25' });
     expect(gone).toEqual(['AtOnce']);
   });
 });

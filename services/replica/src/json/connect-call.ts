@@ -197,7 +197,7 @@ export class ConnectCall implements Call, CallEvents, Expiring {
         decompress,
         message,
         bytesMax,
-        isWanted: () => !this.isOver,
+        isNeeded: () => !this.isOver,
         done: (plain) => resolve(plain === 'malformed' ? notSo : plain === 'too long' ? this.faultOf('too long', bytesMax + 1) : plain),
       });
     });

@@ -137,7 +137,7 @@ describe('peers', () => {
     const speaksTo = async (from: Shell, to: Shell, port?: number): Promise<void> => {
       from.transport.setPeers([{ id: to.id, address: `127.0.0.1:${port ?? (await to.server.listen('127.0.0.1', 0))}` }]);
     };
-    const standings = ({ engine }: Shell): (string | undefined)[] => engine.connected.map(({ standing }) => standing);
+    const standings = ({ engine }: Shell): (string | undefined)[] => engine.connected.map(({ peerStatus }) => peerStatus);
 
     test('S61 a copy of a data directory is identified as a copy, and the original stays connected', async () => {
       const b = judging(2, 'b');

@@ -56,11 +56,11 @@ export class FakeEngine implements EngineApi {
   readonly incarnation = 'fake';
   readonly volumeAge = null;
   readonly lineage = null;
-  standingOf: (from: number, dialler: PeerIdentity) => PeerStatus = () => 'counts';
+  peerStatusOf: (from: number, dialler: PeerIdentity) => PeerStatus = () => 'counts';
   readonly streams: FakeStream[] = [];
   readonly watches: { readonly call: WatchCall; readonly sink: WatchSink; cancelled: boolean }[] = [];
   readonly peerMessages: PeerMessage[] = [];
-  readonly connected: { readonly peer: number; readonly channel: PeerChannel; readonly standing: PeerStatus | undefined }[] = [];
+  readonly connected: { readonly peer: number; readonly channel: PeerChannel; readonly peerStatus: PeerStatus | undefined }[] = [];
   readonly resets: { readonly peer: number; readonly atMs: number }[] = [];
   readonly calls: UnaryCall[] = [];
   /** The caller of each `openSession` call. */
@@ -113,10 +113,10 @@ export class FakeEngine implements EngineApi {
     return this.state.ready;
   }
 
-  /** The operation types (as protobuf field numbers) that the fake engine throttles: `hasRoomFor` returns false for them. */
+  /** The operation types (as protobuf field numbers) that the fake engine throttles: `hasCapacityFor` returns false for them. */
   readonly throttledOperations = new Set<number>();
 
-  hasRoomFor(operationField: number): boolean {
+  hasCapacityFor(operationField: number): boolean {
     return !this.throttledOperations.has(operationField);
   }
 
@@ -228,7 +228,7 @@ export class FakeEngine implements EngineApi {
   }
 
   onPeerHello(from: number, dialler: PeerIdentity, onVerified: (peerStatus: PeerStatus) => void): void {
-    onVerified(this.standingOf(from, dialler));
+    onVerified(this.peerStatusOf(from, dialler));
   }
 
   onPeerMessage(from: number, channel: PeerChannel, bytes: Uint8Array, incarnation = ''): void {
@@ -237,7 +237,7 @@ export class FakeEngine implements EngineApi {
   }
 
   onPeerConnected(peer: number, channel: PeerChannel, peerStatus?: PeerStatus): void {
-    this.connected.push({ peer, channel, standing: peerStatus });
+    this.connected.push({ peer, channel, peerStatus });
     this.changed();
   }
 

@@ -330,7 +330,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     this.timer.unref();
     this.stream = host.engine.openStream(this, this.caller, {
       quotaWarnsOnly: !host.enforcesQuota,
-      waitsForRoom: true,
+      waitsForCapacity: true,
       listBytesMax: host.responseBytesMax,
       takesAnyDigest: true,
       checkSasl: (response, secretOf) => this.admission.sasl?.check(response, secretOf) ?? null,

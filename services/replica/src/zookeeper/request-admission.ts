@@ -45,7 +45,7 @@ export class RequestAdmission {
   /** True if the current request is a write that the engine has no capacity for. */
   get lacksCapacity(): boolean {
     const field = WRITES.get(this.requests.view.type);
-    return field !== undefined && !this.host.engine.hasRoomFor(field);
+    return field !== undefined && !this.host.engine.hasCapacityFor(field);
   }
 
   /**

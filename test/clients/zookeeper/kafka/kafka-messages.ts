@@ -7,7 +7,7 @@ import { ServerProcess } from '../../../cluster/server-process';
 import { runProgram } from '../run-program';
 import { SASL_USER, withSaslCluster } from '../sasl-cluster';
 
-export const KAFKA_FOLDER = join(repositoryRoot, 'test', 'clients', 'zookeeper', 'kafka');
+export const KAFKA_DIRECTORY = join(repositoryRoot, 'test', 'clients', 'zookeeper', 'kafka');
 
 const BROKERS = 2;
 const MESSAGES = 10_000;
@@ -35,13 +35,13 @@ export async function kafkaMessages(
   let isOver = false;
   try {
     const addresses = ports.map((port) => `127.0.0.1:${port}`).join(',');
-    const args = [...SMALL_JVM, `-Dlog4j.configuration=file:${join(KAFKA_FOLDER, 'log4j.properties')}`, '-cp', classPath];
+    const args = [...SMALL_JVM, `-Dlog4j.configuration=file:${join(KAFKA_DIRECTORY, 'log4j.properties')}`, '-cp', classPath];
     const program = runProgram({ file: 'java', args: [...args, 'KafkaMessages', addresses, String(MESSAGES), String(SENDING_SECONDS)] });
     const killing = cluster === null ? 0 : killLeaders(cluster, () => isOver);
-    const { code, said } = await program.finally(() => (isOver = true));
+    const { code, output } = await program.finally(() => (isOver = true));
     const killed = await killing;
-    const oks = said.split('\n').filter((line) => line.startsWith('ok '));
-    if (code !== 0) throw new Error(`the client exited with ${code}; broker logs are in ${directory}\n${said}`);
+    const oks = output.split('\n').filter((line) => line.startsWith('ok '));
+    if (code !== 0) throw new Error(`the client exited with ${code}; broker logs are in ${directory}\n${output}`);
     if (cluster !== null && killed < LEADERS_KILLED) throw new Error(`the run finished after only ${killed} leaders were killed`);
     await stopped(brokers);
     rmSync(directory, { recursive: true, force: true });
@@ -89,7 +89,7 @@ function startBroker(
   return new ServerProcess({
     name: `broker ${id}`,
     file: 'java',
-    args: [...jvm, `-Dlog4j.configuration=file:${join(KAFKA_FOLDER, 'log4j.properties')}`, '-cp', classPath, 'kafka.Kafka', config],
+    args: [...jvm, `-Dlog4j.configuration=file:${join(KAFKA_DIRECTORY, 'log4j.properties')}`, '-cp', classPath, 'kafka.Kafka', config],
     logFile: join(directory, 'log'),
   });
 }
