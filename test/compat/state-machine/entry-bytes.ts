@@ -68,7 +68,7 @@ export function encodeWithNoData(operation: Operation): Uint8Array {
 }
 
 /** Appends `more` to each nested message at the given path of field numbers. */
-function appendTo(message: Uint8Array, [field = 0, ...rest]: readonly number[], more: Uint8Array): Uint8Array {
+export function appendTo(message: Uint8Array, [field = 0, ...rest]: readonly number[], more: Uint8Array): Uint8Array {
   const reader = new ByteReader(message);
   const writer = new ByteWriter(message.length + 64);
   while (reader.next()) {

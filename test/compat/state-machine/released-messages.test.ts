@@ -3,7 +3,7 @@ import { decodeAnswer } from '@grove/tree/dist/testing/tree-driver';
 import * as wire from '@grove/wire';
 import { EntryKind, POLICY_ACL, POLICY_PATH, encodeFeatureLevelRaised, encodeOperation, encodeUtf8, type Operation } from '@grove/wire';
 import { ReleasedFile, releasedProgram } from '../release';
-import { encodeBlock, encodeWithNoData, type LoggedEntry } from './entry-bytes';
+import { appendTo, encodeBlock, encodeWithNoData, type LoggedEntry } from './entry-bytes';
 
 const current = { tree, wire };
 // eslint-disable-next-line @typescript-eslint/no-require-imports -- the released program is unpacked on demand
@@ -33,6 +33,11 @@ const quota = (path: string, countHard = 100) => command({ type: 'setQuota', pat
 const multi = (...parts: object[]) => ({ type: 'multi', parts }) as Operation;
 const repeatedRead = command(multi({ type: 'getData', path: '/' }), { caller: [identity], requestId: new Uint8Array(16).fill(1) });
 const many = <Item>(count: number, itemOf: (n: number) => Item): Item[] => Array.from({ length: count }, (_, n) => itemOf(n));
+/** A multi with one getChildren, in which the Boolean field with the number `flag` is set. `encodeOperation` omits such fields. */
+const getChildrenInMulti = ({ flag }: { flag: number }): LoggedEntry => {
+  const entry = command(multi({ type: 'getChildren', path: '/' }));
+  return { ...entry, operation: appendTo(entry.operation, [19, 1, 7], Uint8Array.of(flag << 3, 1)) };
+};
 /** A create of /a whose only ACL entry has permissions but no identity. */
 const aclWithoutIdentity = (): LoggedEntry => {
   const entry = create('/a', acl(1, 'world', 'anyone'));
@@ -47,7 +52,7 @@ function apply(version: typeof current, level: number, entries: readonly LoggedE
   const state = new version.tree.Tree({ maxDataBytes: 1 << 20, maxMultiParts: 5_000, historyMaxBytes: 1 << 22 });
   const outcome: tree.Outcome = { disposition: 'applied', code: 0, answer: data, repeated: false };
   for (const entry of [{ kind: EntryKind.feature, operation: encodeFeatureLevelRaised({ level }) }, ...entries]) {
-    version.wire.visitBlockBody(encodeBlock(1_000, { replica: 0, epoch: 0, number: 0 }, entry), 1, {
+    version.wire.visitBlockBody(encodeBlock(1_000, { replica: 1, epoch: 1, number: state.appliedZxid + 1 }, entry), 1, {
       onTime: () => undefined,
       onEntry: (origin, view) => state.apply(state.appliedZxid + 1, 1_000, origin, view, outcome),
     });
@@ -76,10 +81,10 @@ test.each<[string, LoggedEntry[]]>([
     'the request contains data but also sets no_data',
     [{ ...create('/a'), operation: encodeWithNoData({ type: 'setData', path: '/', data: Uint8Array.of(1), version: null }) }],
   ],
-  ['a read inside a multi cannot set a watch or use pagination', [command(multi({ type: 'getData', path: '/', watch: true }))]],
+  ['a read inside a multi cannot set a watch or use pagination', [getChildrenInMulti({ flag: 2 })]],
   [
     'getChildren inside a multi returns only names; do not set with_data or with_stat',
-    [command(multi({ type: 'getChildren', path: '/', withData: true }))],
+    [getChildrenInMulti({ flag: 5 })],
   ],
   ['the multi contains too many operations', [command(multi(...many(5_001, () => check)))]],
   ['each quota limit must be -1 (unlimited) or at least 0, and at least one limit must be set', [quota('/', -1)]],
