@@ -8,8 +8,8 @@ const rootDir = join(__dirname, '..');
 const shared = {
   rootDir,
   testEnvironment: 'node',
-  // Every access to a global in jest's sandbox goes through a slow interceptor. These globals become module variables instead.
-  // Typed arrays must stay global, because test/bench/guard.test.ts replaces them to count allocations.
+  // Every access to a global in jest's sandbox goes through a slow interceptor. To avoid that cost, the globals listed here are injected as
+  // module variables. Typed arrays must stay global, because test/bench/guard.test.ts replaces them to count allocations.
   sandboxInjectedGlobals: ['Math', 'Number', 'String', 'Array', 'Object', 'Map', 'Set', 'JSON', 'BigInt'],
   modulePathIgnorePatterns: ['<rootDir>/dist/', '<rootDir>/.*/dist/', '<rootDir>/.grove/'],
   moduleNameMapper: {
@@ -43,7 +43,7 @@ const underLoad = ['integration/replication/leader-failure', 'integration/sessio
 );
 
 /**
- * Long-running tests, which build other programs, repeat a scenario to collect statistics, or extend a shorter test. See
+ * Long-running tests. They build other programs, repeat a scenario to collect statistics, or are longer versions of other tests. See
  * docs/contributing.md.
  */
 const long = [

@@ -23,7 +23,10 @@ export async function ensureBundled() {
 
 /** Turns top-level `var` declarations back into `const`. esbuild emits `var`, which V8 loads at each use instead of inlining the value. */
 export async function restoreConstants(file) {
-  /** The `let` variables of the current source file; null for a library, which is left unchanged. */
+  /**
+   * The names of the `let` variables in the current source file. Null if the file belongs to a library, whose declarations are left
+   * unchanged.
+   */
   let variables = null;
   const lines = readFileSync(file, 'utf8')
     .split('\n')
@@ -31,7 +34,7 @@ export async function restoreConstants(file) {
       const source = /^\/\/ (\S+\.\w+)$/.exec(line)?.[1];
       if (source !== undefined) variables = /^(packages|services)\/.*\.ts$/.test(source) ? variablesOf(source) : null;
       const name = /^var (\w+|\{.*?\}) = /.exec(line)?.[1];
-      // Match by prefix, because esbuild appends a number to a name that two modules both use.
+      // Match by prefix, because esbuild appends a number to a name if two modules both use that name.
       const isConstant = name !== undefined && variables?.every((variable) => !name.startsWith(variable));
       return isConstant ? line.replace('var', 'const') : line;
     });

@@ -1,8 +1,8 @@
 /**
  * `npm run fix`: regenerates code and reference pages, applies lint fixes and formats files in place.
  *
- * `npm run fix -- --accept-proto` makes the current `proto/` the baseline for `buf breaking`. Use it for a release or an intended break,
- * and give the reason in the commit.
+ * `npm run fix -- --accept-proto` makes the current `proto/` the baseline for `buf breaking`. Use it for a release or an intentional
+ * breaking change, and give the reason in the commit message.
  */
 import { spawnSync } from 'node:child_process';
 import { ensureInstalled, ensureNodeVersion, repositoryRoot } from './setup.mjs';

@@ -3,7 +3,7 @@
  * `rocksdb` compiles for minutes on Node 22 and newer. The edit removes `hasInstallScript`, and sets `gypfile: false` for packages with a
  * binding.gyp. Setting `ignore-scripts` in .npmrc would not work, because it also stops `npm pack` from building the package.
  *
- * npm restores these fields when a dependency changes. `npm run fix` corrects them, and `npm run verify` checks them.
+ * npm reverts these edits when a dependency changes. `npm run fix` applies them again, and `npm run verify` checks them.
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

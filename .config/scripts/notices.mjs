@@ -1,4 +1,4 @@
-/** Collects the licences of bundled libraries, which must accompany every copy. */
+/** Collects the licences of the bundled libraries. These licences must accompany every copy of a bundle. */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { repositoryRoot } from './setup.mjs';

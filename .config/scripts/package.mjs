@@ -75,8 +75,8 @@ function copyPrograms() {
 }
 
 /**
- * Copies the RocksDB binding into the package. If the binding were a dependency instead, its install script would compile it on Node 22 and
- * newer, even though its prebuilt binaries work on every Node version.
+ * Copies the RocksDB binding into the package. If the binding were a dependency instead, its install script would compile it from source on
+ * Node 22 and newer, even though the prebuilt binaries work on every Node version.
  */
 function copyBinding() {
   const require = createRequire(import.meta.url);

@@ -1,6 +1,6 @@
 /**
- * Fills the last column of the scenario table in test/README.md with the files whose test names contain each scenario's number. `npm run
- * fix` writes it, and `npm run verify` checks it.
+ * Fills in the last column of the scenario table in test/README.md. For each scenario, the column lists the files that have a test with the
+ * scenario's number in its name. `npm run fix` writes the column, and `npm run verify` checks it.
  */
 import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -11,7 +11,7 @@ const page = 'test/README.md';
 const testFile = /[.]test[.]ts$|[.]py$/;
 const row = /^\| (\d+) \| (.*?) \| .* \|$/;
 
-/** Returns the test files of each scenario number. */
+/** Returns a map from each scenario number to the files that test that scenario. */
 function filesByScenario() {
   const files = execFileSync('git', ['ls-files', '--cached', '--others', '--exclude-standard', 'packages', 'services', 'test'], {
     cwd: repositoryRoot,

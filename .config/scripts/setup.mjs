@@ -11,7 +11,7 @@ import { fileURLToPath } from 'node:url';
 
 export const repositoryRoot = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
 
-/** A setup step failed. The message is shown to the user. */
+/** Thrown if a setup step fails. The message is shown to the user. */
 export class SetupError extends Error {}
 
 /** The oldest Node.js that package.json's `engines` allows. */
@@ -37,7 +37,7 @@ export async function ensureInstalled() {
   await run('npm', ['ci', '--ignore-scripts', '--include=dev', '--no-audit', '--no-fund', '--loglevel=error']);
 }
 
-/** Checks that the RocksDB binding loads, and builds it from source if the bundled binary does not. */
+/** Checks that the RocksDB binding loads, and builds it from source if the bundled binary fails to load. */
 export async function ensureNative() {
   await run(process.execPath, [join(repositoryRoot, 'services', 'replica', 'check-native.cjs')]);
 }

@@ -2,7 +2,10 @@
 import { join } from 'node:path';
 import { repositoryRoot } from './setup.mjs';
 
-/** Snapshot of the released protocol, which clients and stored logs rely on. Only `npm run fix -- --accept-proto` changes this file. */
+/**
+ * Snapshot of the released protocol. Existing clients and stored logs depend on this protocol. Only `npm run fix -- --accept-proto` changes
+ * the snapshot.
+ */
 export const protoBaseline = '.config/proto-baseline.binpb';
 
 /** Returns the command line that runs a script with the current Node binary. */
@@ -15,7 +18,7 @@ export function tool(packageName, script) {
   return join(repositoryRoot, 'node_modules', packageName, script);
 }
 
-/** buf's wrapper script finds the binary for this platform without an install script. */
+/** Returns the Node arguments that run buf. buf's wrapper script finds the binary for this platform, so no install script is needed. */
 export function bufArguments(...args) {
   return [tool('@bufbuild/buf', 'bin/buf'), ...args];
 }

@@ -1,6 +1,6 @@
 /**
- * `npm run verify`: runs every check that needs no replica. It continues after a failure and prints a summary. It changes no tracked
- * file; `npm run fix` does.
+ * `npm run verify`: runs every check that needs no replica. It continues after a failure and prints a summary. Unlike `npm run fix`, it
+ * does not change any tracked file.
  *
  * `--summary FILE` writes `{ passed, failed }` to FILE, for .ci/run.
  */

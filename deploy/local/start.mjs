@@ -31,7 +31,7 @@ async function main() {
       isInteractive: process.stdout.isTTY === true,
     },
   );
-  // Exit once stdout is flushed, without waiting for killed replicas that may hang.
+  // Exit as soon as stdout is flushed. Do not wait for the killed replica processes, because they may hang.
   process.stdout.write('', () => process.exit(exitCode));
 }
 

@@ -1,7 +1,7 @@
 'use strict';
 /**
- * Generates two things from proto/: the static protobuf code in src/generated/, and the descriptors of the client protocol, which replicas
- * need to serve JSON requests.
+ * Generates two things from proto/: the static protobuf code in src/generated/, and the descriptors of the client protocol. Replicas need
+ * the descriptors to serve JSON requests.
  *
  * `node packages/wire/generate.cjs` writes the files.
  * `node packages/wire/generate.cjs --check` writes nothing, and exits with 1 if the committed files are out of date.

@@ -24,7 +24,10 @@ function report(text) {
   process.stdout.write(`grove: ${text}\n`);
 }
 
-/** Returns the directory of the `rocksdb` package, which is next to this file in an installed package. Throws if it is missing. */
+/**
+ * Returns the directory of the `rocksdb` package. If Grove is installed as a package, that directory is next to this file. Throws if the
+ * `rocksdb` package is missing.
+ */
 function packageDirectory() {
   const beside = path.join(__dirname, 'rocksdb');
   return fs.existsSync(beside) ? beside : path.dirname(require.resolve('rocksdb/package.json', { paths: [__dirname] }));
@@ -130,7 +133,7 @@ function remember(marker) {
   }
 }
 
-/** Repairs that need no compiler, in the order to try them. Each returns true if it changed something. */
+/** Repairs that need no compiler, in the order in which they are tried. Each function returns true if it changed something. */
 const quickRepairs = [unpackBinary, bindOwnSymbols];
 
 async function main(force) {

@@ -23,7 +23,9 @@ export const rules: readonly AccessRule[] = [
 
 const [OK, NO, MISS, DUP] = ['OK', 'NOAUTH', 'NONODE', 'NODEEXISTS'];
 
-/** Each row holds an operation, whether its znode exists, and the result for a team member in each area. */
+/**
+ * Each row holds an operation, whether the operation's znode exists, and the result that a member of the `team` role gets in each subtree.
+ */
 // prettier-ignore
 export const table: readonly (readonly [OperationName, boolean, ...string[]])[] = [
   //                     none read  write create delete admin all   noWrite denied listed
@@ -46,7 +48,7 @@ export const table: readonly (readonly [OperationName, boolean, ...string[]])[] 
   ['setAcl',      true,  NO,  NO,   NO,   NO,    NO,    OK,   OK,   OK,     NO,    NO],
 ];
 
-/** The children of /m that a team member can see. */
+/** The children of /m that a member of the `team` role can see. */
 export const visibleAreas = ['all', 'listed', 'noWrite', 'read'];
 
 /**

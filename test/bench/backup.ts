@@ -82,7 +82,7 @@ interface ClientImpact {
   readonly longestGapMs: number;
 }
 
-/** Runs a write load for the duration of `work`. */
+/** Runs a write load while `work` runs, to measure the impact of `work` on clients. */
 async function measureClientImpact(target: RunningTarget, generator: GeneratorOptions, work: () => Promise<void>): Promise<ClientImpact> {
   let isDone = false;
   const startMs = performance.now();

@@ -145,9 +145,9 @@ function expectBytes(counts: OperationCounts, expected: Partial<ByteCounts>): vo
   expect(found).toEqual(Object.fromEntries(near));
 }
 
-// These counts exclude the tail marker (a file that records the end of the log) and the key-value store, which are written later, in
-// batches. The copied bytes include an extra copy that the in-memory disk makes of each log write and store write, and a copy of each large
-// block of log entries that is made to compute its checksum.
+// These counts exclude the tail marker (a file that records the end of the log) and the key-value store. Both are written later, in
+// batches. The copied bytes include two extra kinds of copy: the in-memory disk copies each log write and store write, and each large block
+// of log entries is copied to compute its checksum.
 describe('cost of a 1 KiB write on three replicas', () => {
   test('a single write on the leader: two appends, two acknowledgements, two commit notifications, one fsync per replica, two deferred callbacks', () => {
     const counts = singleWrite('leader');
@@ -194,7 +194,7 @@ describe('cost of a 1 KiB write on three replicas', () => {
       for (let n = 0; n < PIPELINED; n++) client.do(SET);
       cluster.clock.run(100);
     });
-    // The follower that is not needed for quorum batches its syncs.
+    // The follower that is not needed for the quorum syncs several writes at once.
     expect(counts.fsyncs).toBe(2 * PIPELINED + 3);
     expect(counts.batches).toBeLessThanOrEqual(3 * 3);
     expect(counts.rows).toBeGreaterThanOrEqual(3 * PIPELINED);

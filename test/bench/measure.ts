@@ -7,8 +7,8 @@ import { SERVERS, type RunningTarget } from './targets/target';
 import { ZNODES, znodePaths, type Workload } from './workloads';
 
 /**
- * Maximum number of attempts at a measurement. A measurement that targets the leader or a follower is repeated if an election occurs during
- * it.
+ * Maximum number of attempts at a measurement. A measurement that targets the leader or a follower is repeated if an election occurs while
+ * it runs.
  */
 const ATTEMPTS = 3;
 

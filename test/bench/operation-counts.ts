@@ -113,7 +113,7 @@ export class CountedCluster extends TestCluster {
   }
 }
 
-/** Instruments the Uint8Array constructor and the typed arrays' copy methods. Returns a function that restores them. */
+/** Instruments the Uint8Array constructor and the typed arrays' copy methods. Returns a function that restores the originals. */
 function countBuffers(counts: OperationCounts): () => void {
   const original = globalThis.Uint8Array;
   const undo = [countCopies(original, counts), countCopies(globalThis.Int32Array, counts)];

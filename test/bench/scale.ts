@@ -12,14 +12,17 @@ const DATA_BYTES = 100;
 const PER_PARENT = 1_000;
 const SNAPSHOT_EVERY = 100_000;
 const QUICK_SNAPSHOT_EVERY = 20_000;
-/** Grove's event loop lag gauge covers a window of time. The first metrics scrape after this interval starts a new window. */
+/**
+ * Length of the time window that Grove's event loop lag gauge covers. The first metrics scrape after this much time has passed starts a new
+ * window.
+ */
 const LAG_WINDOW_MS = 5_100;
 const LAG_POLL_MS = 1_000;
 const WRITE_MS = 8_000;
 const QUICK_WRITE_MS = 3_000;
 /**
- * Maximum number of times that the write load is run while waiting for a snapshot. This is long enough for several snapshots of a million
- * znodes on a slow disk.
+ * Maximum number of times that the write load is run while waiting for a snapshot. Together, the runs last long enough for several
+ * snapshots of a million znodes on a slow disk.
  */
 const SNAPSHOT_RUNS_MAX = 12;
 const RESTART_MS_MAX = 120_000;
@@ -46,7 +49,10 @@ const PARTS: readonly (readonly [string, Part])[] = [
   [SESSIONS_PART, sessions],
 ];
 
-/** Measures the cost of many znodes, sessions, watches, watchers of one znode and children of one parent. */
+/**
+ * Measures the cost of large numbers of each of the following: znodes, sessions, watches, watchers of one znode, and children of one
+ * parent.
+ */
 export const scaleSuite: Suite = {
   summary: '100,000 and 1,000,000 znodes, 10,000 sessions, 100,000 watches, one change to 10,000 watchers, 100,000 children',
   targets: ['grove', 'baseline', 'zookeeper', 'etcd'],

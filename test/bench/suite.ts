@@ -13,14 +13,14 @@ export interface SuiteContext {
   readonly seconds: number | undefined;
   /** Duration of the `steady` suite in minutes, or undefined for the default. */
   readonly minutes: number | undefined;
-  /** Use fewer workloads, rounds and znodes to finish within three minutes. */
+  /** If true, the suite uses fewer workloads, rounds and znodes, in order to finish within three minutes. */
   readonly quick: boolean;
   /** Run only workloads whose name contains this text. */
   readonly only: string;
   readonly profileDirectory: string | undefined;
   /** Prints a line of progress. */
   readonly log: (line: string) => void;
-  /** Aborted on interrupt. The suite must then stop and clean up. */
+  /** This signal is aborted if the benchmark is interrupted. The suite must then stop and clean up. */
   readonly signal: AbortSignal;
   /** Reports a failed measurement. The run continues, but exits with code 1. */
   readonly failed: (line: string) => void;
@@ -38,7 +38,7 @@ export interface Suite {
   readonly table?: (rows: readonly Row[]) => string;
 }
 
-/** Collects a suite's metric values across rounds, in order of first appearance. */
+/** Collects a suite's metric values across rounds. Metrics are kept in the order in which they were first recorded. */
 export class Figures {
   private readonly values = new Map<
     string,

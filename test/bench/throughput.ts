@@ -90,8 +90,8 @@ function measureInTurn(
     const figures = new Figures(suite, log);
     for (const one of workloads) {
       for (let round = 1; round <= rounds; round++) {
-        // Reverse the order every other round. A target leaves dirty pages that slow down the next target, and that should not always be
-        // the same target.
+        // Reverse the order every other round. Each target leaves dirty pages that slow down the next target, so a fixed order would always
+        // penalize the same target.
         for (const target of round % 2 === 1 ? running : [...running].reverse()) {
           figures.round = round;
           try {

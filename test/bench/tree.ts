@@ -236,8 +236,8 @@ async function largeTree(options: TreeOptions, note: Note): Promise<void> {
 }
 
 /**
- * Takes a snapshot under write load, with some writes and one snapshot chunk per event loop iteration. Then loads the chunks to verify
- * them.
+ * Takes a snapshot under write load: each event loop iteration applies some writes and produces one snapshot chunk. Then loads the chunks
+ * to verify them.
  */
 async function snapshotUnderWrites(writer: Writer, write: () => void, name: string, note: Note): Promise<void> {
   const began = performance.now();

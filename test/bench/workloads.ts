@@ -24,8 +24,8 @@ const MIXES = [
 ] as const;
 
 /**
- * The concurrency settings to test. Many sessions with many outstanding requests measure throughput, and a single outstanding request
- * measures latency.
+ * The concurrency settings to test. Settings with many sessions and many outstanding requests measure throughput. Settings with a single
+ * outstanding request measure latency.
  */
 const SHAPES: readonly Pick<Workload, 'sessions' | 'outstanding' | 'at'>[] = [
   { sessions: 30, outstanding: 100 },

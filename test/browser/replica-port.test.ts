@@ -16,7 +16,7 @@ describeInBrowser("a page that calls a replica's client port", () => {
   let cluster: GroveCluster;
   let client: UnaryClient;
   let browser: Browser;
-  /** `foreign` and `allowed` are two origins of the same site. The replica's settings permit only `allowed`. */
+  /** `foreign` and `allowed` are two different origins that belong to the same site. The replica's settings permit only `allowed`. */
   let foreign: string;
   let allowed: string;
 

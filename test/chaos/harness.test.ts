@@ -63,8 +63,8 @@ test('a power loss after a wipe ignores the sync records of the deleted files', 
   writeFileSync(file, 'new and not synced');
   const { dev, ino } = statSync(file);
   const files = shimFiles(data);
-  // Write stale sync records, as if left by an earlier file with the same inode. One holds that file's length, and the other holds the
-  // bytes that a write replaced.
+  // Write stale sync records, as if an earlier file with the same inode had left them. One record holds that file's length, and the other
+  // holds the bytes that a write replaced.
   writeFileSync(files.record, `${dev} ${ino} 10\n${dev} ${ino} 0 ${Buffer.from('old').toString('hex')}\n`);
   forgetSynced(files);
   losePower(data, files);

@@ -20,8 +20,8 @@ export function isolationMissing(): string | null {
 }
 
 /**
- * Re-executes this script in private namespaces and returns its exit code. Returns null if the script already runs in them or they are
- * unavailable.
+ * Re-executes this script in private namespaces and returns its exit code. Returns null if the script is already running in private
+ * namespaces, or if namespaces are unavailable.
  */
 export async function runIsolated(): Promise<number | null> {
   if (process.env[ISOLATED] !== undefined) return null;

@@ -8,7 +8,7 @@ import type { Workload } from './workload';
 const SESSION_TIMEOUT_MS = 6_000;
 /** Number of workload steps that each client runs concurrently. */
 const LANES = 2;
-/** Probability per step that the client closes its session, or abandons it without closing. */
+/** Probabilities per step that the client closes its session, and that it abandons the session without closing it. */
 const CLOSE_PROBABILITY = 0.004;
 const CRASH_PROBABILITY = 0.002;
 const DRAIN_MS = 90_000;
@@ -62,7 +62,8 @@ export class Load {
       this.current.add(client);
       await client.opened();
       let over = false;
-      // There is no need to await `begin`, because session ordering guarantees that its requests run before any later ones (P2).
+      // There is no need to await `begin`, because session ordering guarantees that the requests from `begin` run before any later requests
+      // (P2).
       void workload.begin?.(client);
       const lane = async (): Promise<void> => {
         while (!this.stopping && !over && !client.hasEnded) {
@@ -89,8 +90,8 @@ export class Load {
       return new UnaryCaller(endpoints, by === 'unary' ? null : SESSION_TIMEOUT_MS, recorder, random.fork());
     }
     if (by !== 'readOnly') return new RecordedClient(endpoints, SESSION_TIMEOUT_MS, recorder);
-    // Give the client a single endpoint, so that it stays in read-only mode. With several endpoints, it would switch to a replica that has
-    // a leader.
+    // Give the client a single endpoint, so that it stays in read-only mode. With several endpoints, the client would switch to a replica
+    // that has a leader.
     return new RecordedClient([random.pick(endpoints)], SESSION_TIMEOUT_MS, recorder, { allowReadOnly: true });
   }
 

@@ -138,8 +138,8 @@ async function run(options: Options): Promise<number> {
   let firstSignalMs = 0;
   for (const signal of ['SIGINT', 'SIGTERM'] as const) {
     process.on(signal, () => {
-      // Exit on a second signal, but only after a delay. A single Ctrl-C arrives several times, because the terminal sends it and each
-      // parent process forwards it.
+      // Exit on a second signal, but only if it arrives more than ONE_SIGNAL_MS after the first. A single Ctrl-C arrives several times,
+      // because the terminal sends it and each parent process forwards it.
       if (stopping.signal.aborted && performance.now() - firstSignalMs > ONE_SIGNAL_MS) process.exit(130);
       if (stopping.signal.aborted) return;
       firstSignalMs = performance.now();

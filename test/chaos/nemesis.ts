@@ -29,8 +29,8 @@ export interface NemesisContext {
   /** The replica whose data directory is on a small dedicated file system, or null if none could be mounted. */
   readonly smallDisk: number | null;
   /**
-   * Replicas whose files were corrupted. They may exit when they detect the corruption, and are then restarted as a supervisor would
-   * restart them.
+   * Replicas whose files were corrupted. Such a replica may exit when it detects the corruption. The harness then restarts it, as a process
+   * supervisor would.
    */
   readonly damaged: Set<number>;
 }
@@ -40,11 +40,13 @@ export interface Nemesis {
   readonly name: string;
   /** Description shown in `--help`. */
   readonly description: string;
-  /** Maximum duration of the fault, if it needs more than the default of a few seconds. */
+  /** Maximum duration of the fault. Set this only if the fault needs longer than the default of a few seconds. */
   readonly longestMs?: number;
   /** Returns the reason why this fault is unavailable, or null if it is available. */
   unavailableReason(world: NemesisContext): string | null;
-  /** Injects the fault and returns its description. `heal` reverts the fault and leaves all replicas running. */
+  /**
+   * Injects the fault. Returns a description of the fault and a `heal` function, which reverts the fault and leaves all replicas running.
+   */
   inject(world: NemesisContext): Promise<{ readonly what: string; readonly heal: () => Promise<void> }>;
 }
 
@@ -60,7 +62,7 @@ export function shuffled({ cluster, random }: NemesisContext): number[] {
   return ids;
 }
 
-/** Picks a random minority of the replicas. Half of the time, the leader is deliberately put first in the result. */
+/** Picks a random minority of the replicas. Half of the time, the leader is deliberately included as the first element of the result. */
 export async function minority(world: NemesisContext): Promise<number[]> {
   const { cluster, random } = world;
   const most = Math.floor((cluster.ids.length - 1) / 2);

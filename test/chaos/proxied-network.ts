@@ -13,9 +13,9 @@ interface Address {
 }
 
 /**
- * Injects network faults on machines without network namespaces, using one TCP proxy per ordered pair of replicas. While a link is cut, the
- * proxy holds back data, connection closes and new connections. A slow link delays data. No data is lost, because TCP would eventually
- * retransmit it.
+ * Injects network faults on machines without network namespaces, using one TCP proxy per ordered pair of replicas. While a link is cut, its
+ * proxy delays data, new connections and the closing of connections. A slow link delays data. The proxies never drop data, because on a
+ * real network TCP would eventually retransmit it.
  */
 export class ProxiedNetwork implements Network {
   private readonly cuts = new Set<string>();

@@ -40,8 +40,8 @@ export interface WorkloadClient {
 }
 
 /**
- * A client library session that records each call, response, event and state change at the moment when the application would see it. It
- * uses the library's callback-based core, whose callbacks run in stream order. The promise API would not preserve that order.
+ * A client library session that records each call, response, event and state change at the moment when the application would see it. The
+ * session uses the library's callback-based core, whose callbacks run in stream order. The promise API would not preserve that order.
  */
 export class RecordedClient implements WorkloadClient {
   readonly number: number;
@@ -129,7 +129,7 @@ export class RecordedClient implements WorkloadClient {
     });
   }
 
-  /** Closes the session. This is recorded as a call without a response, because the library does not expose the zxid of the close. */
+  /** Closes the session. The close is recorded as a call without a response, because the library does not expose the zxid of the close. */
   close(): Promise<void> {
     const id = this.nextId++;
     this.recorder.add({
@@ -180,7 +180,9 @@ export class RecordedClient implements WorkloadClient {
   }
 }
 
-/** Returns only the data that this watch requested. Another watch in the same session may have requested more. */
+/**
+ * Returns only the event data that this watch requested. The event may carry more data, if another watch in the same session requested it.
+ */
 function dataOf(
   event: SessionWatchEvent,
   { withData, withPreviousData }: OperationOf<'addWatch'>,

@@ -22,8 +22,8 @@ function run(command: string, ...args: readonly string[]): void {
 }
 
 /**
- * Runs each replica in its own network namespace, bridged to the clients. To cut a link, packets are sent to an unused MAC address, so they
- * are dropped without a reset or an error. A cut can affect one direction or both.
+ * Runs each replica in its own network namespace, connected to the clients through a bridge. A link is cut by sending its packets to an
+ * unused MAC address, so they are dropped without a reset or an error. A cut can affect one direction or both.
  */
 export class ReplicaNetwork implements Network {
   private constructor(private readonly holders: ReadonlyMap<number, ChildProcess>) {}

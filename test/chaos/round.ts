@@ -30,7 +30,7 @@ const SETTLE_MS = 60_000;
 const SMALL_DISK = '192m';
 /**
  * Replica flags with small limits, so that a short run includes snapshots, log segment rollovers, snapshot transfers and log truncation.
- * The watch history must still cover the entire run.
+ * The change history that serves watches is not reduced, because it must cover the entire run.
  */
 const FLAGS = {
   ...superuser.flags,
@@ -57,8 +57,8 @@ export interface RoundOptions {
   readonly log: (text: string) => void;
   readonly stopped: AbortSignal;
   /**
-   * Returns the scripts to preload into a replica. They insert deliberate bugs in order to test the harness itself. A replica with preloads
-   * runs from unbundled modules.
+   * Returns the scripts to preload into a replica. The scripts insert deliberate bugs in order to test the harness itself. A replica that
+   * has such scripts runs from the unbundled modules instead of the bundle.
    */
   readonly preloadsOf?: (id: number) => readonly string[];
 }

@@ -16,7 +16,10 @@ import type { Recorder } from './recorder';
 const ATTEMPT_MS = 3_000;
 const REQUEST_ID_BYTES = 16;
 const PAUSE_MS = 100;
-/** Probabilities that a completed call is retried with its request ID, and that a second attempt runs concurrently with the first. */
+/**
+ * The first constant is the probability that a completed call is retried with the same request ID. The second is the probability that two
+ * attempts of a call run concurrently.
+ */
 const RETRY_PROBABILITY = 0.25;
 const CONCURRENT_ATTEMPT_PROBABILITY = 0.2;
 const NEVER: RecordedResponse = { code: ErrorCode.OUTCOMEUNKNOWN, zxid: 0, outcome: {} };
@@ -172,7 +175,8 @@ export class UnaryCaller implements WorkloadClient {
     const firstResponse = await (isTwice ? Promise.race([retryUntilResponse(), retryUntilResponse()]) : retryUntilResponse());
     if (firstResponse === null || this.hasEnded) return NEVER;
     if (firstResponse.code === ErrorCode.SESSIONEXPIRED) {
-      // Record the error only on the first attempt. On a retry the outcome is unknown, because an earlier attempt may have been applied.
+      // Record the error only if this was the first attempt. After a retry the outcome is unknown, because an earlier attempt may have been
+      // applied.
       if (attempts === 1) recorder.add({ type: 'answer', client, id, ...firstResponse, atMs: performance.now() });
       this.end('EXPIRED');
       return firstResponse;

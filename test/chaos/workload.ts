@@ -11,7 +11,10 @@ export interface Workload {
   readonly name: string;
   /** The workload's root znode, created before the load starts. */
   readonly root: string;
-  /** The kind of client: a session (the default), a session that allows read-only mode, or unary calls without or with a session. */
+  /**
+   * The kind of client: a session (the default), a session that allows read-only mode, unary calls without a session, or unary calls within
+   * a session.
+   */
   readonly by?: 'session' | 'readOnly' | 'unary' | 'unarySession';
   readonly setUp?: (user: WorkloadClient) => Promise<void>;
   /** Runs once per client, before its first step. */

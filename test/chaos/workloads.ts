@@ -35,8 +35,8 @@ export const WORKLOADS: readonly Workload[] = [
 ];
 
 /**
- * Paths that are read at every replica at the end of a round. `/access` is excluded, because a session may have ended with an ACL change
- * there whose outcome is unknown.
+ * Paths that are read at every replica at the end of a round. `/access` is excluded, because a session may have ended while it was changing
+ * an ACL under that path, which leaves the ACL unknown.
  */
 export const READ_AT_THE_END = [
   '/register',

@@ -6,8 +6,8 @@ import { repositoryRoot } from '../cluster/repository';
 import { outputOf } from './python-environment';
 
 /**
- * Returns a cached build directory under `.grove/`. Calls `fill` to build it only if no build exists for the current contents of the files
- * in `from`.
+ * Returns a cached build directory under `.grove/`. If no build exists for the current contents of the files in `from`, first calls `fill`
+ * to create one.
  */
 export function cachedBuild(
   name: string,

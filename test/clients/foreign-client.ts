@@ -8,8 +8,8 @@ export interface ForeignClient {
   /** Whether this client's test starts its own servers and ignores the given endpoints. */
   readonly startsServers?: boolean;
   /**
-   * Prepares the client. Returns the missing prerequisite, or a `run` function that resolves to the program's `ok …` lines. `run` may kill
-   * and restart replicas of `cluster`.
+   * Prepares the client. Returns either a description of a missing prerequisite, or a `run` function that resolves to the program's `ok …`
+   * lines. `run` may kill and restart replicas of `cluster`.
    */
   prepare():
     { readonly missing: string } | { readonly run: (endpoints: readonly string[], cluster?: GroveCluster) => Promise<readonly string[]> };

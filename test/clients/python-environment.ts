@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { repositoryRoot } from '../cluster/repository';
 
 /**
- * Returns a Python interpreter with the given requirements, in a virtual environment cached under `.grove/`. Returns the missing
- * prerequisite if Python or the package index is unavailable.
+ * Returns a Python interpreter that has the given requirements installed, in a virtual environment cached under `.grove/`. If Python or the
+ * package index is unavailable, returns a description of what is missing.
  */
 export function pythonWith(requirements: string): { readonly python: string } | { readonly missing: string } {
   const version = createHash('sha256').update(readFileSync(requirements)).digest('hex').slice(0, 12);

@@ -8,7 +8,7 @@ const OVERHEAD_BYTES = 200;
 
 export interface WriteLoadOptions {
   readonly endpoints: readonly string[];
-  /** Aborting this signal stops the load, in case `stop` is never called. */
+  /** Aborting this signal stops the load. This is a fallback in case `stop` is never called. */
   readonly closed: AbortSignal;
   /** An existing znode under which the load writes. */
   readonly root: string;
@@ -70,7 +70,7 @@ export class WriteLoad {
   }
 }
 
-/** Syncs the replica, then returns the paths of acknowledged writes that are missing or have different data. */
+/** Calls `sync` on the replica, then returns the paths of acknowledged writes that are missing or have different data. */
 export async function missingWrites(endpoint: string, acknowledged: ReadonlyMap<string, string>): Promise<string[]> {
   const client = new UnaryClient(endpoint);
   try {

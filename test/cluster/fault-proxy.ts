@@ -44,7 +44,7 @@ export class FaultProxy {
     this.pairs.clear();
   }
 
-  /** If `refuses` is true, resets all connections and rejects new ones until called with false. */
+  /** If `refuses` is true, resets all connections and rejects new ones until this method is called again with false. */
   refuse(refuses: boolean): void {
     this.refuses = refuses;
     if (refuses) this.disconnect();

@@ -43,8 +43,8 @@ export interface GroveClusterOptions {
   /** The number of replicas. Default: 3. */
   readonly replicas?: number;
   /**
-   * The number of initial members, which `startAll` starts. Each additional replica is configured with the initial members plus itself.
-   * Default: all replicas.
+   * The number of initial members. `startAll` starts only these replicas. Each additional replica is configured with the initial members
+   * plus itself. Default: all replicas.
    */
   readonly founders?: number;
   /** Extra flags for every replica, keyed by name without the leading dashes. */

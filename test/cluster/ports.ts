@@ -1,15 +1,15 @@
 import { createServer, type Server } from 'node:net';
 
 /**
- * The port range is below Linux's ephemeral range (32768 and up), so an outgoing connection cannot take the port of a replica that a test
- * has stopped.
+ * The range of ports that tests use. It is below Linux's ephemeral range (32768 and up), so an outgoing connection cannot take the port of
+ * a replica that a test has stopped.
  */
 const PORT_MIN = 12_000;
 const PORT_MAX = 31_000;
 
 /**
- * The number of ports that a process reserves at a time. A process owns a block of ports while it listens on the block's last port, so two
- * test processes never use the same port, even while a replica is down.
+ * The number of ports that a process reserves at a time. A process claims a block of ports by listening on the block's last port. Two test
+ * processes therefore never use the same port, even while a replica is down.
  */
 const BLOCK = 64;
 const BLOCKS = Math.floor((PORT_MAX - PORT_MIN) / BLOCK);

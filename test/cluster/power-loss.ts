@@ -58,9 +58,13 @@ export function shimEnvironment(library: string, { record, fault }: ShimFiles): 
 
 /**
  * Injects a disk fault until `clearFault` is called.
- * `eio`, `hang`, `skip`: every sync, including O_DSYNC writes, fails with EIO, hangs, or reports success without syncing.
- * `nospace`: every write fails with ENOSPC.
- * `tables`: writes to RocksDB table files fail with EIO.
+ * - `eio`: every sync fails with EIO.
+ * - `hang`: every sync hangs.
+ * - `skip`: every sync reports success without syncing.
+ * - `nospace`: every write fails with ENOSPC.
+ * - `tables`: writes to RocksDB table files fail with EIO.
+ *
+ * An O_DSYNC write counts as a sync.
  */
 export function setFault({ fault }: ShimFiles, kind: 'eio' | 'hang' | 'skip' | 'nospace' | 'tables'): void {
   writeFileSync(fault, kind[0] ?? '');
@@ -113,8 +117,8 @@ export function losePower(dataDir: string, { record }: ShimFiles): number {
 }
 
 /**
- * Restores the bytes that unsynced writes overwrote, and returns their number. The writes are undone newest first, so that the oldest saved
- * bytes, which are the synced contents, end up in the file.
+ * Restores the bytes that unsynced writes overwrote, and returns the number of bytes restored. The writes are undone newest first, so that
+ * the oldest saved bytes, which are the synced contents, end up in the file.
  */
 function undoOverwrites(file: string, overwritten: SyncedState['overwritten']): number {
   if (overwritten.length === 0) return 0;
@@ -142,7 +146,10 @@ function readSyncedStates(record: string): Map<string, SyncedState> {
   return safe;
 }
 
-/** Records a synchronous write. Its range is now durable, so a simulated power loss undoes only earlier overwrites outside that range. */
+/**
+ * Records a synchronous write. The byte range that it wrote is now durable, so a simulated power loss must not undo earlier overwrites
+ * within that range.
+ */
 function noteSynced(part: SyncedState, from: number, to: number): void {
   part.length = Math.max(part.length, to);
   part.overwritten = part.overwritten

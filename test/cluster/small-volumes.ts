@@ -27,8 +27,8 @@ export class SmallVolumes {
   ) {}
 
   /**
-   * Returns a method of creating a mount namespace that works here, or null if mounting is not permitted or `unshare` or `nsenter` is
-   * missing.
+   * Returns a method of creating a mount namespace that works on this machine. Returns null if mounting is not permitted, or if `unshare`
+   * or `nsenter` is missing.
    */
   static detectMethod(): NamespaceMethod | null {
     const probe = 'mount -t tmpfs -o size=1m none /tmp && command -v nsenter';

@@ -1,6 +1,9 @@
 import { digestIdentity } from '@grove/client';
 
-/** The superuser for clusters with an access policy: the replica flag that configures it, and the credential that authenticates as it. */
+/**
+ * The superuser for clusters with an access policy. The object holds the replica flag that configures the superuser, and the credential
+ * with which a client authenticates as the superuser.
+ */
 export const superuser = {
   flags: { 'superuser-digest': digestIdentity('super', 'secret').id },
   auth: [{ scheme: 'digest', credential: 'super:secret' }],

@@ -4,9 +4,10 @@ const POLL_MS = 20;
 export class FatalProbeError extends Error {}
 
 /**
- * Polls `probe` every 20 ms until it returns a value other than undefined, null or false. If the probe throws, polling continues.
+ * Polls `probe` every 20 ms until it returns a value other than undefined, null or false. If the probe throws anything other than a
+ * FatalProbeError, polling continues.
  *
- * @throws Error after `timeoutMs`, with the awaited condition and the last probe result.
+ * @throws Error after `timeoutMs`. The message includes the awaited condition and the last probe result.
  */
 export async function until<T>(description: string, timeoutMs: number, probe: () => T | Promise<T>): Promise<NonNullable<T>> {
   const deadline = performance.now() + timeoutMs;

@@ -8,7 +8,7 @@ afterEach(async () => {
   open.clear();
 });
 
-/** Starts a cluster and runs `body` once it is ready. If `body` fails, keeps the data and logs and prints their location. */
+/** Starts a cluster and runs `body` once the cluster is ready. If `body` fails, keeps the data and logs and prints their location. */
 export async function withCluster(options: GroveClusterOptions, body: (cluster: GroveCluster) => Promise<void>): Promise<void> {
   const cluster = await GroveCluster.make(options);
   open.add(cluster);

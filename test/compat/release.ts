@@ -22,10 +22,10 @@ export const RELEASES = [
 
 export type ReleasedCommit = (typeof RELEASES)[number]['commit'];
 
-/** The exports of the client and, if the release has them, of the recipes. */
+/** The exports of a release's client library, and of its recipes library if the release has one. */
 export type Library = typeof ClientPackage & typeof RecipesPackage;
 
-/** The paths of the programs in a release's archive. Programs that load files at run time keep their repository path. */
+/** The paths of the programs in a release's archive. A program that loads files at run time has the same path as in the repository. */
 export const ReleasedFile = {
   /** The bundle of packages/tree and packages/wire. */
   stateMachine: 'state-machine.js',

@@ -13,7 +13,7 @@ export interface Case {
   readonly call: Operation;
   readonly stream: Code;
   readonly unary: Code;
-  /** Other errors that also apply to the request, but that the server checks for after the expected error. */
+  /** Other errors that also apply to the request. The server checks for the expected error before it checks for these. */
   readonly before: readonly Code[];
   /** If true, the unary call is made in a new session. */
   readonly inSession: boolean;
@@ -27,7 +27,7 @@ export const DATA_LIMIT = TOO_LARGE.length - 1;
 /** The open ACL: `world:anyone`, all permissions. */
 export const OPEN: readonly Acl[] = [{ rights: 31, identity: { scheme: 'world', id: 'anyone' } }];
 
-/** A quota of two znodes and four bytes, including the root of the subtree. */
+/** A quota of two znodes and four bytes. The root of the subtree counts towards both limits. */
 export const QUOTA: Quota = { countHard: 2, countSoft: -1, bytesHard: 4, bytesSoft: -1 };
 
 type Create = Extract<Operation, { readonly type: 'create' }>;

@@ -5,8 +5,9 @@ import { samples, streamOnly, writes } from './samples';
 import { znodeCases } from './znode-cases';
 
 /**
- * Checks that every combination of operation and error is accounted for. Each combination needs a case in the tables, a test that depends
- * on cluster or session state (such as those in situations.test.ts), or a reason in this file why it cannot occur.
+ * Checks that every combination of operation and error is accounted for. Each combination needs one of the following: a case in
+ * `znodeCases` or `extensionCases`, a test that depends on cluster or session state (such as those in situations.test.ts), or a reason in
+ * this file why it cannot occur.
  */
 const table = [...znodeCases, ...extensionCases];
 /** Writes that are available only on the stream and act on the session itself. They are tested in admission.test.ts. */
@@ -27,7 +28,8 @@ const inStream =
     callType === 'stream' && named.includes(operation);
 
 /**
- * Errors caused by the state of the cluster or session, and the operations that they apply to. The comments name the files that test them.
+ * Errors caused by the state of the cluster or session, and the operations that each error applies to. The comments below name the files
+ * that test the errors.
  */
 const situations: Partial<Record<Code, readonly Applies[]>> = {
   // SESSIONEXPIRED is tested in situations.test.ts, and for addAuth and close in admission.test.ts.
@@ -180,8 +182,8 @@ const pairs = operations.flatMap((operation) =>
 /** Returns true if a combination of operation, error and call type has either a test or a reason why it cannot occur, but not both. */
 function isAccountedFor([operation, code, way]: (typeof pairs)[number]): boolean {
   const hasCase = table.some((line) => line.operation === operation && line[way] === code);
-  // The operations listed here have no successful case in the tables. Their success is tested in situations.test.ts, resumption.test.ts and
-  // admission.test.ts.
+  // Every operation needs a successful case in the case tables, except for the operations listed here. Their success is tested in
+  // situations.test.ts, resumption.test.ts and admission.test.ts.
   if (code === 'OK') return hasCase || ['removeQuota', 'setWatches', ...ofSession].includes(operation);
   if (requestErrors[operation]?.includes(code) === true && !hasCase) return false;
   const isSituation = situations[code]?.some((applies) => applies(operation, way)) === true;

@@ -24,7 +24,7 @@ export interface UnaryOptions {
 }
 
 export interface SentOptions {
-  /** The write's sequence number. Defaults to the session's next. */
+  /** The write's sequence number. Defaults to the session's next sequence number. */
   readonly sequence?: number;
   readonly linearizable?: boolean;
   readonly minZxid?: number;
@@ -50,7 +50,7 @@ export class ConformanceHarness {
     return session;
   }
 
-  /** Makes a unary call. `operation` is encoded and includes the oneof field's tag. */
+  /** Makes a unary call. `operation` is the encoded operation, including the tag of its protobuf oneof field. */
   unary(operation: Uint8Array, options: UnaryOptions = {}, replica = 1): Outcome {
     let outcome: Outcome | null = null;
     this.startUnary(

@@ -169,7 +169,7 @@ test.each(named)('unary: %s', (_, [told, , call]) => {
 const writing = named.filter(([, [, , { type }]]) => !['getChildren', 'getData', 'listQuotas'].includes(type));
 /**
  * Returns true if the server checks for the case's error only after it checks the session. DATATOOLARGE is detected on arrival, before the
- * session check. TTL cases are excluded because the TTL is checked both before and after the session.
+ * session check. TTL cases are excluded because the server validates the TTL both before and after the session check.
  */
 const isBehindSession = ([told, , call]: Row): boolean => told !== 'DATATOOLARGE' && !(call.type === 'create' && call.ttlMs !== undefined);
 

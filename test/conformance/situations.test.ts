@@ -128,7 +128,8 @@ describe('MARSHALLINGERROR', () => {
   /** Returns the operation's message, truncated in the middle of a field. */
   const broken = (operation: Operation): Uint8Array => {
     const complete = encodeOperation(operation);
-    // A two-byte tag, a one-byte length, and a two-byte message whose only field claims nine bytes.
+    // A two-byte tag, a one-byte length, and a two-byte message. The message's only field declares a length of nine bytes but has no
+    // content.
     return Uint8Array.from([complete[0] ?? 0, complete[1] ?? 0, 2, 0x0a, 9]);
   };
 
@@ -182,7 +183,8 @@ describe('THROTTLEDOP', () => {
 
   test.each(operations)('stream: %s over the outstanding request limit is rejected with a retry delay', (_, operation) => {
     const session = world.session();
-    // These two writes stay outstanding until the leader has written them to disk, so the session is at its limit for the next request.
+    // These two writes stay outstanding until the leader has written them to disk, so the session is at its limit of outstanding requests
+    // when the next request arrives.
     const waiting = [0, 1].map(() => session.send(encodeOperation(create('/wait-', { sequential: true }))));
     const refused = session.send(encoded(operation, 's'));
     expect(waiting.map((id) => session.answerTo(id).code)).toEqual(['OK', 'OK']);
@@ -193,7 +195,10 @@ describe('THROTTLEDOP', () => {
     expect(session.do(encodeOperation(create('/after-', { sequential: true }))).code).toBe('OK');
   });
 
-  /** Sends unary writes until the replica reaches its limit on the total size of pending requests. */
+  /**
+   * Sends enough unary writes for the replica to reach its limit on the total size of pending requests. Returns a function that waits for
+   * those writes and checks that they succeeded.
+   */
   function fill(): () => void {
     const done: string[] = [];
     for (let n = 0; n < 2; n += 1) world.startUnary(large, {}, ({ code }) => done.push(String(code)));

@@ -62,8 +62,8 @@ export const cells: readonly Cell[] = [
   }),
   ...row('delete', deletion),
   ...row('the session ends', deletion),
-  // Automatic deletion of TTL znodes and containers. The container case omits the child watch on the container, because that watch has
-  // already fired when the last child was deleted.
+  // Cases for the automatic deletion of TTL znodes and containers. The container case omits the child watch on the container, because that
+  // watch already fired when the last child was deleted.
   ...row('its time is over', deletion),
   ...row('its last child goes', Object.fromEntries(Object.entries(deletion).filter(([watch]) => watch !== 'child n'))),
   ...row('setAcl', {

@@ -14,7 +14,7 @@ const [container] = statefulSet.spec?.template.spec?.containers ?? [];
 export const readinessPath = container?.readinessProbe?.httpGet?.path ?? '';
 export const livenessPath = container?.livenessProbe?.httpGet?.path ?? '';
 
-/** The maximum number of pods, which is one more than the maximum cluster size. */
+/** The maximum number of pods, which is one more than the maximum number of replicas in a Grove cluster. */
 const PODS_MAX = 10;
 const READY_WITHIN_MS = 30_000;
 

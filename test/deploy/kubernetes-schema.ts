@@ -57,7 +57,7 @@ function kindOf({ object }: Manifest): (typeof kinds)[keyof typeof kinds] {
   return kind;
 }
 
-/** Validates an object against the Kubernetes schema. Returns the violation, or null if the object is valid. */
+/** Validates an object against the Kubernetes schema. Returns the validation error, or null if the object is valid. */
 export function schemaViolation(manifest: Manifest): string | null {
   const { model: Model } = kindOf(manifest);
   try {

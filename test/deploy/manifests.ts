@@ -17,7 +17,7 @@ export interface Manifest {
   readonly object: { readonly apiVersion: string; readonly kind: string; readonly metadata: { readonly name: string } };
 }
 
-/** Uncomments the optional YAML in a manifest: comment lines that continue with `- ` or with further indentation. */
+/** Uncomments the optional YAML in a manifest. A comment line is optional YAML if its text starts with `- ` or is indented. */
 export function withOptions(text: string): string {
   return text.replace(/^( *)# (?=- | {2})/gm, '$1');
 }

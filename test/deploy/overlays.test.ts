@@ -54,7 +54,7 @@ const hasKubectl = spawnSync('kubectl', ['kustomize', '--help']).status === 0;
       return {
         env: container?.env?.filter(({ name }) => name.includes('_TLS_')),
         mounts: container?.volumeMounts?.filter(({ name }) => name.endsWith('-tls')),
-        // Ignore the mode: kubectl parses 0440 as octal, following YAML 1.1.
+        // Do not compare the volume's file mode, because kubectl follows YAML 1.1 and parses 0440 as octal, unlike this test's YAML parser.
         volumes: pod?.volumes?.flatMap(({ name, secret }) => (secret === undefined ? [] : [[name, secret.secretName]])),
       };
     };

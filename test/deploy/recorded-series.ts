@@ -8,8 +8,8 @@ const INTERVAL_S = 15;
 const ENDED = 'stale';
 
 /**
- * Records metrics from real replicas on a virtual timeline. Each scrape can be repeated as several samples, 15 s apart, so that short test
- * events get production-like durations.
+ * Records metrics from real replicas on a virtual timeline. Each scrape can be repeated as several samples, 15 s apart, so that a short
+ * event in a test appears to last as long as it would in production.
  */
 export class RecordedSeries {
   private readonly series = new Map<string, string[]>();
@@ -35,7 +35,10 @@ export class RecordedSeries {
     this.scrapes += times;
   }
 
-  /** Writes a `promtool test rules` file that expects exactly the given alerts at each second. Alerts that match `leftOut` are ignored. */
+  /**
+   * Writes a `promtool test rules` file. `firing` maps a time, in seconds, to the exact set of alerts that must be firing at that time.
+   * Alerts that match the pattern `leftOut` are ignored.
+   */
   writeTest(directory: string, firing: ReadonlyMap<number, readonly string[]>, leftOut: string): string {
     mkdirSync(directory, { recursive: true });
     const file = join(directory, 'rules-test.json');

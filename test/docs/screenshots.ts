@@ -20,7 +20,10 @@ const configuration = {
   '/config/rate-limits': { requestsPerSecond: 500, burst: 100 },
 };
 
-/** Creates configuration, a service with one instance per worker, and a lock that the first worker holds and the others wait for. */
+/**
+ * Creates the sample data: configuration znodes, a service with one instance per worker, and a lock. The first worker holds the lock, and
+ * the others wait for it.
+ */
 async function populate(workers: readonly Recipes[]): Promise<void> {
   for (const [path, value] of Object.entries(configuration))
     await workers[0]?.client.create(path, JSON.stringify(value), { parents: true });

@@ -21,7 +21,7 @@ const TOKENS: readonly [Uint8Array, ...Uint8Array[]] = [
   Uint8Array.of(0xfa, 0x07, 0x02, 0x41, 0x42),
   Uint8Array.of(0xfb, 0x07, 0xfc, 0x07),
   Uint8Array.of(0xfd, 0x07, 1, 2, 3, 4),
-  // Invalid UTF-8, a NUL byte, a surrogate, dots and slashes.
+  // Invalid UTF-8 (an overlong encoding, a surrogate and an out-of-range code point), and invalid path fragments with dots and slashes.
   Uint8Array.of(0xc0, 0xaf),
   Uint8Array.of(0xed, 0xa0, 0x80),
   Uint8Array.of(0xf4, 0x90, 0x80, 0x80),

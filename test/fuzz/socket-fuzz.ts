@@ -60,7 +60,10 @@ const JSON_REQUESTS = [
     `POST ${COORDINATION}/${method} HTTP/1.1\r\nhost: a\r\ncontent-type: ${type}\r\nconnect-timeout-ms: 200\r\ncontent-length: ${body.length}\r\n\r\n${body}`,
   ),
 );
-/** The CLI commands to mutate. They use a dedicated znode, because a mutated command may revoke permissions on it. */
+/**
+ * The CLI commands to mutate. They use a dedicated znode, because a mutated command may revoke the permissions on the znode that it
+ * operates on.
+ */
 const COMMANDS = [
   'create /cli x',
   'get /commands',

@@ -25,8 +25,8 @@ const keyPem = (): Buffer =>
   Buffer.from(generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey.export({ type: 'pkcs8', format: 'pem' }));
 
 /**
- * Corrupts one of the certificate, key and CA files. An error must be a single line that names the flag and reveals no key material. An
- * accepted CA bundle must be usable by a listener.
+ * Corrupts the certificate file, the key file or the CA file. Any resulting error must be a single line that names the flag and reveals no
+ * key material. A CA bundle that passes validation must be usable by a listener.
  */
 export const tlsTarget: Target = {
   name: 'tls',
@@ -56,8 +56,8 @@ export const tlsTarget: Target = {
             !message.includes('-----') && !message.includes(good.key.toString().slice(40, 60)),
             `the error reveals file contents: ${message}`,
           );
-          // This error means that the certificate and the CA bundle were accepted and only the key is wrong, so the CA bundle must be
-          // usable.
+          // This error means that only the key is wrong, and that the certificate and the CA bundle passed validation. Check that the CA
+          // bundle is actually usable.
           if (message.includes('does not match the certificate'))
             createSecureContext({ ca: corruptedRole === 'ca' ? Buffer.from(input) : good.ca });
         }

@@ -261,7 +261,8 @@ export const zooKeeperTarget: Target = {
           readConnectRequest(new JuteReader(input));
           readConnectResponse(new JuteReader(input));
           for (let type = 0; type < 110; type += 1) readResult(new JuteReader(input), type);
-          // Send the input as the first packet, or one or more times in the same chunk as a connect packet.
+          // Send the input on a new connection, either as the first packet or after a connect packet. In the second case, one chunk
+          // contains the connect packet and one or more copies of the input.
           const first = open();
           const behind = Buffer.concat([connectPacket(), ...Array.from({ length: 1 + random.below(6) }, () => packet(input))]);
           first.give([input, packet(input), behind][random.below(3)] ?? behind);

@@ -13,8 +13,8 @@ const VIOLATIONS_MAX = 5;
  * Checks mutual exclusion (guarantee P12) for one exclusive lock. All clients run in one process, so their claims are compared at the same
  * instant.
  *
- * If an operator deletes a client's lock node, that client and the next holder may both consider the lock theirs, but only until the
- * evicted client next tries to renew it.
+ * If an operator deletes a client's lock node, that client and the next holder may both believe that they hold the lock. This is allowed
+ * only until the evicted client next tries to renew the lock.
  */
 export class ExclusionMonitor {
   readonly violations: string[] = [];
@@ -22,8 +22,8 @@ export class ExclusionMonitor {
   readonly violated = new AbortController();
   private readonly claims = new Set<Claim>();
   /**
-   * Maps each lock node that an operator has started to delete to the time at which the deletion was acknowledged (Infinity while it is
-   * pending).
+   * For each lock node that an operator has started to delete, the time at which the deletion was acknowledged, or Infinity while the
+   * deletion is pending.
    */
   private readonly evictions = new Map<string, number>();
   /** Maps each user whose access is currently revoked to the time at which the revocation was acknowledged. */

@@ -52,8 +52,8 @@ export class HoldClient {
     const credentials = [{ scheme: 'password', credential: encodeUtf8(`${user}:${user}`) }];
     const request = { path: LOCK_PATH, id, kind: 'exclusive', permits: 0, timeoutMs: LOCK_TIMEOUT_MS, data: null, waitMs: 0 } as const;
     const response = await environment.hold(this.replica, { ...request, token, release, credentials });
-    // Switch replicas only after a failure or occasionally at random, so that most calls exercise the replica's cached copy of the lock
-    // node.
+    // Switch replicas only after a failure, or occasionally at random. Most calls then go to the same replica as the previous call, and so
+    // exercise that replica's cached copy of the lock node.
     if (response === null || environment.random() < 0.1) this.replica = (this.replica + 1) % environment.replicaCount;
     return response;
   }

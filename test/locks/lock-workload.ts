@@ -101,7 +101,7 @@ export class LockWorkload {
     );
   }
 
-  /** Deletes a lock node, usually the holder's, or closes its session. */
+  /** Picks a lock node, usually the holder's, and either deletes the node or closes the session that owns it. */
   private async evict(): Promise<void> {
     const { environment, monitor } = this;
     const { client } = environment.operator;

@@ -6,8 +6,8 @@ interface HoldCallSteps {
 }
 
 /**
- * Injects a deliberate bug: the Hold RPC confirms the session concurrently with reading the lock node, so it can return HELD for a lock
- * node that has been deleted.
+ * Injects a deliberate bug: the Hold RPC checks that the session is alive while it is still reading the lock node, instead of afterwards.
+ * The RPC can therefore return HELD for a lock node that has been deleted.
  */
 export function plantRenewalFault(): void {
   const steps = HoldCall.prototype as unknown as HoldCallSteps;

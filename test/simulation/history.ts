@@ -57,7 +57,7 @@ export type SessionEntry =
   | ({ readonly type: 'event'; readonly watch: WatchName } & ObservedEvent)
   /** The session connected to a replica. */
   | { readonly type: 'started'; readonly replica: number; readonly generation: number; readonly zxid: number }
-  /** A persistent or recursive watch was lost because the history was compacted. */
+  /** A persistent or recursive watch was lost because the server's watch history was compacted. */
   | { readonly type: 'lost'; readonly watch: WatchName };
 
 /** Everything that a session's client received, in order, across all of its connections. */

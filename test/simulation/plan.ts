@@ -95,7 +95,7 @@ export interface SimulationPlan {
   readonly watchers: number;
   /** Whether the limits on queues, backlogs and the watch history are small enough to be reached. */
   readonly smallBounds: boolean;
-  /** Faults are injected until this time. Then they are healed and the cluster must converge. */
+  /** Faults are injected until this time. After that, all faults are healed and the cluster must converge. */
   readonly faultsEndMs: number;
   /** Mean time between faults. */
   readonly faultEveryMs: number;
@@ -199,7 +199,8 @@ const JOURNAL_PAGES = [8, 64] as const;
 export function planOf(seed: number, planted: PlantedFault | null = null): SimulationPlan {
   const random = new SeededRandom(seed, 1);
   const weights: Record<Fault, number> = { ...WEIGHTS };
-  // Each seed disables some faults, because one fault can mask a bug that another would expose.
+  // The loop below uses these random streams to disable some faults for each seed, because one fault can mask a bug that another would
+  // expose.
   const membershipRandom = new SeededRandom(seed, 3);
   const journalRandom = new SeededRandom(seed, 5);
   const ofVersions = new SeededRandom(seed, 6);

@@ -32,7 +32,7 @@ export interface ReplayResult {
   /** Expected response to each session write with a sequence number, keyed by `writeKey`. */
   readonly numbered: ReadonlyMap<string, ReferenceAnswer>;
   /**
-   * Expected responses to writes that have a request ID, keyed by request ID and then by zxid. An ID has several responses only if it
+   * Expected responses to writes that have a request ID, keyed by request ID and then by zxid. An ID has several responses only if the ID
    * expired between attempts.
    */
   readonly identified: ReadonlyMap<string, ReadonlyMap<number, ReferenceAnswer>>;
@@ -42,7 +42,7 @@ export interface ReplayResult {
   readonly sessionEnds: ReadonlyMap<number, SessionEnd>;
   /** The last known identities of each session. */
   readonly identities: ReadonlyMap<number, readonly string[]>;
-  /** Expected response to each read, at the zxid that it returned. */
+  /** Expected response to each read, evaluated at the zxid of the actual response. */
   readonly reads: ReadonlyMap<RequestRecord, ReferenceAnswer>;
   /** The complete list of children at the response's zxid, for requests with pagination, data or Stat. */
   readonly listings: ReadonlyMap<RequestRecord, ReferenceListing>;
@@ -181,7 +181,8 @@ export function replay(blocks: readonly DurableBlock[], reads: readonly RequestR
     },
     onEntry: (origin, entry) => {
       zxid++;
-      // Skip duplicate and out-of-order entries entirely. A skipped entry does not even advance the time to its block's timestamp.
+      // Skip duplicate and out-of-order entries entirely. A skipped entry does not even advance the tree's time to the timestamp of its log
+      // block.
       if (isNext(origins, origin)) apply(entry);
       readUpTo(zxid);
     },

@@ -6,8 +6,9 @@ import { runSeeds } from './runner';
 import { describeViolation } from './summary';
 
 /**
- * Number of seeds that `npm test` runs. The range is derived from the commit hash, so each commit tries different seeds reproducibly. Use
- * `npm run simulate` to run more. Seeds run as compiled code in separate processes, which is several times faster than Jest's sandbox.
+ * Number of seeds that `npm test` runs. The seed range is derived from the commit hash, so each commit tries different seeds, but a run is
+ * reproducible. Use `npm run simulate` to run more seeds. Seeds run as compiled code in separate processes, which is several times faster
+ * than running them in Jest's sandbox.
  */
 const SEEDS = 60;
 const from = 1_000 + Number.parseInt(commit().slice(0, 7), 16) * SEEDS;

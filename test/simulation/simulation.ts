@@ -59,11 +59,14 @@ const DRAIN_MS_MAX = 15_000;
 const WORKLOAD_MS_MAX = 90_000;
 const CONVERGENCE_MS_MAX = 10_000;
 const STEP_MS = 100;
-/** Time limit for cloned replicas to exit. Peers repeat their identity check of a clone every second. */
+/**
+ * Time limit for a cloned replica to exit instead of running alongside its original. Peers repeat their identity check of a clone every
+ * second.
+ */
 const COPIES_END_MS_MAX = 5_000;
 /**
- * Time limit for detecting a diverged replica. It is long enough for two state digest checkpoints and for the peers to report their
- * digests.
+ * Time limit for detecting a diverged replica. It is long enough for two state checksum checkpoints to be recorded and for the peers to
+ * report their checksums.
  */
 const DIVERGENCE_MS_MAX = 15_000;
 
@@ -78,7 +81,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
   private readonly history = new History();
   private readonly logs = new Map<number, DurableLog>();
   private readonly journals = new Map<number, JournalOverlay>();
-  /** Number of startups that replayed journal records missing from the store. */
+  /** Number of replica startups that replayed journal records because those records were missing from the store. */
   private journalsReplayed = 0;
   private readonly replicas: SimulatedReplica[] = [];
   private readonly users: Clients;
@@ -406,12 +409,13 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
 
   onStateExposed(replica: SimulatedReplica, process: ReplicaProcess, zxid: number): void {
     this.divergence.onStateExposed(process);
-    // Return early if the cached values show that the zxid is applied and durable. They usually do, and `status()` is expensive.
+    // Return early if the cached values show that the zxid is applied and durable. This is the usual case, and it avoids the expensive
+    // `status()` call.
     if (zxid <= process.appliedIndex && this.answerAfterCommit.isKnownDurable(zxid)) return;
     const status = process.engine?.status();
     if (status === undefined) return;
-    // Also consider `digestZxid`. A response can be sent partway through applying a log block, when the state is ahead of `appliedIndex`,
-    // the end of the last fully applied block.
+    // Also consider `digestZxid`, because `appliedIndex` only marks the end of the last fully applied log block. A response can be sent
+    // partway through a block, when the state is ahead of `appliedIndex`.
     process.appliedIndex = Math.max(status.appliedIndex, status.digestZxid);
     this.answerAfterCommit.onAnswer({ id: replica.id, appliedIndex: process.appliedIndex, commitIndex: status.commitIndex }, zxid);
   }
@@ -477,8 +481,8 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
     const found = this.replicas[replica - 1];
     const status = found?.status ?? null;
     if (found === undefined || status === null || !status.ready || status.appliedIndex < this.committed.lastIndex - 50) return false;
-    // Being ready is not enough: a replica cannot vote until its log is durably repaired. Until then, losing another data directory would
-    // exceed the fault model.
+    // A ready replica has not necessarily recovered, because it cannot vote until its log is durably repaired. Until then, losing another
+    // replica's data directory would be more than the cluster is designed to tolerate.
     const inside = internalsOf(found);
     return inside?.live?.consensus.raft.damaged === false && inside.recovered?.log.damaged === false && this.areAllVoters(status.config);
   }
@@ -490,7 +494,8 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
   }
 
   private quorum(): number {
-    // The result is a lower bound on the number of durable copies, because it is based on the smallest voter set seen in the run.
+    // The quorum is based on the smallest voter set seen in the run, so the result is a lower bound on the number of durable copies of a
+    // committed entry.
     return Math.floor(Math.min(this.plan.replicas, this.membership.votersMin) / 2) + 1 - (this.faults.recovering === null ? 0 : 1);
   }
 
@@ -506,8 +511,8 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
   }
 
   /**
-   * Whether no replica has pending state. Callers must poll this, because a replica releases a forwarded write slightly after it has sent
-   * the response.
+   * Returns true if no replica has pending state. Callers must poll this method, because a replica releases the state of a forwarded write
+   * slightly after it has sent the response.
    */
   private isIdle(): boolean {
     let found = false;

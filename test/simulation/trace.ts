@@ -7,7 +7,10 @@ export class Trace {
     private readonly nowMs: () => number,
   ) {}
 
-  /** Adds a line. `who` names the source, such as r1 for a replica or c2 for a client. Check `enabled` before building a long message. */
+  /**
+   * Adds a line. `source` names the origin of the event, such as r1 for a replica or c2 for a client. Check `enabled` before building a
+   * long message.
+   */
   add(source: string, message: string): void {
     if (this.enabled) this.lines.push(`${this.nowMs().toFixed(2).padStart(10)} ${source.padEnd(8)} ${message}`);
   }

@@ -30,7 +30,7 @@ export function runTask(task: SeedTask): SeedOutcome {
   }
 }
 
-/** Runs the lock workload for every fourth seed, after its main run has passed. */
+/** For every fourth seed, runs the lock workload after the seed's main run has passed. */
 async function withLockRun(task: SeedTask, outcome: SeedOutcome): Promise<SeedOutcome> {
   if (task.seed % LOCK_RUN_EVERY !== 0 || task.planted !== null || !outcome.ok || outcome.result.violation !== null) return outcome;
   const { violations } = await new LockRun(task.seed).run().catch((error: unknown) => ({ violations: [String(error)] }));

@@ -1,4 +1,7 @@
-/** `node bystander-process.js ENDPOINT PATH`: forked by `Bystander`. Writes to PATH until it is killed. */
+/**
+ * Usage: `node bystander-process.js ENDPOINT PATH`. `Bystander` forks this process, which writes to the znode at PATH until the process is
+ * killed.
+ */
 import { connect, type GroveClient } from '@grove/client';
 import { pause } from '../cluster/until';
 import type { BystanderReport } from './bystander';

@@ -2,7 +2,7 @@ import { fork, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 
-/** The reply that `bystander-process.ts` sends for every message from its parent. */
+/** The reply that `bystander-process.ts` sends in response to each message from its parent process. */
 export interface BystanderReport {
   /** The highest write latency since the last report, including a write still in flight, in ms. */
   readonly slowestMs: number;
@@ -20,7 +20,7 @@ export class Bystander {
     this.ended = once(child, 'exit').then(() => {
       throw new Error('the bystander process exited; see its error above');
     });
-    // Avoid an unhandled rejection on a normal stop, when no report is pending.
+    // On a normal stop, no pending report is awaiting `ended`, so handle the rejection here to avoid an unhandled rejection.
     this.ended.catch(() => undefined);
   }
 

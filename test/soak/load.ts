@@ -19,7 +19,7 @@ import {
 import { pause } from '../cluster/until';
 
 export interface SoakLoadOptions {
-  /** Client endpoints. Connections to them are dropped periodically. */
+  /** The client endpoints of the replicas. The test periodically drops the connections to these endpoints. */
   readonly endpoints: readonly string[];
   readonly steadySessions: number;
   readonly churners: number;

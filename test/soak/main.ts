@@ -23,8 +23,8 @@ size and event loop delay, then "flat" or what grew, based on a linear regressio
 `;
 
 /**
- * Replica flags that set small limits, so that bounded resources fill up in the first half of the run, even on a slow machine. Growth in
- * the second half then indicates a leak.
+ * Replica flags that set small limits, so that bounded resources fill up in the first half of the run, even on a slow machine. Any growth
+ * in resource usage during the second half then indicates a leak.
  */
 const FLAGS = {
   'history-max-bytes': 2 * 1024 * 1024,

@@ -19,12 +19,12 @@ export interface OverloadOptions {
 const TIMEOUT_MS = 30_000;
 /** The default minimum election timeout. A replica whose event loop stalls for longer is considered down. */
 const STALL_MS_MAX = 300;
-/** The highest write latency allowed during overload for the bystander, a separate session with a light load. */
+/** The highest write latency allowed for the bystander (a separate session with a light load) while the cluster is overloaded. */
 const SMALL_WRITE_MS_MAX = 3_000;
 const MIB = 1024 * 1024;
 /**
- * The memory growth allowed per replica in each overload scenario. It is twice the replica's limit on data buffered for clients that are
- * not reading, to allow for connection overhead.
+ * The memory growth allowed per replica in each overload scenario. A replica limits the data that it buffers for clients that are not
+ * reading. This value is twice that limit, to allow for connection overhead.
  */
 const GROWTH_MIB_MAX = 512;
 const SLOW_READERS = 100;

@@ -1,4 +1,4 @@
-/** One measurement of one replica, with its time in seconds since the start. */
+/** One measurement of one replica, with its time in seconds since the start of the run. */
 export interface Sample {
   readonly atSeconds: number;
   readonly value: number;

@@ -2,7 +2,10 @@ import { join } from 'node:path';
 import { repositoryRoot } from '../setup.mjs';
 import { code, codeBlock, page, prose } from './markdown.mjs';
 
-/** The workspace packages that make up `grovekeeper`, and the exports that it re-exports from each package (default: all). */
+/**
+ * The workspace packages that make up the published `grovekeeper` package, and the names that are re-exported from each of them (default:
+ * all exports).
+ */
 const PACKAGES = [
   { title: 'Client', name: 'client' },
   { title: 'Recipes', name: 'recipes' },

@@ -18,7 +18,8 @@ export class AtomicFile {
   ) {}
 
   /**
-   * Starts writing a file. Throws a BackupError if it already exists, unless `replaces` is true. A symbolic link is followed, not replaced.
+   * Starts writing a file. Throws a BackupError if the file already exists, unless `replaces` is true. If `name` is a symbolic link, the
+   * link is kept and its target is written.
    */
   static async begin(name: string, replaces: boolean): Promise<AtomicFile> {
     if (!replaces) await refuseExisting(name);

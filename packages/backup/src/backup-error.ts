@@ -1,5 +1,6 @@
 /**
- * Thrown if a backup file is invalid, incomplete or cannot be created. The message names the file, the problem and, if known, its offset.
+ * Thrown if a backup file is invalid or incomplete, or cannot be created. The message names the file and the problem, and includes the
+ * offset of the problem if it is known.
  */
 export class BackupError extends Error {
   constructor(

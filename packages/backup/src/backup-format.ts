@@ -10,8 +10,8 @@ import type { BackupHeader } from './backup-header';
 export const FORMAT = 1;
 
 /**
- * Matches the first line of a backup. This line must stay the same in all future formats, so that any Grove version can report the format
- * of a file and the version that wrote it.
+ * Matches the first line of a backup. This line must stay the same in all future formats, so that any Grove version can report which format
+ * a file has and which version wrote the file.
  */
 const FIRST = /^Grove backup, format (\d{3}): (\d{8}) bytes of header, crc32 ([0-9a-f]{8})\n$/;
 const FIRST_BEGINNING = 'Grove backup, format ';
@@ -24,8 +24,8 @@ export const LAST_BYTES = 85;
 const CRC_DIGITS = 8;
 
 /**
- * Chunk header: kind (1 byte), then stored length, uncompressed length and a CRC of these fields and the payload (little-endian uint32
- * each).
+ * Size of a chunk header. The header holds the kind (1 byte), the stored length, the uncompressed length, and a CRC that covers the
+ * preceding fields and the payload. The lengths and the CRC are little-endian uint32 values.
  */
 export const CHUNK_HEAD_BYTES = 13;
 const CRC_OFFSET = 9;
@@ -122,8 +122,8 @@ export function parseEnd(line: Buffer): (BackupEnd & { readonly isIntact: (crc: 
 }
 
 /**
- * Returns true if a last line that cannot be parsed still has some of its fixed text at the expected offset. In that case the end of the
- * file is present, so the file is corrupted rather than truncated.
+ * Returns true if an unparsable last line still has some of its fixed text at the expected offset. In that case the end of the file is
+ * present, so the file is corrupted rather than truncated.
  */
 export function endsLikeBackup(line: Buffer): boolean {
   const text = line.toString('latin1');

@@ -4,7 +4,7 @@ import type { ClusterMember } from '@grove/wire';
 export interface BackupHeader {
   /** The cluster's name. */
   readonly cluster: string;
-  /** Time of the last write in the backup according to the cluster's clock, in Unix milliseconds. */
+  /** Time of the last write that the backup includes, in Unix milliseconds, according to the cluster's clock. */
   readonly timeMs: number;
   /** The zxid of the last write in the backup. */
   readonly zxid: number;
@@ -15,7 +15,7 @@ export interface BackupHeader {
   readonly digest: string;
   /** The cluster's feature level (the version number that determines which replicated features are enabled). */
   readonly featureLevel: number;
-  /** ID of a recovered or restored cluster. Empty for a cluster that was bootstrapped from scratch. */
+  /** The cluster's ID, if the cluster was recovered or restored. Empty if the cluster was bootstrapped from scratch. */
   readonly clusterId: string;
   /** IDs of the earlier clusters that this cluster's data came from. */
   readonly earlierClusterIds: readonly string[];

@@ -77,7 +77,7 @@ test('the first and last lines are human-readable, and only the owner can read t
   expect(readdirSync(directory)).toEqual(['a.backup']);
 });
 
-/** Reads each file and returns the reasons why they were rejected. */
+/** Reads each file and returns the reason why each one was rejected. */
 async function faultsOf(files: readonly Uint8Array[]): Promise<string[]> {
   const faults: string[] = [];
   for (let first = 0; first < files.length; first += 64) {

@@ -73,7 +73,7 @@ export function openBackup(file: string): Promise<OpenedBackup> {
   });
 }
 
-/** The location of the chunks in the file, and their totals according to the last line. */
+/** The location of the chunks in the file, and their number and total size according to the file's last line. */
 interface ChunkRegion extends BackupEnd {
   readonly file: string;
   readonly start: number;
@@ -137,7 +137,7 @@ async function readBeginning(
   return { header, start };
 }
 
-/** Yields each verified chunk as it is stored, then verifies the checksum of the entire file. */
+/** Verifies each chunk and yields it without decompressing it. After the last chunk, verifies the checksum of the entire file. */
 async function* storedChunks(stored: ChunkRegion): AsyncGenerator<StoredChunk> {
   const { file, start, lastStart } = stored;
   const handle = await open(file, 'r');

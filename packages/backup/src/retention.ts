@@ -12,8 +12,8 @@ const ABANDONED_PART = new RegExp(`${NAME.source.slice(0, -1)}\\.[0-9a-f]{8}\\${
 const ABANDONED_AFTER_MS = 24 * 3_600_000;
 
 /**
- * Returns a name such as `grove-20261222T043000Z-4711.backup`: cluster, save time, last zxid. The names of one cluster sort
- * chronologically.
+ * Returns a name such as `grove-20261222T043000Z-4711.backup`, which consists of the cluster name, the save time and the last zxid. The
+ * backup names of one cluster sort chronologically.
  */
 export function backupName({ cluster, zxid }: Pick<BackupHeader, 'cluster' | 'zxid'>, nowMs: number): string {
   const time = new Date(nowMs).toISOString().replace(/\.\d+|[-:]/g, '');

@@ -22,7 +22,10 @@ export function sizesOf(state: SavedState, root = '/'): StateSizes {
   const kinds: Record<string, number> = {};
   const subtrees: SubtreeSize[] = [];
   let bytes = 0;
-  /** Ancestors of the current znode, root first. Each entry holds the running totals from when the traversal reached that ancestor. */
+  /**
+   * Ancestors of the current znode, root first. Each entry records the znode and byte totals at the moment the traversal reached that
+   * ancestor.
+   */
   const ancestors: { readonly path: string; readonly prefix: string; readonly znodesBefore: number; readonly bytesBefore: number }[] = [];
   let znodes = 0;
   const leave = (): void => {

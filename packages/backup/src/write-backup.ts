@@ -98,7 +98,7 @@ async function* mergeSmallChunks(chunks: AsyncIterable<Uint8Array> | Iterable<Ui
   if (bytes > 0) yield Buffer.concat(waiting);
 }
 
-/** Compresses a chunk, unless that saves less than 10%: uncompressed chunks are faster to read. */
+/** Compresses a chunk. If compression saves less than 10%, the chunk is stored uncompressed, which is faster to read. */
 async function pack(chunk: Uint8Array): Promise<readonly Uint8Array[]> {
   const deflated = await deflate(chunk, { level: constants.Z_BEST_SPEED });
   const isSmaller = deflated.length + CHUNK_HEAD_BYTES < chunk.length * 0.9;

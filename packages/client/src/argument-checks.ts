@@ -42,8 +42,8 @@ export function checkFunction(value: unknown, name: string): void {
 }
 
 /**
- * Validates an options object. Null and undefined values count as absent. An unknown key is allowed, because callers share objects between
- * calls, unless it looks like a misspelling of an absent option.
+ * Validates an options object. Null and undefined values count as absent. Unknown keys are allowed, because callers share options objects
+ * between different calls. However, an unknown key is rejected if it looks like a misspelling of an option that is absent.
  * @internal
  */
 export function checkOptions(options: unknown, types: OptionTypes): void {

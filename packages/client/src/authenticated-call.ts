@@ -5,7 +5,9 @@ import type { MembershipOptions } from './membership';
 import { channelCredentials } from './tls';
 import { ANSWER_MS, unaryCall } from './unary';
 
-/** Makes one unary call with credentials. `timeoutMs` includes the time that token sources take to return their tokens. */
+/**
+ * Makes one unary call with credentials. The `timeoutMs` limit also covers the time spent waiting for token sources to return their tokens.
+ */
 export async function authenticatedCall<T>(
   endpoint: string,
   method: string,

@@ -23,7 +23,7 @@ const stat: Stat = {
 const DATA_CHANGED = 3;
 const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-/** Runs `work` with a client whose server frames are scripted by the test. */
+/** Runs `work` with a client on a fake transport, so that the test controls which frames the client receives. */
 async function withFrames(work: (client: GroveClient, transport: FakeTransport, core: SessionCore) => Promise<void>): Promise<void> {
   const transport = new FakeTransport();
   const core = new SessionCore(
@@ -39,7 +39,7 @@ async function withFrames(work: (client: GroveClient, transport: FakeTransport, 
   }
 }
 
-/** Wraps a promise in `levels` async functions, each of which delays the continuation. */
+/** Wraps a promise in `levels` nested async functions. Each level delays the code that awaits the result. */
 async function wrapped<T>(value: Promise<T>, levels: number): Promise<T> {
   return levels === 0 ? value : await wrapped(value, levels - 1);
 }

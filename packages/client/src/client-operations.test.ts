@@ -200,7 +200,7 @@ describe('watches', () => {
     await second.remove();
     await second.remove();
     expect([await has('data'), await has('persistent'), await has('persistentRecursive')]).toEqual([true, false, true]);
-    // The client's registry also still has both watches, so both can be removed locally.
+    // The client's own watch registry must still hold the data watch and the recursive watch. Verify this by removing both locally.
     server.stop();
     while (client.state === 'CONNECTED') await new Promise((resolve) => setTimeout(resolve, 5));
     await client.removeWatches('/w', { type: 'data', local: true });

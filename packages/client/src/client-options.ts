@@ -13,7 +13,7 @@ export interface ConnectOptions extends Partial<Omit<SessionOptions, 'endpoints'
   readonly endpoints: Endpoints;
   /** Time limit for opening and authenticating the session, in milliseconds. Default: 10,000. */
   readonly connectTimeoutMs?: number;
-  /** Aborts `connect`, which rejects with the signal's reason. It has no effect after `connect` has resolved. */
+  /** Aborts `connect`, which then rejects with the signal's reason. The signal has no effect after `connect` has resolved. */
   readonly signal?: AbortSignal;
   /** TLS settings. Default: plaintext. */
   readonly tls?: TlsOptions;
@@ -101,7 +101,7 @@ export interface ChildrenPage {
 export interface CreateOptions {
   /** Delete the znode when this session ends. Default: false. */
   readonly ephemeral?: boolean;
-  /** Append the parent's ten-digit creation counter to the name. Default: false. */
+  /** Append a ten-digit sequence number to the name. The number comes from the parent's counter of created children. Default: false. */
   readonly sequential?: boolean;
   /** Delete the znode automatically some time after its last child is deleted. Default: false. */
   readonly container?: boolean;
@@ -144,8 +144,8 @@ export interface AddWatchOptions {
   /** The event types to report. Default: all types that the watch supports. */
   readonly types?: readonly WatchEventType[];
   /**
-   * Include the new data and Stat in events. An event that is replayed after a reconnect has `dataAbsent` set if the server no longer
-   * retains its data. Default: false.
+   * Include the new data and Stat in events. If an event is replayed after a reconnect and the server no longer retains its data, the event
+   * has `dataAbsent` set. Default: false.
    */
   readonly withData?: boolean;
   /** Include the previous data in events. Default: false. */
@@ -161,8 +161,8 @@ export interface RemoveWatchesOptions {
   /** The type of watches to remove. Default: `any`. */
   readonly type?: WatcherType;
   /**
-   * If the client is disconnected, remove the watches locally instead of waiting for a connection. They are then not restored after
-   * reconnecting. Default: false.
+   * If the client is disconnected, remove the watches locally instead of waiting for a connection. The removed watches are not restored
+   * when the client reconnects. Default: false.
    */
   readonly local?: boolean;
 }

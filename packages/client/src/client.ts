@@ -47,7 +47,8 @@ function versionOf(options: VersionOption): number | null {
 }
 
 function createOperation(path: string, data: DataInput | null, options: CreateOptions): Extract<Operation, { readonly type: 'create' }> {
-  // Accept 0 in place of the options: it is ZooKeeper's flag for a persistent znode, which is also the default here.
+  // Accept 0 in place of the options object. In ZooKeeper, 0 is the flag for a persistent znode, and Grove creates a persistent znode by
+  // default.
   if ((options as unknown) !== 0) checkOptions(options, createTypes);
   const { ephemeral = false, container = false, ttlMs } = options;
   if (Number(ephemeral) + Number(container) + Number(ttlMs !== undefined) > 1) {
@@ -124,7 +125,7 @@ const captureSettlers = (resolve: (value: never) => void, reject: (error: Error)
  */
 export class GroveClient {
   private readonly closeRequest = new AbortController();
-  /** Aborted as soon as `close` is called, before the cluster deletes the session's ephemeral znodes. */
+  /** A signal that is aborted as soon as `close` is called, before the cluster deletes the session's ephemeral znodes. */
   readonly closing: AbortSignal = this.closeRequest.signal;
   /**
    * The credentials that the server has accepted. They are kept for watch streams, which have no session and must authenticate separately.
@@ -281,8 +282,8 @@ export class GroveClient {
           watch: isFirst && typeof watch === 'function',
           pageSize: options.pageSize ?? PAGE_SIZE,
           ...(pageToken !== undefined && { pageToken }),
-          // When data is requested, also request the Stat. Only its null Stat distinguishes an unreadable child from a child with empty
-          // data.
+          // When data is requested, also request the Stat. A null Stat is the only way to distinguish an unreadable child from a child with
+          // empty data.
           ...(withData && { withData }),
           ...((withData || options.withStat === true) && { withStat: true }),
         }),
@@ -314,7 +315,7 @@ export class GroveClient {
   }
 
   /**
-   * Returns the unsorted paths of this session's ephemeral znodes that start with `prefix` (default: all).
+   * Returns the paths of this session's ephemeral znodes, unsorted. Only paths that start with `prefix` are included (default: all paths).
    * @throws {@link GroveError} LISTTOOLONG.
    */
   getEphemerals(prefix = '', options: FreshnessOptions = {}): Promise<{ readonly paths: readonly string[]; readonly zxid: number }> {
@@ -411,7 +412,7 @@ export class GroveClient {
   }
 
   /**
-   * Sets the quota of a subtree, including its root, replacing any previous limits.
+   * Sets the quota of a subtree, replacing any previous limits. The subtree's root counts toward the quota.
    * @throws {@link GroveError} NONODE, NOAUTH, or BADARGUMENTS if an ancestor or descendant has a quota.
    */
   setQuota(path: string, limits: QuotaLimits): Promise<{ readonly zxid: number }> {
@@ -427,7 +428,8 @@ export class GroveClient {
   }
 
   /**
-   * Returns the quotas on `path`, its ancestors and its descendants, with their usage. The default, `/`, lists all quotas.
+   * Returns the quotas that are set on `path`, its ancestors and its descendants, with the current usage of each quota. The default path,
+   * `/`, lists all quotas.
    * @throws {@link GroveError} NOAUTH.
    */
   listQuotas(path = '/', options: FreshnessOptions = {}): Promise<readonly QuotaUse[]> {
@@ -459,7 +461,7 @@ export class GroveClient {
 
   /**
    * Adds a persistent watch. The listener receives every change once and in order, including across reconnects. If the server no longer
-   * retains missed events, the watch is removed and `onLost` is called.
+   * retains the events that were missed during a disconnection, the watch is removed and `onLost` is called.
    */
   async addWatch(path: string, listener: WatchListener, options: AddWatchOptions = {}): Promise<WatchHandle> {
     checkFunction(listener, 'the listener');
@@ -556,9 +558,9 @@ export class GroveClient {
   }
 
   /**
-   * Sends an operation. If `operation` is a function that throws, the promise rejects. Public methods should return this promise directly.
-   * Chaining a second promise onto it would change the order in which callers resume (see `delivery-order.ts`), and would cost as much as
-   * decoding the response.
+   * Sends an operation. If `operation` is a function that throws, the returned promise rejects. Public methods should return that promise
+   * directly. Chaining a second promise onto it would change the order in which callers resume (see `delivery-order.ts`), and would cost as
+   * much as decoding the response.
    */
   private call<Type extends OperationType, Value>(
     operation: OperationOf<Type> | (() => OperationOf<Type>),

@@ -5,7 +5,10 @@ import type { Auth } from './client-options';
 import { TIMER_MS_MAX } from './node-clock';
 import { GroveError } from './session';
 
-/** Like `credentialsOf`, but rejects with OPERATIONTIMEOUT if a token function has not returned in time, or with the reason of `signal`. */
+/**
+ * Like `credentialsOf`, but rejects with OPERATIONTIMEOUT if a token source does not return within `timeoutMs`. If `signal` is aborted,
+ * rejects with the signal's reason.
+ */
 export function credentialsWithin(auth: readonly Auth[] | undefined, timeoutMs: number, signal?: AbortSignal): Promise<Credential[]> {
   let timer: NodeJS.Timeout | undefined;
   let abort = (): void => undefined;

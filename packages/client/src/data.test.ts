@@ -86,7 +86,7 @@ test('bytes are not copied before they are encoded', () => {
 
 describe('memory retained from a large message', () => {
   const heldBytes = (bytes: Uint8Array): number => bytes.buffer.byteLength;
-  /** Small buffers share Node's pool, whose size depends on the version. Allow a few bytes for alignment. */
+  /** Small buffers are allocated from Node's buffer pool, whose size depends on the Node version. Allow a few extra bytes for alignment. */
   const poolBytesMax = Buffer.poolSize + 64;
 
   test('is bounded for small data, children, pages and multiRead results', async () => {

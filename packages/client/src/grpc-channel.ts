@@ -13,7 +13,7 @@ export const RECEIVE_BYTES_MAX = 16 * 1024 * 1024;
 
 export const KEEPALIVE_MS = 20_000;
 export const KEEPALIVE_TIMEOUT_MS = 5_000;
-/** The HTTP/2 flow-control window. It fits an entire server frame, unlike the default of 64 KiB. */
+/** The size of the HTTP/2 flow-control window. It is large enough for an entire server frame, whereas the default of 64 KiB is not. */
 export const RECEIVE_WINDOW_BYTES = 4 * 1024 * 1024;
 
 const channelOptions: ClientOptions = {
@@ -23,7 +23,7 @@ const channelOptions: ClientOptions = {
   'grpc.keepalive_timeout_ms': KEEPALIVE_TIMEOUT_MS,
   // Use a dedicated connection, which does not inherit the backoff of earlier connections to the same address.
   'grpc.use_local_subchannel_pool': 1,
-  // Ignore HTTP proxy variables: replicas are on the internal network.
+  // Ignore the HTTP proxy environment variables, because replicas are on the internal network.
   'grpc.enable_http_proxy': 0,
   'grpc-node.flow_control_window': RECEIVE_WINDOW_BYTES,
 };
@@ -65,7 +65,10 @@ export function reasonOf(details: string): string {
   return (cause === undefined || cause === '' ? details : cause).trim();
 }
 
-/** Strips the error name and path that the server prepends for generic gRPC clients. GroveError adds them itself. */
+/**
+ * Strips the error name and path from the start of an error message. The server adds this prefix for generic gRPC clients, but GroveError
+ * adds the same prefix itself.
+ */
 function stripErrorPrefix({ reason, path, message }: { readonly reason: string; readonly path: string; readonly message: string }): string {
   const prefix = path === '' ? reason : `${reason}: ${path}`;
   if (message === prefix) return '';

@@ -29,8 +29,8 @@ export class GrpcTransport implements ClientTransport {
   }
 
   /**
-   * Opens the stream with grpc-js. This is used for the credentials and endpoints that only grpc-js supports. Each attempt uses a new
-   * channel, so that grpc-js's reconnect backoff never delays an attempt.
+   * Opens the stream with grpc-js. This method is used for the kinds of credentials and endpoints that only grpc-js supports. Each attempt
+   * uses a new channel, so that grpc-js's reconnect backoff never delays an attempt.
    */
   private openWithGrpcJs(endpoint: string, events: ConnectionEvents, fields: readonly HeaderField[]): ClientConnection {
     const metadata = new Metadata();

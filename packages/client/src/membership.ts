@@ -29,13 +29,13 @@ const TIMEOUT_MS = 20_000;
 const CONNECT_TIMEOUT_MS = 3_000;
 /** Time limit for reading the membership from one replica. A replica without a leader returns an error before this elapses. */
 const RESPONSE_TIMEOUT_MS = 3_000;
-/** Error codes which mean that the call changed nothing, so it can be retried on another replica. */
+/** The error codes after which a call can be retried on another replica, because the call changed nothing. */
 const RETRYABLE_CODES: ReadonlySet<number> = new Set([ErrorCode.CONNECTIONLOSS, ErrorCode.OPERATIONTIMEOUT]);
 /** How long to wait before retrying when another membership change or a learner promotion is still being committed. */
 const RETRY_DELAY_MS = 100;
 /**
  * The feature level that introduced observers. If the cluster is at a lower level, a replica may be running an older version that silently
- * ignores the newer request fields.
+ * ignores the request fields for observers and voter replacement.
  */
 const LEVEL_OF_OBSERVERS = 2;
 
@@ -50,9 +50,9 @@ export async function listMembers(endpoints: Endpoints, options: MembershipOptio
 }
 
 /**
- * Changes the cluster's membership and returns the result. If another change is in progress, this call waits for it first. A change with
- * `version` is applied at most once. With `dryRun`, the change is evaluated but not applied. Requires a superuser. Default timeout: 20,000
- * ms.
+ * Changes the cluster's membership and returns the resulting membership. If another change is in progress, this call waits for that change
+ * to finish. A change with `version` is applied at most once. With `dryRun`, the change is evaluated but not applied. Requires a superuser.
+ * Default timeout: 20,000 ms.
  * @throws {@link GroveError} NOAUTH, BADARGUMENTS, BADVERSION, NEWCONFIGNOQUORUM, RECONFIGINPROGRESS, or OUTCOMEUNKNOWN if the response was
  * lost. After OUTCOMEUNKNOWN, call {@link listMembers} to find out whether the change was applied.
  */
@@ -62,7 +62,8 @@ export async function changeMembers(endpoints: Endpoints, change: MembershipChan
   const request = asBuffer(encodeMembershipChange(change, call));
   const listRequest = asBuffer(encodeListMembersRequest({ ...call, linearizable: true }));
   return withFailover(endpoints, options, deadlineMs, async (channel, readDeadlineMs) => {
-    // Check that the replica responds to a read first: sending the change to an unresponsive replica would leave its outcome unknown.
+    // First check that the replica responds to a read. If the change were sent to an unresponsive replica, the outcome of the change would
+    // be unknown.
     const { featureLevel } = await read(channel, listRequest, readDeadlineMs);
     if (isExtended(change) && featureLevel < LEVEL_OF_OBSERVERS) throw new GroveError(ErrorCode.BADARGUMENTS, '', FEATURE_LEVEL_TOO_LOW);
     for (;;) {
@@ -171,8 +172,8 @@ function send(channel: Client, method: string, request: Buffer, deadlineMs: numb
 }
 
 /**
- * Converts a gRPC error to a GroveError. A lost connection or a timeout becomes OUTCOMEUNKNOWN, unless the replica itself returned that
- * error.
+ * Converts a gRPC error to a GroveError. CONNECTIONLOSS and OPERATIONTIMEOUT become OUTCOMEUNKNOWN if the client detected them, but stay
+ * unchanged if the replica returned them.
  */
 function failureOf(error: ServiceError): GroveError {
   const failure = toGroveError(error, '');

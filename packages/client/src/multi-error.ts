@@ -3,7 +3,8 @@ import type { MultiPartResult } from '@grove/wire';
 import { GroveError } from './session';
 
 /**
- * The error of a failed {@link GroveClient.multi}. Its `code` is the code of the operation that failed. None of the operations was applied.
+ * The error of a failed {@link GroveClient.multi}. Its `code` is the error code of the operation that failed. None of the operations was
+ * applied.
  */
 export class MultiError extends GroveError {
   /**

@@ -76,7 +76,7 @@ const partTypes = {
 
 /**
  * Validates options that carry a version. As in ZooKeeper, the caller may pass -1 in place of the options object to mean any version. Any
- * other number is rejected, because accepting it would silently skip the version check.
+ * other number is rejected, because it would otherwise be ignored and the version would not be checked.
  */
 export function checkVersionedOptions(options: unknown): void {
   if (options !== -1) checkOptions(options, versionedTypes);

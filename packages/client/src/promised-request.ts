@@ -9,8 +9,8 @@ import type { Answer, ResponseHandler } from './session';
 /** Maps a response to the value returned to the caller. */
 export interface ResultMapper<Type extends OperationType, Value> {
   /**
-   * Converts the result. It is called synchronously, before the next item in the frame is processed, because that item may be a related
-   * watch event.
+   * Converts the result. This method is called synchronously, before the next item in the frame is processed, because that item may be a
+   * watch event that relates to this response.
    */
   of(result: ResultOf<Type>, zxid: number): Value;
   /**

@@ -23,8 +23,8 @@ export function hostAndPort(endpoint: string): HostAndPort | null {
 const ignoredCall: CallEvents = { onMessage: () => undefined, onEnd: () => undefined, onLost: () => undefined };
 
 /**
- * A Session stream on a dedicated connection. It is standard gRPC on the wire but bypasses grpc-js, whose per-frame overhead exceeds the
- * cost of processing all responses in the frame.
+ * A Session stream on a dedicated connection. It uses the standard gRPC wire format but bypasses grpc-js, because the overhead of grpc-js
+ * for one frame exceeds the cost of processing all responses in that frame.
  */
 export class SessionStream implements ClientConnection {
   private readonly http2: Connection;

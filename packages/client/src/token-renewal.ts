@@ -5,9 +5,9 @@ const SOURCE_TIMEOUT_MS = 5_000;
 const POLL_MS_MAX = 10 * 60_000;
 
 /**
- * Polls the token source each time half of the current token's remaining lifetime has passed, and sends each new token to the replica. A
- * failing source is therefore retried at shrinking intervals. If the token expires, the replica closes the stream with AUTHFAILED. Returns
- * a function that stops the renewal.
+ * Polls the token source each time half of the current token's remaining lifetime has passed, and sends each new token to the replica. If
+ * the source keeps failing, the polls therefore become more frequent as the expiry approaches. If the token expires, the replica closes the
+ * stream with AUTHFAILED. Returns a function that stops the renewal.
  */
 export function renewToken(source: TokenSource, first: string, send: (token: string) => Promise<unknown>): () => void {
   let current = first;

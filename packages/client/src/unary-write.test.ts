@@ -72,7 +72,7 @@ test('S45 does not retry an error of the write itself', async () => {
 });
 
 test('S45 reports OUTCOMEUNKNOWN on timeout, unless every attempt was rejected', async () => {
-  // The requested retry delay exceeds the timeout, so no further attempt is made.
+  // The retry delay that the server requests exceeds the timeout, so the client makes no further attempt.
   const options = { timeoutMs: 5_000 };
   const unknown = await serve([failing(status.UNKNOWN, 'OUTCOMEUNKNOWN', 10_000)], []);
   await expect(writeOnce([unknown], removal, options)).rejects.toMatchObject({ code: ErrorCode.OUTCOMEUNKNOWN });

@@ -42,8 +42,8 @@ export interface WatchStreamOptions {
   /** grpc-js channel credentials, as an alternative to `tls`. */
   readonly credentials?: ChannelCredentials;
   /**
-   * Fail over to another replica after this many milliseconds without a message. The replica sends heartbeats at a third of this interval.
-   * Default: 5,000.
+   * Fail over to another replica after this many milliseconds without a message. The replica sends three heartbeats per interval. Default:
+   * 5,000.
    */
   readonly silenceMsMax?: number;
   /** Fail if no replica has been available for this many milliseconds. Default: retry forever. */
@@ -118,7 +118,7 @@ export class WatchStream implements AsyncIterableIterator<WatchEvent> {
     if (this.failure !== null) return Promise.reject(this.failure);
     if (this.isDone) return Promise.reject(this.closedError());
     const live = new Promise<void>((resolve, reject) => this.liveWaiters.push({ resolve, reject }));
-    // Mark the promise as handled, so that a caller that stops waiting for it and then closes the stream does not get an unhandled
+    // Mark the promise as handled. Otherwise a caller that abandons the promise and then closes the stream would get an unhandled
     // rejection.
     live.catch(() => undefined);
     return live;

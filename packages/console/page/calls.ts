@@ -15,7 +15,7 @@ export class CallError extends Error {
 }
 
 export interface CallOptions {
-  /** The gRPC service that has the method. Defaults to CoordinationService. */
+  /** The gRPC service that the method belongs to. Defaults to CoordinationService. */
   readonly service?: string;
   /** ID of the replica that must serve the request. By default, any available replica serves it. */
   readonly replica?: number;

@@ -8,7 +8,7 @@ export interface Connection {
   readonly trouble: string;
   /** True if the console server itself is unreachable. */
   readonly isConsoleGone: boolean;
-  /** Address of the previously connected replica, set for a short time after a failover. Otherwise empty. */
+  /** Address of the previously connected replica. It is set for a short time after a failover, and is empty otherwise. */
   readonly lost: string;
 }
 

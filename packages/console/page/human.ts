@@ -13,7 +13,7 @@ export function duration(ms: number): string {
   return `${Math.floor(ms / dayMs)} days`;
 }
 
-/** Formats a relative time, or the date if it is more than a month ago. */
+/** Formats a time relative to `nowMs`. A time more than a month ago is formatted as a date. */
 export function ago(ms: number, nowMs: number): string {
   const passedMs = nowMs - ms;
   if (passedMs < 1_000) return 'just now';

@@ -1,7 +1,8 @@
 import { useEffect, useRef } from 'preact/hooks';
 
 /**
- * Registers global keyboard shortcuts by key name, such as `?` or `Delete`. They are disabled in text fields and while a dialog is open.
+ * Registers global keyboard shortcuts by key name, such as `?` or `Delete`. The shortcuts are disabled in text fields and while a dialog is
+ * open.
  */
 export function useKeys(keys: Readonly<Record<string, () => void>>): void {
   const current = useRef(keys);

@@ -22,7 +22,7 @@ export class Store<T> {
   }
 }
 
-/** Returns the store's value and re-renders the component when it changes. */
+/** Returns the store's value and re-renders the component when the value changes. */
 export function useStore<T>(store: Store<T>): T {
   const [value, setValue] = useState(() => store.get());
   useEffect(() => {

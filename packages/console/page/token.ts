@@ -21,7 +21,7 @@ function readToken(): string {
   return given;
 }
 
-/** Picks up a new token after the console URL is opened in this or another tab. */
+/** Loads the new access token after the user opens the console URL in this tab or in another tab. */
 function renew(): void {
   const newToken = readToken();
   if (newToken === token.get()) return;

@@ -9,7 +9,7 @@ import { ReplicaUnavailableError, ReplicaConnections, type Credential, type Repl
 const responseTimeoutMs = 3_000;
 /** Response timeout for calls that must not be sent twice. */
 const nonRetryableTimeoutMs = 60_000;
-/** Total time to keep trying replicas before reporting a failure. It is long enough for a leader election to finish. */
+/** Total time to keep trying replicas before reporting a failure. This is long enough for a leader election to finish. */
 const retryBudgetMs = 5_000;
 const pauseMs = 100;
 /** Refresh interval for the members' addresses. */
@@ -32,7 +32,7 @@ interface ProxiedResponse {
   readonly endpoint: string;
   readonly status: number;
   readonly type: string;
-  /** The complete body, or the live response for a streaming RPC. */
+  /** The complete response body or, for a streaming RPC, the open response stream. */
   readonly content: Buffer | IncomingMessage;
 }
 
@@ -76,9 +76,9 @@ export class ClusterProxy {
   }
 
   /**
-   * Sends a call to each replica in turn until one returns a response that is not retryable, and rejects if none does. The error's
-   * `wasSent` field records whether any attempt reached a replica. If one did, a write may still take effect, because a replica without a
-   * leader may queue the write and forward it later.
+   * Sends a call to each replica in turn until a replica returns a final (non-retryable) response. Rejects if no replica does. The error's
+   * `wasSent` field records whether any attempt reached a replica. If an attempt did, a write may still take effect, because a replica
+   * without a leader may queue the write and forward it later.
    */
   private async callWithFailover(call: ClusterCall, signal: AbortSignal): Promise<ProxiedResponse> {
     const untilMs = performance.now() + retryBudgetMs;
@@ -137,8 +137,8 @@ export class ClusterProxy {
     if (!this.addresses.has(replica)) {
       await this.readAddresses(signal);
     } else if (performance.now() - this.addressesReadMs > addressRefreshMs) {
-      // Refresh the member addresses in the background. Waiting would delay this call if the replica that serves the refresh hangs, even
-      // though the target replica is healthy.
+      // Refresh the member addresses in the background. If this call waited for the refresh, a hung replica could delay it even though the
+      // call's own target replica is healthy.
       this.addressesReadMs = performance.now();
       void this.readAddresses(new AbortController().signal).catch(() => undefined);
     }

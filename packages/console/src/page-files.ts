@@ -7,8 +7,8 @@ export interface PageFile {
 }
 
 /**
- * Directories in which to look for the built web page, relative to this file. The location depends on whether this code runs compiled, from
- * source (in tests), or bundled into the CLI of the published package.
+ * Directories in which to look for the built web page, relative to this file. The location depends on whether this code runs from the
+ * compiler's output, from source (in tests), or from the bundled CLI of the published package.
  */
 const pageDirectories = ['page', '../dist/page', '../../console', 'console'];
 

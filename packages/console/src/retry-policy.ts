@@ -31,7 +31,7 @@ const reads = new Set([
 /** RPCs whose request has no `call` field (the field that carries credentials and the request ID). */
 const withoutOptions = new Set(['GetServerInfo', 'OpenSession', 'KeepAlive', 'CloseSession', 'Status']);
 
-/** Returns true if an RPC is read-only. If such an RPC fails, there is no doubt about whether it changed any data. */
+/** Returns true if an RPC is read-only. A read-only RPC that fails cannot have changed any data. */
 export function isReadOnly(method: string): boolean {
   return reads.has(method);
 }

@@ -13,8 +13,8 @@ export interface ClusterOverview {
   /** IDs of the leader and of the members that are caught up with the leader. */
   readonly heard: readonly number[];
   /**
-   * Replicas that are lagging. A replica is lagging if, at the last poll, it still had not applied the entries that were already committed
-   * at the first poll.
+   * Replicas that are lagging. A replica is lagging if, at the latest poll, it had not yet applied all entries that were already committed
+   * at an earlier poll.
    */
   readonly behind: readonly Lag[];
 }

@@ -2,7 +2,7 @@ import type { SessionDetails } from '@grove/wire';
 
 /** A session, merged from the reports of all replicas. */
 export interface KnownSession extends SessionDetails {
-  /** The replica that saw the session's most recent activity, or null if no responding replica has seen any. */
+  /** The replica that saw the session's most recent activity, or null if no responding replica has seen any activity. */
   readonly replica: number | null;
 }
 

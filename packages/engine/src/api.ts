@@ -32,7 +32,8 @@ export interface StreamOptions {
   /** If true, writes that exceed a hard quota cause a warning instead of failing. */
   readonly quotaWarnsOnly?: boolean;
   /**
-   * If true, the front end applies backpressure with `EngineApi.hasRoomFor`, so its writes are not rejected when the pending queue is full.
+   * If true, the front end applies backpressure with `EngineApi.hasCapacityFor`, so its writes are not rejected when the pending queue is
+   * full.
    */
   readonly waitsForCapacity?: boolean;
   /** Maximum size of a list in a response, in bytes. Defaults to the size that fits in a gRPC message. */
@@ -61,14 +62,14 @@ export interface ClientSink {
 /** One client's session stream. */
 export interface SessionStream {
   /**
-   * Processes one encoded SessionRequest. The engine may retain views of the frame. If called from within `send`, the frame is queued
-   * behind the current one.
+   * Processes one encoded SessionRequest. The engine may retain views of the frame. If this method is called from within `ClientSink.send`,
+   * the frame is queued behind the frame that is being processed.
    */
   receive(frame: Uint8Array): void;
   /** Signals that the backlog has drained, so paused reads can resume. */
   drained?(): void;
   /**
-   * Sends the pending response now if the client has only one request outstanding, instead of at the end of the event loop iteration. May
+   * If the client has only one request outstanding, sends the pending response now instead of at the end of the event loop iteration. May
    * be called after `receive` if the sink can send immediately.
    */
   answerIfAlone?(): void;
@@ -188,7 +189,9 @@ export interface EngineStatus {
   readonly memoryMaxBytes: number;
   /** True if this replica rejected a watch in the last five minutes because `maxWatchBytes` was reached. */
   readonly watchLimitReached?: boolean;
-  /** True if the cluster rejects writes that add data because of memory pressure or disk pressure, respectively. */
+  /**
+   * True if the cluster rejects writes that add data because of memory pressure (`refusedForMemory`) or disk pressure (`refusedForDisk`).
+   */
   readonly refusedForMemory: boolean;
   readonly refusedForDisk: boolean;
   /** The replicas under resource pressure. Empty if no writes are rejected. */
@@ -202,11 +205,17 @@ export interface EngineStatus {
   readonly connections: number;
   /** True if the replica has a leader, is caught up and is not being rebuilt. */
   readonly ready: boolean;
-  /** True if the state has diverged. The replica serves no clients and exits so that a restart rebuilds the state. */
+  /**
+   * True if this replica's state has diverged from the cluster's. The replica then serves no clients, and exits so that a restart rebuilds
+   * its state.
+   */
   readonly diverged: boolean;
   /** True if the replica was notified of its removal from the cluster. */
   readonly removed?: boolean;
-  /** How far cluster time is ahead of the voters' clocks (negative if it is behind). Set only on the leader. */
+  /**
+   * How far cluster time (the time recorded in the log) is ahead of the voters' clocks. Negative if cluster time is behind. Set only on the
+   * leader.
+   */
   readonly clusterTimeOffsetMs?: number;
   readonly featureLevel: number;
   /** The membership as of `appliedIndex`. Uncommitted changes are excluded because they may be rolled back. */
@@ -244,11 +253,11 @@ export interface EngineApi extends PeerEvents {
   /** The random ID of the data directory, or empty until it is opened. */
   readonly incarnation: string;
   /**
-   * The data directory's progress counters, which peers use to detect a rollback. Null until the data directory is opened, and while the
-   * log is damaged.
+   * The data directory's progress counters. Peers use them to detect that the directory was rolled back to an older state. Null until the
+   * data directory is opened, and while the log is damaged.
    */
   readonly volumeAge: DataDirProgress | null;
-  /** The cluster that the data directory belongs to, or null until it has joined one. */
+  /** The cluster that the data directory belongs to, or null until the replica has joined a cluster. */
   readonly lineage: Lineage | null;
   /** True if the replica has found an existing cluster and is waiting to join it. The replica then does not bootstrap a new cluster. */
   readonly hasFoundCluster: boolean;
@@ -256,7 +265,7 @@ export interface EngineApi extends PeerEvents {
   openStream(sink: ClientSink, caller?: Caller, options?: StreamOptions): SessionStream;
   /**
    * Returns true if a write of this `OperationField` can be queued for the leader now. Used by front ends that apply backpressure. The
-   * result ignores memory and disk pressure, which make the write fail with an error instead.
+   * result ignores memory and disk pressure, because under such pressure the write should fail with an error rather than wait.
    */
   hasCapacityFor(operationField: number): boolean;
   /** Same as `EngineStatus.ready`. */
@@ -299,7 +308,8 @@ export interface EngineApi extends PeerEvents {
   saveSnapshot(call: MembershipCall, sink: PartSink): { cancel(): void };
   status(): EngineStatus;
   /**
-   * Lists sessions and, with `withPaths`, ephemeral znodes and watches. The cost is linear in the number of items listed, which is capped.
+   * Lists sessions and, with `withPaths`, ephemeral znodes and watches. The number of items listed is capped, and the cost is linear in
+   * that number.
    */
   inspect(withPaths: boolean): Inspection;
   readonly diagnosis: DiagnosisApi;

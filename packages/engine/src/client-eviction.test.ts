@@ -12,7 +12,7 @@ function lockHolder(testCluster: TestCluster, replica: TestReplica): TestClient 
   return client;
 }
 
-/** Opens a Watch stream and returns the array that receives its end code. */
+/** Opens a Watch stream. Returns an array to which the stream's result code is appended when the stream ends. */
 function watch({ engine }: TestReplica): number[] {
   const codes: number[] = [];
   const call = { path: '/', recursive: true, startCursor: new Uint8Array(0), types: [], minZxid: 0 };

@@ -25,8 +25,8 @@ export interface EvictionDeps {
 }
 
 /**
- * Disconnects clients if this replica cannot serve them but another replica might. A client that stays until its session is suspended loses
- * its locks, whereas a client that is disconnected early attaches to another replica and keeps its locks.
+ * Disconnects clients if this replica cannot serve them but another replica might. A client that stays connected until its session is
+ * suspended loses its locks, whereas a client that is disconnected early attaches to another replica and keeps its locks.
  */
 export class ClientEviction {
   /** The reason why new streams are rejected, or null if they are accepted. */
@@ -61,8 +61,8 @@ export class ClientEviction {
     if (refusal !== null && this.streamRefusal === null) clients.endAll(refusal);
     this.streamRefusal = refusal;
     if (this.deps.leaderlessMs(nowMs) < LEADERLESS_MS) return;
-    // A session is suspended if the leader has not confirmed it for two thirds of its timeout. Disconnect after one third, which leaves the
-    // client time to attach to another replica.
+    // A session is suspended if the leader has not confirmed it for two thirds of the session timeout. Disconnect the client after one
+    // third of the timeout, so that it has time to attach to another replica.
     for (const connection of [...clients.sessions.connections.values()]) {
       if (connection.confirmedMsAgo() * 3 > connection.timeoutMs) connection.end(ErrorCode.CONNECTIONLOSS, 'this replica has no leader');
     }

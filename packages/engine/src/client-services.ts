@@ -217,8 +217,8 @@ export class ClientServices implements ConnectionHost, UnaryServices {
   replaceTree(tree: TreeApi): void {
     this.currentTree = tree;
     tree.audit.auditor = this.ports.audit ?? null;
-    // Note the snapshot in the audit log, because it leaves a gap there: in-flight writes that the snapshot covers produce no audit
-    // records.
+    // Record the snapshot in the audit log to explain a gap in that log: in-flight writes that the snapshot already includes produce no
+    // audit records.
     this.logins.record('snapshotInstalled', { sessionId: 0, identities: [] }, ErrorCode.OK);
     this.values.onReplaced();
   }
@@ -229,7 +229,7 @@ export class ClientServices implements ConnectionHost, UnaryServices {
 
   readonly nowMsOfClock = (): number => this.ports.clock.nowMs();
 
-  // Session setup.
+  // Methods that set up sessions.
 
   negotiateTimeoutMs(requestedMs: number): number {
     const { sessionTimeoutMsMin, sessionTimeoutMsMax, sessionTimeoutMsDefault } = this.limits;
@@ -249,7 +249,7 @@ export class ClientServices implements ConnectionHost, UnaryServices {
     return this.callers.superuser;
   }
 
-  // Reads.
+  // Methods that serve reads.
 
   /**
    * Returns true if reads without a minimum zxid may be served: the replica has caught up since it started and is in contact with the
@@ -296,7 +296,7 @@ export class ClientServices implements ConnectionHost, UnaryServices {
     this.traffic.answered += 1;
   }
 
-  // Connections.
+  // Methods that manage connections.
 
   startsOrReadsOnly(connection: SessionConnection): void {
     this.sessions.startsOrReadsOnly(connection);
@@ -335,7 +335,7 @@ export class ClientServices implements ConnectionHost, UnaryServices {
     this.unary.failAll();
   }
 
-  // Reports to other replicas.
+  // Methods that send reports to other replicas.
 
   private sendReport(report: { readonly round: number; readonly sessionIds: readonly number[] }): void {
     const { leader, limits } = this;
@@ -361,8 +361,8 @@ export class ClientServices implements ConnectionHost, UnaryServices {
       this.sessions.report(this.leader.id);
       return;
     }
-    // The leader uses an unsolicited session report reply to announce that a watch needs values. Round 0 matches no report, so the reply
-    // confirms no sessions.
+    // The leader announces that a watch needs znode values by sending an unsolicited reply to a session report. Round 0 matches no actual
+    // report, so this reply confirms no sessions.
     const { term, config } = this.rest.raft();
     const bytes = encodeControl({
       type: 'sessionReportReply',

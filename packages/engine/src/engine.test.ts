@@ -113,7 +113,8 @@ describe('a cluster of engines', () => {
   ])('P2: a frame received during a send is processed after the rest %s', (_name, isEarly) => {
     const testCluster = cluster(1);
     const writer = new TestClient(testCluster).open(1);
-    // This znode is so large that reading it makes the engine send a response frame while it is still processing the request frame.
+    // This znode is so large that reading it makes the engine send a response frame before the engine has finished processing the request
+    // frame.
     expect(writer.do({ type: 'create', path: '/large', data: new Uint8Array(600_000), kind: 'persistent', sequential: false }).code).toBe(
       0,
     );
@@ -599,7 +600,7 @@ function freshStore(
   part: 'log' | 'snapshots' | 'witness',
   from: { log: unknown; snapshots: unknown; witness: unknown },
 ): unknown {
-  // Make the new, empty store use the existing cluster's options, including its clock.
+  // Make the new, empty store use the existing cluster's options, including the cluster's clock.
   const store = from[part] as { options: unknown };
   const old = testCluster.replicas[0]?.[part] as unknown as { options: unknown };
   store.options = old.options;

@@ -63,7 +63,8 @@ export class Engine implements EngineApi {
   private readonly rollbackDetector = new RollbackDetector();
   private readonly ownStatus: OwnStatusMonitor;
   /**
-   * Incarnations (data directory IDs) of replicas from other clusters that have connected using the ID of one of this cluster's members.
+   * Incarnations (data directory IDs) of replicas that belong to another cluster but have connected with the ID of a member of this
+   * cluster.
    */
   private readonly foreignIncarnations = new Set<string>();
   private recovered: Recovered | null = null;
@@ -141,8 +142,8 @@ export class Engine implements EngineApi {
   }
 
   /**
-   * Starts this replica as a member of the cluster. `version` is the membership version that has just admitted this replica, or 0. `level`
-   * is the highest feature level that all initial members support after a bootstrap, or 0 if unknown.
+   * Starts this replica as a member of the cluster. `version` is the membership version that has just admitted this replica, or 0. After a
+   * bootstrap, `level` is the highest feature level that all initial members support; it is 0 if unknown.
    */
   private join(recovered: Recovered, config: ClusterConfig, version = 0, level = 0): void {
     this.bootstrap = null;
@@ -369,7 +370,7 @@ export class Engine implements EngineApi {
     return this.isLogPaused ? DISK_FULL : (this.live.eviction.streamRefusal ?? REBUILDING);
   }
 
-  /** True while the disk is too full to accept appends, and until the replica has caught up afterwards. */
+  /** True from the time when the disk becomes too full to accept appends until the replica has caught up again. */
   private get isLogPaused(): boolean {
     return this.live?.clients.shortage.intake.isBehind === true;
   }

@@ -7,7 +7,10 @@ import type { EngineOptions } from './options';
 import type { Clock } from './ports';
 
 const POLL_INTERVAL_MS = 10;
-/** Deadline for a transfer, as a multiple of the election timeout. It allows for the transfer, plus a new election if the target fails. */
+/**
+ * Deadline for a leadership transfer, as a multiple of the election timeout. It leaves time for the transfer, and for a new election if the
+ * target replica fails.
+ */
 const DEADLINE_ELECTION_TIMEOUTS = 3;
 
 /** Transfers leadership and passes the new leader to `done`. If `to` is null, the most up-to-date voter is chosen. */

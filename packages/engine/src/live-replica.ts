@@ -55,8 +55,9 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
   private readonly snapshots: SnapshotSchedule;
   private stopped = false;
   /**
-   * The configuration as of the applied index. It is tracked here because Raft reports a configuration as committed only after it has
-   * reported the commit. A snapshot taken between the two reports would omit the change, and log compaction would then lose it.
+   * The configuration as of the applied index. It is tracked here because Raft first reports the new commit index, and only then reports
+   * that the configuration is committed. A snapshot taken between the two reports would omit the configuration change, and log compaction
+   * would then lose the change.
    */
   private committedConfig: ClusterConfig;
   /** The latest configuration reported by Raft, committed or not. */
@@ -71,7 +72,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     private readonly rollbackDetector: RollbackDetector,
     /** The membership version that admitted this replica, or 0 if it was admitted before this process started. */
     admittedVersion = 0,
-    /** The highest feature level that all initial members support, or 0 unless this process took part in the bootstrap. */
+    /** The highest feature level that all initial members support, or 0 if this process did not take part in the bootstrap. */
     bootstrapLevel = 0,
   ) {
     const { clock } = ports;
@@ -535,7 +536,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     return this.leader.id;
   }
 
-  /** The term that this replica leads, or 0 if it is not the leader. */
+  /** The current term if this replica is the leader, otherwise 0. */
   get ledTerm(): number {
     const { raft } = this.consensus;
     return raft.role === 'leader' ? raft.term : 0;

@@ -41,8 +41,8 @@ export interface EngineOptions {
   /** Maximum total size of the writes from this replica's clients that are not yet applied. Further writes fail with THROTTLEDOP. */
   readonly maxPendingBytes: number;
   /**
-   * On the leader, maximum bytes of forwarded writes that wait to be proposed. Further writes are rejected and resent by the replicas that
-   * forwarded them.
+   * On the leader, maximum bytes of forwarded writes that wait to be proposed. The leader rejects further writes, and the replicas that
+   * forwarded those writes resend them.
    */
   readonly maxWaitingBytes: number;
   /**
@@ -67,11 +67,11 @@ export interface EngineOptions {
   /** Threshold for reporting slow requests. 0 disables reporting. */
   readonly slowRequestMs: number;
   readonly snapshotEveryBytes: number;
-  /** Number of log entries before a snapshot that are retained for followers that lag slightly. */
+  /** Number of log entries from before the latest snapshot to retain, so that followers that lag slightly can catch up from the log. */
   readonly logKeepEntries: number;
   readonly snapshotsKept: number;
   readonly historyMaxBytes: number;
-  /** Maximum size of the values retained for watches that request them. */
+  /** Maximum total size of the history of znode values, which is kept for watches whose events must include those values. */
   readonly valueHistoryMaxBytes: number;
   readonly appendWindowBytes: number;
   readonly appendMessageBytesMax: number;

@@ -44,7 +44,8 @@ const REJECTED: GroupVerdict = { taken: false, expected: null };
 /** Routes messages from peers to the responsible components. Malformed messages are logged and dropped. */
 export class PeerInbox {
   /**
-   * For each replica ID, the last incarnation (data directory ID) seen that is not a member. Used to log each such incarnation only once.
+   * For each replica ID, the most recently seen incarnation (data directory ID) that is not in the membership. Used to log each such
+   * incarnation only once.
    */
   private readonly loggedIncarnations = new Map<ReplicaId, string>();
 
@@ -70,9 +71,9 @@ export class PeerInbox {
   }
 
   /**
-   * Handles a message from a process that has not been verified at its peer's registered address. Only probes and probe replies are
-   * accepted. They are safe because they carry no vote, and they are needed because a lagging replica may know only an old address of the
-   * leader.
+   * Handles a message from a process that claims to be a peer but has not been found at that peer's registered address. Only probes and
+   * probe replies are accepted. They are safe because they carry no vote, and they are needed because a lagging replica may know only an
+   * old address of the leader.
    */
   takeUnverified(from: ReplicaId, bytes: Uint8Array, incarnation: string): void {
     const decoded = decodeControlMessage(bytes);
@@ -149,8 +150,8 @@ export class PeerInbox {
   }
 
   /**
-   * Accepts forwarded writes only from the member's current incarnation (data directory). A new incarnation chooses its epoch from the
-   * replicated state, so the old incarnation must not write after it has been replaced.
+   * Accepts forwarded writes only from the member's current incarnation (data directory). A new incarnation chooses an epoch above those
+   * recorded in the replicated state. The replaced incarnation must not write any more, because its writes could record a higher epoch.
    */
   private onForward(from: ReplicaId, group: Uint8Array, incarnation: string): void {
     const { raft } = this.host.consensus;
@@ -215,7 +216,7 @@ export class PeerInbox {
       case 'probe': {
         // A leader that has not applied its latest configuration would reply with an outdated membership.
         if (raft.role === 'leader' && this.host.appliedIndex() < raft.configIndex) return;
-        // Send only a committed configuration, because a joining replica stores it as its initial one.
+        // Send only a committed configuration, because a joining replica stores it as its initial configuration.
         this.host.transport.send(from, 'control', this.host.membership.encodeAnnouncement(from));
         if (message.replica === from && (incarnation === '' || incarnation === message.incarnation)) this.host.membership.onProbe(message);
         return;

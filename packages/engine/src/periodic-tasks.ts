@@ -14,7 +14,7 @@ import type { WritePath } from './write-path';
 
 /** Number of timer intervals between the reports of active sessions to the leader. */
 const ROUNDS_PER_REPORT = 2;
-/** If the timer fires late this many times in a row, the cause is an overloaded machine rather than a single pause. */
+/** If the timer fires late this many times in a row, the cause is assumed to be an overloaded machine rather than a single pause. */
 const LATE_ROUNDS_MAX = 10;
 /** Interval between leadership transfer attempts when the leader's disk is nearly full. Each attempt briefly stalls writes. */
 const HANDOVER_EVERY_MS = 10_000;

@@ -5,7 +5,9 @@ const INTERVAL_MS = 50;
 /** A timer that fires this late indicates that the event loop was blocked. */
 const LATE_TIMER_MS = 20;
 
-/** A repeating timer. If it fires late, the callback runs only after pending socket input is read, and receives `late` as true. */
+/**
+ * A repeating timer. If the timer fires late, the callback runs only after pending socket input is read, and its `late` argument is true.
+ */
 export class PeriodicTimer {
   /** The pending timer, or null while stopped. */
   private timer: TimerHandle | null = null;

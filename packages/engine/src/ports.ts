@@ -32,8 +32,8 @@ export interface Random {
 export type PeerChannel = 'control' | 'append' | 'snapshot';
 
 /**
- * Progress counters of a data directory. Peers use them to detect a rollback: the counters fall below previously reported values only if
- * the directory is replaced by an older copy.
+ * Progress counters of a data directory. Peers use these counters to detect a rollback: the counters fall below previously reported values
+ * only if the directory is replaced by an older copy.
  */
 export interface DataDirProgress {
   readonly starts: number;
@@ -73,8 +73,8 @@ export interface PeerIdentity {
 export type PeerStatus = 'counts' | 'copy' | 'other' | 'unreached' | 'forgotten' | 'superseded' | 'foreign';
 
 /**
- * Carries messages between replicas. Messages on one channel to one peer arrive in order. The most recent ones may be lost when a
- * connection resets.
+ * Carries messages between replicas. Messages on one channel to one peer arrive in order. The most recently sent messages may be lost when
+ * a connection resets.
  */
 export interface PeerTransport {
   /** Connects to exactly these peers and drops all other connections. `address` is host:port and is resolved on every dial. */
@@ -89,7 +89,8 @@ export interface PeerTransport {
    */
   identify(peer: ReplicaId, done: (identity: PeerIdentity | null) => void): void;
   /**
-   * Declares that `process` is the process at the peer's address. Connections to any other process of that peer are closed and redialed.
+   * Declares that `process` is the process at the peer's address. Connections to any other process with that peer's ID are closed and
+   * redialed.
    */
   leave(peer: ReplicaId, process: string): void;
 }
@@ -155,7 +156,7 @@ export interface EngineObserver {
 
 /** A slow request and its latency breakdown. */
 export interface SlowRequest {
-  /** The operation name. `session` stands for a session open or close, a credential, or a rejected write. */
+  /** The operation name. The name `session` is used for opening or closing a session, for adding a credential, and for a rejected write. */
   readonly operation: string;
   /** The path that the operation refers to, or empty if it has none. */
   readonly path: string;
@@ -183,8 +184,8 @@ export interface DiskSpace {
 }
 
 /**
- * The result of verifying a credential. `unavailable` means that this replica cannot verify it now, but another might. `reason` never
- * contains the credential.
+ * The result of verifying a credential. `unavailable` means that this replica cannot verify the credential now, but another replica might
+ * be able to. `reason` never contains the credential.
  */
 export type Verdict<Verified = null> =
   { readonly type: 'valid'; readonly verified: Verified } | { readonly type: 'refused' | 'unavailable'; readonly reason: string };

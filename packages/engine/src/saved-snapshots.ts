@@ -126,7 +126,10 @@ class SnapshotStream {
     });
   }
 
-  /** Fails the call early if this replica has no leader, because another replica may still be in contact with one. */
+  /**
+   * Fails the call early if this replica has no leader. The caller can then try another replica, which may still be in contact with a
+   * leader.
+   */
   private awaitLeader(): void {
     if (this.replica.leaderlessMs() >= LEADERLESS_MS) {
       this.end(ErrorCode.CONNECTIONLOSS, 'this replica has no leader, so its state may be stale; retry on another replica', RETRY_AFTER_MS);
@@ -169,7 +172,10 @@ class SnapshotStream {
     });
   }
 
-  /** Deletes a corrupted snapshot, which would be useless for recovery as well. The next call uses a different snapshot. */
+  /**
+   * Deletes a corrupted snapshot. Nothing is lost, because the snapshot could not be used for recovery either. The next call uses a
+   * different snapshot.
+   */
   private refuseDamaged(stored: SnapshotInfo, reason: string): void {
     const { snapshots, host } = this.replica;
     const { index } = stored.meta;

@@ -2,11 +2,14 @@ import type { LogStore } from '@grove/storage';
 import type { DiskReserve } from './admission/disk-reserve';
 import type { EngineOptions } from './options';
 
-/** Lower bound, in bytes, for the size limit on the log entries that are retained from before the latest snapshot. */
+/**
+ * The log entries that are retained from before the latest snapshot have a size limit. That limit is at least this many bytes, unless disk
+ * space requires a lower one.
+ */
 const KEPT_BYTES_MIN = 32 * 1024 * 1024;
 /**
- * Size limit for both the retained log and the log between snapshots, as a fraction of the disk reserve. RocksDB needs as much space again
- * for compaction. The smaller fraction applies if the free space is less than twice the reserve.
+ * Size limit for both the retained log and the log between snapshots, as a fraction of the disk reserve. RocksDB needs the same amount of
+ * space again for compaction. `LOG_SHARE_WHEN_CLOSE` applies instead if the free space is less than twice the reserve.
  */
 const LOG_SHARE = 1 / 4;
 const CLOSE_FACTOR = 2;

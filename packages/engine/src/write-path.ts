@@ -188,8 +188,8 @@ export class WritePath implements LogEvents, ApplyEvents {
   onCommit(index: number): void {
     this.times.onCommitted(index, this.clients.nowMs());
     this.apply.commitTo(index);
-    // If only a few clients are waiting, send their responses now. Data written to HTTP/2 at the end of a tick would be sent only after the
-    // next socket poll.
+    // If only a few clients are waiting, send their responses now. If the responses were written to HTTP/2 at the end of the tick, they
+    // would be sent only after the next socket poll.
     if (this.clients.frames.areFew) this.clients.frames.flush(this.clients.nowMsOfClock);
     if (this.proposer.bytesWaiting > 0) this.turn.wantFlush();
   }
@@ -248,8 +248,8 @@ export class WritePath implements LogEvents, ApplyEvents {
   // Forwarding epochs.
 
   /**
-   * Chooses the epoch for this process's forwarded writes. It must be above every epoch that the leader's state has recorded for this
-   * replica ID.
+   * Chooses the epoch for this process's forwarded writes. The epoch must be above every epoch that the leader's state has recorded for
+   * this replica ID.
    */
   findEpoch(): void {
     this.clients.barrier.linearizable({

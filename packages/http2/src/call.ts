@@ -11,8 +11,8 @@ export interface CallEvents {
   /** Receives a compressed message. If this callback is not set, a compressed message resets the stream. */
   onCompressed?(message: Buffer): void;
   /**
-   * Called if a message of `bytes` bytes is rejected; no further messages are read. If this callback is not set, a rejected message resets
-   * the stream.
+   * Called if a message of `bytes` bytes is rejected. No further messages are read after that. If this callback is not set, a rejected
+   * message resets the stream.
    */
   onFault?(fault: MessageFault, bytes: number): void;
   /** Called when the peer has half-closed the stream. */
@@ -26,8 +26,8 @@ export interface ByteCall {
   /** Sends the headers that start a request or response. */
   sendHeaders(fields: readonly HeaderField[]): void;
   /**
-   * Sends a length-prefixed message. `bytes` must not be modified until the `written` callback runs. The callbacks run in message order,
-   * after the bytes have left the process or been discarded.
+   * Sends a length-prefixed message. `bytes` must not be modified until the `written` callback runs. The `written` callbacks run in message
+   * order, each after its message has left the process or been discarded.
    */
   sendMessage(bytes: Uint8Array, written?: () => void): void;
   /** Like `sendMessage`, but without a length prefix, for plain HTTP bodies. `bytes` must not be empty. */
@@ -37,10 +37,10 @@ export interface ByteCall {
   /** Treats the incoming data as one plain HTTP body instead of length-prefixed messages. Must be called before any data arrives. */
   takeBody(): void;
   /**
-   * Half-closes the stream after the queued data has been sent. A server passes trailers, which form the entire response if no headers were
-   * sent. The `sent` callback runs once the final frame is being sent.
-   * On a server, this method ends the call. If the client has not half-closed the stream, the server resets the stream so that the client
-   * stops sending (RFC 9113, section 8.1).
+   * Half-closes the stream after the queued data has been sent. The `sent` callback runs once the final frame is being sent.
+   *
+   * On a server, this method ends the call and sends `trailers`. If no headers were sent, the trailers form the entire response. If the
+   * client has not half-closed the stream, the server resets the stream so that the client stops sending (RFC 9113, section 8.1).
    */
   end(trailers?: readonly HeaderField[], sent?: () => void): void;
   /**

@@ -163,7 +163,10 @@ async function raw(port: number): Promise<{ socket: Socket; received: () => Buff
   return { socket, received: () => received, isClosed: () => isClosed };
 }
 
-/** Every character allowed in a header value, plus enough common letters to make Huffman coding shorter. */
+/**
+ * This value contains every character allowed in a header value, plus enough common letters to make the Huffman encoding shorter than the
+ * plain text.
+ */
 const printable = `${String.fromCharCode(...Array.from({ length: 95 }, (_, i) => 32 + i))}${'aeiost0'.repeat(40)}`.trim();
 const sizes = [0, 1, 100, 4_096, 4_097, 16_384, 65_530, 70_000, 3_000_000];
 
@@ -438,7 +441,7 @@ describe('handcrafted frames', () => {
     await until(() => client.isClosed());
     expect(echo.closed.length).toBe(1);
     expect(echo.closed[0]).toContain(reason);
-    // The last frame is a GOAWAY with its code.
+    // The last frame is a GOAWAY that carries the error code.
     expect(client.received().subarray(-17, -8)).toEqual(smallFrame(frameType.goaway, 0, 0, Buffer.alloc(8)).subarray(0, 9));
   });
 

@@ -77,8 +77,8 @@ const UNSENT_BYTES_MAX = 4 * 1024 * 1024;
 /** A server refuses new calls while more than this many bytes are blocked by flow control or waiting to be written to the socket. */
 const WAITING_BYTES_MAX = 64 * 1024 * 1024;
 /**
- * Limit on streams that the peer resets or causes to be reset, as a token bucket (burst size and refill rate). Such streams need their own
- * limit because they consume CPU time but do not count toward the limit on concurrent calls.
+ * Rate limit for streams that the peer resets or causes to be reset, as a token bucket (burst size and refill rate). Such streams need
+ * their own limit because they consume CPU time but do not count toward the limit on concurrent calls.
  */
 const RESETS_MAX = 10_000;
 const RESETS_PER_SECOND = 1_000;
@@ -88,8 +88,8 @@ const DRAIN_PING = Buffer.from('farewell', 'latin1');
 /** Maximum time to wait for the ACK of `DRAIN_PING`. */
 const DRAIN_PING_TIMEOUT_MS = 1_000;
 /**
- * Number of parser steps that run before the connection first checks whether its time slice has ended. Two steps parse the header and data
- * of one frame, and most socket reads contain only one frame, so most reads skip the check.
+ * Number of parser steps that run before the connection first checks whether its time slice has ended. Parsing one frame takes two steps,
+ * for its header and its data. Most socket reads contain only one frame, so they skip the check.
  */
 const STEPS_WITHOUT_CLOCK = 2;
 const PRIORITY_BYTES = 5;
@@ -124,7 +124,7 @@ export class Connection implements FrameEvents, Reader, CallOwner {
   private windowGrew = false;
   private resets = RESETS_MAX;
   private resetsMs = performance.now();
-  /** Bytes received but not yet credited back with a WINDOW_UPDATE. */
+  /** Bytes received but not yet credited back to the peer with a WINDOW_UPDATE. */
   private unreturnedBytes = 0;
   private lastCall: number;
   private isClosed = false;
@@ -186,7 +186,7 @@ export class Connection implements FrameEvents, Reader, CallOwner {
     return this.calls.size === 1;
   }
 
-  /** Writes buffered output to the socket now, instead of after the current callback. */
+  /** Writes buffered output to the socket now, instead of after the current event loop callback. */
   flush(): void {
     this.outbox.flush();
   }
@@ -344,7 +344,9 @@ export class Connection implements FrameEvents, Reader, CallOwner {
     };
   };
 
-  /** Applies backpressure to a peer that is not reading: stops reading from it until the socket drains. */
+  /**
+   * Applies backpressure to a peer that is not reading its responses: stops reading from that peer until the socket's write buffer drains.
+   */
   private pauseUntilDrained(): void {
     this.outbox.flush();
     if (this.isClosed || this.isWaitingForDrain || !this.socket.writableNeedDrain) return;
@@ -567,7 +569,7 @@ export class Connection implements FrameEvents, Reader, CallOwner {
       throw new ProtocolError(errorCode.frameSizeError, 'invalid SETTINGS frame length');
     if (isAck) return;
     for (let at = 0; at < payload.length; at += 6) this.onSetting(payload.readUInt16BE(at), payload.readUInt32BE(at + 2));
-    // The peer applies its new window size once it receives the ACK, so send the ACK before any newly unblocked data.
+    // The peer applies its new window size only after it receives the ACK, so send the ACK before any data that the new size unblocks.
     this.outbox.push(smallFrame(frameType.settings, flag.ack, 0, noBytes));
     this.windowGrew = true;
   }

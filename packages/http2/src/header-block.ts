@@ -2,9 +2,9 @@ import { errorCode, ProtocolError } from './protocol-error';
 import type { ReassemblyShare } from './reassembly-budget';
 
 /**
- * Size limit for an encoded header block, in bytes. Exceeding this limit closes the connection, so it is set far above the header size
- * limit of a call. That leaves room to reject only the call that has oversized headers: its entire block must still be decoded, to keep the
- * HPACK tables of both sides in sync.
+ * Size limit for an encoded header block, in bytes. Exceeding this limit closes the connection, so the limit is set far above the header
+ * size limit of a call. A call with oversized headers can then be rejected without closing the connection. Its entire header block must
+ * still be decoded, to keep the HPACK tables of both sides in sync.
  */
 const BLOCK_BYTES_MAX = 1024 * 1024;
 /**

@@ -2,14 +2,17 @@ import { indexOfField, indexOfName, staticTable, type HeaderField, type Headers 
 import { decodeHuffman } from './huffman';
 import { errorCode, ProtocolError } from './protocol-error';
 
-/** Default size of the HPACK dynamic table (RFC 7541, section 4.2). An entry counts as its name and value lengths plus 32. */
+/**
+ * Default size of the HPACK dynamic table, in bytes (RFC 7541, section 4.2). The size of an entry is the length of its name and value plus
+ * 32 bytes.
+ */
 export const TABLE_BYTES_MAX = 4_096;
 const ENTRY_BYTES = 32;
 const COLON = 0x3a;
 const capitals = /[A-Z]/;
 /**
- * Limit on the total size of all fields in one header block. Each field counts as its name and value lengths plus 32 bytes. The limit is
- * advertised as SETTINGS_MAX_HEADER_LIST_SIZE.
+ * Limit on the total size of all fields in one header block. The size of a field is the length of its name and value plus 32 bytes. The
+ * limit is advertised as SETTINGS_MAX_HEADER_LIST_SIZE.
  */
 export const LIST_BYTES_MAX = 65_536;
 
@@ -20,8 +23,8 @@ export const LIST_BYTES_MAX = 65_536;
 const NO_TABLE = Buffer.of(0x20);
 
 /**
- * Encodes a header block as literals without indexing (RFC 7541, section 6.2.2) or Huffman coding, since a call has only a few headers. A
- * field that matches a static table entry takes one byte.
+ * Encodes a header block as literals without indexing (RFC 7541, section 6.2.2) and without Huffman coding. Compression is not needed
+ * because a call has only a few headers. A field that matches a static table entry takes one byte.
  */
 export function encodeHeaders(fields: readonly HeaderField[]): Buffer {
   const parts: Buffer[] = [NO_TABLE];

@@ -1,8 +1,9 @@
 import { errorCode, ProtocolError } from './protocol-error';
 
 /**
- * Huffman code length of each byte, in bits (RFC 7541, appendix B). The code is canonical, so the lengths determine the codes: codes of
- * equal length are consecutive in byte order, and the first code of each length is the last shorter code plus one, padded with zeros.
+ * Huffman code length of each byte value, in bits (RFC 7541, appendix B). This is a canonical Huffman code, so the lengths determine the
+ * codes. Codes of equal length are consecutive numbers, assigned in order of byte value. The first code of each length is the last shorter
+ * code plus one, padded with zeros on the right.
  */
 const codeBits: readonly number[] = [
   13, 23, 28, 28, 28, 28, 28, 28, 28, 24, 30, 28, 28, 30, 28, 28, 28, 28, 28, 28, 28, 28, 30, 28, 28, 28, 28, 28, 28, 28, 28, 28, 6, 10, 10,
@@ -15,8 +16,8 @@ const codeBits: readonly number[] = [
 ];
 const CODE_BITS_MAX = 30;
 /**
- * Maximum number of padding bits in a Huffman-coded string. The last byte is padded with the first bits of the EOS code (30 one bits). The
- * complete EOS code must not appear in a string.
+ * Maximum number of padding bits in a Huffman-coded string. The last byte is padded with the first bits of the end-of-string (EOS) code,
+ * which consists of 30 bits that are all 1. The complete EOS code must not appear in a string.
  */
 const PADDING_BITS_MAX = 7;
 

@@ -1,4 +1,4 @@
-/** Pings the peer periodically and reports it as lost if nothing is received in time. */
+/** Pings the peer periodically, and reports the peer as lost if nothing is received in time. */
 export class Keepalive {
   /** True if any data has arrived since the timeout was last started. */
   hasReceived = false;

@@ -12,7 +12,7 @@ import type { ReassemblyShare } from './reassembly-budget';
 const noBytes = Buffer.alloc(0);
 const noTrailers: readonly HeaderField[] = [];
 
-/** The members of a connection that are available to the calls on that connection. */
+/** The fields and methods of a connection that its calls may use. */
 export interface CallOwner {
   readonly outbox: Outbox;
   readonly hasOneCall: boolean;
@@ -121,7 +121,7 @@ export class OpenCall implements ByteCall, MessageEvents {
     this.owner.localEnd(this);
   }
 
-  /** Resets the stream because of a stream error by the peer. Other calls are unaffected (RFC 9113, section 5.4.2). */
+  /** Resets the stream after the peer has caused a stream error. Other calls are unaffected (RFC 9113, section 5.4.2). */
   reset(code: ErrorCode): void {
     if (this.isClosed) return;
     this.cancel(code);
@@ -129,8 +129,8 @@ export class OpenCall implements ByteCall, MessageEvents {
   }
 
   /**
-   * Encodes headers as a HEADERS frame. A header block larger than 16 KiB, the frame size that every peer must accept, is continued in
-   * CONTINUATION frames.
+   * Encodes headers as a HEADERS frame. If the header block is larger than 16 KiB (the frame size that every peer must accept), the rest is
+   * sent in CONTINUATION frames.
    */
   private headersFrame(flags: number, fields: readonly HeaderField[]): Buffer {
     const block = encodeHeaders(fields);

@@ -43,7 +43,7 @@ export class ReadScheduler {
     }
   }
 
-  /** Queues `reader` for a later event loop iteration. It must not be queued already. */
+  /** Queues `reader` for a later event loop iteration. The reader must not be queued already. */
   later(reader: Reader): void {
     this.waiting.push(reader);
     this.schedule();

@@ -142,8 +142,8 @@ export class SendQueue {
   }
 
   /**
-   * Removes the items that have been sent from the queue. It does so only once they make up half of the array, because each removal copies
-   * the remaining items.
+   * Removes already sent items from the queue, but only once they make up half of the array, because each removal copies the remaining
+   * items.
    */
   private forgetSent(): void {
     if (this.head === this.waiting.length) {

@@ -3,8 +3,8 @@ import { createServer } from 'node:net';
 export const host = '127.0.0.1';
 
 /**
- * The port from which the ports of all replicas are derived by default. With this base port, replica 1 serves the ZooKeeper protocol on the
- * standard port, 2181. With any other base port, replica N serves that protocol on base port + 40 + N.
+ * The default base port, from which the ports of all replicas are derived. With this base port, replica 1 serves the ZooKeeper protocol on
+ * the standard port, 2181. With any other base port, replica N serves that protocol on base port + 40 + N.
  */
 export const defaultBasePort = 7400;
 const zooKeeperBasePort = 2180;

@@ -12,7 +12,10 @@ const basePortMax = 32_000;
 const span = 50;
 const attemptsMax = 100;
 
-/** A port range reserved for one cluster. Other test clusters avoid it until it is released, even while replicas are stopped. */
+/**
+ * A port range reserved for one cluster. Other test clusters avoid the range until it is released, even while the cluster's replicas are
+ * stopped.
+ */
 export interface ClaimedPorts {
   readonly basePort: number;
   release(): void;
@@ -29,7 +32,8 @@ export async function claimFreePorts(replicas: number): Promise<ClaimedPorts> {
 }
 
 /**
- * Reserves a port range by listening on its base port, which no replica uses. Returns null if any port that the cluster needs is in use.
+ * Reserves a port range by listening on its base port. No replica uses the base port itself. Returns null if any port that the cluster
+ * needs is in use.
  */
 export async function claimPorts(shape: ClusterLayout, zooKeeper: boolean): Promise<ClaimedPorts | null> {
   const { basePort } = shape;

@@ -8,7 +8,7 @@ import { StartError } from './start-error';
 /** Number of recent log lines to include in a startup error. */
 const linesKept = 12;
 
-/** The members of a cluster that are available to its `ReplicaHandle` objects. */
+/** The cluster's settings and methods that each `ReplicaHandle` can use. */
 export interface ClusterContext {
   readonly setup: ClusterSetup;
   readonly startTimeoutMs: number;
@@ -63,7 +63,7 @@ export class ReplicaHandle implements LocalReplica {
     const { startTimeoutMs } = this.cluster;
     return new Promise((resolve, reject) => {
       if (process === null) throw new StartError(`replica ${this.number} is not running`);
-      // Besides enforcing the start timeout, the timer keeps this process alive while it waits for the replica.
+      // Besides enforcing the start timeout, the timer keeps the parent process alive until the replica is ready.
       const timer = setTimeout(
         () => reject(this.failure(`did not become ready within ${startTimeoutMs} ms (startTimeoutMs)`)),
         startTimeoutMs,

@@ -22,7 +22,7 @@ export interface ClusterSetup {
   readonly settings: ReplicaSettings;
   readonly environment: NodeJS.ProcessEnv;
   /**
-   * A pipe that each replica keeps open until it exits, which prevents the temporary data directory from being deleted (see
+   * A pipe that each replica keeps open until it exits. The temporary data directory is not deleted while the pipe is open (see
    * `TemporaryDirectory`).
    */
   readonly lifeline: Lifeline | null;

@@ -49,7 +49,7 @@ export async function startCluster(options: ClusterOptions = {}): Promise<LocalC
       await cluster.stop();
       const isPortTaken = error instanceof StartError && error.message.includes('EADDRINUSE');
       if (!isPortTaken || existing !== null || attempt === attemptsMax) throw error;
-      // Delete the data of the failed attempt. It contains the members' addresses, so it cannot be reused with different ports.
+      // Delete the data of the failed attempt. That data contains the members' addresses, so it cannot be reused with different ports.
       if (dataDir !== null) deleteClusterData(dataDir);
     }
   }

@@ -34,8 +34,8 @@ export interface StartInvocation {
 }
 
 /**
- * Runs a local cluster until a signal stops it. Returns the exit code: 0 if it stopped normally, 1 on failure, 2 for invalid options or
- * settings.
+ * Runs a local cluster until a signal stops it. Returns the exit code: 0 after a normal shutdown, 1 on failure, and 2 for invalid options
+ * or settings.
  */
 export async function startAtTerminal(args: readonly string[], call: StartInvocation, terminal: StartTerminal): Promise<number> {
   try {
@@ -66,8 +66,8 @@ async function checkPorts(options: StartOptions): Promise<void> {
 }
 
 /**
- * Prepares the data directory. Throws if it holds a cluster with a different number of replicas or base port, because the members and their
- * addresses are stored in the data.
+ * Prepares the data directory. Throws if it holds a cluster with a different number of replicas or a different base port. Neither can be
+ * changed here, because the members and their addresses are stored in the data.
  */
 function prepareDataDirectory(options: StartOptions): void {
   const { dataDir, replicas, basePort, fresh } = options;

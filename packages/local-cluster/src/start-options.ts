@@ -3,7 +3,7 @@ import { parseArgs } from 'node:util';
 import { defaultBasePort } from './addresses';
 import { StartError } from './start-error';
 
-/** An invalid command line. Reported in one line, with exit code 2. */
+/** Thrown for an invalid command line. The command prints a one-line message and exits with code 2. */
 export class UsageError extends StartError {}
 
 export interface StartOptions {

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Writable } from 'node:stream';
 
-/** A pipe that keeps the directory from being deleted while any process holds it open. */
+/** A pipe that keeps the temporary directory from being deleted while any process has the pipe open. */
 export type Lifeline = Writable & { unref(): void };
 
 /**

@@ -7,7 +7,7 @@ export type LockKind = 'exclusive' | 'read' | 'write' | 'semaphore' | 'instance'
 export interface LockNode {
   readonly name: string;
   readonly kind: LockKind;
-  /** The number of permits of a semaphore; 1 for other kinds. */
+  /** The number of permits if this is a semaphore node, and 1 for other kinds of lock node. */
   readonly permits: number;
   /** The sequence number that the parent znode assigned to this node. It is an int32 and can wrap around. */
   readonly sequence: number;

@@ -12,7 +12,7 @@ export class LockQueue {
 
   /** Builds the queue from the names of the lock path's children. Children that are not lock nodes are ignored. */
   constructor(names: readonly string[]) {
-    // Comparing the int32 difference keeps the order correct when sequence numbers wrap.
+    // Sort by the difference of the sequence numbers as an int32, so that the order stays correct when the numbers wrap around.
     this.nodes = names.flatMap((name) => parseLockNode(name) ?? []).sort((a, b) => (a.sequence - b.sequence) | 0);
     const earlier: Record<LockKind, number> = { exclusive: 0, read: 0, write: 0, semaphore: 0, instance: 0 };
     this.aheadCounts = this.nodes.map(({ kind, permits }) => {
@@ -28,7 +28,7 @@ export class LockQueue {
     return this.nodes.findIndex((node) => node.name === name);
   }
 
-  /** Returns how many nodes must be deleted before the node at `index` gets the lock; 0 if it holds the lock. */
+  /** Returns how many nodes must be deleted before the node at `index` gets the lock, or 0 if that node already holds the lock. */
   ahead(index: number): number {
     const count = this.aheadCounts[index];
     if (count === undefined) throw new RangeError(`no lock node at index ${index}`);

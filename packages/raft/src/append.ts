@@ -157,8 +157,8 @@ function acknowledge(core: Core, to: ReplicaId, index: number): void {
 }
 
 /**
- * Rejects an append. The rejection is sent only after all earlier acknowledgements have been sent, because the leader acts on the most
- * recent reply that it receives.
+ * Rejects an append. The rejection is sent only after all earlier acknowledgements have been sent. The order matters because the leader
+ * acts on the most recent reply that it receives.
  */
 export function rejectAppend(core: Core, to: ReplicaId, refusedIndex: number, hint: LogPosition): void {
   core.send(
@@ -169,8 +169,8 @@ export function rejectAppend(core: Core, to: ReplicaId, refusedIndex: number, hi
 }
 
 /**
- * Makes the leader send an append, by sending it a rejection for `index`. A follower uses this to verify that the logs match at `index`, or
- * to learn the leader's commit index.
+ * Sends the leader a rejection for `index`, which makes the leader send an append. A follower uses this to verify that the logs match at
+ * `index`, or to learn the leader's commit index.
  */
 export function requestAppend(core: Core, leader: ReplicaId, index: number): void {
   rejectAppend(core, leader, index, hintBefore(core, index, Number.MAX_SAFE_INTEGER));

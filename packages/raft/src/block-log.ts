@@ -14,8 +14,8 @@ interface IndexedBlock {
 
 /**
  * In-memory index of the log. For every block (a batch of entries), it stores the index range, the term and the cumulative checksum
- * (`chain`). It also keeps a bounded cache of the newest blocks' bytes. Every position refers to the end of a block or to the start of the
- * log.
+ * (`chain`). It also keeps a bounded cache of the newest blocks' bytes. Every `LogPosition` refers to the end of a block or to the start of
+ * the log.
  */
 export class BlockLog {
   private origin: LogPosition;
@@ -92,8 +92,8 @@ export class BlockLog {
   }
 
   /**
-   * Appends a block. Blocks up to `durableIndex` may be evicted to respect the cache limit. Newer blocks stay cached because they are not
-   * on disk yet.
+   * Appends a block. Blocks up to `durableIndex` may be evicted to keep the cache within its size limit. Newer blocks stay cached because
+   * they are not on disk yet.
    */
   append(block: Block, durableIndex: number): void {
     const last = this.last;

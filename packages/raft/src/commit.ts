@@ -23,16 +23,16 @@ export function followCommit(core: Core): void {
   const { following } = core;
   const index = Math.min(following.leaderCommit, following.matched);
   if (index <= core.commitIndex) return;
-  // A block must end at `index`: both the leader's commit index and `matched` are block boundaries in the leader's log, and the two logs
-  // are identical up to `matched`.
+  // A block must end at `index`, because both the leader's commit index and `matched` are block boundaries in the leader's log, and this
+  // replica's log is identical to the leader's up to `matched`.
   if (core.log.positionAt(index) === null) fail(`the leader committed index ${index}, but that index is not the end of a block in the local log`);
   core.commitIndex = index;
 }
 
 /**
- * Clears the `damaged` flag once the log is complete again. A damaged log may lack blocks that this replica acknowledged. It is complete
- * when it is durable up to a commit index that the current leader reached in its own term, because that index covers everything committed
- * earlier.
+ * Clears the `damaged` flag once the log is complete again. A damaged log may lack blocks that this replica acknowledged. The log is
+ * complete when it is durable up to a commit index that the current leader reached in its own term. Such an index covers everything that
+ * was committed earlier.
  */
 export function checkLogRepaired(core: Core): void {
   const { learntCommit } = core.following;

@@ -43,7 +43,10 @@ export class ConfigHistory {
     return this.steps.length !== before;
   }
 
-  /** Discards configurations that can no longer be restored, given that entries up to `index` will never be truncated. */
+  /**
+   * Discards the old configurations that can never take effect again, because the entries up to `index` are committed and will never be
+   * truncated.
+   */
   commitTo(index: number): void {
     while (this.steps.length > 1 && (this.steps[1]?.index ?? Infinity) <= index) this.steps.shift();
   }

@@ -46,8 +46,8 @@ export interface LeaderState {
   round: number;
   heartbeatDueMs: number;
   /**
-   * The leader does not check for a quorum before this time. After this process has been paused, the delay gives a new heartbeat round time
-   * to complete.
+   * The leader does not check for a quorum before this time. If this process was paused, the delay allows a new heartbeat round to complete
+   * before the check.
    */
   quorumCheckFromMs: number;
   transfer: { readonly to: ReplicaId; readonly deadlineMs: number; sent: boolean } | null;
@@ -73,7 +73,10 @@ export interface IncomingSnapshot {
   readonly from: ReplicaId;
   readonly meta: SnapshotMeta;
   readonly chunks: number;
-  /** Number of chunks passed to the caller (`received`) and confirmed as written to disk (`stored`). */
+  /**
+   * `received` is the number of chunks that were passed to the caller for writing. `stored` is the number of chunks that are confirmed to
+   * be on disk.
+   */
   received: number;
   stored: number;
   /** The numbers of the chunks whose disk write was confirmed before the write of an earlier chunk. */
@@ -82,8 +85,8 @@ export interface IncomingSnapshot {
 }
 
 /**
- * State shared by all protocol rules, plus the primitives through which they must send messages, persist data and change term or role. The
- * rules themselves are in separate files.
+ * The state that all Raft protocol rules share. The rules are in separate files, and must use the methods of this class to send messages,
+ * persist data, and change the term or role.
  */
 export class Core {
   readonly log: BlockLog;
@@ -116,8 +119,8 @@ export class Core {
   electionDeadlineMs: number;
   private electionTimeoutMs: number;
   /**
-   * If true, this replica starts an election after a short delay instead of a full election timeout, until it receives a message from a
-   * leader. It is set in a new cluster, and after the connection to the leader is reset.
+   * If true, this replica starts an election after a short delay instead of a full election timeout. The flag is set in a new cluster and
+   * after the connection to the leader is reset. It is cleared when a message from a leader arrives or this replica becomes the leader.
    */
   fastElection = false;
   redialled = false;
@@ -218,8 +221,9 @@ export class Core {
   }
 
   /**
-   * True if this replica may campaign. A replica that is being removed as a voter may campaign until it knows that the removal is committed
-   * (§4.2.2), because it may have the longest log and be the only replica that can win. Its own vote does not count in that case.
+   * True if this replica may campaign. A replica that is being removed as a voter may still campaign until it knows that the removal is
+   * committed (§4.2.2), because it may have the longest log and be the only replica that can win. Such a replica does not count its own
+   * vote.
    */
   get canCampaign(): boolean {
     const { id } = this.options;
@@ -231,7 +235,7 @@ export class Core {
     return isQuorum(this.electorate, has);
   }
 
-  /** Returns the highest value that a quorum of the current configuration has reached. */
+  /** Returns the highest number n such that `valueOf` is at least n for a quorum of the current configuration. */
   reachedByQuorum(valueOf: (voter: ReplicaId) => number): number {
     return reachedByQuorum(this.electorate, valueOf);
   }
@@ -326,9 +330,9 @@ export class Core {
   }
 
   /**
-   * Sends a message once the current term and the disk write with token `after` are durable. A message that carries a term guarantees that
-   * the sender will never return to an earlier term. Pre-votes make no such guarantee, so they are sent without waiting for the term to be
-   * durable.
+   * Sends a message once the current term and the disk write with token `after` are both durable. The term must be durable because a
+   * message guarantees that its sender will never return to an earlier term. Pre-votes make no such guarantee, so they are sent without
+   * waiting for the term to be durable.
    */
   send(to: ReplicaId, message: Message, after = 0): void {
     const needsDurableTerm = !((message.type === 'vote' || message.type === 'voteReply') && message.preVote);
@@ -350,7 +354,7 @@ export class Core {
     return token;
   }
 
-  /** Persists the term and vote if they have changed and were not already written with a batch of blocks. */
+  /** Persists any change to the term and vote that was not already written with a batch of blocks. */
   flushHardState(): void {
     if (this.hardStateDirty) this.persist([], null);
   }

@@ -3,9 +3,9 @@ import { onFollowerReset } from './replication';
 import type { ReplicaId } from './types';
 
 /**
- * Handles a connection reset. If the peer is the leader, it has probably crashed, so this replica drops the leader's lease, tries once to
- * reconnect, and starts a pre-vote within milliseconds. This is harmless if the leader is still alive: replicas that still receive its
- * messages reject the pre-vote, and the leader's next message restores the lease.
+ * Handles a connection reset. If the peer is the leader, it has probably crashed, so this replica stops honoring the leader's lease, tries
+ * once to reconnect, and starts a pre-vote within milliseconds. This is harmless if the leader is still alive: replicas that still receive
+ * the leader's messages reject the pre-vote, and the leader's next message restores the lease.
  */
 export function onPeerReset(core: Core, peer: ReplicaId): void {
   core.unreachable.add(peer);
@@ -26,8 +26,8 @@ export function onPeerReset(core: Core, peer: ReplicaId): void {
 }
 
 /**
- * Prevents a pause of this process from being mistaken for a peer failure, since the peers' messages may still be queued. After a late
- * tick, timeouts are suspended for one heartbeat interval. A leader that was paused for longer than an election timeout may have been
+ * Prevents a pause of this process from being mistaken for a peer failure. After a late tick, timeouts are suspended for one heartbeat
+ * interval, because messages from the peers may still be queued. A leader that was paused for longer than an election timeout may have been
  * replaced, so it starts a heartbeat round immediately and checks its quorum after that round.
  */
 export function detectLocalPause(core: Core, dueMs: number, lastStepMs: number): void {

@@ -8,7 +8,10 @@ import type { Block } from './types';
 
 const directory = join(__dirname, 'golden');
 
-/** Each script drives a cluster, and its golden file holds the full trace. `GROVE_GOLDEN=write` regenerates the files. */
+/**
+ * Each script runs a scenario on a test cluster, and the script's golden file holds the full expected trace. `GROVE_GOLDEN=write`
+ * regenerates the files.
+ */
 const scripts: Record<string, () => string> = {
   'election and first commit': () => {
     const cluster = new TestCluster();

@@ -41,8 +41,8 @@ export function onHeartbeat(core: Core, from: ReplicaId, heartbeat: Heartbeat): 
   // be counted as the voter that previously had its ID, although it has lost that voter's term and vote.
   core.send(from, { type: 'heartbeatReply', term: core.term, round: core.isVoter ? heartbeat.round : 0 });
   if (core.incoming !== null) return;
-  // After a follower restarts, the leader assumes that their logs still match, but the follower has not verified this. In that case the
-  // follower requests an append, which lets it compare the logs.
+  // After a follower restarts, the leader assumes that the follower's log still matches its own, but the follower has not verified this.
+  // The follower therefore requests an append, so that it can compare the two logs.
   const matchUnverified = heartbeat.commitIndex > following.matched;
   // To know when its damaged log is complete again, a replica needs the leader's actual commit index. Only appends carry that index;
   // heartbeats cap it at what the follower has acknowledged.

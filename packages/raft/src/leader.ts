@@ -4,8 +4,8 @@ import { Progress } from './progress';
 import { LeaderReads } from './read-queue';
 
 /**
- * Becomes the leader after winning an election, and appends a no-op. Only an entry of the current term can be committed by counting
- * replicas, and doing so commits all earlier entries (Raft §3.6.2, §6.4).
+ * Makes this replica the leader after it has won an election, and appends a no-op entry. The no-op is needed because a leader may only
+ * commit an entry of its own term by counting replicas. Committing the no-op also commits all earlier entries (Raft §3.6.2, §6.4).
  */
 export function becomeLeader(core: Core): void {
   const noop = core.log.lastIndex + 1;

@@ -21,7 +21,7 @@ describe('check-quorum', () => {
   });
 
   it.each([
-    // Three replicas: 2 and 3 are partitioned, and messages from 1 to 3 are lost.
+    // Three replicas: 2 and 3 cannot reach each other, and messages from 1 to 3 are lost.
     [3, ['2>3', '3>2', '1>3']],
     // Only messages from the leader to 3 are lost.
     [3, ['1>3']],

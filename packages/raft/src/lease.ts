@@ -15,15 +15,18 @@ export function holdsLease(core: Core): boolean {
   return core.leader !== null && core.leaderContactMs > since;
 }
 
-/** Returns true if the leader has heard from `voter` after `sinceMs`. The leader itself counts if it is a voter. */
+/**
+ * Returns true if the leader has received a message from `voter` after `sinceMs`. The leader itself always counts as active, provided that
+ * it is a voter.
+ */
 export function isActiveSince(core: Core, voter: ReplicaId, sinceMs: number): boolean {
   if (voter === core.options.id) return core.isVoter;
   return (core.leading?.peers.get(voter)?.lastContactMs ?? -Infinity) > sinceMs;
 }
 
 /**
- * Check-quorum (Raft §6.2): the leader steps down if it has not heard from a quorum for an election timeout, so that its clients look for a
- * new leader.
+ * Implements check-quorum (Raft §6.2). The leader steps down if it has not received messages from a quorum within an election timeout, so
+ * that its clients look for a new leader.
  */
 export function checkQuorum(core: Core): void {
   const { leading } = core;

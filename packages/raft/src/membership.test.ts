@@ -137,7 +137,8 @@ describe('membership', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     cluster.advance(100);
-    // Change the leader's own address. Its new address also needs time to be confirmed, because peers briefly keep using the old address.
+    // Change the leader's own address. As with any member, the new address cannot be confirmed immediately, because peers briefly keep
+    // using the old address.
     expect(notes(cluster.input(1, { type: 'proposeConfig', config: moved(cluster, [1]) }))).toBe('');
     cluster.advance(100);
     const without = (id: number): ClusterConfig => change(cluster.at(1).raft.config, (members) => members.filter((one) => one.id !== id));
@@ -283,7 +284,7 @@ describe('membership', () => {
     cluster.propose('x', 1);
     cluster.settle();
     cluster.crash(3);
-    // Restart replica 3 with an empty disk. Its configuration still lists ID 3 as a voter, but with the incarnation (data directory ID) of
+    // Restart replica 3 with an empty disk. The configuration still lists ID 3 as a voter, but with the incarnation (data directory ID) of
     // the old disk.
     cluster.start(3, emptyDisk(configOfIds([1, 2, 3]), 'second-volume'));
     expect(cluster.at(3).raft).toMatchObject({ role: 'learner', canVote: false });

@@ -54,9 +54,8 @@ function appendConfig(core: Core, leading: LeaderState, config: ClusterConfig): 
 export function checkConfigChange(core: Core, config: ClusterConfig): ConfigRejection | null {
   const { leading } = core;
   if (leading === null) return { kind: 'notLeading', text: 'this replica is not the leader' };
-  // Reject changes until this leader has committed an entry in its term. Until then, an earlier leader may have committed a configuration
-  // change that this replica does not know about, and two different changes to the same configuration could have quorums that do not
-  // overlap.
+  // Reject changes until this leader has committed an entry in its term. Until then, there may be a configuration change from an earlier
+  // leader that this replica does not know about. Two different changes to the same configuration could have quorums that do not overlap.
   if (!core.ready) return { kind: 'notLeading', text: 'the leader has not yet committed an entry in its term' };
   if (core.configs.currentIndex > core.commitIndex) {
     return { kind: 'inProgress', text: `the configuration change at index ${core.configs.currentIndex} is not committed yet` };
@@ -68,7 +67,7 @@ export function checkConfigChange(core: Core, config: ClusterConfig): ConfigReje
   return text === null ? checkQuorumReachable(core, config) : { kind: 'notAllowed', text };
 }
 
-/** Describes the membership rule that `config` violates, or returns null. */
+/** Returns a description of the membership rule that `config` violates, or null if it violates none. */
 function findRuleViolation(core: Core, leading: LeaderState, config: ClusterConfig): string | null {
   const ids = new Set(config.members.map((member) => member.id));
   if (ids.size !== config.members.length) return 'a member is listed twice';
@@ -89,13 +88,14 @@ function findRuleViolation(core: Core, leading: LeaderState, config: ClusterConf
 }
 
 /**
- * Requires a quorum of the new configuration to be reachable now, since the cluster could otherwise make no further progress. These voters
- * count as unreachable:
+ * Returns a rejection unless a quorum of the new configuration is reachable now, since the cluster could otherwise make no further
+ * progress. These voters count as unreachable:
  * - a voter that has never responded to this leader (its failure may have caused the election);
- * - a voter whose address this change modifies;
+ * - a voter whose address is different in the new configuration;
  * - a voter, including the leader, whose address changed so recently that peers may still be using the old one.
  *
- * The leader counts only if it remains a voter. A sole voter does not need to be reachable.
+ * The leader counts towards the quorum only if it remains a voter. If the leader is the only voter in the new configuration, its address
+ * does not need to be reachable.
  */
 function checkQuorumReachable(core: Core, config: ClusterConfig): ConfigRejection | null {
   const since = core.nowMs - core.options.electionTimeoutMsMax;

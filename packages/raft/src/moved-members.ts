@@ -4,8 +4,8 @@ import type { ClusterConfig, ReplicaId } from './types';
 export const MOVED_GRACE_MS = 1_000;
 
 /**
- * Tracks when members changed address. During the grace period, messages may still use the old address, so contact with a member does not
- * prove that its new address works.
+ * Tracks when each member's address last changed. For `MOVED_GRACE_MS` after a change is committed, messages may still use the old address,
+ * so contact with the member does not show that its new address works.
  */
 export class MovedMembers {
   private readonly addresses = new Map<ReplicaId, string>();
@@ -23,12 +23,13 @@ export class MovedMembers {
   }
 
   /**
-   * Returns true if recent contact with the member must have used its current address. `contactWindowMs` is how long a message counts as recent
-   * contact.
+   * Returns true if the member's address has been unchanged for so long that any recent contact must have used that address. Contact counts
+   * as recent for `contactWindowMs`.
    */
   isSettled(id: ReplicaId, contactWindowMs: number, nowMs: number): boolean {
     const movedMs = this.movedMs.get(id);
-    // The margin beyond the grace period allows for other replicas that learn of the commit slightly later than this replica.
+    // Wait longer than the grace period, because other replicas may learn slightly later than this replica that the address change was
+    // committed.
     return movedMs === undefined || nowMs - movedMs >= MOVED_GRACE_MS + 2 * contactWindowMs;
   }
 }

@@ -13,7 +13,7 @@ export interface SnapshotSend {
   readonly loaded: Map<number, Uint8Array>;
 }
 
-/** Resumes the transfer at `chunk`, discarding later chunks that were already loaded or sent. */
+/** Resumes the transfer at `chunk`. Later chunks are loaded and sent again, even if they were loaded or sent before. */
 export function resumeAt(snapshot: SnapshotSend, chunk: number): void {
   snapshot.wanted = chunk;
   snapshot.nextLoad = chunk;

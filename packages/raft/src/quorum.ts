@@ -1,8 +1,8 @@
 import type { ClusterConfig, ReplicaId } from './types';
 
 /**
- * The sets of voters in each of which a quorum needs a majority. There is normally one set; a joint configuration (§4.3) has two, the old
- * and the new voters.
+ * The sets of voters that determine a quorum. A quorum needs a majority in each set. There is normally one set; a joint configuration
+ * (§4.3) has two, the old voters and the new voters.
  */
 export type Electorate = readonly (readonly ReplicaId[])[];
 
@@ -17,8 +17,8 @@ export function votersOf(config: ClusterConfig): readonly ReplicaId[] {
 }
 
 /**
- * Returns the highest value that a quorum has reached. This is the only definition of a quorum: commits, elections, reads, leases and
- * check-quorum all use it.
+ * Returns the highest number n such that `valueOf` is at least n for a quorum of voters. This is the only definition of a quorum: commits,
+ * elections, reads, leases and check-quorum all use it.
  */
 export function reachedByQuorum(electorate: Electorate, valueOf: (voter: ReplicaId) => number): number {
   let reached = Infinity;

@@ -261,8 +261,8 @@ export class Raft {
         if (this.acceptLeader(from, message)) onSnapshotChunk(core, from, message);
         return;
       case 'timeoutNow':
-        // Leadership transfer (§3.10): start an election immediately. The leader requested this election, so its lease does not prevent the
-        // other voters from voting.
+        // Leadership transfer (§3.10): start an election immediately. The leader requested this election, so the other voters may vote even
+        // though the leader's lease is still valid.
         if (this.acceptLeader(from, message)) campaign(core, true);
         return;
       case 'appendReply':
@@ -302,8 +302,8 @@ export class Raft {
     if (message.term === core.term) {
       const other = core.leading !== null ? core.options.id : core.leader;
       if (other !== null && other !== from) {
-        // It is a fatal protocol violation if two members claim to lead the same term. If the sender is not a member of the configuration,
-        // its message is logged and ignored instead.
+        // It is a fatal protocol violation if two members claim to be the leader of the same term. If the sender is not a member of the
+        // configuration, its message is logged and ignored instead.
         if (core.config.members.some(({ id }) => id === from)) fail(`replicas ${from} and ${other} are both leaders of term ${core.term}`);
         core.note(
           `ignoring replica ${from}, which is not a member but claims to be the leader of term ${core.term}; the leader is replica ${other}`,
@@ -316,7 +316,10 @@ export class Raft {
     return true;
   }
 
-  /** Returns true if the message is from the current term. A newer term first turns this replica into a follower (§3.3). */
+  /**
+   * Returns true if the message is from the current term. If the message has a newer term, this replica first becomes a follower in that
+   * term (§3.3).
+   */
   private isOfThisTerm(message: { readonly term: number }): boolean {
     if (message.term > this.core.term) this.core.becomeFollower(message.term, null);
     return message.term === this.core.term;
@@ -360,7 +363,7 @@ export class Raft {
       core.reportCommit();
       core.reportRole();
       if (core.leading !== null) completeJoint(core, core.leading);
-      // §4.2.2: a leader that is no longer a voter keeps leading until that change is committed.
+      // A leader that is no longer a voter remains the leader until the configuration change is committed (§4.2.2).
       if (!core.isVoter && core.configs.currentIndex <= core.commitIndex) handOver(core, 'this replica is no longer a voter');
     }
     const { leading } = core;

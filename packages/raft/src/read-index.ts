@@ -26,8 +26,9 @@ export function onReadIndexReply(core: Core, from: ReplicaId, reply: ReadIndexRe
 }
 
 /**
- * Completes confirmed reads on the leader, and starts a heartbeat round if reads are waiting and no round is in progress. Reads wait until
- * the no-op entry of the leader's term is committed, because until then the commit index may lag behind acknowledged writes.
+ * Completes the reads that a quorum has confirmed, and starts a heartbeat round if other reads are waiting and no round is in progress.
+ * Reads wait until the no-op entry of the leader's term is committed, because until then the commit index may lag behind acknowledged
+ * writes.
  */
 export function serveReads(core: Core, leading: LeaderState): void {
   for (;;) {

@@ -109,7 +109,10 @@ export class FollowerReads {
     return this.lastRequestId;
   }
 
-  /** Completes the outstanding request and returns its read tokens. Returns null if the ID does not match. */
+  /**
+   * Completes the outstanding request and returns the tokens of the reads that it covered. Returns null if `requestId` is not the ID of the
+   * outstanding request.
+   */
   completeRequest(requestId: number): readonly number[] | null {
     if (this.outstanding === null || this.outstanding.requestId !== requestId) return null;
     const { tokens } = this.outstanding;

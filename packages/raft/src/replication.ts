@@ -37,8 +37,8 @@ function replicateTo(core: Core, id: ReplicaId, progress: Progress): void {
 }
 
 /**
- * Sends one append starting at `progress.next`. Starts a snapshot transfer if those blocks are compacted, or loads them from disk if they
- * are not cached.
+ * Sends one append that starts at `progress.next`. If the required blocks have been compacted, it starts a snapshot transfer instead. If
+ * they are not cached, it first loads them from disk.
  */
 function sendAppend(core: Core, id: ReplicaId, progress: Progress): void {
   const prevIndex = progress.next - 1;
@@ -74,7 +74,8 @@ function sendBlocks(core: Core, id: ReplicaId, progress: Progress, prev: LogPosi
 }
 
 /**
- * Sends blocks loaded from disk. Blocks that no longer match the request are dropped, since leadership may have changed during the load.
+ * Sends blocks that were loaded from disk to a follower. The blocks are dropped if they are no longer in the log or are not the ones that
+ * the follower needs next, for example because leadership changed during the load.
  */
 export function onBlocksLoaded(core: Core, id: ReplicaId, blocks: readonly Block[]): void {
   const progress = core.leading?.peers.get(id);
@@ -130,8 +131,8 @@ export function onAppendReply(core: Core, from: ReplicaId, reply: AppendReply): 
  */
 function backtrack(core: Core, from: ReplicaId, progress: Progress, reply: AppendReply): void {
   if (progress.state === 'snapshot') return;
-  // Ignore a stale rejection. A rejection is current only if it refers to an outstanding append or to an index that the follower previously
-  // acknowledged.
+  // Ignore a stale rejection. A rejection is current only if it refers to an outstanding append, or to an index that the follower had
+  // already acknowledged and may since have lost.
   const open = progress.state === 'probe' ? reply.refusedIndex === progress.next - 1 : reply.refusedIndex < progress.next;
   if (!open && reply.refusedIndex > progress.match) return;
   const limit = Math.min(reply.index, reply.refusedIndex);
@@ -193,7 +194,7 @@ export function retransmitIfDue(core: Core, id: ReplicaId): void {
  */
 const UNNEEDED_BYTES_KEPT = 256 * 1024;
 
-/** Evicts blocks that no follower needs. Releasing buffers early avoids major garbage collections. */
+/** Evicts the blocks that no follower needs from the cache. Releasing their buffers early avoids major garbage collections. */
 export function releaseBlocks(core: Core): void {
   if (core.log.bytesInMemory <= UNNEEDED_BYTES_KEPT) return;
   let index = core.reportedCommit;

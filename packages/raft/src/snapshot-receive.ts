@@ -42,14 +42,15 @@ export function onSnapshotChunk(core: Core, from: ReplicaId, message: Chunk): vo
 
 /**
  * Returns true if the snapshot is unnecessary because its last block is already committed or in the log. Installing such a snapshot would
- * discard later blocks that this replica may have acknowledged. The reply tells the leader that the snapshot's last block is durable, so
- * the caller must delay the reply until that block is on disk.
+ * discard later blocks that this replica may have acknowledged. If the result is true, the caller must not reply to the leader until that
+ * block is on disk, because the reply reports the block as durable.
  */
 function isCovered(core: Core, meta: SnapshotMeta): boolean {
   if (meta.index <= core.commitIndex) return true;
   const own = core.log.positionAt(meta.index);
   if (own === null || own.term !== meta.term || own.chain !== meta.chain) return false;
-  // By the log matching property, the log matches the leader's up to the snapshot index, so that prefix is committed.
+  // By the log matching property, this log matches the leader's up to the snapshot index. A snapshot contains only committed entries, so
+  // that prefix of the log is committed.
   core.following.matched = Math.max(core.following.matched, meta.index);
   core.following.leaderCommit = Math.max(core.following.leaderCommit, meta.index);
   return true;

@@ -89,8 +89,8 @@ export function onSnapshotChunkReply(core: Core, from: ReplicaId, reply: ChunkRe
     progress.probeFrom(snapshot.meta.index + 1);
     progress.acknowledged(snapshot.meta.index, core.nowMs);
   } else if (reply.nextChunk > snapshot.nextSend || reply.nextChunk < snapshot.wanted) {
-    // The follower expects a chunk outside the range in flight, so resume at that chunk. The follower either kept chunks from an earlier
-    // transfer, or restarted and lost the chunks that it had stored.
+    // The follower expects a chunk that is not among the chunks in flight, so resume at that chunk. The follower either kept chunks from an
+    // earlier transfer, or restarted and lost the chunks that it had stored.
     resumeAt(snapshot, reply.nextChunk);
   } else {
     snapshot.wanted = reply.nextChunk;

@@ -97,7 +97,7 @@ describe('snapshots', () => {
     cluster.crash(3);
     cluster.lose = () => false;
     cluster.start(3);
-    // The transfer restarts because of the follower's reply, before the leader's retransmission timeout expires.
+    // The follower's reply restarts the transfer before the leader's retransmission timeout expires.
     cluster.advance(300);
     expect(cluster.at(3).appliedIndex).toBe(21);
   });
@@ -115,7 +115,7 @@ describe('snapshots', () => {
     const { raft, step, receive } = receiver();
     for (const chunk of [0, 1, 2]) receive(chunkOf(chunk));
     for (const chunk of [0, 1]) step({ type: 'chunkStored', from: 1, lastIndex: 1, chunk, ok: true });
-    // The blocks covered by the snapshot arrive and are committed through an append.
+    // An append delivers and commits the blocks that the snapshot covers.
     const [persist] = effectsOf(receive({ type: 'append', term: 2, prev: origin, commitIndex: 1, blocks: [first] }), 'persist');
     step({ type: 'persisted', token: persist?.token ?? 0 });
     expect(raft).toMatchObject({ commitIndex: 1, durableIndex: 1 });

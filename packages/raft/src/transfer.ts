@@ -32,7 +32,7 @@ export function driveTransfer(core: Core, leading: LeaderState): void {
   core.send(transfer.to, { type: 'timeoutNow', term: core.term });
 }
 
-/** Steps down after asking the most up-to-date follower, if there is one, to campaign. */
+/** Asks the most up-to-date follower, if there is one, to start an election, and then steps down. */
 export function handOver(core: Core, why: string): void {
   const { leading } = core;
   if (leading === null) return;
@@ -42,15 +42,15 @@ export function handOver(core: Core, why: string): void {
 }
 
 /**
- * Gives up leadership if the disk is stalled. Such a leader cannot persist anything, yet its heartbeats would prevent a new election. A
- * sole voter remains the leader because no replica could replace it.
+ * Gives up leadership if the disk is stalled. A leader with a stalled disk cannot persist anything, yet its heartbeats would prevent a new
+ * election. A sole voter remains the leader because no replica could replace it.
  */
 export function checkDisk(core: Core): void {
   if (core.leading === null || core.isSoleVoter || !core.diskStalled) return;
   handOver(core, `disk stalled for ${Math.round(core.nowMs - core.persists.progressMs)} ms`);
 }
 
-/** Returns the other voter with the longest log among those that responded after `sinceMs`. */
+/** Returns the voter, other than the leader, that has the longest log among the voters that responded after `sinceMs`. */
 function mostCaughtUp(core: Core, leading: LeaderState, sinceMs: number): ReplicaId | null {
   let best: ReplicaId | null = null;
   let bestMatch = -1;

@@ -26,7 +26,9 @@ export interface Member {
 }
 
 export interface ClusterConfig {
-  /** All members of the cluster. In a joint configuration, `voter` marks the members that vote after the change. */
+  /**
+   * All members of the cluster. In a joint configuration, `voter` is true for the members that will be voters once the change is complete.
+   */
   readonly members: readonly Member[];
   /**
    * The joint consensus state (§4.3), which is present only while several voters are being changed. A quorum then needs a majority of both
@@ -118,8 +120,8 @@ export type Message =
    */
   | { readonly type: 'heartbeat'; readonly term: number; readonly commitIndex: number; readonly round: number }
   /**
-   * A reply with round 0 shows that the sender is alive but confirms no heartbeat round. It is sent by a replica that does not consider
-   * itself a voter or is in a newer term.
+   * A reply to a heartbeat. A reply with round 0 shows that the sender is alive but confirms no heartbeat round. A replica replies with
+   * round 0 if it does not consider itself a voter or is in a newer term.
    */
   | { readonly type: 'heartbeatReply'; readonly term: number; readonly round: number }
   | {
@@ -260,8 +262,8 @@ export interface RaftOptions {
   readonly incarnation: string;
   readonly heartbeatIntervalMs: number;
   /**
-   * An election starts after a random time in [min, max) without a message from the leader. The minimum is also the duration of the leader
-   * lease, during which votes are rejected.
+   * An election starts if no message arrives from the leader for a random time in [min, max). The minimum is also the duration of the
+   * leader's lease, during which vote requests are rejected.
    */
   readonly electionTimeoutMsMin: number;
   readonly electionTimeoutMsMax: number;
@@ -282,15 +284,18 @@ export interface RaftStart {
   readonly hardState: HardState;
   /** The latest snapshot, or null. */
   readonly snapshot: { readonly meta: SnapshotMeta; readonly chunks: number } | null;
-  /** All blocks that are still in the log, in order. The core may drop their `bytes` from memory if they exceed its cache size. */
+  /**
+   * All blocks that are still in the log, in order. If their total size exceeds the cache size, the core may drop their `bytes` from
+   * memory.
+   */
   readonly blocks: readonly Block[];
   /** The position just before the first block that is still in the log (that is, not yet compacted). */
   readonly logStart: LogPosition;
   /** The initial configuration, used if there is no snapshot. Configuration blocks in the log override it. */
   readonly config: ClusterConfig;
   /**
-   * True if the log is damaged but the term and vote are intact. The replica then neither votes nor pre-votes until it has caught up to a
-   * commit index received from a leader after this start.
+   * True if the log is damaged but the term and vote are intact. The replica then takes no part in votes or pre-votes until its log has
+   * caught up to a commit index that it received from a leader after starting.
    */
   readonly damaged: boolean;
   /** Index up to which the log is known to be committed. After startup, the core emits a `commit` effect for this index again. */

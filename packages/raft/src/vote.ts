@@ -22,9 +22,9 @@ export function campaign(core: Core, transfer: boolean): void {
 }
 
 /**
- * Starts a pre-vote, which tests whether an election could be won without incrementing the term (Raft §9.6). This keeps a partitioned
- * replica from returning with a term that deposes a healthy leader. Pre-votes granted in earlier attempts for the same term still count, so
- * a pre-vote can succeed even if the network is slower than the retry interval.
+ * Starts a pre-vote, which tests whether this replica could win an election, but does not increment the term (Raft §9.6). This keeps a
+ * partitioned replica from returning with a higher term that deposes a healthy leader. Pre-votes granted in earlier attempts for the same
+ * term still count, so a pre-vote can succeed even if replies take longer than the retry interval.
  */
 function startPreVote(core: Core): void {
   const term = core.term + 1;
@@ -50,8 +50,8 @@ function startPreVote(core: Core): void {
 }
 
 /**
- * Starts an election (Raft §3.4). The candidate's own vote counts, and the requests are sent, only after that vote is durable. Otherwise a
- * crash could let this replica vote twice in one term.
+ * Starts an election (Raft §3.4). The candidate counts its own vote and sends its vote requests only after that vote is durable. Otherwise
+ * a crash could let this replica vote twice in one term.
  */
 function startElection(core: Core, transfer: boolean): void {
   core.becomeCandidate(core.term + 1);
@@ -122,7 +122,7 @@ export function onVote(core: Core, from: ReplicaId, vote: Vote): void {
 
 /**
  * Breaks the tie between two simultaneous pre-votes, which could otherwise both succeed and lead to a split vote. The candidate with the
- * more up-to-date log proceeds or, if the logs are equal, the candidate with the higher ID. The winning candidate also counts its rival's
+ * more up-to-date log wins the tie. If the logs are equal, the candidate with the higher ID wins. The winner also counts its rival's
  * request as a granted pre-vote, because the rival is a voter that has no live leader and would therefore grant the pre-vote.
  */
 function breakPreVoteTie(core: Core, from: ReplicaId, vote: Vote, granted: boolean): void {

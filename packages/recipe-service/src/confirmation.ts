@@ -8,7 +8,7 @@ export interface SessionKey {
 
 /** The leader's confirmation that a session is alive. */
 export interface Confirmation {
-  /** The session stays alive for at least one timeout after this time, on this replica's clock. */
+  /** A time on this replica's clock. The session is guaranteed to stay alive for at least `timeoutMs` after this time. */
   readonly atMs: number;
   readonly timeoutMs: number;
 }
@@ -19,8 +19,8 @@ export interface Confirmation {
  */
 const POLL_INTERVAL_MS = 40;
 /**
- * If the leader last confirmed the session less than this fraction of the session timeout ago, that confirmation is used without waiting
- * for a new one.
+ * If the leader's last confirmation of the session is younger than this fraction of the session timeout, it is used without waiting for a
+ * new confirmation.
  */
 const RECENT_FRACTION = 0.1;
 /** Allowance for rounding: the engine rounds the age of a session confirmation up to whole milliseconds. */

@@ -11,7 +11,10 @@ import type { Failure, Result, CallerAuth } from './ports';
  */
 const SEND_INTERVAL_MS_MIN = 100;
 const HOLDERS_PER_MS = 5;
-/** The maximum interval between two responses. Resending the list serves as a heartbeat and delivers changes to lock node data. */
+/**
+ * The maximum interval between two responses. The list of holders is resent at this interval, which serves as a heartbeat and delivers any
+ * changes to the data of the lock nodes.
+ */
 const SEND_INTERVAL_MS_MAX = 5_000;
 const BACKLOG_POLL_MS = 500;
 const NO_BYTES = new Uint8Array(0);

@@ -26,9 +26,9 @@ const NO_BYTES = new Uint8Array(0);
  * the node and the caller's permission, store changed data, renew the session, and wait for the lock. A call that fails before the renewal
  * step therefore does not renew the session.
  *
- * `validMs` in the response covers the period from the call's arrival until two thirds of the session timeout after the leader confirmed
- * the session. The caller counts `validMs` from the earlier moment at which it sent the request, so network delay can only make the caller
- * consider the lock expired sooner.
+ * `validMs` in the response is the length of a period that starts when the call arrives, and ends two thirds of the session timeout after
+ * the leader confirmed the session. The caller counts `validMs` from the earlier moment at which it sent the request, so network delay can
+ * only make the caller consider the lock expired sooner.
  */
 export class HoldCall implements QueueListener {
   private readonly keys: LockNodeKeys;
@@ -315,7 +315,10 @@ export class HoldCall implements QueueListener {
     });
   }
 
-  /** Wraps the callback of a step: a failure ends the call, and nothing runs after the call has ended. */
+  /**
+   * Wraps the callback of a step. If the step fails, the wrapper ends the call with that error. If the call has already ended, the callback
+   * does not run.
+   */
   private onSuccess<T>(then: (value: T) => void): (result: Result<T>) => void {
     return (result) => {
       if (this.isDone) return;

@@ -9,8 +9,8 @@ import type { RecipeServicePorts, Result, CallerAuth } from './ports';
 import type { TreeCalls } from './tree-calls';
 
 /**
- * Reports that the caller's ID has already been used to create a lock node. If that node still exists, it is visible in any state at or
- * after `takenZxid`.
+ * Reports that the caller's ID has already been used to create a lock node. If that node still exists, any read at or after `takenZxid`
+ * will find it.
  */
 export interface IdAlreadyUsed {
   readonly takenZxid: number;
@@ -43,8 +43,8 @@ const NO_BYTES = new Uint8Array(0);
 
 /**
  * Creates lock nodes, each with its own session. If several replicas serve the same caller concurrently, they all send a create with the
- * same request ID. The first create succeeds, and the state machine rejects that request ID from any other session. A replica that loses
- * this race closes its session and uses the znode that the winner created.
+ * same request ID. The first create succeeds, and the state machine then rejects that request ID if any other session uses it. A replica
+ * that loses this race closes its session and uses the znode that the winner created.
  */
 export class LockNodeCreator {
   /**
@@ -80,7 +80,7 @@ export class LockNodeCreator {
   }
 
   /**
-   * Marks the caller's ID as used, so that the caller's first call, if it is still delayed in the network, can no longer create a lock
+   * Marks the caller's ID as used. If the caller's first call is still delayed in the network, that call can then no longer create a lock
    * node. The result is null if the ID had not been used before.
    */
   consumeId(

@@ -43,8 +43,8 @@ export function createLockPath(
     );
   };
   const start = (): void => create(path, CREATED_PARENTS_MAX, done);
-  // At most CREATED_PARENTS_MAX parents are created, so the ancestor above them must already exist. Checking that ancestor first rejects a
-  // path that is too deep without writing to the log.
+  // At most CREATED_PARENTS_MAX parents are created, so the ancestor above them must already exist. Check that ancestor first, so that a
+  // path that is too deep is rejected without any write to the log.
   const anchor = path
     .split('/')
     .slice(0, -CREATED_PARENTS_MAX - 1)

@@ -59,7 +59,10 @@ export class PathQueue {
   constructor(
     private readonly path: string,
     private readonly auth: CallerAuth,
-    /** True if the queue is read on behalf of several callers, using a subset of their identities. */
+    /**
+     * True if `auth` may hold only some of each caller's identities (none, for an anonymous read), so that different callers can share this
+     * queue. Such a queue cannot be used once an access policy is enabled.
+     */
     private readonly isShared: boolean,
     private readonly ports: RecipeServicePorts,
     private readonly calls: TreeCalls,
@@ -93,7 +96,7 @@ export class PathQueue {
     });
   }
 
-  /** Returns the data of the first lock node; empty if there is none or it is unreadable. */
+  /** Passes the data of the first lock node to `done`. The data is empty if there is no lock node or the node is unreadable. */
   holderData(order: QueueSnapshot, done: (data: Uint8Array) => void): void {
     const name = order.nodes[0]?.name;
     if (name === undefined || (this.first?.name === name && this.policyZxid === this.ports.engine.policyZxid)) {
@@ -139,9 +142,9 @@ export class PathQueue {
     let hasEnded = false;
     const watch = this.ports.engine.openWatch(call, {
       send: (response) => {
-        // The first response has no events and marks the start of the watch. If a later response has no events, list the children only
-        // occasionally. That listing detects a revoked READ permission, which would otherwise go unnoticed because the watch would just
-        // stop reporting events.
+        // The first watch response has no events and marks the start of the watch. If a later response has no events, list the children
+        // only if the last listing is at least RELIST_INTERVAL_MS old. That occasional listing detects a revoked READ permission, which
+        // would otherwise go unnoticed because the watch would just stop reporting events.
         const hasEvents = decodeWatchResponse(response)?.events.length !== 0;
         const isOld = this.ports.clock.nowMs() - this.listedMs >= RELIST_INTERVAL_MS;
         if (hasEnded || (this.isWatching && !hasEvents && !isOld)) return;

@@ -14,7 +14,10 @@ export interface QueueView {
 interface Reader {
   readonly key: string;
   readonly who: CallerAuth;
-  /** True if the queue is read with all of the caller's identities rather than a subset. */
+  /**
+   * True if `who` holds the caller's complete, verified identities, as an access policy requires. Otherwise `who` may hold only some of
+   * them, so that more callers can share the queue.
+   */
   readonly isOwn?: boolean;
 }
 
@@ -22,8 +25,8 @@ const ANONYMOUS: Reader = { key: '', who: { credentials: [] } };
 
 /**
  * The lock queues that are in use, shared between callers as widely as permissions allow. A world-readable path has a single queue. For
- * other paths, callers with the same credentials share a queue, and a separate queue per IP address is used only if access depends on the
- * address.
+ * other paths, callers with the same credentials share a queue. If access depends on the caller's IP address, each address gets a separate
+ * queue.
  */
 export class PathQueues {
   private readonly queues = new Map<string, PathQueue>();
@@ -97,7 +100,10 @@ function isDenied(result: Result<QueueView>): boolean {
   return !result.ok && result.code === ErrorCode.NOAUTH;
 }
 
-/** Returns the identities under which the caller can try to read, from the most widely shared to the most specific. */
+/**
+ * Returns the sets of identities with which the caller can try to read the queue. The set that the most callers can share comes first, and
+ * the most specific set comes last.
+ */
 function readersOf({ caller, credentials }: CallerAuth): Reader[] {
   const identities = caller?.identities ?? [];
   const authenticatedIdentities = identities.filter((identity) => !identity.startsWith('ip:'));

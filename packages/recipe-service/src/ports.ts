@@ -28,7 +28,7 @@ export interface RecipeServicePorts {
   readonly clock: Clock;
 }
 
-/** Returns the same caller with the result of `engine.authenticate` in place of its credentials. */
+/** Returns a copy of the `CallerAuth` in which the credentials are replaced by the identities that `engine.authenticate` verified. */
 export function asAuthenticated({ caller }: CallerAuth, authenticated: readonly string[]): CallerAuth {
   return {
     caller: { identities: caller?.identities ?? [], ...(caller?.address !== undefined && { address: caller.address }), authenticated },

@@ -40,7 +40,8 @@ describe('a lock', () => {
     const sentMs = world.cluster.clock.nowMs;
     const again = world.held(2, { token: tokenOf(first) });
     if (again.state !== 'held') throw new Error(again.state);
-    // If the leader confirms the session after the call has arrived, `validMs` is counted from the arrival and so includes that wait.
+    // If the leader confirms the session after the call has arrived, `validMs` is counted from the call's arrival, so it includes the wait
+    // for the confirmation.
     expect(sentMs + again.validMs).toBeLessThanOrEqual(world.cluster.clock.nowMs + 2_000);
     expect(again.validMs).toBeGreaterThanOrEqual(1_999);
     // If the leader confirmed the session before the call arrived, the age of that confirmation (200 ms) is subtracted from `validMs`.

@@ -40,7 +40,7 @@ export class TreeCalls {
     });
   }
 
-  /** Waits until this replica has applied `zxid`, using a read of `path` whose result is ignored. */
+  /** Waits until this replica has applied `zxid`. It does so by reading `path` and ignoring the result. */
   waitForZxid(zxid: number, path: string, auth: CallerAuth, done: (result: Result<null>) => void): void {
     if (zxid === 0) {
       done(reached);

@@ -11,7 +11,8 @@ const DENIED_POLL_MS = 1_000;
 
 /**
  * Reads `path` again after each change to the session's permissions, because such a change may have caused watch events to be withheld.
- * Calls `onReadable` as soon as the read is permitted, and `onDenied` each time it is denied. Returns a function that stops the checks.
+ * Calls `onReadable` as soon as the read is permitted, and `onDenied` each time the read is denied. Returns a function that stops these
+ * reads.
  */
 export function afterAccessChange(client: GroveClient, path: string, onReadable: () => void, onDenied?: () => void): () => void {
   let timer: NodeJS.Timeout | undefined;

@@ -75,8 +75,8 @@ class AcquireAttempt {
         } else if (client.state === 'CONNECTED' || client.state === 'CONNECTING') {
           return new Hold(sessions, client, path, znode, stat.czxid);
         } else {
-          // The list of children may have been read before a long process pause, so wait until the leader confirms that the session is
-          // still alive.
+          // This process may have been paused for a long time since it listed the children, so wait until the leader confirms that the
+          // session is still alive.
           await this.guarded(untilConfirmed(client));
         }
       }

@@ -1,7 +1,10 @@
 import { Deadline, abortable } from './waiting';
 import type { WaitOptions } from './waiting';
 
-/** Runs `call` within the caller's timeout and signal. `call` receives a signal that is aborted when the caller gives up. */
+/**
+ * Runs `call` subject to the timeout and abort signal in `options`. `call` receives a signal that is aborted when the timeout elapses or
+ * the caller aborts.
+ */
 export async function boundedCall<T>(path: string, options: WaitOptions, call: (signal: AbortSignal) => Promise<T>): Promise<T> {
   const deadline = new Deadline(path, options);
   try {
@@ -12,7 +15,7 @@ export async function boundedCall<T>(path: string, options: WaitOptions, call: (
   }
 }
 
-/** Starts a long-lived recipe and waits until it is ready. If the caller gives up first, `stop` runs in the background. */
+/** Starts a long-lived recipe and waits until it is ready. If the call times out or is aborted first, `stop` runs in the background. */
 export function boundedStart<T extends { ready(): Promise<T> }>(
   path: string,
   options: WaitOptions,
@@ -21,7 +24,8 @@ export function boundedStart<T extends { ready(): Promise<T> }>(
 ): Promise<T> {
   return boundedCall(path, options, (signal) => {
     const recipe = create();
-    // The caller has already received its error. If `stop` fails, the recipe is cleaned up when the session ends.
+    // Ignore a failure of `stop`. The caller has already received the timeout or abort error, and the recipe is cleaned up when the session
+    // ends.
     signal.addEventListener('abort', () => void stop(recipe).catch(() => undefined), { once: true });
     return recipe.ready();
   });

@@ -15,9 +15,11 @@ const CONCURRENT_LISTINGS_MAX = 100;
 
 /**
  * An in-memory copy of a subtree, kept current by one recursive watch. The cache reloads only if the session is replaced, the server no
- * longer has the events that the cache missed, or the session's permissions change. It serves its previous contents while reloading.
+ * longer has the events that the cache missed, or the session's permissions change. The cache serves its previous contents while it
+ * reloads.
  *
- * The cache uses the session's ordered stream, so a write made through the same session is visible as soon as the write resolves.
+ * The cache uses the session's ordered stream, so a write made through the same session is visible in the cache as soon as the write
+ * resolves.
  */
 export class Cache implements AsyncDisposable {
   private znodes = new CachedZnodes();

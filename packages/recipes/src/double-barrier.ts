@@ -13,9 +13,9 @@ import { checkedPath, createWithParents, nameOf, remove } from './znodes';
  * Starts `work` once `members` participants have arrived, and resolves once all of them have finished. A participant that crashes counts as
  * finished.
  *
- * Each participant has an ephemeral znode. A single multi writes the group's member list into all of those znodes, and fails if any of them
- * has been deleted or already belongs to a group. A group therefore starts either with all its members or not at all, and the next group
- * can form while the current group is working.
+ * Each participant has an ephemeral znode. A single multi writes the group's member list into all of those znodes. The multi fails if any
+ * of the znodes has been deleted or already belongs to a group. A group therefore starts either with all its members or not at all, and the
+ * next group can form while the current group is working.
  */
 export async function doubleBarrier<T>(
   sessions: Sessions,

@@ -68,7 +68,7 @@ export class Hold implements AsyncDisposable {
     return this.removal;
   }
 
-  /** Aborts the signal but keeps the lock node until `release`, so that running work can stop before the next holder starts. */
+  /** Aborts the signal but keeps the lock node until `release` is called, so that running work can stop before the next holder starts. */
   recall(): void {
     this.lose('released');
   }
@@ -96,8 +96,8 @@ export class Hold implements AsyncDisposable {
   private checkSession(): void {
     if (this.isLost) return;
     const { state } = this.client;
-    // Treat the lock as lost as soon as the client starts closing, because the cluster grants the lock to the next waiter before it
-    // responds to the close request.
+    // Treat the lock as lost as soon as the client starts closing, because the cluster grants the lock to the next waiter before the client
+    // receives the response to its close request.
     if (isSessionEnded(state) || this.client.closing.aborted) this.lose('session over');
     else if (state !== 'CONNECTED' && state !== 'CONNECTING') this.lose('in doubt');
   }

@@ -14,8 +14,8 @@ import { checkedPath } from './znodes';
 const DONE = 'done';
 
 /**
- * Runs `work` unless a result has already been recorded, and returns the recorded result. If the worker crashes or loses its session,
- * another caller starts over: the work may run several times, but only one result is recorded.
+ * Runs `work` unless a result has already been recorded, and returns the recorded result. If the process that runs `work` crashes or loses
+ * its session, another caller starts over. The work may therefore run several times, but only one result is recorded.
  */
 export async function once<T>(sessions: Sessions, path: string, work: (hold: Hold) => Promise<T> | T, options: HoldOptions): Promise<T> {
   checkFunction(work, 'the work argument');

@@ -37,8 +37,8 @@ export class QueueCall {
   }
 
   /**
-   * Waits for the writes that record the outcome of the item at `path`. The wait continues after an abort or timeout, as long as the
-   * session is known to be alive, so that a graceful shutdown does not cause a finished item to be processed again.
+   * Waits for the writes that record whether the item at `path` was processed successfully. The wait continues after an abort or timeout,
+   * as long as the session is known to be alive. This prevents a graceful shutdown from causing a finished item to be processed again.
    */
   async waitAfterWork(client: GroveClient, path: string, writes: Promise<void>): Promise<void> {
     const lost = new AbortController();

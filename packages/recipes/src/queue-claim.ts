@@ -7,7 +7,10 @@ import type { AttemptRecord, Attempts } from './queue-retries';
 import type { Sessions } from './sessions';
 import { retryThrottled } from './znodes';
 
-/** Returns the attempt records of a queue by entry name, or null if the caller may not read all of them. */
+/**
+ * Returns a queue's attempt records (the attempt count and backoff of each entry), keyed by entry name. Returns null if the caller lacks
+ * permission to read any one of them.
+ */
 export async function readRecords(client: GroveClient, queuePath: string): Promise<Map<string, AttemptRecord> | null> {
   const records = new Map<string, AttemptRecord>();
   try {
@@ -66,7 +69,7 @@ export class Claim {
     }
   }
 
-  /** Removes the entry from the queue. Uses the session that claimed it, so the write fails if the claim was lost. */
+  /** Removes the entry from the queue. The write uses the session that claimed the entry, so it fails if the claim was lost. */
   async complete(): Promise<void> {
     const { hold, record } = this;
     try {

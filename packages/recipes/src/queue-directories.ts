@@ -8,15 +8,15 @@ import { createWithParents, retryThrottled } from './znodes';
 const CACHED_QUEUES_MAX = 1_000;
 
 /**
- * The results of `ensureDirectories`, by session and queue path. Concurrent calls share one promise, which keeps their `put` operations in
+ * The results of `ensureDirectories`, by session and queue path. Concurrent `put` calls wait for the same promise, which keeps them in
  * order.
  */
 const checks = new WeakMap<GroveClient, Map<string, Promise<void>>>();
 
 /**
  * Ensures that a queue's `entries/` and `taken/` znodes are persistent, because kazoo creates them once and assumes that they always exist.
- * This also keeps their ancestors from being deleted as empty containers. If one of the two is a container znode that still has children,
- * it cannot be converted yet, so the next call checks it again.
+ * This also keeps their ancestors from being deleted as empty containers. If either znode is a container that still has children, it cannot
+ * be made persistent yet, so the next call checks it again.
  */
 export function ensureDirectories(sessions: Sessions, client: GroveClient, queuePath: string): Promise<void> {
   const cache = checks.get(client) ?? new Map<string, Promise<void>>();

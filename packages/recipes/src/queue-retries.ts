@@ -12,8 +12,8 @@ export interface Attempts {
   /** The backoff in milliseconds, counted from the record's modification time. */
   readonly delayMs: number;
   /**
-   * The name of the entry that must be taken before this entry is retried, or null. It is the first entry in the queue that had never been
-   * attempted at the time this entry was last claimed.
+   * The name of the entry that must be taken before this entry is retried, or null. It is chosen when this entry is claimed, and is the
+   * first entry in the queue that has never been attempted at that time.
    */
   readonly yieldTo: string | null;
 }
@@ -46,14 +46,14 @@ export function backoffMs(attempt: number, { retryDelayMs = 100, maxRetryDelayMs
   return attempt < 2 ? 0 : Math.ceil(Math.min(maxRetryDelayMs, retryDelayMs * 2 ** Math.min(attempt - 2, 64)));
 }
 
-/** Returns how much of the backoff is left at `leaderMs`; 0 if the entry is due. */
+/** Returns the remaining backoff in milliseconds at time `leaderMs` on the leader's clock, or 0 if the backoff has ended. */
 export function remainingBackoffMs({ delayMs, stat }: AttemptRecord, leaderMs: number): number {
   return delayMs === 0 || stat.mtimeMs > leaderMs + CLOCK_SKEW_MS_MAX ? 0 : Math.max(0, stat.mtimeMs + delayMs - leaderMs);
 }
 
 /**
- * Returns the order in which to claim the `available` entries, which are given in queue order. If a failing attempt takes longer than its
- * backoff, the backoff alone does not keep that entry from starving the other entries. Retries are therefore ordered with the least
+ * Returns the order in which to claim the `available` entries, which are given in queue order. Backoff alone does not prevent a failing
+ * entry from starving the other entries, because an attempt can take longer than the backoff. Retries are therefore ordered with the least
  * recently attempted entry first, and each retry lets one entry that has never been attempted go ahead of it.
  */
 export function claimOrder(available: readonly string[], records: ReadonlyMap<string, AttemptRecord>): readonly string[] {

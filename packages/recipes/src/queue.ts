@@ -58,7 +58,7 @@ interface ClaimedItem {
   readonly data: Uint8Array;
 }
 
-/** How long a sample of the leader's clock stays valid. It must be refreshed because clocks drift and the leader may change. */
+/** How long a sample of the leader's clock stays valid. The sample must be refreshed because clocks drift and the leader may change. */
 const CLOCK_VALID_MS = 60_000;
 
 /**
@@ -209,7 +209,10 @@ export class Queue {
     }
   }
 
-  /** Claims the next available item. If there is none, returns the time until the first backoff ends, or Infinity. */
+  /**
+   * Claims the next available item. If there is none, returns the time until the earliest backoff ends, or Infinity if no item is in
+   * backoff.
+   */
   private async claimNext(client: GroveClient, signal: AbortSignal): Promise<ClaimedItem | { readonly retryInMs: number }> {
     const [readable, names, takenNames] = await Promise.all([
       readRecords(client, this.path),
@@ -268,7 +271,9 @@ export class Queue {
     }
   }
 
-  /** Moves delayed items that are due into `entries/`. Returns the time until the next one is due, or Infinity. */
+  /**
+   * Moves delayed items that are due into `entries/`. Returns the time until the next delayed item is due, or Infinity if there is none.
+   */
   private async moveDue(client: GroveClient): Promise<number> {
     let nextMs = Infinity;
     if (((await client.exists(this.delayed))?.numChildren ?? 0) === 0) return nextMs;
@@ -294,7 +299,7 @@ export class Queue {
         { type: 'create', path, data, kind: 'persistent', sequential: true, parents: true, ...acl },
       ]);
     } catch (error) {
-      // NONODE means that another worker has already moved the item, so it is ignored.
+      // Ignore NONODE, which means that another worker has already moved the item.
       if (!hasCode(error, ErrorCode.NONODE)) throw error;
     }
   }

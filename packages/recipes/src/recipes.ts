@@ -85,7 +85,7 @@ export class Recipes implements AsyncDisposable {
   }
 
   /**
-   * Like {@link Recipes.lock}, but allows up to `permits` concurrent holders. All callers must pass the same number.
+   * Like {@link Recipes.lock}, but allows up to `permits` concurrent holders. All callers must pass the same value for `permits`.
    * @throws RangeError if `permits` is not a positive 32-bit integer.
    */
   semaphore<T>(path: string, permits: number, work: Work<T>, options?: HoldOptions): Promise<T>;
@@ -99,7 +99,7 @@ export class Recipes implements AsyncDisposable {
 
   /**
    * Waits to become the leader, runs `lead` and returns its result. If leadership is lost before `lead` finishes, `hold.signal` is aborted.
-   * Once `lead` has returned, the call then campaigns again and reruns `lead`. Aborting `options.signal` gives up leadership.
+   * In that case, the call waits for `lead` to return, campaigns again and reruns `lead`. Aborting `options.signal` gives up leadership.
    * @throws {@link WaitTimeoutError} if a campaign takes longer than `timeoutMs`.
    */
   elect<T>(path: string, lead: Work<T>, options?: HoldOptions): Promise<T> {
@@ -111,7 +111,7 @@ export class Recipes implements AsyncDisposable {
     return boundedCall(path, options, () => leaderOf(this.sessions, path));
   }
 
-  /** Returns a handle to the barrier at `path`, without creating it. */
+  /** Returns a handle to the barrier at `path`. This does not create the barrier's znode. */
   barrier(path: string): Barrier {
     return new Barrier(this.sessions, path);
   }
@@ -170,8 +170,8 @@ export class Recipes implements AsyncDisposable {
   }
 
   /**
-   * Runs `work` under a lock unless a result is already recorded at `path`, and returns the result, which is stored as JSON. If a worker
-   * crashes, another caller runs `work` again.
+   * Runs `work` under a lock, unless a result is already recorded at `path`. Returns the recorded result, which is stored as JSON. If the
+   * process that runs `work` crashes, another caller runs `work` again.
    * @throws {@link HoldLostError} if the lock is lost before the result is recorded.
    */
   once<T>(path: string, work: Work<T>, options: HoldOptions = {}): Promise<T> {

@@ -33,7 +33,7 @@ export function isSessionEnded(state: SessionState): boolean {
 }
 
 /**
- * Holds the current session and replaces it when it ends. A new session never sees an older state than the previous one.
+ * Holds the current session and replaces it when it ends. A new session never sees an older state than the previous session saw.
  * @internal
  */
 export class Sessions {

@@ -21,7 +21,7 @@ export class SetupLoop {
     this.ready = new Promise((resolve, reject) => void this.run(resolve, reject));
   }
 
-  /** Runs the setup function again, for use when the state that it created has been lost. */
+  /** Runs the setup function again. Call this if the state that the setup function created has been lost. */
   rerun(): void {
     this.isRerunRequested = true;
     this.wake();

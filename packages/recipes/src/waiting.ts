@@ -92,7 +92,7 @@ export function untilConfirmed(client: GroveClient): Promise<void> {
 }
 
 export interface WatchedRead {
-  /** The znode's data and Stat, or null if the znode does not exist. No watch is set in that case. */
+  /** The znode's data and Stat. If the znode does not exist, this is null and no watch is set. */
   readonly node: { readonly data: Uint8Array; readonly stat: Stat } | null;
   /**
    * Resolves with the type of the znode's next change. It also resolves, with `dataChanged`, after a permission change that may have caused

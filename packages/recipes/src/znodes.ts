@@ -23,7 +23,7 @@ export async function retryThrottled<T>(sessions: Sessions, operation: () => Pro
   }
 }
 
-/** Creates a znode. Missing parents are created as containers or, with `parents`, as persistent znodes. */
+/** Creates a znode. Missing parents are created as container znodes, or as persistent znodes if `options.parents` is set. */
 export async function createWithParents(
   sessions: Sessions,
   client: GroveClient,

@@ -100,8 +100,8 @@ export function previousChainOf(block: Block): number {
 }
 
 /**
- * Decodes and verifies a block and, if `prev` is given, checks that the block directly follows it. The result references `bytes`. Never
- * throws: an invalid block yields a reason instead.
+ * Decodes and verifies a block. If `prev` is given, also checks that the block directly follows that position. The result references
+ * `bytes` without copying. Never throws: for an invalid block, the result contains the reason.
  */
 export function openBlock(bytes: Uint8Array, prev: LogPosition | null): OpenedBlock {
   if (bytes.length < BLOCK_HEADER_BYTES) return invalidBlock(`block is too short: ${bytes.length} bytes`);
@@ -120,7 +120,7 @@ export function openBlock(bytes: Uint8Array, prev: LogPosition | null): OpenedBl
   const firstIndex = readUint64(view, 16);
   const count = view.getUint32(24, true);
   const lastIndex = firstIndex + count - 1;
-  // The checksum matched, so an invalid field below means that an incompatible version wrote the block, not that it is corrupted.
+  // The checksum matched, so the block is not corrupted. An invalid field below means that an incompatible version wrote the block.
   if (type === null || view.getUint16(6, true) !== 0) return invalidBlock(`unknown block type ${String(bytes[5])}`);
   if (term < 0 || firstIndex < 1 || count < 1 || !Number.isSafeInteger(lastIndex))
     return invalidBlock('block term, index or entry count is out of range');

@@ -59,12 +59,12 @@ export class BlockIndex {
     this.bytes += block.byteLength;
   }
 
-  /** Returns the n-th retained block. */
+  /** Returns the n-th block among the blocks that have not been compacted. */
   at(n: number): IndexedBlock | undefined {
     return n < 0 ? undefined : this.blocks[this.dropped + n];
   }
 
-  /** Returns the number of retained blocks whose first index is below `index`. */
+  /** Returns the number of uncompacted blocks whose first index is below `index`. */
   countBefore(index: number): number {
     let low = 0;
     let high = this.length;
@@ -100,8 +100,7 @@ export class BlockIndex {
     for (const block of removed) this.bytes -= block.byteLength;
     this.dropped += count;
     this.from = position;
-    // Remove the dropped blocks from the array only occasionally, because that copies the array. This keeps the amortized cost per block
-    // constant.
+    // Removing the dropped blocks copies the array, so do it only occasionally. This keeps the amortized cost per block constant.
     if (this.dropped > 1024 && this.dropped > this.blocks.length / 2) {
       this.blocks = this.blocks.slice(this.dropped);
       this.dropped = 0;

@@ -7,7 +7,8 @@ type Done = (error: Error | null) => void;
 
 /**
  * Segment number of the log's root key-value store. The root store stays open to hold the database lock. It also keeps its metadata records
- * after later segments are created, so that older Grove versions can read the format version there and refuse the data directory.
+ * after later segments are created, so that an older Grove version can still read the format version from those records and refuse to open
+ * the data directory.
  */
 export const FIRST_SEGMENT = 0;
 

@@ -59,9 +59,10 @@ export function crc32c(data: Uint8Array, start = 0, end = data.length, seed = 0)
 }
 
 /**
- * Folding (S. Russell, "Chorba", 2024): x^209 + x^144 + x^54 + x^39 + x^14 + 1 is a multiple of the CRC polynomial, and so is its 64th
- * power, whose terms are a whole number of 64-bit words apart. A word can therefore be eliminated by XORing it into five later words,
- * without a table. The last 209 words then have the same CRC as the entire input.
+ * Folding shortens the input without changing its CRC (S. Russell, "Chorba", 2024). x^209 + x^144 + x^54 + x^39 + x^14 + 1 is a multiple of
+ * the CRC polynomial. So is its 64th power, whose terms are a whole number of 64-bit words apart. A word can therefore be eliminated by
+ * XORing it into five later words, without a lookup table. After all earlier words have been eliminated, the last 209 words have the same
+ * CRC as the entire input.
  */
 const SPAN_WORDS = 209;
 const SPAN_BYTES = SPAN_WORDS * 8;

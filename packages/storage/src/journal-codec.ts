@@ -42,7 +42,7 @@ export interface JournalRecords {
   readonly records: readonly JournalRecord[];
   /** True if records are missing between the store's checkpoint (`JournalMark`) and the first record in the journal. */
   readonly hasGap: boolean;
-  /** True if an unreadable record is followed by a record that the store does not have. */
+  /** True if an unreadable journal record is followed by a record that is not in the key-value store yet. */
   readonly isBroken: boolean;
 }
 

@@ -157,7 +157,7 @@ test('syncs the store and wraps around when the journal is full', () => {
   const opened = withActiveJournal();
   const { store, journal } = opened;
   const before = { syncs: store.syncs, journal: journal.writes };
-  // Fill every page after the header, overflow by one batch, then write two more.
+  // Fill every journal page after the header, write one batch that no longer fits, and then write two more batches.
   for (let n = 1; n <= PAGES - 1 + 1 + 2; n++) write(opened, [put(n)]);
   expect({ syncs: store.syncs, journal: journal.writes }).toEqual({ syncs: before.syncs + 1, journal: before.journal + PAGES - 1 + 2 });
   for (const keep of ['all', 'none'] as const) {

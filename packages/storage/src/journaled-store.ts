@@ -40,7 +40,7 @@ export interface OpenedJournal {
 const RECORD_BYTES_MAX = 4 * JOURNAL_PAGE_BYTES;
 
 type JournalState =
-  /** The journal cannot be used until the store has been synced, because its header or some unflushed records are unreadable. */
+  /** The journal's header or some of its unflushed records are unreadable. The journal cannot be used until the store has been synced. */
   | { readonly kind: 'stale'; readonly generation: JournalGeneration | null }
   /** The header marks the journal as empty. */
   | { readonly kind: 'blank' }
@@ -67,8 +67,8 @@ export class JournaledStore implements KeyValueStore {
   /** True if the store has unsynced writes that are not in the journal. The next synced batch must make them durable too. */
   private hasUnsynced = false;
   /**
-   * False until this process has written the journal header. The header read at startup cannot be trusted to be on disk: if an earlier
-   * write failed, it may exist only in the page cache, where no sync would persist it.
+   * False until this process has written the journal header. The header that was read at startup may not be on disk: if an earlier write
+   * failed, the header may exist only in the page cache, where no sync would persist it.
    */
   private headerIsOnDisk = false;
   private readonly pages = new Uint8Array(RECORD_BYTES_MAX);
@@ -126,7 +126,7 @@ export class JournaledStore implements KeyValueStore {
     }, done);
   }
 
-  /** Deletes a key range. Durably empties the journal first, so that its records are never replayed into a cleared store. */
+  /** Deletes a key range. The journal is durably emptied first, so that journal records are never replayed into a cleared store. */
   clear(gte: Uint8Array, lt: Uint8Array, done: Done): void {
     this.enqueue((end) => {
       const clearNow = (error: Error | null): void => {
@@ -156,7 +156,10 @@ export class JournaledStore implements KeyValueStore {
     this.flushBeforeRead((error) => (error === null ? this.store.scan(range, done) : done(error, [])));
   }
 
-  /** Waits for earlier writes and flushes the journal to the store, then closes both. Every synced batch is then durable in the store. */
+  /**
+   * Waits for earlier writes, flushes the journal to the store, and then closes the journal and the store. Every synced batch is then
+   * durable in the store.
+   */
   close(done: Done): void {
     this.enqueue((end) => {
       const closeBoth = (writeError: Error | null): void => {
@@ -169,8 +172,8 @@ export class JournaledStore implements KeyValueStore {
   }
 
   /**
-   * Returns true if the batch can be written to the journal. A batch that updates the boot counter always bypasses the journal, because the
-   * previous boot's records must reach the store first.
+   * Returns true if the batch can be written to the journal. A batch that updates the boot counter (the number of times the log has been
+   * opened) always bypasses the journal, because the journal records from the previous process run must reach the store first.
    */
   private fits(ops: readonly KeyValueOp[]): boolean {
     if (ops.some(({ key }) => sameKey(key, LogKey.boots))) return false;
@@ -312,7 +315,7 @@ function inspectJournal(content: Uint8Array, stored: Uint8Array | null, bootId: 
   const { records, hasGap, isBroken } = readJournalRecords(content, mark);
   if (hasGap) return { ...stale, lost: 'records are missing between the end of the log and the start of the journal' };
   const fresh = records.filter(({ sequence }) => sequence > mark.sequence);
-  // If a record has a different boot ID than the store, a Grove version without journal support has written to the store since that record
+  // If a record's boot ID differs from the store's boot ID, a Grove version without journal support wrote to the store after that record
   // was written.
   if (fresh.some((record) => record.bootId !== bootId)) return { ...stale, lost: 'the log was modified without its journal, probably by an older version of Grove' };
   return {

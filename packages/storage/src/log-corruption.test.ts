@@ -2,7 +2,7 @@ import { endOf, LOG_ORIGIN } from './block-codec';
 import { blockKey, BLOCKS_START } from './log-keys';
 import { blocksAfter, finish, formattedMachine, makeMachine, tryOpen, type Machine } from './log-store.testkit';
 
-/** Size of a simulated disk page that reads back blank. */
+/** Size of a simulated disk page, in bytes. One kind of corruption makes a whole page read back blank. */
 const PAGE_BYTES = 16;
 
 const FIRST = blocksAfter(LOG_ORIGIN, 1, 6);
@@ -13,7 +13,10 @@ const FIRST = blocksAfter(LOG_ORIGIN, 1, 6);
 const BETWEEN = blocksAfter(endOf(FIRST[1] ?? never()), 2, 5, 70);
 const BLOCKS = blocksAfter(endOf(FIRST[1] ?? never()), 3, 5, 40);
 
-/** Returns a data directory after appends, a vote, a truncation and a compaction. It must reopen in its last synced state. */
+/**
+ * Returns a data directory in which appends, a vote, a truncation and a compaction have been written. When it is reopened, it must be in
+ * its last synced state.
+ */
 function written(): Machine {
   const { store, ...machine } = formattedMachine();
   finish(machine, (done) => store.persist(null, null, FIRST, done));
@@ -49,8 +52,8 @@ function volume(): Machine {
 const isBlock = (key: Uint8Array): boolean => key[0] === BLOCKS_START[0];
 
 /**
- * Opens a corrupted data directory and checks that the outcome is the original state, a prefix marked as corrupted, or a refusal with a
- * reason.
+ * Opens a corrupted data directory and checks that the outcome is one of these: the original state, a prefix of the log that is marked as
+ * corrupted, or a refusal that gives a reason.
  */
 function classify(machine: Machine, at: string): 'whole' | 'damaged' | 'refused' {
   const opened = tryOpen(machine);

@@ -39,7 +39,7 @@ const LOG = blocksAfter(LOG_ORIGIN, 1, 6);
 const CUT_AT = LOG[3] ?? never();
 const BEFORE_CUT = LOG[2] ?? never();
 const OTHER = blocksAfter(endOf(BEFORE_CUT), 3, 1, 90);
-/** Blocks in the log at the moment a snapshot of a different history replaces it. */
+/** Blocks that are in the log when the log is replaced by a snapshot that conflicts with it. */
 const BEHIND = blocksAfter(endOf(BEFORE_CUT), 3, 2, 50);
 const SNAPSHOT: LogPosition = { index: BEFORE_CUT.lastIndex, term: 3, chain: 12345 };
 const AFTER_SNAPSHOT = blocksAfter(SNAPSHOT, 3, 520);
@@ -86,7 +86,8 @@ const stepsWith = (last: readonly Block[], compactedTo: number): readonly Step[]
     run: (store, done) => store.persist(null, OTHER[0]?.firstIndex ?? 0, [], done),
     after: (c) => ({ ...c, blocks: c.blocks.slice(0, 1) }),
   },
-  // These blocks lie past the snapshot index. If the reset left them behind, they would be mistaken for the snapshot's successors.
+  // These blocks come after the snapshot index. If the reset did not delete them, they would be mistaken for blocks that follow the
+  // snapshot.
   {
     name: 'append what a reset must drop',
     run: (store, done) => store.persist(null, null, BEHIND, done),
@@ -164,7 +165,7 @@ function runFor(
 
 const KEEPS = ['none', 'all', 1] as const;
 const FILE_KEEPS = ['none', 'all'] as const;
-/** Every combination of unsynced writes surviving a crash, or not, in the tail marker file and in the journal. */
+/** Every combination of whether unsynced writes survive a crash in the tail marker file and whether they survive in the journal. */
 const OTHER_KEEPS = FILE_KEEPS.flatMap((tailMarker) => FILE_KEEPS.map((journal) => [tailMarker, journal] as const));
 
 /**
@@ -392,7 +393,7 @@ test.each([
       for (let n = 0; n < 30; n++) {
         const next = store.hardState.term + (random() < 0.2 ? 1 : 0);
         const hard = next > store.hardState.term || next === 0 ? { term: Math.max(1, next), votedFor: random() < 0.5 ? 1 : null } : null;
-        // As in Raft, only unacknowledged blocks are truncated, so blocks from earlier iterations always remain.
+        // This loop only appends and never truncates, so the acknowledged blocks from earlier iterations must always remain.
         const added = blocksAfter(store.logEnd, Math.max(1, next), 1 + Math.floor(random() * 3), n);
         const from = store.blockCount;
         store.persist(hard, null, added, () => {

@@ -121,7 +121,7 @@ test('S18 compaction preserves the new start and later blocks across a crash', (
   const opened = open(machine);
   expect(opened).toMatchObject({ logStart: middle, damaged: false });
   expect(opened.blocks).toEqual(rest);
-  // The deletions were not synced, so the next open repeats them.
+  // The deletions were not synced, so they are repeated the next time the log is opened.
   expect(machine.kv.dump().filter((row) => row.key[0] === BLOCKS_START[0]).length).toBe(rest.length);
   const end = opened.store.logEnd;
   finish(machine, (done) => opened.store.compactTo(end, done));

@@ -42,7 +42,7 @@ export type OpenedLog =
   | { readonly kind: 'empty'; readonly store: LogStore }
   /**
    * The data directory was in use, but its identity, term or vote is lost. Unless `resume` is set, the replica can continue only as a new
-   * member. To do so, call `format` with a new incarnation (data directory ID), which also sets `replaced`.
+   * member. To do so, call `format` with a new incarnation (data directory ID). `format` then marks the data directory as `replaced`.
    */
   | {
       readonly kind: 'termLost';
@@ -50,8 +50,8 @@ export type OpenedLog =
       readonly store: LogStore;
       /**
        * Present if the log's key-value store is lost but the tail marker (a separate file with a copy of the term and vote) is intact.
-       * Resumes as the same member, with that term and vote and an empty log that is marked as corrupted. Nothing is written until this
-       * function is called.
+       * Calling this function lets the replica continue as the same member, with the term and vote from the tail marker and an empty log
+       * that is marked as corrupted. Nothing is written until this function is called.
        */
       readonly resume?: (done: (error: Error | null, opened: OpenedLog | null) => void) => void;
     }
@@ -88,8 +88,9 @@ const COMPACTION_SLICE = 512;
 /**
  * The durable Raft log of one replica, built on a key-value store and the tail marker file. Every change is one synced batch. The tail
  * marker keeps a second copy of the term, the vote and the end of the log (see DESIGN.md).
- * Callbacks run in call order. After the first I/O error, pending calls fail with it, later calls never complete, and nothing more is
- * written; the process must exit. A call that would make the log non-contiguous is a caller bug and throws.
+ *
+ * Callbacks run in call order. After the first I/O error, pending calls fail with that error, later calls never complete, and nothing more
+ * is written; the process must exit. A call that would leave a gap in the log is a bug in the caller, and throws.
  */
 export class LogStore {
   private readonly queue: WriteQueue;
@@ -184,7 +185,7 @@ export class LogStore {
 
   /**
    * Records whether this replica is the only voter. If the replica later starts without its log, the recorded value shows whether there is
-   * a peer to recover the log from.
+   * a peer from which the log can be recovered.
    */
   noteSoleVoter(soleVoter: boolean): void {
     if (soleVoter === this.isSoleVoter) return;
@@ -192,14 +193,17 @@ export class LogStore {
     this.updateTailMarker({ soleVoter }, () => undefined);
   }
 
-  /** Returns the last block boundary at or before `index`, or the log's start. The result is a valid argument for `compactTo`. */
+  /**
+   * Returns the last block boundary at or before `index`, or the log's start if there is none. The result is a valid argument for
+   * `compactTo`.
+   */
   blockEndAtOrBefore(index: number): LogPosition {
     return this.index.endAtOrBefore(index);
   }
 
   /**
-   * Deletes the store's contents and creates an empty log. The tail marker file is written first, but its `formed` flag is set only at the
-   * end, so that an interrupted format is not mistaken for data loss.
+   * Deletes the store's contents and creates an empty log. The tail marker file is written first, but its `formed` flag is set only after
+   * everything else has been written, so that an interrupted format is not mistaken for data loss.
    */
   format(incarnation: string, clusterName: string, done: (error: Error | null) => void): void {
     const replaced = this.replacing || this.identity !== null;
@@ -263,8 +267,8 @@ export class LogStore {
     for (const block of blocks) {
       appended.push(this.append(block));
       ops.push({ type: 'put', key: blockKey(block.firstIndex), value: block.bytes });
-      // Raise the stored feature level in the same batch as the block, so that an older version refuses the log instead of treating the
-      // block as corruption.
+      // Raise the stored feature level in the same batch as the block, so that an older Grove version refuses to open the log instead of
+      // treating the block as corrupted.
       if (block.level !== undefined) this.raiseLevel(block.level, ops);
     }
     const end = this.index.end;
@@ -332,7 +336,8 @@ export class LogStore {
 
   /**
    * Records the commit index, so that a replica that restarts without a quorum can apply entries beyond its snapshot. Called periodically.
-   * The index is written with the next blocks, because a separate unsynced batch would force the next write to bypass the journal.
+   * The index is written together with the next appended blocks, because a separate unsynced batch would force the next write to bypass the
+   * journal.
    */
   noteCommitted(index: number): void {
     const end = this.index.endAtOrBefore(index);
@@ -340,8 +345,8 @@ export class LogStore {
   }
 
   /**
-   * Writes the pending commit index in a separate unsynced batch, if no blocks were written since the previous call. Called less often than
-   * `noteCommitted`.
+   * Writes the commit index from `noteCommitted` in a separate unsynced batch, if that index has been waiting to be written since the
+   * previous call of this method. Called less often than `noteCommitted`.
    */
   writeCommittedIfIdle(): void {
     if (this.committed !== null && this.committed === this.committedBefore) this.writeCommitted();
@@ -362,7 +367,10 @@ export class LogStore {
     ops.push(put(LogKey.committed, encodeLogBase({ start: committed, cuts: this.cuts })));
   }
 
-  /** Removes the blocks up to `position`, which must be the end of a block. The new start is durable before any block is deleted. */
+  /**
+   * Removes the blocks up to `position`, which must be the end of a block. The log's new start position is made durable before any block is
+   * deleted.
+   */
   compactTo(position: LogPosition, done: (error: Error | null) => void): void {
     const at = this.index.endAtOrBefore(position.index);
     if (at.index !== position.index || at.chain !== position.chain) {

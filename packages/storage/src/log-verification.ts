@@ -42,9 +42,12 @@ export type VerifiedLog =
       /** Keys to delete: leftovers of an interrupted compaction, and blocks after a corruption. */
       readonly strayKeys: readonly Uint8Array[];
       readonly boots: number;
-      /** Describes the corruption, or null if there is none. Persists across restarts until the log is marked as repaired. */
+      /**
+       * A description of the corruption, or null if there is none. The description persists across restarts until the log is marked as
+       * repaired.
+       */
       readonly damage: string | null;
-      /** True if the corruption was found by this verification, not by an earlier one. In that case, the log may have become shorter. */
+      /** True if this verification, rather than an earlier one, found the corruption. If true, the log may have become shorter. */
       readonly damagedNow: boolean;
       readonly initialConfig: ClusterConfig | null;
       readonly startConfig: ClusterConfig | null;
@@ -64,10 +67,11 @@ interface BlockWalk {
 }
 
 /**
- * Reads and verifies the entire log (see DESIGN.md). Checks each block's checksum, that each block links to the previous block's checksum,
- * and that the log reaches the end recorded in the tail marker file.
- * `lost` is any data loss that the store itself reported. `levelMax` is the highest supported feature level. `done` receives an error only
- * for I/O failures; corruption is reported in the result.
+ * Reads and verifies the entire log (see DESIGN.md). Checks that each block has a valid checksum, that each block links to the previous
+ * block's checksum, and that the log reaches the end recorded in the tail marker file.
+ *
+ * `lost` describes any data loss that the store itself reported. `levelMax` is the highest supported feature level. `done` receives an
+ * error only for I/O failures; corruption is reported in the result.
  */
 export function verifyLog(
   kv: KeyValueStore,
@@ -119,7 +123,7 @@ function find(records: readonly KeyValueRow[], key: Uint8Array): Uint8Array | nu
   return records.find((row) => sameKey(row.key, key))?.value ?? null;
 }
 
-/** Classifies a store without an identity record: it is new, its formatting was interrupted, or its contents were lost. */
+/** Determines why a store has no identity record: the store is new, its formatting was interrupted, or its contents were lost. */
 function verifyEmpty(
   kv: KeyValueStore,
   records: readonly KeyValueRow[],
@@ -129,7 +133,8 @@ function verifyEmpty(
   if (records.length > 0) return done(null, { kind: 'termLost', reason: "the data directory's identity record is missing or corrupted" });
   if (tailMarker?.formed === true) {
     const reason = `the log is missing, but the tail marker file shows that this data directory (incarnation ${tailMarker.incarnation}) had a log`;
-    // At term 0 the replica has neither voted nor acknowledged anything, and may never have been a member.
+    // At term 0 the replica has neither voted nor acknowledged anything, and may never have been a member. Do not offer to resume it as the
+    // same member.
     if (tailMarker.hardState.term === 0) return done(null, { kind: 'termLost', reason });
     return kv.scan({ gte: BLOCKS_START, lt: BLOCKS_END, limit: 1 }, (error, rows) => {
       if (error !== null) return done(error, null);
@@ -240,8 +245,8 @@ function evaluateLog(
     kind: 'formed',
     identity,
     hardState,
-    // Use the higher of the two truncation counts, so that the count never decreases. Otherwise, a tail marker file that describes lost
-    // entries could be compared with the entries that replace them.
+    // Use the higher of the log's and the tail marker's truncation counts, so that the count never decreases. Otherwise, a tail marker that
+    // describes lost entries could later be treated as valid for the entries that replace them.
     base: { start: base.start, cuts: Math.max(base.cuts, tailMarker?.cuts ?? 0) },
     blocks: walk.blocks,
     strayKeys: walk.strayKeys,
@@ -275,7 +280,7 @@ function missingTail(tailMarker: TailMarker, base: LogBase, blocks: readonly Blo
   const end = last === undefined ? base.start : endOf(last);
   if (end.index < tailMarker.lastIndex)
     return `the log ends at index ${end.index}, but the tail marker file shows that index ${tailMarker.lastIndex} was synced`;
-  // The recorded position has since been compacted away.
+  // The position recorded in the tail marker file is in the compacted part of the log, so nothing is missing.
   if (tailMarker.lastIndex < base.start.index) return null;
   const chain =
     tailMarker.lastIndex === base.start.index ? base.start.chain : blocks.find((block) => block.lastIndex === tailMarker.lastIndex)?.chain;

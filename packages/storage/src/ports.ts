@@ -39,7 +39,7 @@ export interface KeyValueStore {
 
 /**
  * A small file, separate from the log, that records the term, the vote and the end of the log, so that a lost log tail can be detected. A
- * write replaces the content atomically: the file has two slots, and the newer valid one wins.
+ * write replaces the content atomically: the file has two slots, and a read returns the newer of the valid slots.
  */
 export interface TailMarkerFile {
   read(done: (error: Error | null, content: Uint8Array | null) => void): void;
@@ -66,9 +66,12 @@ export interface JournalFile {
 export interface SegmentDirectory {
   /** Numbers of the segments that existed at startup. */
   readonly numbers: readonly number[];
-  /** Opens a segment for writing, creating it durably if needed. Yields null if there is no space for a new segment. */
+  /**
+   * Opens a segment for writing, creating it durably if needed. `done` receives null instead of a store if there is no disk space for a new
+   * segment.
+   */
   open(number: number, done: (error: Error | null, store: KeyValueStore | null) => void): void;
-  /** Opens a closed segment for reading. Yields null if it is missing or corrupted. */
+  /** Opens a closed segment for reading. `done` receives null instead of a store if the segment is missing or corrupted. */
   read(number: number, done: (error: Error | null, store: KeyValueStore | null) => void): void;
   /** Deletes a segment. The deletion need not be atomic or durable. */
   remove(number: number, done: (error: Error | null) => void): void;

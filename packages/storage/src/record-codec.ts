@@ -6,8 +6,8 @@ import { decodeConfig, encodeConfig } from './config-codec';
 import { crc32c } from './crc32c';
 
 /**
- * Encoding of the log's metadata records. Each ends with a CRC32C, because RocksDB's own checksums do not cover a value in transit to or
- * from the application. Decoders return null for an invalid record.
+ * Encoding of the log's metadata records. Each record ends with a CRC32C, because RocksDB's own checksums do not protect a value while it
+ * passes between RocksDB and the application. Decoders return null for an invalid record.
  */
 export const CHECKSUM_BYTES = 4;
 
@@ -71,7 +71,7 @@ export function encodeIdentity(identity: DataDirectoryIdentity): Uint8Array {
 
 /**
  * Decodes an identity record. Returns null if the record is corrupted, and `foreignVersion` if its format version is unsupported. The two
- * cases are distinct because a data directory of another version must not be reformatted.
+ * cases are distinct because a data directory with an unsupported format version must not be reformatted.
  */
 export function decodeIdentity(bytes: Uint8Array, levelMax: number): DataDirectoryIdentity | { readonly foreignVersion: number } | null {
   const payload = openRecord(bytes);

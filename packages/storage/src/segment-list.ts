@@ -32,7 +32,7 @@ export function listAfter(before: SegmentList, ops: readonly KeyValueOp[]): Segm
   return list;
 }
 
-/** Returns the log's first index, given its encoded base record. */
+/** Returns the log's first index, given the encoded record of the log's start position (`LogBase`). */
 export function firstIndexAfterBase(base: Uint8Array | undefined): number {
   return ((base === undefined ? null : decodeLogBase(base))?.start.index ?? 0) + 1;
 }

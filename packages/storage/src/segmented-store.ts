@@ -11,7 +11,7 @@ type Rows = (error: Error | null, rows: readonly KeyValueRow[]) => void;
 export interface SegmentOptions {
   /** A segment is closed soon after this many bytes have been written to it. */
   readonly segmentBytes: number;
-  /** Feature level that enables segments. Below it, the log uses only the first segment. */
+  /** The feature level that enables segments. Below this level, the log uses only the first segment. */
   readonly level: number;
   /** Called if a background operation fails. The process must exit. */
   readonly onFailure: (error: Error) => void;
@@ -22,11 +22,12 @@ const ROW_BYTES = 32;
 const RECORDS_MAX = 100;
 
 /**
- * Stores the log as a sequence of log segments, each a separate store that is deleted as a unit, so that RocksDB never flushes or compacts
- * a block (see "Log segments" in DESIGN.md).
- * Every batch goes only to the newest segment and is therefore atomic. That segment also holds all metadata records and the live ranges of
- * the older segments. Only the log's access patterns are supported: `get` reads metadata records, scans run forward, and `clear` deletes
- * everything.
+ * Stores the log as a sequence of log segments. Each segment is a separate store that is deleted as a unit, so that RocksDB never has to
+ * flush or compact a log block (see "Log segments" in DESIGN.md).
+ *
+ * Every batch goes only to the newest segment and is therefore atomic. That segment also holds all metadata records and, for each older
+ * segment, the range of indexes that is still part of the log. Only the log's access patterns are supported: `get` reads metadata records,
+ * scans run forward, and `clear` deletes everything.
  */
 export class SegmentedStore implements KeyValueStore {
   private readonly writes = new SerialQueue();
@@ -83,8 +84,8 @@ export class SegmentedStore implements KeyValueStore {
     this.enqueue(done, (end) => {
       const list = listAfter(this.list, ops);
       const fullBatch = list === this.list ? ops : [...ops, putList(list)];
-      // If this batch drops a segment, sync it now so that the segment can be deleted. Do not wait for a later synced batch: if the disk is
-      // full, there may never be one.
+      // If this batch removes a segment from the list, sync the batch now so that the segment can be deleted. Do not wait for a later
+      // synced batch: if the disk is full, there may never be one.
       const dropsSegment = list.length < this.list.length;
       this.list = list;
       // Pass an empty batch straight through. It cannot count as synced, because a store may skip the sync for an empty batch.
@@ -150,8 +151,8 @@ export class SegmentedStore implements KeyValueStore {
   }
 
   /**
-   * Counts written bytes and opens the next segment at the size limit. If the next segment cannot be opened, the current segment keeps
-   * growing, and the attempt is repeated after another `segmentBytes` bytes.
+   * Counts the bytes written, and opens the next segment once the current segment reaches the size limit. If the next segment cannot be
+   * opened, the current segment keeps growing, and the attempt is repeated after another `segmentBytes` bytes.
    */
   private countWritten(ops: readonly KeyValueOp[]): void {
     for (const op of ops) this.writtenBytes += ROW_BYTES + (op.type === 'put' ? op.value.length : 0);

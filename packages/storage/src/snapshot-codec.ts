@@ -16,9 +16,9 @@ export interface SnapshotInfo {
 }
 
 /**
- * Encodes a snapshot chunk for storage and transfer: last index (8), chunk number (4), digest length (1), digest, payload, CRC32C of all
- * preceding bytes (4). The header prevents mixing chunks of different snapshots. Every chunk includes the digest (the checksum of the whole
- * state), because no other part of a transfer carries it.
+ * Encodes a snapshot chunk for storage and transfer: last index (8 bytes), chunk number (4), digest length (1), digest, payload, CRC32C of
+ * all preceding bytes (4). The header prevents chunks of different snapshots from being mixed. Every chunk includes the digest (the
+ * checksum of the whole state), because no other part of a transfer carries the digest.
  */
 export function sealChunk(lastIndex: number, chunk: number, digest: string, payload: Uint8Array): Uint8Array {
   const sealer = new ChunkSealer(lastIndex, digest, payload.length);

@@ -1,6 +1,6 @@
 /**
- * Keys in the snapshot store. A snapshot's name is its last index plus its source, because a received snapshot and a local one at the same
- * index have different chunk boundaries.
+ * Keys in the snapshot store. A snapshot's name consists of its last index and its source. The source is needed because a received snapshot
+ * and a local snapshot at the same index have different chunk boundaries.
  * - `m` + name: metadata. Written last; the snapshot exists only if this key does.
  * - `c` + name + chunk number: a chunk.
  * - `g` + name: garbage marker. Set before the first chunk is written, and again before the metadata is deleted.

@@ -180,7 +180,7 @@ test('S04 S14 power loss at any callback of any operation keeps acknowledged sna
       const newest = Math.min(before, STEPS[acknowledged]?.newest ?? before);
       expect({ at, newest: (intact[0] ?? 0) >= newest }).toEqual({ at, newest: true });
       for (const { gone } of STEPS.slice(0, acknowledged)) expect(intact).not.toContain(gone);
-      // Two snapshots are retained, plus a third until it is pruned. Leftovers from the crash are deleted.
+      // The store retains two snapshots, and may hold a third that has not been pruned yet. Leftovers from the crash are deleted.
       expect(intact.length).toBeLessThanOrEqual(3);
       finish(machine, (done) => take(store, 90, done));
       machine.kv.crash('none');

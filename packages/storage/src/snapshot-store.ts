@@ -114,8 +114,8 @@ export class SnapshotStore {
   }
 
   /**
-   * Reads a stored chunk, including its checksum. Yields null if the chunk does not exist. The caller must verify the chunk with
-   * `openChunk`.
+   * Reads a stored chunk, including its checksum. `done` receives null instead of the bytes if the chunk does not exist. The caller must
+   * verify the chunk with `openChunk`.
    */
   readChunk(lastIndex: number, chunk: number, done: (error: Error | null, stored: Uint8Array | null) => void): void {
     const snapshot = this.snapshots.find((candidate) => candidate.info.meta.index === lastIndex);
@@ -126,8 +126,8 @@ export class SnapshotStore {
   }
 
   /**
-   * Stores a chunk received from the leader. `ok` is true if the chunk is now stored, and false if it is out of order or invalid. An
-   * invalid chunk discards the transfer, which must restart at chunk 0.
+   * Stores a chunk received from the leader. `ok` is true if the chunk is now stored, and false if it is out of order or invalid. If the
+   * chunk is invalid, the whole transfer is discarded and must restart at chunk 0.
    */
   storeChunk(meta: SnapshotMeta, chunk: number, chunks: number, data: Uint8Array, done: (error: Error | null, ok: boolean) => void): void {
     const respond = (ok: boolean): void => this.defer((error) => done(error, ok));
@@ -159,7 +159,7 @@ export class SnapshotStore {
     });
   }
 
-  /** Durably completes an incoming transfer. Yields null if chunks are missing. */
+  /** Completes an incoming transfer and makes the snapshot durable. If chunks are missing, `done` receives null as `info`. */
   finishReceive(lastIndex: number, done: (error: Error | null, info: SnapshotInfo | null) => void): void {
     const complete = this.snapshots.find((snapshot) => snapshot.info.meta.index === lastIndex);
     const transfer = this.transfer;
@@ -191,7 +191,7 @@ export class SnapshotStore {
     this.prune();
   }
 
-  /** Protects a snapshot from pruning and returns a function that releases it. `discard` still deletes a pinned snapshot. */
+  /** Protects a snapshot from pruning, and returns a function that removes the protection. `discard` still deletes a pinned snapshot. */
   pin(lastIndex: number): () => void {
     const snapshot = this.snapshots.find((candidate) => candidate.info.meta.index === lastIndex);
     if (snapshot === undefined) return () => undefined;
@@ -318,7 +318,8 @@ export class SnapshotStore {
   }
 
   /**
-   * Deletes all but the newest valid snapshots. Only fully verified snapshots count, so a corrupted snapshot never displaces a valid one.
+   * Deletes all snapshots except the newest `kept` valid ones. A snapshot counts as valid only after it has been fully verified, so a
+   * corrupted snapshot never displaces a valid one.
    */
   private prune(): void {
     this.pruneAgain = this.pruning;

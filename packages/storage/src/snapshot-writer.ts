@@ -11,8 +11,8 @@ const CHUNK_BYTES = 256 * 1024;
 const LAST_PIECE_BYTES = 128 * 1024;
 
 /**
- * Writes a local snapshot chunk by chunk. Only the final metadata write is synced; the store's write-ahead log then makes all earlier
- * chunks durable too.
+ * Writes a local snapshot chunk by chunk. Only the final metadata write is synced. Because the store uses a write-ahead log, that sync also
+ * makes all earlier chunks durable.
  */
 export class SnapshotWriter {
   private chunks = 0;

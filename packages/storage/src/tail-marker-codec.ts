@@ -3,11 +3,14 @@ import type { HardState } from '@grove/raft';
 import { readUint64, viewOf, writeUint64 } from './bytes';
 import { openRecord, sealRecord } from './record-codec';
 
-/** The tail marker: a second record of the log's term, vote and end, kept in a separate file to detect data loss. */
+/**
+ * The tail marker: a second copy of the term, the vote and the end position of the log. It is kept in a separate file so that data loss can
+ * be detected.
+ */
 export interface TailMarker {
   readonly incarnation: string;
   readonly hardState: HardState;
-  /** Last log index of a synced block. The value is valid only while the log's truncation count equals `cuts`. */
+  /** The last index of a block that is known to be synced. The value is valid only while the log's truncation count equals `cuts`. */
   readonly lastIndex: number;
   readonly lastChain: number;
   readonly cuts: number;
@@ -19,7 +22,10 @@ export interface TailMarker {
   readonly replaced: boolean;
   /** True if the log was found to be corrupted and has not been repaired yet. */
   readonly damaged: boolean;
-  /** Whether this replica was its cluster's only voter. Absent if unknown, because older releases neither read nor write this field. */
+  /**
+   * Whether this replica was its cluster's only voter. Absent if unknown, for example if an older release wrote the file. Older releases
+   * neither read nor write this field.
+   */
   readonly soleVoter?: boolean;
 }
 

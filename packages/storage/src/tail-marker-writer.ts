@@ -3,8 +3,8 @@ import { encodeTailMarker, type TailMarker } from './tail-marker-codec';
 
 /**
  * Writes the tail marker (the file that records the term, the vote and the end of the log), one write at a time. Changes made during a
- * write go into the next write. Unsynced updates are delayed and coalesced, because a thread pool write for every log block would add about
- * 5% to the CPU cost of an unbatched client write.
+ * write go into the next write. Unsynced updates are delayed and coalesced, because writing the file through the thread pool for every log
+ * block would add about 5% to the CPU cost of an unbatched client write.
  */
 export class TailMarkerWriter {
   private readonly current: TailMarker;

@@ -43,8 +43,8 @@ export class WriteQueue {
   }
 
   /**
-   * Graceful shutdown: calls back once all queued writes have finished or failed. Later writes are ignored and never complete, because an
-   * error from the closed store would look like a disk failure.
+   * Starts a graceful shutdown, and calls `done` once all queued writes have finished or failed. Later writes are ignored and never
+   * complete, because an error from the closed store would look like a disk failure.
    */
   end(done: () => void): void {
     this.ending ??= { done, isOver: false };
@@ -58,7 +58,10 @@ export class WriteQueue {
     ending.done();
   }
 
-  /** Reserves a position in the callback order for work that does not start with a batch. Finish it with `complete`. */
+  /**
+   * Reserves a position in the callback order for work that does not start with a batch. Pass the returned job to `complete` when the work
+   * is finished.
+   */
   reserve(done: (error: Error | null) => void): WriteJob {
     const job: WriteJob = { ops: [], sync: true, written: null, done, outstanding: 1 };
     this.incomplete.push(job);

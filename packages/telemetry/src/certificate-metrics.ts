@@ -6,8 +6,8 @@ export interface CertificateExpiry {
 }
 
 /**
- * Registers the certificate expiry gauge. `ends` is called on each scrape. A certificate that is not configured has no series, because a
- * value of 0 would trigger the expiry alert.
+ * Registers the certificate expiry gauge. `ends` is called on each scrape to get the expiry times. No time series is exported for a
+ * certificate that is not configured, because a value of 0 would trigger the expiry alert.
  */
 export function declareCertificateExpiry(registry: Registry, ends: () => readonly CertificateExpiry[]): void {
   const gauge: Gauge<'certificate'> = new Gauge({

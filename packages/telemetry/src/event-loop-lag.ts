@@ -11,8 +11,9 @@ const resolutionMs = 10;
 
 /**
  * Measures how late the event loop runs its timers, excluding the monitor's own sampling interval.
- * A measurement window lasts at least `windowMs` and is closed by the first read after that time. Earlier reads return the previous
- * window's values, so that one scraper cannot reset a peak before another scraper has seen it.
+ *
+ * A measurement window lasts at least `windowMs`, and the first read after that time closes the window. Until then, reads return the
+ * previous window's values, so that one scraper cannot reset a peak before another scraper has seen it.
  */
 export class EventLoopLagMonitor {
   private readonly histogram: IntervalHistogram;

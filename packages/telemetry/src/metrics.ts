@@ -44,8 +44,8 @@ const applySeconds = [0.00005, 0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.
 const snapshotSeconds = [0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 120, 300];
 
 /**
- * Default prom-client metrics to remove: gauges named `_total`, which fail `promtool check metrics`, and event loop lag, which this package
- * measures itself.
+ * The default prom-client metrics that are removed. Gauges whose names end in `_total` are removed because they fail `promtool check
+ * metrics`. The event loop lag metrics are removed because this package measures the lag itself.
  */
 const excludedDefaultMetrics: readonly (string | RegExp)[] = [
   'nodejs_active_handles_total',
@@ -212,7 +212,8 @@ function refusals(registers: Registry[]): { add(reason: ZooKeeperRefusal): void 
   const name = 'grove_zookeeper_connections_refused_total';
   const help = 'Number of ZooKeeper client connections refused, by `reason` (too_many, too_many_of_address, tls_handshake or auth_failed).';
   const counter = new TallyCounter({ name, help, registers }, 'reason');
-  // Initialize the series of every reason to 0 at startup, because Prometheus does not count the first sample of a series as an increase.
+  // Initialize the time series for each refusal reason to 0 at startup, because Prometheus does not count the first sample of a series as
+  // an increase.
   const reasons: readonly ZooKeeperRefusal[] = ['too_many', 'too_many_of_address', 'tls_handshake', 'auth_failed'];
   for (const reason of reasons) counter.add(reason, 0);
   return counter;

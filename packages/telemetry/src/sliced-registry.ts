@@ -5,7 +5,7 @@ const SLICE_MS = 1;
 
 /**
  * A registry that yields to the event loop during a scrape. Scrape code runs too rarely for the JIT to optimize it, so an uninterrupted
- * scrape would be the replica's longest pause.
+ * scrape would block the event loop for longer than anything else in the replica.
  */
 export class SlicedRegistry extends Registry {
   private last: Promise<unknown> = Promise.resolve();
@@ -13,7 +13,8 @@ export class SlicedRegistry extends Registry {
   private next: Promise<string> | null = null;
 
   /**
-   * `beforeScrape` runs at the start of each scrape. Scrapes never overlap, so the values that it reads stay valid for the entire scrape.
+   * `beforeScrape` runs at the start of each scrape. Scrapes never overlap, so the values that `beforeScrape` reads stay valid for the
+   * entire scrape.
    */
   constructor(private readonly beforeScrape: () => void) {
     super();

@@ -1,8 +1,8 @@
 import { Counter, type CounterConfiguration } from 'prom-client';
 
 /**
- * An unlabeled counter for hot paths, where an increment costs a single addition. prom-client validates arguments and looks up the value on
- * every call, so the underlying prom-client counter is updated only once per scrape.
+ * An unlabeled counter for hot paths. An increment costs only a single addition. The underlying prom-client counter is updated only once
+ * per scrape, because prom-client validates arguments and looks up the value on every call.
  */
 export class SumCounter {
   private sinceScrape = 0;

@@ -1,9 +1,9 @@
 import { Counter, type CounterConfiguration } from 'prom-client';
 
 /**
- * A counter for hot paths, with one label that has a fixed set of values. An increment is a single addition. prom-client builds a label key
- * on every call, so the underlying prom-client counter is private and updated only during a scrape. A label value is exported once `add`
- * has been called for it, even with a count of 0.
+ * A counter for hot paths, with one label that has a fixed set of values. An increment is a single addition. Incrementing a prom-client
+ * counter builds a label key on every call, so the underlying prom-client counter is private and is updated only during a scrape. The
+ * series for a label value is exported once `add` has been called for that value, even with a count of 0.
  */
 export class TallyCounter<Label extends string> {
   private readonly counts: Record<string, number> = {};

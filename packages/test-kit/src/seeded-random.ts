@@ -1,6 +1,6 @@
 /**
- * The only source of randomness in a run: an sfc32 generator initialized from the seed. Each component gets its own stream from `fork`, so
- * extra draws in one component do not affect the others.
+ * The only source of randomness in a test run: an sfc32 generator initialized from the seed. Each component gets its own random stream from
+ * `fork`, so drawing extra numbers in one component does not affect the others.
  */
 export class SeededRandom {
   private a: number;

@@ -66,7 +66,7 @@ class Comparison {
       this.generations.set(id, (this.generations.get(id) ?? 0) + random.below(2));
     } else if (roll < 14) {
       if (random.below(2) === 0) {
-        // This list of expired znodes may be stale, like one sent by a former leader.
+        // This list of expired znodes may be stale, as a list sent by a former leader would be.
         driver.reap(this.seenReapable);
         reference.reap(driver.zxid, driver.timeMs, this.seenReapable);
         reaped += this.seenReapable.length;
@@ -188,7 +188,7 @@ class Comparison {
     return { data: random.below(10) === 0 ? data : new Uint8Array(0), noData: true };
   }
 
-  /** Returns a random path, usually an existing one or a child of one. */
+  /** Returns a random path, usually an existing path or a child of an existing path. */
   private path(existing: boolean): string {
     const { random } = this;
     if (random.below(40) === 0) return random.pick(['', 'a', '/a//b', '/a/', '/a/.', '/\u0001', '/😀', '/zookeeper/config']);
@@ -272,8 +272,8 @@ function describeSessions(tree: Tree): unknown[] {
 }
 
 /**
- * Keeps applying log entries while reading snapshot chunks, and records each entry so that it can be replayed on the tree loaded from the
- * snapshot.
+ * Keeps applying log entries while reading snapshot chunks. Records each entry so that the entry can be replayed on the tree that is loaded
+ * from the snapshot.
  */
 function writeDuringSnapshot(
   tree: Tree,

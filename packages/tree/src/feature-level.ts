@@ -1,6 +1,7 @@
 /**
- * The feature level that enables each change to how entries are applied or stored. Below that level, a replica behaves exactly like earlier
- * versions, whatever an entry requests. Check `state.featureLevel >= Feature.X` only where an entry is applied or a snapshot is written.
+ * Maps each feature that changes how log entries are applied or stored to the feature level that enables it. Below that level, a replica
+ * behaves exactly like earlier versions, even if an entry requests the feature. Check `state.featureLevel >= Feature.X` only where an entry
+ * is applied or a snapshot is written.
  */
 export const Feature = {
   /** A znode may have null data, which is distinct from empty data. */
@@ -9,7 +10,10 @@ export const Feature = {
   emptyRights: 2,
   /** A write may request a warning instead of an error when it exceeds a hard quota. */
   quotaWarnsOnly: 2,
-  /** A session attach takes effect only if no other attach of that session was applied after it was requested. */
+  /**
+   * A request to attach a session to a connection takes effect only if no other attach of that session has been applied since the request
+   * was made.
+   */
   attachInOrder: 2,
   /** Several voters can change in one step through a joint configuration, and a member may be an observer. */
   jointMembership: 2,
@@ -18,8 +22,8 @@ export const Feature = {
   /** The log is split into log segments, each in its own store. */
   logStretches: 3,
   /**
-   * A log block may set an offset between the log's internal clock and znode timestamps. This lets timestamps follow a correction of the
-   * system clock without affecting TTLs.
+   * A log block may set an offset between the log's internal clock and znode timestamps. The offset lets znode timestamps follow a
+   * correction of the system clock without affecting TTLs.
    */
   clockOffset: 4,
   /** Failed writes return the current wording of their error messages instead of the wording in released-messages.ts. */

@@ -1,6 +1,6 @@
 /**
- * Limits enforced by the state machine. They are constants because all replicas must reject the same entries. Configurable limits are
- * checked before an entry is appended to the log instead.
+ * Limits enforced by the state machine. They are constants because all replicas must reject the same log entries. Configurable limits are
+ * not enforced by the state machine; they are checked before an entry is appended to the log.
  */
 
 /** Maximum TTL in milliseconds, as in ZooKeeper. The minimum is 1. */
@@ -14,8 +14,8 @@ export const SUBTREE_DELETIONS_MAX = 10_000;
  */
 export const MULTI_READ_BYTES_MAX = 1024 * 1024;
 /**
- * A session's writes are rejected while its unacknowledged responses exceed this many bytes. A session is stored as a single snapshot
- * record, which must fit in one peer message.
+ * A session's writes are rejected while its unacknowledged responses exceed this many bytes. The limit exists because a session, including
+ * those responses, is stored as a single snapshot record, which must fit in one peer message.
  */
 export const STORED_ANSWER_BYTES_MAX = 8 * 1024 * 1024;
 /**

@@ -58,8 +58,12 @@ const INT32_MAX = 0x7fffffff;
  * The replicated state machine: znodes, sessions, stored responses, the last entry applied from each replica, and the change history. The
  * same entries in the same order produce the same state, responses and state checksum on every replica.
  *
- * An entry is checked in this order, stopping at the first failure: its number from the originating replica (entries apply exactly once and
- * in order), session existence, session generation, sequence number, then the operation's own checks.
+ * An entry goes through these checks in order, stopping at the first failure:
+ * 1. The entry number assigned by the originating replica, which ensures that entries are applied exactly once and in order.
+ * 2. The existence of the session.
+ * 3. The session generation.
+ * 4. The write's sequence number.
+ * 5. The operation's own checks.
  */
 export class Tree implements TreeApi {
   readonly callers: CallerViews;
@@ -425,8 +429,9 @@ export class Tree implements TreeApi {
   }
 
   /**
-   * Applies a write with a request ID idempotently: a known ID gets the original response. The ID is checked before the session, so a
-   * retried close succeeds. Reusing an ID for another operation, session or caller returns BADARGUMENTS.
+   * Applies a write that has a request ID. The write is idempotent: if the ID is already known, the original response is returned. The ID
+   * is checked before the session, so that a retried close succeeds even though its session no longer exists. Reusing an ID for another
+   * operation, session or caller returns BADARGUMENTS.
    */
   private applyOnce(zxid: number, entry: EntryView, outcome: Outcome): void {
     const { requestIds } = this.state;
@@ -510,7 +515,7 @@ export class Tree implements TreeApi {
     }
   }
 
-  /** Executes a session's operation or authentication entry. */
+  /** Executes a log entry that holds an operation or an authentication request for a session. */
   private perform(zxid: number, entry: EntryView, session: Session, outcome: Outcome): void {
     if (entry.kind !== EntryKind.sessionAuth) {
       this.execute(zxid, entry, session, outcome);

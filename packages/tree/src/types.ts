@@ -8,7 +8,8 @@ import type { AccessUser, EntryView, Origin } from '@grove/wire';
 export type { EntryView, Origin };
 
 /**
- * The result of checking the number that an entry's origin (the replica that received it from a client) assigned to it.
+ * The result of checking a log entry's number. The number is assigned by the entry's origin, which is the replica that received the entry
+ * from a client.
  * - `applied`: the entry was the next one expected.
  * - `duplicate`: the entry was already applied.
  * - `gap`: earlier entries are missing. The origin must resend everything after the last applied entry.
@@ -26,7 +27,10 @@ export interface Outcome {
    * the client has already acknowledged. The view is valid until the next `apply` or `read`.
    */
   answer: Uint8Array;
-  /** True if the entry is a duplicate by sequence number or request ID. It is not executed again, and the stored response is returned. */
+  /**
+   * True if the entry's sequence number or request ID shows that it is a duplicate. A duplicate is not executed again, and its stored
+   * response is returned.
+   */
   repeated: boolean;
 }
 
@@ -57,8 +61,8 @@ export interface Principal {
   /** True if the caller logged in as a user that has since been removed. */
   readonly isRevoked: boolean;
   /**
-   * True if the session was opened with a unary call by a user who has since been removed. Checked before an entry is appended to the log,
-   * never when it is applied.
+   * True if the session was opened with a unary call by a user who has since been removed. This flag is checked before an entry is appended
+   * to the log, never when the entry is applied.
    */
   readonly isOpenerRemoved: boolean;
   /** Token expiry in milliseconds since the Unix epoch, or Infinity if there is no token. */
@@ -162,8 +166,9 @@ export interface ChangeRecord {
   readonly kind: ChangeKind;
   readonly path: string;
   /**
-   * ACL IDs of the znode and its parent at the time of the change, for `TreeApi.mayRead`. The znode's own event is authorized by `acl`, and
-   * the parent's child event by `parentAcl`. The IDs are valid while the history retains the record.
+   * ACL IDs of the znode and its parent at the time of the change, for `TreeApi.mayRead`. `acl` authorizes the watch event for the znode
+   * itself, and `parentAcl` authorizes the event that reports the change to the parent's children. The IDs are valid while the history
+   * retains the record.
    */
   readonly acl: number;
   readonly parentAcl: number;
@@ -198,11 +203,16 @@ export type EventTypeNumber = (typeof EventType)[keyof typeof EventType];
 
 export type WatchKind = 'data' | 'exists' | 'child' | 'persistent' | 'persistentRecursive';
 
-/** Memory used by the state. It is computed from counters, because the resident set size does not shrink when the state does. */
+/**
+ * Memory used by the state. The values are computed from counters instead of the resident set size, which does not shrink when the state
+ * shrinks.
+ */
 export interface TreeMemory {
   /** Bytes in use by the current state, excluding fragmented free space. */
   readonly liveBytes: number;
-  /** `liveBytes` plus the fragmented space left by deletions, which only values of a similar length can reuse. */
+  /**
+   * `liveBytes` plus the fragmented space left by deletions. Only values of a length similar to the deleted values can reuse that space.
+   */
   readonly heldBytes: number;
   /** Number of additional values above 128 KiB that can be stored, regardless of available memory. */
   readonly largeValuesLeft: number;
@@ -215,15 +225,15 @@ export interface TreeMemory {
 export interface CacheLimits {
   /** Target size of the change history. Infinity disables shrinking. */
   readonly historyBytes: number;
-  /** Limit on the ACLs that only the history still references. */
+  /** Maximum total size, in bytes, of the ACLs that only the change history still references. */
   readonly historyAclBytes: number;
   readonly valueBytes: number;
 }
 
 export interface TreeOptions {
   /**
-   * Maximum size of a znode's data, in bytes. This limit and `maxMultiParts` must be equal on all replicas, so operators cannot set them.
-   * Configurable limits are checked before an entry is appended to the log.
+   * Maximum size of a znode's data, in bytes. This limit and `maxMultiParts` must each be the same on all replicas, so operators cannot set
+   * them. The limits that operators can set are checked before an entry is appended to the log.
    */
   readonly maxDataBytes: number;
   readonly maxMultiParts: number;
@@ -349,7 +359,9 @@ export interface TreeApi {
 export interface ReadOutcome {
   code: number;
   answer: Uint8Array;
-  /** Approximate number of znodes that the read examined. It measures the cost of the read that the response size does not reflect. */
+  /**
+   * Approximate number of znodes that the read examined. This measures the part of the read's cost that the response size does not reflect.
+   */
   rows: number;
   /** The watch to set, or null. An `exists` watch is set even if the result is NONODE. */
   watch: { kind: 'data' | 'exists' | 'child'; path: string } | null;
@@ -359,7 +371,7 @@ export interface ReadOutcome {
 export interface HistoryApi {
   /** All changes from this zxid on are retained. */
   readonly firstZxid: number;
-  /** Size of the retained records, as counted against the limit. */
+  /** Size of the retained records in bytes, as counted against the history's size limit. */
   readonly heldBytes: number;
   /**
    * Position of the oldest retained record. The retained records are at positions [oldestPosition, nextPosition), and `nextPosition` is
@@ -373,7 +385,9 @@ export interface HistoryApi {
   positionAfter(zxid: number, ordinal: number): number;
 }
 
-/** A snapshot in progress. The state may keep changing, because unwritten items are copied before they change. */
+/**
+ * A snapshot in progress. The state may keep changing, because each item that the snapshot has not yet written is copied before it changes.
+ */
 export interface SnapshotCursor {
   readonly zxid: number;
   readonly digest: string;
@@ -385,7 +399,10 @@ export interface SnapshotCursor {
   release(): void;
 }
 
-/** Options of a persistent watch. `types` is a mask of `1 << EventType` bits to report, or 0 for all. */
+/**
+ * Options of a persistent watch. `types` selects the event types to report, as a mask of `1 << EventType` bits. A mask of 0 selects all
+ * types.
+ */
 export interface WatchOptions {
   readonly types: number;
   readonly withData: boolean;
@@ -400,17 +417,20 @@ export interface WatchTableApi<W> {
   readonly size: number;
   /** Heap memory used by all watches. */
   readonly bytes: number;
-  /** Returns how much `bytes` would grow with a watch on this path. */
+  /** Returns how much `bytes` would grow if the watcher added a watch on this path. */
   bytesToAdd(path: string, watcher: W): number;
   /** Adds a watch. Adding a persistent watch again merges the old and new options. */
   add(kind: WatchKind, path: string, watcher: W, options?: WatchOptions): void;
-  /** Removes the given kinds of watch on the path, or all kinds by default. Returns false if there was none. */
+  /** Removes the watcher's watches of the given kinds (all kinds by default) from the path. Returns false if there was no such watch. */
   remove(path: string, watcher: W, kinds?: readonly WatchKind[]): boolean;
   removeWatcher(watcher: W): void;
   has(kind: WatchKind, path: string, watcher: W): boolean;
   /** Returns the number of watches that a watcher has. */
   countOf(watcher: W): number;
-  /** Visits each (path, watcher) pair until `visit` returns false. `ofZnode` is false if only the children are watched. */
+  /**
+   * Visits each (path, watcher) pair until `visit` returns false. `ofZnode` is false if the watcher watches only the znode's children, not
+   * the znode itself.
+   */
   forEach(visit: (path: string, watcher: W, ofZnode: boolean) => boolean): void;
   /** The number of watches, counted in the same way as a ZooKeeper server counts them. */
   readonly sizeInZooKeeper: number;

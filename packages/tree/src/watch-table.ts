@@ -56,10 +56,11 @@ interface Watcher {
 }
 
 /**
- * The watches of the clients connected to this replica, with ZooKeeper's semantics. Not replicated.
+ * The watches of the clients connected to this replica, with ZooKeeper's semantics. Watches are not replicated.
  *
- * Each (path, watcher) pair has one word of bits, so a watcher gets one event even if a change triggers several of its watches. A reverse
- * index from watcher to paths makes the cost of a disconnect proportional to that client's own watches.
+ * All watches of a (path, watcher) pair are stored as bits in one word, so a watcher gets one event even if a change triggers several of
+ * its watches. A reverse index from watcher to paths makes the cost of a client's disconnect proportional to the number of that client's
+ * watches.
  */
 export class WatchTable<W> implements WatchTableApi<W> {
   bytes = 0;
@@ -71,7 +72,7 @@ export class WatchTable<W> implements WatchTableApi<W> {
   private recursiveWatches = 0;
   /** Recipients of the current event, each with the combined `RequestedValues` bits of its triggered watches. */
   private readonly recipients = new Map<W, number>();
-  /** Recipients of the corresponding child event on the parent. */
+  /** Recipients of the event that reports the current change to the child watchers of the parent. */
   private readonly childRecipients = new Map<W, number>();
   /** Iterator over the watchers that have not yet been notified of the current change, or null if delivery is complete. */
   private delivery: MapIterator<[W, number]> | null = null;
@@ -82,7 +83,7 @@ export class WatchTable<W> implements WatchTableApi<W> {
 
   /**
    * `onValuesRequested` is called when a watch that requests values is added, and `onWatchAdded` when any watch is added. If `isVisible`
-   * returns false, the change neither triggers nor removes that watcher's watches.
+   * returns false for a watcher and a change, the change neither triggers nor removes that watcher's watches.
    */
   constructor(
     private readonly onValuesRequested: () => void = () => undefined,

@@ -6,13 +6,13 @@ import { WatchEventTypeNumber, eventTypeName } from './client/watch';
 import type { WatchEventType } from './client/watch';
 
 /**
- * Codecs for infrequent messages, built on the generated code. Only this file and tests use generated types. Decoders return null for
- * malformed input and unsafe integers.
+ * Codecs for infrequent messages, built on the generated code. Only this file and tests use generated types. Decoders return null if the
+ * input is malformed or contains an integer outside JavaScript's safe range.
  */
 
 const v1 = grove.v1;
 
-/** An int64 from the generated code: a Long if that library is loaded, otherwise a number. */
+/** An int64 from the generated code: a Long object if the `long` library is loaded, otherwise a number. */
 type Int64 = number | { toNumber(): number } | null | undefined;
 
 function safe(value: Int64): number {
@@ -288,9 +288,9 @@ export interface ReplicaStatus {
   readonly connections: number;
   /** The version of Grove. */
   readonly version: string;
-  /** The operating system's process ID of the replica. */
+  /** The operating system process ID of the replica. */
   readonly pid: number;
-  /** The cluster's feature level, as applied by this replica. */
+  /** The cluster's feature level, according to the log entries that this replica has applied. */
   readonly featureLevel: number;
   /** True for an observer: a learner that is never promoted automatically. */
   readonly observer?: boolean;

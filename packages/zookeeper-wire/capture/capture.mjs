@@ -18,7 +18,8 @@ const python = process.env.CAPTURE_PYTHON ?? '/usr/bin/python3';
 const serverPort = 21810;
 const proxyPort = 21811;
 /**
- * The proxy drops the connection after the response to a request with this path, so that the client reconnects and restores its watches.
+ * After the proxy forwards the response to a request for this path, it drops the connection, so that the client reconnects and restores its
+ * watches.
  */
 const cut = Buffer.from('/cut-the-connection');
 

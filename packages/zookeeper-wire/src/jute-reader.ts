@@ -119,8 +119,8 @@ export class JuteReader {
   }
 
   /**
-   * Reads a vector's length; a null vector has length 0. Fails if the remaining input cannot hold that many elements of `elementBytesMin`
-   * bytes.
+   * Reads the number of elements in a vector; a null vector has 0. Fails if the remaining input is too short for that many elements, given
+   * that each element takes at least `elementBytesMin` bytes.
    */
   count(elementBytesMin: number): number {
     const count = this.int32();

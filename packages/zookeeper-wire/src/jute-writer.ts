@@ -1,7 +1,7 @@
 import { encodeUtf8 } from '@grove/wire';
 
 const TWO_POW_32 = 0x100000000;
-/** Up to this length, copying byte by byte is faster than creating a view for `set`. */
+/** Up to this length, copying byte by byte is faster than creating a subarray and calling `Uint8Array.set`. */
 const COPY_LOOP_MAX = 32;
 const NULL_LENGTH = -1;
 const EMPTY = new Uint8Array(0);
@@ -25,8 +25,8 @@ export class JuteWriter {
 
   /** Returns the bytes written and resets the writer. */
   take(): Uint8Array {
-    // If the buffer is mostly empty, return a copy, so that the unused space is not retained. Memory accounting would miss that space,
-    // because it counts only the length of queued output.
+    // If the buffer is mostly empty, return a copy, so that the unused space can be freed. Memory accounting counts only the length of
+    // queued output, so it would not include the unused space.
     const isMostlyEmpty = this.position * 2 < this.buffer.length && this.buffer.length > this.capacity;
     const bytes = isMostlyEmpty ? this.buffer.slice(0, this.position) : this.buffer.subarray(0, this.position);
     this.buffer = EMPTY;
@@ -101,7 +101,7 @@ export class JuteWriter {
     for (const text of texts) this.string(text);
   }
 
-  /** Reserves an int32, such as a length or count, and returns its offset for `putInt32`. */
+  /** Reserves space for an int32, such as a length or count, and returns its offset. Call `putInt32` later to fill in the value. */
   reserveInt32(): number {
     this.int32(0);
     return this.position - 4;

@@ -30,8 +30,8 @@ export function writeMultiEnd(writer: JuteWriter): void {
 }
 
 /**
- * Writes the result of an operation in a multi that failed, or that was skipped because another operation failed. The protocol sends the
- * error code twice: in the header and in the body.
+ * Writes the error result for one operation of a multi. The operation either failed or was skipped because another operation failed. The
+ * protocol sends the error code twice: in the header and in the body.
  */
 export function writeMultiError(writer: JuteWriter, error: number): void {
   writeMultiHeader(writer, OpCode.error, error);

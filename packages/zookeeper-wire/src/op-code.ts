@@ -44,7 +44,7 @@ export function opCodeName(number: number): OpCodeName | null {
   return nameByNumber.get(number) ?? null;
 }
 
-/** Reserved xids for packets outside the normal request order. Ordinary requests have positive xids. */
+/** Reserved xids (request IDs) for packets that are not part of the normal request sequence. Ordinary requests have positive xids. */
 export const Xid = { notification: -1, ping: -2, auth: -4, setWatches: -8 } as const;
 
 /** Flag values of ZooKeeper's CreateMode. */
@@ -64,7 +64,10 @@ export const AddWatchMode = { persistent: 0, persistentRecursive: 1 } as const;
 /** Values of ZooKeeper's Watcher.WatcherType. */
 export const WatcherType = { children: 1, data: 2, any: 3, persistent: 4, persistentRecursive: 5 } as const;
 
-/** Values of ZooKeeper's Watcher.Event.EventType. `none` reports connection state inside a client and is never sent by a server. */
+/**
+ * Values of ZooKeeper's Watcher.Event.EventType. A server never sends `none`; clients use it internally to report changes of the connection
+ * state.
+ */
 export const EventType = { none: -1, created: 1, deleted: 2, dataChanged: 3, childrenChanged: 4 } as const;
 
 /** The connection state (ZooKeeper's Watcher.Event.KeeperState) that a server sends in every watch event. */

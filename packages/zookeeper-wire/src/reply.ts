@@ -31,7 +31,7 @@ export function readReplyHeader(reader: JuteReader): ReplyHeader {
   return { xid: reader.int32(), zxid: reader.integer(), error: reader.int32() };
 }
 
-/** Writes a packet with only a reply header, for errors and for operations without a result. */
+/** Writes a packet that contains only a reply header. This is the reply for errors and for operations that have no result. */
 export function writeBareReply(writer: JuteWriter, xid: number, zxid: number, error: number): void {
   const at = writer.beginPacket();
   writeReplyHeader(writer, xid, zxid, error);

@@ -35,11 +35,11 @@ export class RequestView {
    */
   flags = 0;
   /**
-   * The TTL of a `createTtl` request in milliseconds, or −1 for other create requests. A negative TTL from the client is stored as 0, so
-   * that it is still invalid but cannot be mistaken for −1.
+   * The TTL of a `createTtl` request in milliseconds, or −1 for other create requests. If the client sends a negative TTL, it is stored as
+   * 0, which is also invalid but cannot be mistaken for the −1 that means "no TTL".
    */
   ttlMs = -1;
-  /** Offset and number of the ACL entries. Read them with `readAcl`. */
+  /** The offset of the first ACL entry, and the number of entries. Read the entries with `readAcl`. */
   aclStart = 0;
   aclCount = 0;
   /** The unparsed body of `multi`, `multiRead`, `setWatches` and `reconfig`. */
@@ -130,8 +130,8 @@ export function readOperation(reader: JuteReader, type: number, view: RequestVie
 }
 
 /**
- * Reads any int64 as a number. A value too large to represent exactly does not make the packet malformed; later validation treats it as out
- * of range.
+ * Reads any int64 as a number. If the value is too large to represent exactly, the packet is not treated as malformed; later validation
+ * treats the value as out of range.
  */
 function anyInteger(reader: JuteReader): number {
   const value = reader.bigint();

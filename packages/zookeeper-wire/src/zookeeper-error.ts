@@ -37,11 +37,11 @@ const zooKeeperCodes: Readonly<Record<ErrorName, number>> = {
   EPHEMERALONLOCALSESSION: SYSTEM_ERROR,
   REQUESTTIMEOUT: ErrorCode.OPERATIONTIMEOUT,
   SESSIONCLOSEDREQUIRESASLAUTH: ErrorCode.AUTHFAILED,
-  // This mapping applies only if quotas are not enforced for ZooKeeper clients. Even then, a write can fail with QUOTAEXCEEDED if a cluster
-  // member runs a version that is too old to skip the quota check.
+  // This mapping is used only if quotas are not enforced for ZooKeeper clients. A write can still fail with QUOTAEXCEEDED in that case, if
+  // a cluster member runs an old version that cannot skip the quota check.
   QUOTAEXCEEDED: SYSTEM_ERROR,
-  // THROTTLEDOP is returned only for reads, which are safe to retry after a timeout. A throttled write waits instead, or its connection is
-  // closed.
+  // Only reads fail with THROTTLEDOP, so it can be reported as a timeout: a read is safe to retry. A throttled write does not get this
+  // error; the write waits, or its connection is closed.
   THROTTLEDOP: ErrorCode.OPERATIONTIMEOUT,
   // MARSHALLINGERROR is the closest match to what ZooKeeper does when a packet exceeds its buffer limit.
   LISTTOOLONG: ErrorCode.MARSHALLINGERROR,
@@ -57,8 +57,8 @@ const zooKeeperCodeByGroveCode: ReadonlyMap<number, number> = new Map(
 );
 
 /**
- * Returns the code to send to a ZooKeeper client for a Grove error code. If `enforcesQuota` is true, clients are assumed to know
- * QUOTAEXCEEDED.
+ * Converts a Grove error code to the error code to send to a ZooKeeper client. If `enforcesQuota` is true, the client is assumed to
+ * recognize QUOTAEXCEEDED.
  */
 export function zooKeeperErrorOf(code: number, enforcesQuota = false): number {
   if (code === 0) return 0;

@@ -19,8 +19,8 @@ export function main(): void {
 }
 
 /**
- * Closes the file descriptors of a disconnected terminal at exit. At exit, Node restores the terminal's settings and aborts if that fails,
- * but it skips descriptors that are closed.
+ * Arranges for the file descriptors of a disconnected terminal to be closed at exit. Otherwise Node would try to restore the terminal's
+ * settings, fail, and abort. Node skips that step for closed descriptors.
  */
 function closeHungUpTerminalAtExit(): void {
   const terminals = [0, 1, 2].filter((descriptor) => isatty(descriptor));

@@ -148,7 +148,7 @@ function addSubcommands(program: Command, invocation: Invocation): void {
   addDiagnosisCommands(program, toAction);
   addMemberCommands(program, toAction);
 
-  // Declare the help command last, because any subcommand created after it would inherit this help command and its heading.
+  // Declare the help command last. Otherwise, subcommands created later would inherit the help command and its 'Help:' heading.
   program.commandsGroup('Help:').helpCommand(true);
 }
 

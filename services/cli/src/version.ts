@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-/** Returns the version in Grove's root package.json, in a clone or an installed package. */
+/** Returns the version from Grove's root package.json. Works both in a Git clone and in an installed package. */
 export function version(): string {
   for (let directory = __dirname; directory !== dirname(directory); directory = dirname(directory)) {
     const file = join(directory, 'package.json');

@@ -52,8 +52,8 @@ function fetchTools() {
 }
 
 /**
- * Copies the sources into the work directory so that the compiler sees only relative paths. Source paths are embedded in the binary's
- * messages.
+ * Copies the sources into the work directory so that the compiler sees only relative paths. This keeps absolute paths out of the binary,
+ * whose messages include source paths.
  */
 function copySources() {
   const require = createRequire(import.meta.url);
@@ -96,7 +96,10 @@ const bindingFlags = ['-DNODE_GYP_MODULE_NAME=leveldown', '-DBUILDING_NODE_EXTEN
 const checksumFile = /\/crc32c(_arm64)?\.cc$/;
 const checksumFlags = [...rocksdbFlags, '-mcpu=generic+crc+aes+sha2'];
 
-/** Groups RocksDB's files into unity builds of twelve files each. Parsing the headers once per file would dominate the build time. */
+/**
+ * Groups RocksDB's source files into unity builds (combined translation units) of twelve files each. If each file were compiled separately,
+ * parsing the headers would dominate the build time.
+ */
 function compilations() {
   const rocksdb = filesIn('deps/rocksdb/rocksdb.gyp');
   const alone = rocksdb.filter((file) => checksumFile.test(file));
@@ -117,7 +120,7 @@ function compilations() {
 
 const commonFlags = [
   ...['-O2', '-g0', '-std=gnu++17', '-fPIC', '-pthread', '-fvisibility=hidden', '-ffunction-sections', '-fdata-sections', '-w'],
-  // The sources rely on other headers to include <cstdint>, which newer compilers no longer do.
+  // Include <cstdint> explicitly. The sources expect other standard headers to include it, but the headers of newer compilers no longer do.
   ...['-include', 'cstdint'],
   // Keep RocksDB's assertions enabled, as in the package's binaries for other platforms.
   '-UNDEBUG',

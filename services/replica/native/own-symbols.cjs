@@ -1,8 +1,9 @@
 /*
- * Patches a native add-on so that it resolves its symbols locally.
- * Node.js 22 and later export C++ standard library functions (such as std::regex) that the `rocksdb` binary also contains, built by a
- * different compiler. The dynamic loader picks the Node.js versions, and the add-on aborts. Both glibc and musl resolve a symbol locally if
- * the dynamic symbol table marks it STB_LOCAL and hidden. The patch changes no code and no offsets, so it cannot affect stored data.
+ * Patches a native add-on so that it uses its own definitions of its symbols.
+ * Node.js 22 and later export C++ standard library functions (such as std::regex). The `rocksdb` binary contains its own copies of these
+ * functions, built by a different compiler. The dynamic loader prefers the copies in Node.js, which makes the add-on abort. Both glibc and
+ * musl resolve a symbol locally if the dynamic symbol table marks it STB_LOCAL and hidden. The patch changes no code and no offsets, so it
+ * cannot affect stored data.
  */
 'use strict';
 

@@ -22,8 +22,8 @@ function missingTools() {
 }
 
 /**
- * Selects the Node.js headers: this installation's if present, otherwise the system's (Node-API is stable across releases). If neither
- * exists, node-gyp downloads them.
+ * Selects the Node.js headers to build against. The headers of this Node.js installation are preferred. The system's headers also work,
+ * because Node-API is stable across releases. If neither set of headers exists, node-gyp downloads them.
  */
 function headersArgument() {
   for (const root of [path.resolve(path.dirname(process.execPath), '..'), '/usr', '/usr/local']) {
@@ -62,7 +62,8 @@ function buildFromSource(directory, report) {
   const linux = process.platform === 'linux';
   const env = {
     ...process.env,
-    // The sources rely on other headers to include <cstdint>, which newer compilers no longer do.
+    // Include <cstdint> explicitly. The sources expect other standard headers to include it, but the headers of newer compilers no longer
+    // do.
     CXXFLAGS: `${process.env.CXXFLAGS || ''} -include cstdint`.trim(),
     // Resolve the library's symbols locally, because Node.js exports symbols with the same names.
     LDFLAGS: linux ? `${process.env.LDFLAGS || ''} -Wl,-Bsymbolic`.trim() : process.env.LDFLAGS || '',

@@ -45,14 +45,14 @@ function scoped(value: unknown): unknown {
   const scope = activeScope();
   if (scope === null || !hasMethod(value, 'send') || !hasMethod(value, 'end')) return value;
   const send = value.send.bind(value);
-  // After a failed send, drop all further messages so that the client never sees a gap.
+  // After a failed send, drop all further messages, so that the client never sees a gap in the message sequence.
   const sendUnlessFailed = (message: unknown): unknown => (scope.hasFailed ? undefined : scope.run(() => send(message)));
   return Object.assign(value, { send: sendUnlessFailed, end: inActiveScope(value.end.bind(value)) });
 }
 
 /**
- * Returns a wrapper that routes every engine method through `invoke`. The wrapper is a plain object, which is faster than a Proxy, because
- * front ends read some of its members on every request.
+ * Returns a wrapper that routes every engine method through `invoke`. Front ends read some of the wrapper's members on every request, so it
+ * is a plain object instead of a Proxy, which would be slower.
  */
 function wrap(engine: EngineApi, invoke: Invoke): EngineApi {
   const members = engine as unknown as Members;
@@ -66,7 +66,9 @@ function wrap(engine: EngineApi, invoke: Invoke): EngineApi {
   return wrapper as EngineApi;
 }
 
-/** Returns true for a session stream, watch or snapshot transfer, whose methods also call into the engine. */
+/**
+ * Returns true if the value is a session stream, a watch or a snapshot transfer. The methods of these objects also call into the engine.
+ */
 function isHandle(value: unknown): value is object {
   return hasMethod(value, 'receive') || hasMethod(value, 'cancel');
 }

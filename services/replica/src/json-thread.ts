@@ -12,8 +12,8 @@ const TASK_OVERHEAD_BYTES = 256;
 const FULL_BYTES = 4 * 1024 * 1024;
 
 /**
- * Maximum number of conversions in flight. The number is limited because Node.js delivers all of a worker's available results in a single
- * event loop iteration.
+ * Maximum number of conversions in flight. Node.js delivers all of a worker's available results in a single event loop iteration, so
+ * without a limit that iteration could take too long.
  */
 const IN_FLIGHT_MAX = 64;
 

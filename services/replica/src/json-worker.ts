@@ -74,7 +74,8 @@ class Converter {
   }
 
   /**
-   * Returns text to append to a decoding error that lists the valid field names or enum values. Returns an empty string if no list applies.
+   * Returns a list of the valid field names or enum values, as text to append to a decoding error. Returns an empty string if no list
+   * applies.
    */
   known(problem: string): string {
     const [, kind, name = ''] = /^cannot decode (enum|message) (\S+) from JSON: /.exec(problem) ?? [];

@@ -29,10 +29,10 @@ interface PendingRequest<Question, Answer> {
 }
 
 /**
- * A worker thread for requests that would block the event loop. It starts on the first request, stops when idle, and never keeps the
- * process alive.
- * If the worker fails to start or crashes, its pending requests fail and the next request starts a new worker. If it runs out of memory,
- * only the request being handled fails.
+ * A worker thread for requests that would block the event loop. The worker starts on the first request, stops when idle, and never keeps
+ * the process alive.
+ * If the worker fails to start or crashes, its pending requests fail and the next request starts a new worker. If the worker runs out of
+ * memory, only the request being handled fails.
  */
 export class LazyWorker<Question extends object, Answer extends { readonly id: number }> {
   private worker: Worker | null = null;
@@ -44,8 +44,8 @@ export class LazyWorker<Question extends object, Answer extends { readonly id: n
   constructor(private readonly options: LazyWorkerOptions) {}
 
   /**
-   * Sends a request with a copy of `bytes` in the field `name`. The caller must not modify `bytes` until the response arrives. Requests are
-   * handled in order.
+   * Sends a request to the worker. A copy of `bytes` is added to the request, in the field that `name` specifies. The caller must not
+   * modify `bytes` until the response arrives. Requests are handled in order.
    */
   request(question: Question, name: string, bytes: Uint8Array): Promise<Answer> {
     return new Promise((resolve, reject) => this.post({ question, name, bytes, resolve, reject }));

@@ -58,11 +58,11 @@ export interface BoundPorts {
 
 /** Interval for polling the engine's readiness. */
 const readinessEveryMs = 50;
-/** Shorter polling interval while client connections wait for the replica to first become ready. */
+/** Shorter interval for polling readiness. It is used at startup, while client connections are waiting for the replica to become ready. */
 const openingEveryMs = 10;
 /**
- * Maximum time for active calls to finish during shutdown, before the engine stops. It allows for writes that have to wait for a new
- * leader.
+ * Maximum time for active calls to finish during shutdown, before the engine stops. It is long enough for writes that have to wait for a
+ * new leader.
  */
 const drainMsMax = 5_000;
 /** Time allowed for active calls to end after the engine has stopped. */
@@ -108,9 +108,7 @@ export class Replica {
   private stage: Stage = 'starting';
   private readinessTimer: NodeJS.Timeout | null = null;
   private served = false;
-  /**
-   * The time since which the client port has been accepting connections without serving them, or null if connections are not being delayed.
-   */
+  /** The time at which the client port started to accept connections without serving them, or null if connections are not being delayed. */
   private heldSinceMs: number | null = null;
 
   constructor(

@@ -19,8 +19,9 @@ export function bindingToLoad(): string {
 }
 
 /**
- * Returns null if the RocksDB binding works on this Node.js version, or a one-line error with the remedy (S55). An incompatible binding
- * aborts the process, so a child process tries it first. The result is cached per Node.js version and binary.
+ * Returns null if the RocksDB binding works on this Node.js version. Otherwise, returns a one-line error that includes the remedy (S55).
+ * Loading an incompatible binding aborts the process, so a child process loads the binding first. The result is cached per Node.js version
+ * and binary.
  */
 export function ensureNativeBinding(): string | null {
   const reason = nativeCheck().checkBinding();

@@ -6,8 +6,8 @@ import { dirname, join } from 'node:path';
 const clientFiles = ['coordination', 'maintenance', 'recipe', 'diagnostics'].map((name) => `grove/v1/${name}.proto`);
 
 /**
- * Returns the nearest `proto` directory at or above `start`. This works from source, from built code, and in a container that keeps the
- * repository layout.
+ * Returns the nearest `proto` directory at or above `start`. The search works when running from source, from built code, or in a container
+ * that keeps the repository layout.
  */
 export function findProtoDirectory(start: string = __dirname): string {
   for (let directory = start; ; directory = dirname(directory)) {

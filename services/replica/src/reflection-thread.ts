@@ -15,8 +15,8 @@ export class ReflectionThread {
   }
 
   /**
-   * Takes an encoded ServerReflectionRequest for the service version `service`. Resolves to an encoded ServerReflectionResponse, or to null
-   * if the request is malformed. Requests are handled in order.
+   * Handles an encoded ServerReflectionRequest. `service` names the version of the reflection service. Resolves to an encoded
+   * ServerReflectionResponse, or to null if the request is malformed. Requests are handled in order.
    */
   async handle(service: string, request: Uint8Array): Promise<Uint8Array | null> {
     return (await this.thread.request({ service }, 'request', request)).response;

@@ -11,7 +11,7 @@ class ClientConnection implements LoadConnection {
   private responses = 0;
   private failures = 0;
   private readonly onResponse = (): void => {
-    // Report the whole batch of responses once, after the promise callbacks of all its responses have run.
+    // Report the responses as one batch, after all their promise callbacks have run.
     if (this.responses === 0) queueMicrotask(this.reportBatch);
     this.responses += 1;
   };

@@ -8,7 +8,10 @@ export interface ZnodeSet {
   readonly data: Buffer;
 }
 
-/** Callbacks of a connection. Responses arrive in request order, so a count is enough to identify which requests have completed. */
+/**
+ * Callbacks for the events of a connection. Responses arrive in request order, so the number of responses is enough to identify which
+ * requests have completed.
+ */
 export interface ConnectionEvents {
   /** Called once per chunk of network input, with the number of responses and how many of them are errors. */
   onAnswers(count: number, failures: number): void;

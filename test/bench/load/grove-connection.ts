@@ -286,7 +286,10 @@ class FrameReader {
     }
   }
 
-  /** Returns the status code of the `Answer` message at the current position. Assumes that its fields are encoded in ascending order. */
+  /**
+   * Returns the status code of the `Answer` message at the current position. Assumes that the message's fields are encoded in order of
+   * field number.
+   */
   answerCode(end: number): number {
     while (this.at < end) {
       const field = this.varint();

@@ -65,9 +65,9 @@ export interface ProbeJob extends Destination {
 export interface WatchersJob extends Destination {
   readonly type: 'watchers';
   readonly sessions: number;
-  /** Total number of watches on distinct znodes, across all sessions. */
+  /** Total number of watches to set across all sessions. Each watch is on a different znode. */
   readonly watches: number;
-  /** Number of changes to the znode that all sessions watch. */
+  /** Number of changes to make to the single znode that every session watches. */
   readonly changes: number;
 }
 
@@ -105,8 +105,8 @@ export interface ProbedWrite {
 }
 
 /**
- * Messages from the load generator to its parent process. Some of them mark the start and end of the measurement, so that the parent can
- * sample server CPU time at the same moments.
+ * Messages from the load generator to its parent process. Some messages mark the start and end of the measurement, so that the parent can
+ * sample server CPU time at those moments.
  */
 export type JobReport =
   | { readonly type: 'done' }

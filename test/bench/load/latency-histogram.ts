@@ -2,7 +2,7 @@ const BUCKETS_PER_DOUBLING = 32;
 const SMALLEST_MS = 0.01;
 const BUCKETS = 32 * BUCKETS_PER_DOUBLING;
 
-/** An allocation-free histogram whose buckets grow by 2.2% each. */
+/** A histogram that does not allocate memory when it records a value. Each bucket is 2.2% wider than the previous one. */
 export class LatencyHistogram {
   private readonly counts = new Uint32Array(BUCKETS);
   private total = 0;

@@ -118,7 +118,7 @@ class EndpointProbe {
         onAnswers: (count: number, failures: number): void => {
           const answeredMs = nowOfMachineMs();
           const completedSentMs = sentMs.splice(0, count);
-          // The callback does not identify which writes failed, so discard the whole batch.
+          // The callback does not identify which writes failed, so ignore the whole batch if any write in it failed.
           if (failures === 0) for (const sent of completedSentMs) this.accept(sent, answeredMs);
         },
         onLost: (error: Error): void => {

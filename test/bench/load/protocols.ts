@@ -32,7 +32,10 @@ export function connectTo(
   return CONNECT[protocol](endpoint, znodes, events, entry);
 }
 
-/** Unary calls can complete out of order, so each concurrent request gets its own LoadConnection (a lane). */
+/**
+ * Returns the number of lanes (LoadConnections) to open, and the number of outstanding requests per lane. Unary calls can complete out of
+ * order, so each concurrent unary call gets its own lane.
+ */
 export function lanesOf(
   protocol: Protocol,
   sessions: number,

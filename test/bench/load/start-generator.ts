@@ -13,11 +13,11 @@ export interface GeneratorOptions {
   /** Path of the Go generator for unary calls, or null to use the Node generator. */
   readonly unaryGenerator: string | null;
   readonly profileDirectory?: string | undefined;
-  /** Aborting kills the generator. */
+  /** Aborting this signal kills the generator. */
   readonly signal: AbortSignal;
 }
 
-/** Runs a job in a generator process and waits for it to exit. `onReport` can send it commands. */
+/** Runs a job in a generator process and waits for the process to exit. `onReport` can send commands to the generator. */
 export async function runJob(
   job: Job,
   options: GeneratorOptions,

@@ -9,7 +9,7 @@ import { UNARY_METHODS, type UnaryMethods } from './unary-methods';
  */
 const identity = (bytes: Buffer): Buffer => bytes;
 
-/** Call deadline, needed because a paused server never responds. */
+/** Deadline for each call. It is needed because a paused server never responds. */
 const CALL_MS = 60_000;
 const ALREADY_EXISTS = 6;
 

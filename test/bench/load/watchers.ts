@@ -10,8 +10,8 @@ const WATCHES_PER_FRAME = 200;
 const WATCHED = '/fan-out/n0000';
 
 /**
- * Runs sessions that only watch. After each step, it sends a report and waits for the next command, so that the parent process can measure
- * server memory.
+ * Runs sessions that only watch. After each step, this function sends a report and waits for the next command, so that the parent process
+ * can measure server memory.
  */
 export async function watchers(job: WatchersJob, report: (message: JobReport) => void, next: () => Promise<void>): Promise<JobReport> {
   const crowd = new Crowd(job);

@@ -1,6 +1,7 @@
 /**
- * Preloaded into a replica (Linux only). Appends the CPU time of each long event loop iteration, in ms, to BENCH_TURNS_FILE. Time spent
- * waiting for a CPU is excluded. A 1 ms timer takes the readings, so each may include up to 1 ms of earlier iterations.
+ * This module is preloaded into a replica (Linux only). It appends the CPU time of each long event loop iteration, in milliseconds, to
+ * BENCH_TURNS_FILE. Time spent waiting for a CPU is excluded. A 1 ms timer takes the readings, so each reading may include up to 1 ms of
+ * earlier iterations.
  */
 import { appendFileSync, closeSync, openSync, readSync } from 'node:fs';
 import { isMainThread } from 'node:worker_threads';

@@ -8,8 +8,8 @@ import type { Target } from './target';
 const RULES = 1_000;
 
 /**
- * Grove with mandatory authentication and the audit log enabled. The load runs as a single user, and a tenth of the access rules match the
- * znodes that it uses.
+ * Grove with mandatory authentication and the audit log enabled. The load runs as a single user. A tenth of the access rules match the
+ * znodes that the load uses.
  */
 export const groveAccess: Target = {
   ...grove,

@@ -8,8 +8,8 @@ import type { Target } from './target';
 const TEAMS = 100;
 
 /**
- * Grove with ACLs and quotas. Each znode is under a quota and has one of 100 ACLs. In each ACL, only the last entry grants access. Another
- * 100 quotas apply to other paths.
+ * Grove with ACLs and quotas. Each znode is under a quota and has one of 100 ACLs. In each ACL, only the last entry matches the benchmark's
+ * clients. Another 100 quotas apply to other paths.
  */
 export const groveQuotas: Target = {
   ...grove,

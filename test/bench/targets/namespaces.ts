@@ -9,7 +9,7 @@ const portOf = (server: number): string => `hub${server}`;
 /** Environment variable that marks a process running in the hub: the private network namespace that contains the network bridge. */
 const IN_HUB = 'GROVE_BENCH_HUB';
 
-/** Returns why this process cannot create network namespaces, or null if it can. */
+/** Returns the reason why this process cannot create network namespaces, or null if it can create them. */
 export function namespacesMissing(): string | null {
   if (process.getuid?.() !== 0) return 'creating network namespaces requires root';
   for (const [command, packageName] of [

@@ -14,7 +14,7 @@ export interface RunningTarget {
   /** Process IDs of the running servers. */
   readonly pids: readonly number[];
   pidOf(server: number): number;
-  /** Waits for a leader and returns its number. */
+  /** Waits for a leader and returns its server number. */
   leader(): Promise<number>;
   /** Returns the term or epoch, which increases with each election. */
   term(): Promise<number>;
@@ -25,8 +25,8 @@ export interface RunningTarget {
   /** Returns the longest recent event loop stall on any server, or null if the target does not report it. */
   loopStallMs(): Promise<number | null>;
   /**
-   * Starts recording the CPU time of long event loop iterations, and returns a function that returns the recorded times in milliseconds.
-   * Undefined if the target does not support this.
+   * Starts recording the CPU time of long event loop iterations. Returns a function that gets the recorded times, in milliseconds. This
+   * field is undefined if the target does not support such recording.
    */
   readonly watchTurns?: () => () => number[];
   /** Kills the server with SIGKILL. */

@@ -12,8 +12,8 @@ const START_MS = 60_000;
 const ZXIDS_PER_EPOCH = 2 ** 32;
 
 /**
- * ZooKeeper with default settings, including forceSync, except that the per-address connection limit and the admin server are disabled. The
- * heap size is the one that zkServer.sh uses.
+ * ZooKeeper with default settings (including forceSync), except that the per-address connection limit and the admin server are disabled.
+ * The heap size is the same as in zkServer.sh.
  */
 export const zookeeper: Target = {
   name: 'zookeeper',

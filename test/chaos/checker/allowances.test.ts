@@ -5,7 +5,7 @@ import { History, type EventType, type Line, type Operation, type Outcome } from
 import { Model } from './model';
 import type { Rule } from './report';
 
-/** Builds a history by hand, to test edge cases that the rules must allow and similar cases that they must reject. */
+/** Builds a history by hand. Used to test edge cases that the checker's rules must allow, and similar cases that they must reject. */
 class Script {
   readonly lines: Line[] = [];
   private nextId = 1;

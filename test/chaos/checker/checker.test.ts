@@ -57,7 +57,10 @@ describe('a write without a response', () => {
     throw new Error('no history ends so');
   }
 
-  /** Whether this write's effect is visible in the version returned by another session's write. */
+  /**
+   * Whether another session completes a setData after the write at `position`. If both write the same znode, the version that the later
+   * setData returns reveals the earlier write.
+   */
   function isShown(lines: readonly Line[], position: number): boolean {
     const { client } = lines[position] as AnswerLine;
     return answers(lines, (operation, response) => operation.type === 'setData' && response.client !== client && isGood(response)).some(

@@ -23,7 +23,8 @@ export function answers(lines: readonly Line[], fits: (operation: Operation, res
     if (line.type === 'call') calls.set(`${line.client}/${line.id}`, line);
     if (line.type !== 'answer') return [];
     const call = calls.get(`${line.client}/${line.id}`) ?? callOf(lines, line);
-    // Skip calls that have a request ID. They may have been retried, and then a defect would require editing several history lines.
+    // Skip calls that have a request ID. Such a call may have been retried, in which case introducing a defect would require editing
+    // several history lines.
     return call.requestId === undefined && fits(call.operation, line, call) ? [at] : [];
   });
 }

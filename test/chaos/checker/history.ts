@@ -28,7 +28,7 @@ export interface Outcome {
   readonly children?: readonly string[];
   readonly entries?: readonly Text<Child>[];
   readonly nextPageToken?: string;
-  /** Results of the parts of a `multi` or `multiRead`. */
+  /** Results of the individual operations of a `multi` or `multiRead`. */
   readonly results?: readonly { readonly code: number; readonly result: Outcome | null }[];
   readonly acl?: Extract<OperationResult, { readonly type: 'getAcl' }>['acl'];
   readonly count?: number;
@@ -40,7 +40,7 @@ export interface Outcome {
 export type EventType = 'created' | 'deleted' | 'dataChanged' | 'childrenChanged';
 
 export type Line =
-  /** Describes the run. `address` is the IP address shared by all clients, which is also an ACL identity. */
+  /** Describes the run. `address` is the IP address shared by all clients. The address also serves as an identity in ACLs. */
   | { readonly type: 'run'; readonly seed: number; readonly replicas: number; readonly text: string; readonly address: string }
   | { readonly type: 'open'; readonly client: number; readonly session: number; readonly timeoutMs: number; readonly atMs: number }
   | {
@@ -55,7 +55,7 @@ export type Line =
       readonly unary?: true;
       /** The request ID. It is the same for all attempts of a call, including retries sent after a response was received. */
       readonly requestId?: string;
-      /** Identities (`scheme:id`) that the call authenticates in addition to those of its session. */
+      /** Identities (`scheme:id`) that the call authenticates as, in addition to the identities of its session. */
       readonly identities?: readonly string[];
     }
   | {
@@ -75,7 +75,10 @@ export type Line =
       readonly event: EventType;
       readonly path: string;
       readonly zxid: number;
-      /** The znode's data. Null if the data was requested but is no longer retained. Omitted if it was not requested or does not exist. */
+      /**
+       * The znode's data. Null if the data was requested but is no longer retained. Omitted if the data was not requested or does not
+       * exist.
+       */
       readonly data?: string | null;
       readonly previousData?: string | null;
     }
@@ -83,7 +86,7 @@ export type Line =
   | { readonly type: 'lost'; readonly client: number; readonly watch: number }
   /** The session state as seen by the client, and the replica it is connected to. */
   | { readonly type: 'state'; readonly client: number; readonly state: string; readonly endpoint: string | null }
-  /** A znode change received by the observer, a sessionless Watch stream on the whole tree. */
+  /** A znode change received by the observer. The observer is a sessionless Watch stream on the whole tree. */
   | {
       readonly type: 'change';
       readonly zxid: number;

@@ -17,13 +17,13 @@ export interface ModelChange {
   readonly data: string;
 }
 
-/** The caller: its session (0 for none) and any additional identities that the call authenticates. */
+/** The caller: its session ID (0 for none) and any additional identities that the call authenticates as. */
 export type Caller = Pick<Call, 'identities'> & { readonly session: number };
 
 const MAX_DATA_BYTES = 1024 * 1024 - 1;
 /**
- * How far the model's clock advances before it deletes expired znodes. This exceeds every TTL in the workloads, and the lifetime of an
- * unused container znode.
+ * How far the model advances its clock before it deletes expired znodes. The value is larger than every TTL in the workloads, and larger
+ * than the lifetime of an unused container znode.
  */
 const REAPED_AFTER_MS = 3_600_000;
 
@@ -77,7 +77,10 @@ export class Model {
     this.follow();
   }
 
-  /** Deletes container and TTL znodes that the server removed automatically. Checks that they were eligible, but not the timing. */
+  /**
+   * Deletes the container and TTL znodes that the server removed automatically. Checks that the znodes were eligible for removal, but does
+   * not check when they were removed.
+   */
   reap(paths: readonly string[], zxid: number): void {
     const named = paths.flatMap((path) => {
       const stat = this.tree.stat(path);

@@ -39,7 +39,7 @@ const TIMES: ReadonlySet<string> = new Set(['ctimeMs', 'mtimeMs']);
 
 /**
  * Describes the first difference between two outcomes, or returns null if they match. Fields missing from the recorded outcome are ignored.
- * A recorded field that the model lacks is a difference.
+ * A field that is in the recorded outcome but not in the expected outcome counts as a difference.
  */
 export function difference(expected: Outcome, recorded: Outcome): string | null {
   for (const [key, value] of Object.entries(recorded)) {

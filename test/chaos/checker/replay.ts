@@ -11,16 +11,17 @@ import type { Report, Rule } from './report';
 export interface ReplayResult {
   /** All znode changes, in order. */
   readonly changes: readonly ModelChange[];
-  /** The zxid at which each session was closed or its ephemerals expired, keyed by session ID. */
+  /** For each session ID, the zxid at which the session was closed, or at which it expired and its ephemeral znodes were deleted. */
   readonly sessionEnds: ReadonlyMap<number, { readonly zxid: number; readonly isExpiry: boolean }>;
 }
 
 type ObservedChange = History['changes'][number];
 
 /**
- * Applies every write to the model in zxid order and compares the responses. Checks write results (rule "total order"), reads against the
- * state at exactly their zxid ("reads"), permission errors ("access"), and the changes that the observer received ("changes"). A write
- * without a response is placed at the zxid at which the observer saw its effect.
+ * Applies every write to the model in zxid order, and compares the model's responses with the recorded ones. It checks write results (rule
+ * "total order"), each read against the state at exactly that read's zxid ("reads"), permission errors ("access"), and the changes that the
+ * observer (a watch on the whole tree) received ("changes"). A write without a response is placed at the zxid at which the observer saw its
+ * effect.
  */
 export function replay(history: History, report: Report): ReplayResult {
   return new Replay(history, report).run();
@@ -173,7 +174,7 @@ class Replay {
     }
   }
 
-  /** Whether the client sent a close, which may be what ended its session. */
+  /** Whether the client sent a close request. If it did, the close may have ended its session. */
   private sentClose(client: number): boolean {
     return this.history.clients.get(client)?.calls.some(({ operation }) => operation.type === 'close') ?? false;
   }

@@ -6,8 +6,8 @@ type ObservedChange = History['changes'][number];
 
 /**
  * Holds the writes that never got a response, per session and in the order sent. Every write in a history has unique data, so an observed
- * change identifies the write that caused it. A session's writes are applied in order, so once a write is observed, the session's earlier
- * writes can no longer be applied. Unary calls are unordered.
+ * change identifies the write that caused it. A session's writes are applied in order, so after one of its writes is observed, its earlier
+ * unanswered writes can no longer take effect. Unary calls are unordered.
  */
 export class UnknownWrites {
   /** Queues of unanswered writes: one queue per session, and one per unary call. */

@@ -1,7 +1,7 @@
 import { ErrorCode } from '@grove/wire';
 import type { Answer, Call, ClientHistory, OperationOf } from './history';
 
-/** Returns the path and watcher type (as in `removeWatches`) of the watch that a call set, or null if it set none. */
+/** Returns the path and the watcher type (as used by `removeWatches`) of the watch that a call set, or null if the call set no watch. */
 export function watcherOf({
   operation,
   answer,

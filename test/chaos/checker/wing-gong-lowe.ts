@@ -7,7 +7,8 @@
 export interface Interval<Input, Output> {
   readonly input: Input;
   /**
-   * The operation's output, or null if the outcome is unknown. In that case the operation took effect at any time after the call, or never.
+   * The operation's output, or null if the outcome is unknown. An operation with an unknown outcome may have taken effect at any time after
+   * the call, or not at all.
    */
   readonly output: Output | null;
   readonly call: number;
@@ -59,7 +60,10 @@ export function isLinearizable<State, Input, Output>(
   }
 }
 
-/** Finds the first operation, starting at index `from`, that can be linearized next and leads to an unvisited configuration. */
+/**
+ * Finds the first operation, starting at index `from`, that can be linearized next and leads to a configuration that the search has not
+ * visited. A configuration is a set of linearized operations together with the model's state.
+ */
 function nextChoice<State, Input, Output>(
   model: Sequential<State, Input, Output>,
   operations: readonly Interval<Input, Output>[],
@@ -89,7 +93,10 @@ function nextChoice<State, Input, Output>(
   return null;
 }
 
-/** Encodes the set of linearized operations as a short key: the length of its contiguous prefix, then the remaining indexes. */
+/**
+ * Encodes the indexes of the linearized operations (`done` plus `and`) as a short key. The key is the number of consecutive indexes
+ * starting at 0, followed by the remaining indexes.
+ */
 function configuration(done: ReadonlySet<number>, and: number): string {
   let all = 0;
   while (done.has(all) || all === and) all++;

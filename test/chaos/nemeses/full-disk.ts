@@ -4,12 +4,12 @@ import type { ReplicaStatus } from '../../cluster/grove-cluster';
 import { until } from '../../cluster/until';
 import type { Nemesis } from '../nemesis';
 
-/** With less free space than this, a replica rejects client writes and a leader transfers leadership. */
+/** If free space falls below this value, a replica rejects client writes, and a leader also transfers leadership. */
 export const DISK_RESERVE_BYTES = 24 * 1024 * 1024;
 const CHUNK = Buffer.alloc(64 * 1024);
 /**
- * How long to wait for a replica to detect a full disk. Free space is polled every two seconds, and a preallocated log takes longer to run
- * out of space.
+ * How long to wait for a replica to detect a full disk. The wait is long because free space is polled only every two seconds, and a log
+ * whose space is preallocated does not run out of space immediately.
  */
 const DETECTION_TIMEOUT_MS = 30_000;
 

@@ -31,8 +31,8 @@ export const membership: Nemesis = {
 };
 
 /**
- * Retries a membership change until it has taken effect. Retries are needed because the leader rejects changes until it has contact with a
- * quorum, and because the outcome of an attempt may be unknown.
+ * Retries a membership change until it has taken effect. Retries are needed for two reasons: the leader rejects changes until it has
+ * contact with a quorum, and the outcome of an attempt may be unknown.
  */
 async function changeMember({ cluster }: NemesisContext, id: number, isMember: boolean, change: Partial<MembershipChange>): Promise<void> {
   const endpoints = cluster.endpoints(cluster.ids.filter((each) => each !== id));

@@ -25,7 +25,7 @@ const shapes: Readonly<Record<string, (ids: readonly number[]) => Cut[]>> = {
 export const partition: Nemesis = {
   name: 'partition',
   description: `drop packets between replicas (${Object.keys(shapes).join(', ')}); clients can still reach every replica`,
-  // The partition must be able to last long enough for read-only sessions to connect to a replica that has no leader.
+  // Allow the partition to last long enough for read-only sessions to connect to a replica that has no leader.
   longestMs: 10_000,
   unavailableReason: () => null,
   inject(world) {

@@ -11,7 +11,10 @@ function identityOf(credential: string): { readonly scheme: string; readonly id:
   return { scheme: 'digest', id: digestOf(credential) };
 }
 
-/** Returns the credential for a client number. The names of a client's znodes contain that number. */
+/**
+ * Returns the credential of the client with the given number. The names of a client's znodes contain the client's number, so the credential
+ * of a znode's creator can be derived from the name.
+ */
 function credentialOf(number: number): string {
   return USERS[number % USERS.length] ?? USERS[0];
 }
@@ -20,7 +23,10 @@ function ownerOf(name: string): number {
   return Number(name.slice(name.indexOf('-') + 1));
 }
 
-/** Tries operations on other sessions' znodes. Only the creator changes an ACL, because other sessions lack the permission. */
+/**
+ * Tries operations on other sessions' znodes. Attempts to change an ACL are made only without the required permission, so only a znode's
+ * creator ever changes its ACL.
+ */
 async function disturb(user: WorkloadClient, random: SeededRandom): Promise<void> {
   const names = (await childrenOf(user, '/access')).filter((name) => !name.startsWith('own-'));
   if (names.length === 0) return;
@@ -79,7 +85,7 @@ export const access: Workload = {
     }
     switch (random.below(6)) {
       case 0: {
-        // Always keep READ, so that all clients see the same data, and ADMIN, so that the ACL can be changed again.
+        // Always keep the READ permission, so that all clients see the same data. Also keep ADMIN, so that the ACL can be changed again.
         const permissions = random.pick([0, Right.write, Right.create, Right.write + Right.create]);
         const acl = [{ rights: Right.read + Right.admin + permissions, identity: anyone }];
         await user.call({ type: 'setAcl', path: own, acl, aversion: null });

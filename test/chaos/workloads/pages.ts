@@ -2,7 +2,7 @@ import type { SeededRandom } from '@grove/test-kit';
 import type { WorkloadClient } from '../recorded-client';
 import { plain, type Workload } from '../workload';
 
-/** Reads all pages of a znode's children while other clients modify them. */
+/** Reads all pages of a znode's children while other clients modify the children. */
 export async function readPages(user: WorkloadClient, path: string, random: SeededRandom): Promise<void> {
   const pageSize = 2 + random.below(6);
   const listOptions = { ...(random.chance(0.5) && { withData: true }), ...(random.chance(0.5) && { withStat: true }) };

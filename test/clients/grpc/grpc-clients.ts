@@ -16,8 +16,8 @@ const H2SPEC = 'github.com/summerwind/h2spec/cmd/h2spec@v2.2.1+incompatible';
 const CALLS_MIN = 20_000;
 
 /**
- * The gRPC interoperability cases that both clients support. Features that Grove does not use are omitted: custom_metadata,
- * server_compressed_*, client_compressed_* with a probe, and Google's credentials, balancers and load reports.
+ * The gRPC interoperability cases that both the Go client and the Java client support. Features that Grove does not use are omitted:
+ * custom_metadata, server_compressed_*, client_compressed_* with a probe, and Google's credentials, balancers and load reports.
  */
 const cases = [
   'empty_unary',

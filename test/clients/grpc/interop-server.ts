@@ -3,7 +3,7 @@ import { singleRequest, type Call, type Method } from '@grove/replica/dist/grpc/
 import { ByteReader, ByteWriter } from '@grove/wire';
 
 const SERVICE = '/grpc.testing.TestService/';
-/** Larger than any message in the test cases. */
+/** Maximum message size. It is larger than any message in the test cases. */
 const MESSAGE_BYTES_MAX = 4 * 1024 * 1024;
 
 /** The parameters of a requested response. */

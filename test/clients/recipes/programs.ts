@@ -44,7 +44,7 @@ function pythonPrograms(): Programs | { readonly missing: string } {
   return { lockWorker: program('lock_worker.py'), service: program('service.py'), config: program('config.py') };
 }
 
-/** Returns the programs for each language whose toolchain is installed, and reports the others. */
+/** Returns the programs for each language whose toolchain is installed, and reports the languages whose toolchain is missing. */
 export function languages(): [string, Programs][] {
   const found: [string, Programs][] = [];
   for (const [name, programs] of [
@@ -57,13 +57,13 @@ export function languages(): [string, Programs][] {
   return found;
 }
 
-/** Returns a worker that contends for the same lock with kazoo's ZooKeeper recipe. */
+/** Returns a worker that uses kazoo's ZooKeeper lock recipe to contend for the same lock as the other workers. */
 export function kazooWorker(): Runnable | { readonly missing: string } {
   const found = pythonWith(join(HERE, '..', 'zookeeper', 'requirements.txt'));
   return 'missing' in found ? found : { file: found.python, args: [join(HERE, 'python', 'kazoo_worker.py')], env: {} };
 }
 
-/** Returns a worker that contends for the same lock with Curator's InterProcessMutex. */
+/** Returns a worker that uses Curator's InterProcessMutex to contend for the same lock as the other workers. */
 export function curatorWorker(): Runnable | { readonly missing: string } {
   const found = fetchedZooKeeper();
   if ('missing' in found) return found;

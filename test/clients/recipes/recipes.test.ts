@@ -10,7 +10,7 @@ const SECTIONS = 200;
 const WORK_MS = 5;
 const END_MS = 120_000;
 const STOPS = 3;
-/** The longest expected stall: a release and the next acquire may each time out (1.5 s) on the hung replica. */
+/** The longest expected stall. If a replica hangs, a lock release and the next acquire may each time out on it, after 1.5 s each. */
 const STALL_MS = 3_000;
 /** Extra time allowed for a busy machine. */
 const SLACK_MS = 500;

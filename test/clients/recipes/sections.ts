@@ -9,8 +9,8 @@ interface Worker {
 }
 
 /**
- * Simulates the resource that the lock protects. Workers report each time they enter a critical section, write or leave, and then wait for
- * a reply, so the recorded order is the real order.
+ * Simulates the resource that the lock protects. A worker reports each time it enters a critical section, writes, or leaves the section,
+ * and then waits for a reply. The recorded order is therefore the real order.
  */
 export class CriticalSections {
   entered = 0;
@@ -52,7 +52,7 @@ export class CriticalSections {
     });
   }
 
-  /** Pauses the next worker that enters a critical section, before it writes. */
+  /** Pauses the next worker that enters a critical section, before that worker writes. */
   stopHolder(): Promise<ChildProcess> {
     return new Promise((resolve) => {
       this.stopped = (child) => {

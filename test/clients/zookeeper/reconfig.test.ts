@@ -12,7 +12,10 @@ const PASSWORD = 'super:secret';
 const python = ['/usr/bin/python3', 'python3'].find((file) => spawnSync(file, ['-c', 'import kazoo']).status === 0);
 const shell = installedZooKeeper();
 
-/** The ID of a spare replica. Its ports are reserved but it is never started, so members never connect to an address outside the test. */
+/**
+ * The ID of a spare replica that is never started. Its ports are reserved, so a member that dials it never connects to an address outside
+ * the test.
+ */
 const SPARE = 4;
 
 /** Returns the reconfig line that adds the spare replica as server `id`, and the line that /zookeeper/config must contain afterwards. */
@@ -69,7 +72,7 @@ async function byShell(classPath: string, cluster: GroveCluster): Promise<void> 
   ]);
   const [, same = '', after = ''] = removed.split('Committed new configuration:');
   expect(same.split('\n').filter((line) => line.startsWith('server.'))).toEqual(members);
-  // The members are printed twice: by the reconfig response and by `config`.
+  // The members are printed twice: once in the reconfig response, and once by the `config` command.
   const left = members.filter((line) => !line.startsWith('server.9='));
   expect(after.split('\n').filter((line) => line.startsWith('server.'))).toEqual([...left, ...left]);
 }

@@ -27,8 +27,8 @@ export async function writeRecipeData(recipes: Recipes): Promise<void> {
 }
 
 /**
- * Calls the `Hold` RPC for every kind of hold (lock, semaphore, etc.), adding to the holders that `writeRecipeData` created. Returns each
- * request with its response.
+ * Calls the `Hold` RPC for every kind of resource (lock, semaphore and so on). Some of the calls use resources that `writeRecipeData`
+ * already holds. Returns each request with its response.
  */
 export async function writeHolds(endpoint: string, timeoutMs: number): Promise<RecordedHold[]> {
   const asAlice = { credentials: [{ scheme: Login.alice.scheme, credential: base64(Login.alice.credential) }] };

@@ -25,8 +25,8 @@ export function readRecording(commit: string, pack: string): { readonly files: F
 }
 
 /**
- * Unpacks a recording into a new cluster of the current version. The cluster is not started, and is closed after the test. The replicas get
- * new ports; connections to a recorded peer address are routed to them.
+ * Unpacks a recording into a new cluster of the current version. The cluster is not started, and is closed after the test. Each replica
+ * gets new ports, and connections to its recorded peer address are redirected to its new peer port.
  */
 export async function openRecording(
   commit: string,

@@ -18,13 +18,13 @@ export interface RecordedState {
   readonly listing: Listing;
   readonly sessions: readonly RecordedSession[];
   /**
-   * The total number of sessions, including those of recipes and `Hold` calls, which `sessions` omits. Absent if the release has no
-   * recipes.
+   * The total number of sessions. Unlike the `sessions` list, this count includes the sessions of recipes and `Hold` calls. Absent if the
+   * release has no recipes.
    */
   readonly sessionCount?: number;
   /** The `Hold` calls that were never released. Absent if the release has no recipes. */
   readonly holds?: readonly RecordedHold[];
-  /** A saved watch cursor (base64), and the changes under `/watched` that follow it. */
+  /** A saved watch cursor (base64), and the changes under `/watched` that were made after the cursor's position. */
   readonly watched: { readonly cursor: string; readonly changes: readonly WatchedChange[] };
 }
 

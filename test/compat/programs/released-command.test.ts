@@ -94,7 +94,7 @@ async function runAll(steps: readonly Step[], command: Command, program: string,
 
 /** Returns the output as a script would parse it: one JSON value, JSON lines, or else the raw text. */
 function parseOutput({ args, meanwhile }: Step, { out }: Ran): unknown {
-  // The number of times that the concurrent command ran is nondeterministic, and so are the zxids.
+  // Some values differ between runs. For example, zxids depend on how many times the step's concurrent command (`meanwhile`) ran.
   const isNondeterministic = (key: string, value: unknown): boolean =>
     VOLATILE.test(key) ||
     UNPINNED.test(key) ||

@@ -49,8 +49,8 @@ export function encodeBlock(timeMs: number, origin: LoggedOrigin, entry: LoggedE
 }
 
 /**
- * Where create and setData messages are nested in an encoded operation, both standalone and within a multi. Each item is a path of field
- * numbers, followed by the number of that message's `no_data` field.
+ * The locations of create and setData messages in an encoded operation, both standalone and within a multi. Each item has the path of field
+ * numbers that leads to such a message, and the number of that message's `no_data` field.
  */
 const NO_DATA: readonly (readonly [path: readonly number[], field: number])[] = [
   [[16], 8],

@@ -111,7 +111,8 @@ describe.each(RELEASES)('the state machines of release $commit and of the curren
         const random = new SeededRandom(seed, featureLevel);
         const entries = new RandomEntries(random.fork(), featureLevel);
         const [released, today] = [new Replica(then), new Replica(now)];
-        // Cursors of snapshots that are taken while entries are being applied.
+        // The cursors of an incremental snapshot of each tree, which is read while entries are being applied. Null if no such snapshot is
+        // in progress.
         let cursors: readonly [SnapshotCursor, SnapshotCursor] | null = null;
         for (let step = 0; step < STEPS; step++) {
           const chosen = entries.next(today.tree);

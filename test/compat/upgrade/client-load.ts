@@ -6,7 +6,10 @@ import { pause } from '../../cluster/until';
 const SESSION_MS = 30_000;
 const DATA_BYTES = 100;
 const REQUEST_ID_BYTES = 16;
-/** Error codes after which a call is retried: either the replica did not accept the call, or the outcome of a write is unknown. */
+/**
+ * Error codes that cause a call to be retried. They mean either that the replica did not accept the call, or that the outcome of a write is
+ * unknown.
+ */
 const RETRYABLE: ReadonlySet<string> = new Set(['CONNECTIONLOSS', 'OUTCOMEUNKNOWN']);
 const RETRY_DELAY_MS = 20;
 const AGAIN_MAX = 100;

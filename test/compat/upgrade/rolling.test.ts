@@ -30,8 +30,9 @@ test.each(RELEASES)(
       for (const program of [REPLICA_PROGRAM, released]) {
         for (const id of cluster.ids) {
           const end = await cluster.stopReplica(id);
-          // During shutdown, the released version may close its Raft log while a write is in progress and report an error. This is
-          // harmless, because that write was never acknowledged.
+          // Check the exit status only when stopping the current version (`program` is the version that starts next). During shutdown, the
+          // released version may close its Raft log while a write is in progress and report an error. That error is harmless, because the
+          // write was never acknowledged.
           if (program === released) expect(end).toEqual({ code: 0, signal: null });
           cluster.startReplica(id, program);
           await cluster.waitReady([id]);

@@ -14,7 +14,7 @@ const LAST_RESPONSES_TIMEOUT_MS = 20_000;
 const UNAVAILABLE = 14;
 const DEADLINE_EXCEEDED = 4;
 
-/** Writes and reads a znode. Both methods return its version. */
+/** A client that writes and reads a znode. Both `write` and `read` report the znode's version. */
 interface LoadClient {
   write(path: string, data: string, version: number): Promise<number>;
   read(path: string): Promise<{ readonly data: string; readonly version: number }>;
@@ -119,7 +119,9 @@ class Worker {
     this.sinceMs = performance.now();
   }
 
-  /** Returns the version of the last write, or null if it is unknown. */
+  /**
+   * Makes one write and reads it back. Returns the znode's version after the write, or null if a request failed and the version is unknown.
+   */
   private async turn(before: number | null): Promise<number | null> {
     try {
       const version = before ?? (await this.timed('look', () => this.user.read(this.path))).version;

@@ -100,8 +100,8 @@ export class FakeKubernetes {
   }
 
   /**
-   * Waits until the desired number of pods are ready and use the latest template, and the cluster's members are exactly those pods, all as
-   * voters.
+   * Waits until the desired number of pods are ready and use the latest template, and until the Grove cluster has exactly those pods as its
+   * members, all of them voters.
    */
   async settled(): Promise<void> {
     const { replicas } = this.api;

@@ -8,7 +8,7 @@ export interface LoadReport {
 }
 
 /**
- * Commands for the client process, each of which gets a reply. `begin` resets the counters, `report` returns them after every client has
- * received another response, and `pause` and `resume` control the load.
+ * Commands for the client process, which replies to each command. `begin` resets the counters. `report` waits until every client has
+ * received another response, and then returns the counters. `pause` and `resume` control the load.
  */
 export type LoadOrder = 'begin' | 'report' | 'pause' | 'resume';

@@ -17,7 +17,9 @@ export interface Plan extends ClusterOptions {
   readonly scenarios: readonly ScenarioName[];
 }
 
-/** The endpoints of the Service and of the first three pods, which exist at every cluster size. */
+/**
+ * The endpoints of the Service and of the first three pods. A running cluster always has these pods, whether it has three or five replicas.
+ */
 const ENDPOINTS = ['grove', 'grove-0.grove-peers', 'grove-1.grove-peers', 'grove-2.grove-peers'].map((host) => `${host}:7410`);
 
 /** Runs the scenarios of the plan. The process must have its own network namespace: `unshare --net node main.js PLAN`. */

@@ -170,7 +170,7 @@ function bytesOf(data: string | null): Uint8Array | null {
   return data === null ? null : Buffer.from(data);
 }
 
-/** Decodes the body of a successful response, or of a multi, which reports failures in its body. */
+/** Decodes the body of a successful response, or of any response to a multi. A multi reports its failures in the body. */
 export function decodeBody(type: number, bytes: Buffer): Body {
   const from = new JuteReader(bytes);
   if (from.left === 0) return {};

@@ -21,7 +21,7 @@ export class StepGenerator {
   private readonly ended: boolean[];
   private readonly identities: string[][];
   private readonly pendingAuthSteps: Step[] = [];
-  /** Paths that may have had a custom ACL, without any sequence suffix. */
+  /** Paths that may have had a custom ACL. The path of a sequential znode is stored without its sequence suffix. */
   private readonly restricted = new Set<string>();
 
   constructor(
@@ -95,8 +95,8 @@ export class StepGenerator {
       [4, () => ({ op: 'removeWatches', path: this.path(), type: 1 + this.random.below(3) })],
       [2, () => ({ op: 'checkWatches', path: this.path(), type: 1 + this.random.below(3) })],
       [2, () => ({ op: 'setWatches', lists: this.lists(), seenBack: 0, old: this.chance(0.3) })],
-      // Restore only one-shot watches, and only on paths without a custom ACL. In the other cases the servers can differ: only Grove
-      // replays events for persistent watches, and the ACL of a deleted znode is unknown.
+      // Restore only one-shot watches, and only on paths without a custom ACL. Otherwise the servers can differ: only Grove replays events
+      // for persistent watches, and the test cannot check whether a deleted znode was readable.
       [2, () => ({ op: 'setWatches', lists: this.listsOfOpen(), seenBack: this.random.below(FAR_BACK), old: this.chance(0.3) })],
       [2, () => ({ op: 'addAuth', scheme: 'digest', auth: this.random.pick(USERS).auth })],
       [1, () => ({ op: 'whoAmI' })],

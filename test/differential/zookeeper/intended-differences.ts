@@ -39,8 +39,8 @@ export function expectedOf({ requests, closes }: RequestContext, reference: read
 
 /**
  * After setWatches, Grove delivers events in change order with their zxids, reports a deletion once, and omits znodes that the client
- * cannot read (detected by the preceding getData). ZooKeeper uses zxid −1, follows the order of the watch lists, reports a deletion once
- * per list, and ignores ACLs.
+ * cannot read. The test detects those znodes with getData requests that precede the setWatches. ZooKeeper uses zxid −1, follows the order
+ * of the watch lists, reports a deletion once per list, and ignores ACLs.
  */
 function expectedAfterSetWatches(requests: readonly Operation[], reference: readonly Item[], subject: readonly Item[]): readonly Item[] {
   const from = requests.length - 1;

@@ -25,7 +25,7 @@ export class RawSession {
   private wake: () => void = () => undefined;
   private xid = 0;
   private seenZxid = 0n;
-  /** The last seen zxid after each request, oldest first. */
+  /** For each request, the last zxid that the session had seen when the request completed. The oldest request comes first. */
   private readonly seen: bigint[] = [0n];
 
   constructor(

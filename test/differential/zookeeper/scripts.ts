@@ -232,8 +232,8 @@ export const scripts: readonly Script[] = [
 ];
 
 /**
- * Time-dependent scenarios, for servers that check for expiry every 500 ms. Events can arrive between any two steps, so they are collected
- * only by `listen` steps.
+ * Time-dependent scenarios, for servers that check for expiry every 500 ms. Events can arrive between any two steps, so only `listen` steps
+ * collect events.
  */
 export const timedScripts: readonly Script[] = [
   {

@@ -1,6 +1,6 @@
 /**
- * Maps the zxids of one server to those of the other. The numbers differ, because elections, clock entries and sessions also consume zxids,
- * so only equality and order are compared.
+ * Maps the zxids of one server to those of the other. The same change has different zxids on the two servers, because elections, clock
+ * entries and sessions also consume zxids. Only the equality and order of zxids are therefore compared.
  */
 export class ZxidMap {
   /** Pairs of corresponding zxids, sorted so that both the `reference` and the `subject` values ascend. */
@@ -8,7 +8,7 @@ export class ZxidMap {
 
   /** Records that both zxids identify the same change. Returns an error message if that contradicts an earlier pair, or null otherwise. */
   same(reference: bigint, subject: bigint): string | null {
-    // 0 (initial state) and −1 (not reported) do not identify changes.
+    // The zxids 0 (initial state) and −1 (not reported) do not identify changes.
     if (reference <= 0n || subject <= 0n) return reference === subject ? null : `${reference} vs ${subject}`;
     const at = this.pairs.findIndex((pair) => pair.reference >= reference || pair.subject >= subject);
     const found = at < 0 ? undefined : this.pairs[at];

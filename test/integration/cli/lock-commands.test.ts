@@ -110,7 +110,7 @@ test('a command is terminated if the session that holds its lock is lost, and gr
       const leader = grove(cluster, 'elect', '/leader', '--', ...script('leader'));
       await until('the candidate is the leader', WAIT_MS, () => runsOf('leader') > 0);
       // On a busy machine, the elected `grove` process can stall at any time. After each stall it is elected again and reruns its command.
-      // Force one stall here, so that the rest of the test cannot rely on an exact number of runs.
+      // Force one stall here, so that any assertion below that assumes a single run fails on every machine, not only on a busy one.
       leader.process.kill('SIGSTOP');
       await grove(cluster, 'lock', '/leader', '--', 'true').ended;
       leader.process.kill('SIGCONT');

@@ -3,8 +3,9 @@
  * batches, synced updates of a slot in a file, and records that overwrite the pages of an O_DSYNC file.
  *
  * Usage: node disk-process.cjs DIRECTORY [pages]
- * Prints "page N", "put N" and "slot N" lines. On failure, prints "error TEXT" and exits with code 1. With "pages", only the O_DSYNC file
- * is written.
+ *
+ * Prints "page N", "put N" and "slot N" lines. On failure, prints "error TEXT" and exits with code 1. If the `pages` argument is given,
+ * only the O_DSYNC file is written.
  */
 'use strict';
 const fs = require('node:fs');

@@ -96,8 +96,8 @@ test(
           await cluster.waitReady();
           await waitUntilSettled(`round ${round}: ${title}`, workers, written, value, jobs);
         }
-        // Kill all workers, then check that no lock nodes remain, neither from the killed workers nor from attempts that were abandoned
-        // earlier.
+        // Kill all workers, then check that no lock nodes remain. This covers both the nodes of the killed workers and those of attempts
+        // that were abandoned earlier.
         for (const worker of workers) await worker.stop('SIGKILL', 5_000);
         const queues = ['lock', 'leader', 'rw', 'permits', 'together', 'impatient'];
         await until('the lock nodes of killed workers are removed', 20_000, async () => {

@@ -2,9 +2,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { connectRecipes } from '@grove/recipes';
 
 /**
- * Acquires one resource from every recipe (a lock, leadership and so on), reports that it has them, and then checks that it still holds
- * them in a loop that rarely yields to timers. After losing all of them, prints the last time at which each resource appeared to be held,
- * and starts over.
+ * Acquires one resource from every recipe (a lock, leadership and so on), and reports that it holds them all. It then repeatedly checks
+ * that it still holds each resource, in a loop that rarely yields to timers. After losing all resources, it prints the last time at which
+ * each one appeared to be held, and starts over.
  *
  * Usage: node recipes-holder.js ENDPOINTS SESSION_TIMEOUT_MS
  */
@@ -37,7 +37,7 @@ async function main(): Promise<void> {
       grove.doubleBarrier('/h/member', 1, keep('member')),
       grove.once(`/h/once/${round}`, keep('once')),
     ];
-    // `elect` campaigns again after it loses leadership. This test needs only one term, so this signal is used to stop it.
+    // `elect` campaigns again after it loses leadership. This test needs only one term, so it uses this controller to stop `elect`.
     const resigning = new AbortController();
     all.push(grove.elect('/h/leader', keep('leader'), { signal: resigning.signal }));
     const ends = Promise.allSettled(all);

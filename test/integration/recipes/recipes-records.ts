@@ -34,8 +34,8 @@ const name = (hold: HoldRecord & { readonly by: string }): string =>
   `${hold.by}: ${hold.kind} ${hold.token} from ${hold.beganMs} to ${hold.heldMs}`;
 
 /**
- * Returns the violations of mutual exclusion: each acquisition that began while conflicting owners still believed that they held the
- * resource.
+ * Returns the violations of mutual exclusion. A violation is an acquisition that began while conflicting owners still believed that they
+ * held the resource.
  */
 export function overlaps(
   holds: readonly (HoldRecord & { readonly by: string })[],

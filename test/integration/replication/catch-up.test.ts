@@ -56,7 +56,10 @@ describe('a follower that is further behind than the retained log', () => {
   }, 180_000);
 });
 
-/** Creates a few thousand znodes and updates their data, `writes` operations in total, from one session with many requests in flight. */
+/**
+ * Creates a few thousand znodes and updates their data, from one session with many requests in flight. `writes` is the total number of
+ * creates and updates.
+ */
 async function flood(endpoint: string, writes: number): Promise<void> {
   const ZNODES = 2_000;
   const WINDOW = 1_000;

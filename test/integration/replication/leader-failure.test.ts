@@ -90,7 +90,10 @@ async function timeToNextWrite(cluster: GroveCluster, failed: number): Promise<n
   }
 }
 
-/** Opens one session with an ephemeral znode on each replica, and keeps them alive through any responsive replica. */
+/**
+ * Opens one session on each replica, and creates an ephemeral znode in each session. Keeps the sessions alive through any responsive
+ * replica.
+ */
 async function openSessions(cluster: GroveCluster): Promise<{ expectAlive(): Promise<void>; closeAll(): Promise<void> }> {
   const clients = cluster.ids.map((id) => new UnaryClient(cluster.endpoint(id)));
   const sessions: { readonly handle: SessionHandle; readonly path: string }[] = [];

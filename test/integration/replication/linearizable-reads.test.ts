@@ -118,7 +118,7 @@ class LocalReader {
     return new LocalReader(client, relays, cluster.closed);
   }
 
-  /** Disconnects the session from its current replica, and blocks that replica until the next move. */
+  /** Disconnects the session from its current replica, and prevents it from reconnecting to that replica until `move` is called again. */
   move(): void {
     const { endpoint } = this.client;
     for (const relay of this.relays) relay.refuse(relay.endpoint === endpoint);

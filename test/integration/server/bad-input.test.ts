@@ -133,7 +133,9 @@ function firstFrameOf(endpoint: string, frame: Buffer): Promise<string> {
   });
 }
 
-/** Decodes SessionResponse {items = 1: Item {ended = 6: SessionEnded {code = 1}}} and returns the code's name. */
+/**
+ * Returns the name of the error code in a SessionResponse frame. The code is at `items` (field 1) > `ended` (field 6) > `code` (field 1).
+ */
 function endedCode(frame: Buffer): string {
   const NAMES: Readonly<Record<number, string>> = { [-5]: 'MARSHALLINGERROR', [-8]: 'BADARGUMENTS', [-112]: 'SESSIONEXPIRED' };
   const ENDED = Buffer.from([0x32]);

@@ -52,8 +52,8 @@ onThisMachine('power loss of all replicas at once', () => {
         await writeAndLosePower(cluster, `/round${round}`, acknowledged, LONE);
         const newest = [...acknowledged.keys()].pop() ?? '';
         const holders = cluster.ids.map((id) => storesContaining(newest, cluster.dataDirectory(id)));
-        // On a majority of replicas, the write must be in the journal (write-ahead file). It is not in RocksDB, which has not synced it
-        // yet.
+        // On a majority of replicas, the write must be in the journal (write-ahead file). RocksDB does not contain the write, because
+        // RocksDB has not synced since it was made.
         expect(holders.filter((stores) => stores.includes('journal')).length).toBeGreaterThan(cluster.ids.length / 2);
         expect(holders.filter((stores) => stores.includes('log'))).toEqual([]);
         await checkAfterRestart(cluster, acknowledged, READY_MS);
@@ -124,8 +124,8 @@ onThisMachine('disk failure', () => {
       setFault(files, 'eio');
       await until('the replica with the failed disk exits', 5_000, () => !cluster.isRunning(leader));
       clearFault(files);
-      // The logged error is for a write, whereas RocksDB and the tail marker (the file that records the end of the log) would report a
-      // failed sync. The error therefore comes from the journal, which is the only file written with O_DSYNC.
+      // Check that the error comes from the journal. The journal is the only file written with O_DSYNC, so only the journal reports a
+      // failed write. RocksDB and the tail marker (the file that records the end of the log) would report a failed sync instead.
       expect(readFileSync(cluster.logFile(leader), 'utf8')).toMatch(/EIO: i\/o error, write/);
       const before = load.acknowledged.size;
       await until('writes continue', 10_000, () => load.acknowledged.size > before + 20);

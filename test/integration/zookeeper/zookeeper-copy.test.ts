@@ -26,7 +26,8 @@ describe('grove import --from and grove export --to', () => {
       expect(copy.errors()).toBe('skipped 1 ephemeral znodes; the clients that own them must recreate them after migrating\n');
       expect(await contents(client, '/new/place')).toEqual(await contents(client, '/old'));
 
-      // The copy must assign the same next sequence number as the original, which counts deleted children as well as existing children.
+      // The copy must assign the same next sequence number as the original. That number depends on deleted children as well as on existing
+      // children.
       expect(await nextNames(client, '/new/place')).toEqual(await nextNames(client, '/old'));
 
       await change(client, 'one');
@@ -41,7 +42,7 @@ describe('grove import --from and grove export --to', () => {
       expect(await copy.code).toBe(0);
       expect(copy.out()).toContain('\nstopped in sync at zxid 0x');
 
-      // Exporting copies later writes back to the source, and also copies deletions if that is requested.
+      // `grove export` copies later writes back to the original subtree. With `--delete`, it also copies deletions.
       await client.setData('/new/place/folder-1/znode-1', Buffer.from('since'));
       await client.delete('/new/place/folder-2', { subtree: true });
       const back = grove([...endpoints, 'export', '--to', `${servers}/old`, '/new/place', '--once', '--delete'], cluster.closed);

@@ -129,8 +129,8 @@ export class Clients {
           const exposedZxid = highestZxid(frame);
           if (exposedZxid > 0) listener.onStateExposed(server, process, exposedZxid);
         },
-        // Two cases do not count as session activity: frames received by a replica without a leader, which cannot report them, and late
-        // frames on a connection that the client has already closed.
+        // Two kinds of frame do not count as session activity. The first is a frame received by a replica that has no leader to report the
+        // activity to. The second is a late frame on a connection that the client has already closed.
         onServerReceives: (server) => listener.onSessionActivity(server, isStarted && !isReadOnly && !link.isClosed ? client.sessionId : 0),
         onBacklog: (server, backlogBytes, frameBytes) => listener.onBacklog(server, backlogBytes, frameBytes),
       },

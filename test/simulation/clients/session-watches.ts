@@ -31,7 +31,7 @@ const FILTERS: Readonly<Record<PersistentWatchName, readonly (readonly WatchEven
 export class SessionWatches {
   /** The active persistent watches and their options. */
   private readonly persistent = new Map<PersistentWatchName, WatchOptions>();
-  /** The listener for each watch kind and path. Reusing the listener makes a watch that is set twice fire only once. */
+  /** The listener for each watch kind and path. Listeners are reused, so that a watch that is set twice fires only once. */
   private readonly listeners = new Map<string, (event: SessionWatchEvent) => void>();
 
   constructor(
@@ -43,8 +43,8 @@ export class SessionWatches {
     const take = registry.take.bind(registry);
     registry.take = (event) => {
       const found = take(event);
-      // An event without listeners is an error only if the path is not watched. A persistent watch that was restored after a reconnect may
-      // receive duplicate events, for which the registry returns no listeners.
+      // An event without listeners is an error only if the path is not watched. If the path is watched, the event may be a duplicate: a
+      // persistent watch that was restored after a reconnect can receive duplicates, and the registry returns no listeners for them.
       if (found.length === 0 && !this.isWatched(event)) {
         user.report(`session ${core.id} received ${event.type} ${event.path} at zxid ${event.zxid} without a matching watch`);
       }

@@ -344,7 +344,8 @@ export class SimulatedClient implements EventOwner {
     const { code, zxid } = response;
     const { operation } = record;
     if (this.trace.enabled) this.trace.add(this.name, `${operation.type} sent at ${record.sentMs} ms: code ${code} at zxid ${zxid}`);
-    // If the session has ended, the request's outcome is unknown. Either the client detected the end, or this response reports it.
+    // If the session has ended, the request's outcome is unknown. The session has ended if the client has already detected that, or if this
+    // response is SESSIONEXPIRED.
     if (clientSession.core.ending !== null || code === ErrorCode.SESSIONEXPIRED) {
       record.abandoned = true;
       return;

@@ -12,10 +12,7 @@ import { USERS, digestOf, type Workload } from './workload';
 
 const ATTEMPT_MS_MAX = 3_000;
 const REQUEST_ID_BYTES = 16;
-/**
- * Error codes that mean that an attempt had an unknown outcome or no effect. A call that has a request ID can be retried after these
- * errors.
- */
+/** Error codes for an attempt that had an unknown outcome or no effect. A call that has a request ID can be retried after these errors. */
 const UNDECIDED: readonly number[] = [
   ErrorCode.OUTCOMEUNKNOWN,
   ErrorCode.CONNECTIONLOSS,
@@ -246,7 +243,7 @@ export class UnaryCaller {
           process.effect();
           if (result.ok) this.onResponse(replica, process, result.value.zxid);
           this.queue.after(this.delayMs(), null, Phase.io, () => {
-            // Ignore a response that arrives after the caller has given up. The session that it opened is orphaned and will expire.
+            // Ignore a response that arrives after the caller has given up. The session that the call opened is orphaned and will expire.
             if (settled) return;
             if (!result.ok) {
               again();

@@ -202,8 +202,8 @@ export class Workload {
   }
 
   /**
-   * Returns an ACL for a private znode. Occasionally the ACL grants nobody the permission to change it again. Any client can still delete
-   * the znode, because deletion is governed by the parent's ACL.
+   * Returns an ACL for a private znode. Occasionally the ACL grants ADMIN to nobody, so that it can never be changed again. Any client can
+   * still delete the znode, because deletion is governed by the parent's ACL.
    */
   private privateAcl(): Acl[] {
     const { random } = this;

@@ -20,7 +20,7 @@ export class ClientLink implements ClientConnection {
   private lastToServerMs = 0;
   private lastToClientMs = 0;
   private bytesInFlight = 0;
-  /** Frames that the client sends before this time are held back until this time. */
+  /** If the client sends a frame before this time, the frame is delayed until this time. */
   private toServerHeldUntilMs = 0;
   private toClientHeldUntilMs = 0;
 

@@ -15,8 +15,8 @@ const MARK_KEY = 'm/journal';
 
 /**
  * Overlays the journal (the write-ahead log) on the log store, as recovery would, and reports the resulting durable state to the `next`
- * observer. Each operation reaches the disk twice, first in the journal and then in the store. To avoid duplicates, only changes since the
- * previous report are passed on.
+ * observer. Each operation reaches the disk twice, first in the journal and then in the store. To avoid reporting an operation twice, the
+ * overlay reports only the changes since its previous report.
  */
 export class JournalOverlay implements DurableObserver {
   /** The key-value pairs of the log store that would survive a power loss now. */
@@ -98,8 +98,8 @@ export class JournalOverlay implements DurableObserver {
   }
 
   /**
-   * Fast path for a write that appends the next journal record. Returns false for any other write. Without this path, rereading the journal
-   * on every write would take a quarter of the run time.
+   * Fast path for a write that appends the next journal record. Returns false for any other write. Without this path, every write would
+   * require rereading the journal, which would take a quarter of the simulation's run time.
    */
   private append({ pages, offset }: PagesWrite): boolean {
     const { mark } = this;

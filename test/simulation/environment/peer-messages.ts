@@ -2,7 +2,7 @@ import type { PeerChannel } from '@grove/engine';
 import { decodeControl, decodeSnapshot } from '@grove/wire';
 
 /**
- * These constants identify a peer message by its first byte, which is its protobuf field tag in ControlRequest or SnapshotRequest (see
+ * The first byte of each type of peer message. This byte is the message's protobuf field tag in ControlRequest or SnapshotRequest (see
  * peer.proto).
  */
 const VOTE = (2 << 3) | 2;

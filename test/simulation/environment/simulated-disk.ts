@@ -204,7 +204,7 @@ export class SimulatedStore {
     return value === undefined ? null : value.slice();
   }
 
-  /** Returns the key whose value a read of `key` actually returns. */
+  /** Returns the key to read in place of `key`. This is `key` itself, or a random key if the disk is set to misdirect the next read. */
   private misdirected(key: string): string {
     const { disk } = this;
     if (!disk.misdirectNextRead || this.keys.length < 2 || !this.rows.has(key)) return key;

@@ -107,8 +107,8 @@ export class SimulatedJournal {
    * Flips one bit of the journal's header, or of a record that has not been merged into the store yet. Returns false if the journal has
    * never been used.
    *
-   * The last record is never corrupted. Unless the tail marker (a file that records the end of the log) had reached the disk, a replica
-   * could not distinguish that corruption from a torn, unacknowledged write.
+   * The last record is never corrupted, because a replica could mistake that corruption for a torn, unacknowledged write. It can tell the
+   * two apart only if the tail marker (a file that records the end of the log) has reached the disk.
    */
   corrupt(mark: JournalMark | null): boolean {
     // The journal has never been used, so there is nothing to lose.

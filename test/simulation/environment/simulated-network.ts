@@ -35,8 +35,9 @@ export interface NetworkObserver {
 
 const UNNAMED: PeerIdentity = { incarnation: '', process: '', volumeAge: null };
 /**
- * These three timeouts match `services/replica`. In order, they apply to identifying a peer, to a refused connection, and to closing the
- * connection of an unverified peer.
+ * These three times match `services/replica`. `IDENTIFY_MS` is the timeout for identifying a peer. `REFUSED_MS` is the delay before
+ * identification is retried after a refused connection. `UNCOUNTED_MS` is the time after which the connection of an unverified peer is
+ * closed.
  */
 const IDENTIFY_MS = 1_000;
 const REFUSED_MS = 100;
@@ -83,7 +84,7 @@ export class SimulatedNetwork {
   private readonly connections = new Map<string, Connection>();
   /** The blocked directions, as `from>to`. Each maps to the number of faults that currently block it. */
   private readonly blocked = new Map<string, number>();
-  /** The blocked directions that are black holes, which keepalives do not detect. */
+  /** The blocked directions that are black holes. A black hole drops messages without keepalives detecting the loss. */
   private readonly blackHoled = new Map<string, number>();
 
   constructor(
@@ -179,7 +180,7 @@ export class SimulatedNetwork {
     return this.blocked.has(`${from}>${to}`);
   }
 
-  /** Whether traffic from this process to replica `to` is blocked, or the reverse direction if `back` is set. */
+  /** Whether traffic from the process `from` to replica `to` is blocked. If `back` is true, checks the reverse direction instead. */
   private isCut(from: NetworkProcess, to: number, back = false): boolean {
     return from.isOnSeparateMachine !== true && (back ? this.isBlocked(to, from.id) : this.isBlocked(from.id, to));
   }
@@ -347,8 +348,8 @@ export class SimulatedNetwork {
     connection.state = 'open';
     this.queue.after(0, from, Phase.io, () => {
       if (connection.peer !== peer || connection.dials !== dials) return;
-      // The dialer can now reach the peer. Reset the peer's connections that the dialer could not verify earlier, so that they are verified
-      // again.
+      // The dialer can now reach the peer. Reset any incoming connection from that peer that the dialer was unable to verify earlier, so
+      // that verification is retried.
       for (const other of this.connections.values()) {
         if (other.from === peer && other.peer === from && other.peerStatus === 'unreached') this.hangUp(other);
       }

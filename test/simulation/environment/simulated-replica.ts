@@ -7,8 +7,8 @@ import { JournalPort } from './simulated-journal';
 import type { NetworkProcess, SimulatedNetwork } from './simulated-network';
 
 /**
- * This error is thrown through the engine to crash its process in the middle of an event loop iteration. None of the process's code runs
- * afterwards.
+ * This error is thrown through the engine's call stack to simulate a process crash in the middle of an event loop iteration. None of the
+ * process's code runs afterwards.
  */
 const PROCESS_ENDED = new Error('the simulated process has ended');
 
@@ -250,7 +250,8 @@ export class SimulatedReplica {
     const nothing = (): void => {};
     return {
       fatal: (reason, error) => {
-        // If the engine caught the simulated crash and reported it as a fatal error, rethrow it so that the crash continues.
+        // If the engine caught the simulated crash and reported it as a fatal error, rethrow the error so that it unwinds the rest of the
+        // stack.
         if (error === PROCESS_ENDED) throw PROCESS_ENDED;
         this.listener.onFatal(this, reason, error);
         process.end();

@@ -14,9 +14,10 @@ const AT_ONCE_MAX = 2;
 const FIRST_PORT = 8_000;
 
 /**
- * Starts replicas from copies of a live replica's data directory, as an operator who tests a backup might do. A copy starts immediately or
- * after a delay, once or twice, while the original is running, down or partitioned. Faults on the original do not affect the copy. A copy
- * must never serve clients, and must exit once it finds that the original is running at the replica's registered address.
+ * Starts replicas from copies of a live replica's data directory, as an operator who tests a backup might do. Each fault makes one or two
+ * copies, which start either immediately or after a delay. The original may be running, down or partitioned at that time, and faults on the
+ * original do not affect a copy. A copy must never serve clients, and must exit once it finds that the original is running at the replica's
+ * registered address.
  */
 export class ClonedReplicas implements ReplicaListener {
   started = 0;
@@ -55,7 +56,9 @@ export class ClonedReplicas implements ReplicaListener {
     return true;
   }
 
-  /** Describes a copy that is still running alongside its original, or null if there is none. */
+  /**
+   * The name of a cloned replica that is still running alongside its original even though it should have exited, or null if there is none.
+   */
   get lingering(): string | null {
     for (const copy of this.running) {
       const incarnation = copy.process?.incarnation ?? '';
@@ -66,7 +69,8 @@ export class ClonedReplicas implements ReplicaListener {
   }
 
   /**
-   * Whether the cloned replica knows the current address of any peer. If all peers have moved, the clone cannot find out that it is a copy.
+   * Whether the cloned replica knows the current address of any peer. If all peers have moved to new addresses, the clone cannot find out
+   * that it is a copy.
    */
   private knowsAnyPeerAddress({ id, status }: SimulatedReplica): boolean {
     return (

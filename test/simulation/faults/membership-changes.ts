@@ -12,11 +12,11 @@ import type { Trace } from '../trace';
 const POLL_INTERVAL_MS = 50;
 const WATCH_EVERY_MS = 200;
 /**
- * Interval between the membership requests that are sent to a newly elected leader. It is short enough to hit the window between a
- * follower's first response and the leader's first commit. That window lasts for one disk write.
+ * Interval between the membership requests that are sent to a newly elected leader. It is short enough that a request arrives between a
+ * follower's first response and the leader's first commit, a window that lasts for only one disk write.
  */
 const EARLY_CHANGE_INTERVAL_MS = 0.5;
-/** Time that a replica's clients may need to notice that it was added or removed. */
+/** Time that a replica's clients may need to notice that the replica was added to or removed from the cluster. */
 const UNSETTLED_MS = 1_500;
 /** Maximum time that a request can remain in flight after the replica that received it has crashed. */
 const LATE_MS = 2_000;
@@ -43,8 +43,9 @@ const VOTERS_MIN = 3;
  * - Add a new replica, sometimes as a replacement for a member that rejoins later.
  * - Move a replica to a new address.
  *
- * Two more changes are made directly in the leader: demoting voters to learners, which the leader promotes again, and swapping an observer
- * with a voter in one step. A second operator sends small requests to any replica at any time.
+ * Two more kinds of change are made directly in the leader's engine. One demotes voters to learners, which the leader later promotes again.
+ * The other swaps an observer with a voter in one step. In addition, a second operator may ask any replica at any time to list the members
+ * or to change a client address.
  */
 export class MembershipChanges {
   changes = 0;
@@ -132,7 +133,10 @@ export class MembershipChanges {
     );
   }
 
-  /** Repeatedly requests a change from a newly elected leader, which must refuse until it has committed an entry of its term. */
+  /**
+   * Repeatedly requests a membership change from a newly elected leader. The leader must refuse until it has committed an entry of its own
+   * term.
+   */
   requestEarlyChanges(replica: SimulatedReplica): void {
     this.queue.after(EARLY_CHANGE_INTERVAL_MS, replica.process, Phase.io, () => {
       const consensus = internalsOf(replica)?.live?.consensus;
@@ -143,14 +147,14 @@ export class MembershipChanges {
   }
 
   /**
-   * Whether the cluster's feature level enables joint consensus. It may not: if an initial member restarted before the first write, the
-   * cluster may have bootstrapped at the previous feature level.
+   * Whether the cluster's feature level enables joint consensus. This can be false, because the cluster may bootstrap at the previous
+   * feature level if an initial member restarts before the first write.
    */
   private get hasJoint(): boolean {
     return (this.leading()?.status?.featureLevel ?? 0) >= Feature.jointMembership;
   }
 
-  /** Returns this replica, and sometimes a second one if enough voters would remain. */
+  /** Returns the replicas to remove: `replica`, and sometimes a second replica if enough voters would remain. */
   private pickForRemoval(replica: SimulatedReplica): SimulatedReplica[] {
     if (!this.hasJoint || this.replicas.length < VOTERS_MIN + 2 || this.random.chance(0.3)) return [replica];
     return [replica, this.random.pick(this.replicas.filter((other) => other !== replica))];
@@ -182,8 +186,8 @@ export class MembershipChanges {
   }
 
   /**
-   * Simulates a second, concurrent operator. It asks a random replica, which may run either version, to change a client address or to list
-   * the members.
+   * Simulates a second, concurrent operator, which asks a random replica to change a member's client address or to list the members. That
+   * replica may be running either the previous or the current version of Grove.
    */
   sendConcurrentRequest(): boolean {
     const { random, seen } = this;
@@ -206,7 +210,7 @@ export class MembershipChanges {
     });
   }
 
-  /** Restores any member address that a delayed request has reverted. */
+  /** Periodically checks the members' peer addresses, and corrects any address that a delayed request has set back to an old value. */
   watchAddresses(): void {
     const live = this.isBusy ? null : (this.leader()?.live ?? null);
     for (const { id, peerAddress } of live?.committedConfig.members ?? []) {

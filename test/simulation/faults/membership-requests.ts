@@ -74,8 +74,8 @@ export class MembershipRequests {
         if (result.ok) {
           const { members, version } = result.value;
           this.reportedVersion = Math.max(this.reportedVersion, version);
-          // Report the version as exposed state only if the replica is still a member. A removed replica learns the new version from a peer
-          // without applying it.
+          // Report the membership version to the invariants, as state that the replica has applied, only if the replica is still a member.
+          // A removed replica learns the new version from a peer without applying it.
           if (members.some((member) => member.replica === replica.id && member.incarnation !== ''))
             this.onStateExposed(replica, process, version);
         }

@@ -45,16 +45,17 @@ export class Strays implements ReplicaListener {
     private readonly report: Report,
     private readonly trace: Trace,
     /**
-     * Reports that a replica is impaired until `untilMs`. This happens when a stray process disconnects, because peers then assume that the
-     * real replica with that ID has disconnected.
+     * Reports that a replica is impaired until `untilMs`. It is called when a stray process (a replica started by mistake) disconnects,
+     * because peers then assume that the real replica with the same ID has disconnected.
      */
     private readonly disturbed: (replica: number, untilMs: number) => void,
   ) {}
 
   start(original: SimulatedReplica): boolean {
     if (this.running.size >= MAX_CONCURRENT_STRAYS) return false;
-    // Allow stray processes for only one replica ID at a time. If strays used two IDs and the third initial member was wiped, all initial
-    // members would have empty data directories and could legitimately bootstrap a new cluster.
+    // Allow stray processes for only one replica ID at a time. If strays used the IDs of two initial members and the third member was
+    // wiped, there would be a process with an empty data directory for every initial ID. Those processes could legitimately bootstrap a new
+    // cluster.
     if ([...this.running].some(({ id }) => id !== original.id)) return false;
     const { queue, random } = this;
     this.started++;

@@ -11,7 +11,7 @@ const RETRY_MS = 700;
 
 /**
  * Simulates a rolling upgrade. Replicas are upgraded and downgraded until an operator raises the feature level. After that, the previous
- * version is still occasionally started by mistake. It must refuse to open the data directory, or stop applying entries.
+ * version is still occasionally started by mistake, and must then either refuse to open the data directory or stop applying entries.
  */
 export class Upgrades {
   /** Number of times that a replica was restarted with a different version. */
@@ -23,7 +23,7 @@ export class Upgrades {
   private stopped = false;
   private readonly supported = new Map<number, number>();
   private readonly mistaken = new Set<number>();
-  /** The feature level that each replica's running process supports. */
+  /** The highest feature level that each replica's running process supports. */
   private readonly running = new Map<number, number>();
 
   /** @param everyMs Mean interval between version changes, or null if the cluster runs one version throughout. */
@@ -36,7 +36,7 @@ export class Upgrades {
     private readonly disturbed: (replica: number, untilMs: number) => void,
   ) {}
 
-  /** Returns the feature level that this replica's next process supports. */
+  /** Returns the highest feature level that the replica will support after its next start. */
   levelAtStart(replica: number): number {
     const level = this.mistaken.delete(replica) ? PREVIOUS_FEATURE_LEVEL : (this.supported.get(replica) ?? FEATURE_LEVEL_NEWEST);
     this.running.set(replica, level);

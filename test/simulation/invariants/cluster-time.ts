@@ -3,8 +3,8 @@ import { bodyOfBlock, type DurableBlock } from '../environment/durable-log';
 import type { Report } from '../violation';
 
 /**
- * How far a timestamp may be ahead of true time. This allows for the drift of correct clocks, and for the skew within which clocks are
- * considered to agree.
+ * How far a timestamp may be ahead of true time. The margin allows for the drift of correct clocks, and for the skew that replicas tolerate
+ * between their clocks.
  */
 const AHEAD_MS_MAX = 4_000;
 

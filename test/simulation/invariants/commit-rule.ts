@@ -2,8 +2,9 @@ import type { DurableLog } from '../environment/durable-log';
 import type { Report } from '../violation';
 
 /**
- * Checks that a leader commits by counting replicas only for log blocks (batches of entries) of its own term (Raft §3.6.2, figure 3.7). A
- * block from an older term can still be overwritten by a new leader even if a majority stores it.
+ * Checks that a leader commits a log block (a batch of entries) by counting the replicas that store it only if the block is from the
+ * leader's own term (Raft §3.6.2, figure 3.7). A block from an older term can still be overwritten by a new leader even if a majority
+ * stores it.
  */
 export class CommitRule {
   private readonly seen = new Map<number, { term: number; commitIndex: number }>();

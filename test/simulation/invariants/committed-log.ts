@@ -38,7 +38,7 @@ export class CommittedLog {
     return this.byFirstIndex.get(index);
   }
 
-  /** Resets the progress for a restarted replica, so that its entire log is checked again. */
+  /** Forgets how much of a restarted replica's log has been checked, so that its entire log is checked again. */
   forget(replica: number): void {
     this.checkedUpTo.delete(replica);
   }

@@ -3,7 +3,10 @@ import type { History } from '../history';
 import type { ReplayResult } from '../replay';
 import type { Report } from '../violation';
 
-/** Checks that an ephemeral znode is deleted exactly when its session ends: it is visible before that zxid and never at or after it. */
+/**
+ * Checks that an ephemeral znode is deleted exactly when its session ends. The znode must be visible before the zxid at which the session
+ * ended, and never at or after that zxid.
+ */
 export function checkEphemerals(history: History, replayed: ReplayResult, report: Report): void {
   for (const { answer, client } of history.requests) {
     if (answer?.result === null || answer === null || !('stat' in answer.result)) continue;

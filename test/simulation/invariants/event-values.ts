@@ -6,8 +6,9 @@ export interface RequestedValues {
 }
 
 /**
- * Checks that a watch event carries exactly the requested values as of the change, or marks them as absent. Returns a description of the
- * problem, or null if the event is correct.
+ * Checks that a watch event carries exactly the values that the watch requested (data, previous data, both or neither). Each value must
+ * either match the znode at the time of the change or be marked as absent. Returns a description of the problem, or null if the event is
+ * correct.
  */
 export function checkEventValues(received: ObservedEvent, requested: RequestedValues, expected: ObservedEvent): string | null {
   const { eventType } = received;

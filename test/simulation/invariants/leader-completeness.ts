@@ -4,8 +4,8 @@ import type { CommittedLog } from './committed-log';
 
 /**
  * Checks Leader Completeness (Raft §3.6.3): a leader's log contains everything committed in earlier terms. Entries committed in later terms
- * are not checked, because a candidate whose own vote becomes durable late can win a term that is already over. Such a leader commits
- * nothing.
+ * are not checked. If a candidate's vote for itself becomes durable late, the candidate can win a term after a later term has already
+ * committed entries. Such a leader commits nothing.
  */
 export class LeaderCompleteness {
   constructor(

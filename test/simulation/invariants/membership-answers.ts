@@ -53,8 +53,8 @@ export function checkMembershipAnswers(
 }
 
 /**
- * Checks that a replica was not removed more often than requested, ignoring rejected requests. Only the counts are compared, because a
- * removal in the log cannot be matched to its request.
+ * Checks that no replica was removed more often than its removal was requested. Rejected requests are not counted. Only the counts are
+ * compared, because a removal in the log cannot be matched to its request.
  */
 function checkRemovals(
   requests: readonly MembershipRequestRecord[],

@@ -5,9 +5,10 @@ import type { ReplayResult } from '../replay';
 import { sameValue, show } from './same-value';
 
 /**
- * Checks one page of a paginated listing. The page must be the next slice of the children at the response's zxid, newest first, starting
- * after the previous page's last child. This holds across concurrent changes and across replicas, so a child that exists throughout the
- * listing is returned exactly once. Returns a description of the problem, or null if the page is correct.
+ * Checks one page of a paginated listing. The page must be the next slice of the children at the response's zxid, ordered newest first and
+ * starting after the previous page's last child. This must hold even if the children change between pages or the pages come from different
+ * replicas, so a child that exists throughout the listing is returned exactly once. Returns a description of the problem, or null if the
+ * page is correct.
  */
 export function checkListing(
   request: RequestRecord,

@@ -4,8 +4,9 @@ import type { ReplayResult } from '../replay';
 import type { Report } from '../violation';
 
 /**
- * Checks that a closed session ended at exactly the zxid in the response, and that a session reported as gone has really ended. Other
- * invariants cover writes that race with the close: later entries are rejected, and no ephemeral znode remains.
+ * Checks that a closed session ended at exactly the zxid in the close response, and that a session has really ended if closing it returned
+ * SESSIONEXPIRED. Other invariants cover writes that race with the close: they check that later entries are rejected and that no ephemeral
+ * znode remains.
  */
 export function checkSessionClose(history: History, replayed: ReplayResult, report: Report): void {
   for (const { client, sessionId, code, zxid } of history.closes) {

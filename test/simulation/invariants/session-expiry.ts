@@ -14,9 +14,9 @@ const KEPT_MS = 10_000;
 const SETTLE_MS = 1_000;
 
 /**
- * Checks that live sessions do not expire. A session must not expire if a replica received a request from it within its timeout, provided
- * that no fault has since affected that replica or the leader. A session must also never expire while its client still considers it valid.
- * This guarantees that a lock holder stops working before its lock is released.
+ * Checks that live sessions do not expire. A session must not expire if a replica received a request from it within the session timeout,
+ * provided that no fault has since affected that replica or the leader. A session must also never expire while its client still considers
+ * it valid. This second rule guarantees that a lock holder stops working before its lock is released.
  */
 export class SessionExpiry {
   private readonly timeouts = new Map<number, number>();

@@ -20,8 +20,8 @@ export function checkSessionOrder(history: History, replayed: ReplayResult, repo
       if (entry.type !== 'answer') continue;
       const { isWrite } = entry.request;
       const { answer } = entry;
-      // Detect a resent write that was applied before this connection started. Its response may arrive after the responses to reads that
-      // were resent before it.
+      // Detect a resent write that was applied before this connection started. Its response has the original zxid, which may be lower than
+      // the zxids of the responses that precede it on this connection.
       const isRepeat = isWrite && answer.zxid <= startZxid;
       if (isWrite && answer.zxid <= writeZxid) {
         report('session order', `session ${id}: a write at zxid ${answer.zxid} followed a write at zxid ${writeZxid}`);

@@ -9,11 +9,14 @@ interface EngineState {
 
 /**
  * Checks that silent divergence is detected (P11), by corrupting one field of one replica's in-memory state while no other fault is active.
- * The other replicas must detect the divergence at one of the next checkpoints at which state digests are compared. The diverged replica
- * must then stop serving and exit, so that it can be rebuilt.
+ * Replicas compare their state digests (checksums) at regular checkpoints, and the other replicas must detect the divergence within the
+ * next few checkpoints. The diverged replica must then stop serving and exit, so that it can be rebuilt.
  */
 export class SilentDivergence {
-  /** The process whose state was corrupted. The field stays set after the process exits, because its messages may still be in flight. */
+  /**
+   * The process whose state was corrupted. This property stays set after the process exits, because the process's messages may still be in
+   * flight.
+   */
   process: ReplicaProcess | null = null;
 
   constructor(

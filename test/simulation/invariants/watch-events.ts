@@ -103,8 +103,8 @@ function removes({ request, answer }: Extract<SessionEntry, { type: 'answer' }>,
 }
 
 /**
- * Skips expected events that are identical to the last event received. This is allowed only after a reconnect: if the replay of events was
- * interrupted, identical changes within one multi may be reported only once.
+ * Skips expected events that are identical to the last event received. Skipping is allowed only after a reconnect. If the replay of events
+ * was interrupted, identical changes within one multi may be reported only once.
  */
 function skipDuplicates(expected: readonly ObservedEvent[] | null, from: number, received: ObservedEvent | null, moved: boolean): number {
   if (expected === null || !moved) return from;
@@ -174,11 +174,11 @@ function arm(
 }
 
 /**
- * Skips the expected creation event if the znode was deleted again before the watch was restored after a reconnect. The server reports such
- * a creation only if it is still in the watch history.
+ * Skips the expected creation event if the znode was created and then deleted before a reconnect restored the watch. The server reports
+ * such a creation only if the creation is still in the watch history.
  *
- * The cutoff is at least the zxid at which the watch was restored. `answeredZxid` alone is not enough, because the first responses after a
- * reconnect may belong to much older resent writes.
+ * Changes are considered up to `answeredZxid` or the zxid at which the watch was restored, whichever is higher. `answeredZxid` alone is not
+ * enough, because the first responses after a reconnect may belong to resent writes with much older zxids.
  */
 function skipUndoneCreation(armed: OneShotWatch, answeredZxid: number, changes: readonly ReferenceChange[]): void {
   if (armed.movedZxid === null || armed.watch !== 'exists') return;
@@ -195,7 +195,7 @@ function isExpectedEvent(armed: OneShotWatch, event: ObservedEvent, changes: rea
   if (armed.due !== undefined && isSame(armed.due, event)) return true;
   if (armed.movedZxid === null || armed.due === undefined) return false;
   // For a deletion event, check only that the znode is deleted as of the event's zxid. If the deletion is no longer in the watch history,
-  // the event has the zxid of the state that the server inspected rather than the zxid of the deletion.
+  // the server finds it by inspecting the tree, and the event then has the tree's zxid rather than the zxid of the deletion.
   if (event.eventType === 'deleted') {
     const last = changes.filter(({ path, zxid, kind }) => path === armed.path && zxid <= event.zxid && kind !== 'aclChanged').at(-1);
     if (last?.kind === 'deleted' && last.zxid > armed.zxid) return true;

@@ -5,7 +5,9 @@ import { checkEventValues } from './event-values';
 import { show } from './same-value';
 import { eventsOf } from './watch-events';
 
-/** Checks that a Watch stream resumed from its cursor reports every change once and in order, across replicas (P7). */
+/**
+ * Checks that a Watch stream reports every change once and in order (P7), even if the stream is resumed from its cursor on another replica.
+ */
 export function checkWatchStreams(history: History, replayed: ReplayResult, report: Report): void {
   for (const watcher of history.watchers) {
     const { name, path, recursive, types, identities, runs } = watcher;

@@ -11,7 +11,7 @@ import { EntryKind } from '@grove/wire';
 
 /** This file patches deliberate bugs into the compiled tree, session and watch modules, to verify that the simulation detects them. */
 
-/** The bugs that lose data drop one in this many watch events or snapshot records. */
+/** The deliberate bugs that lose data drop one out of every `DROPPED_ONE_IN` watch events or snapshot records. */
 const DROPPED_ONE_IN = 25;
 
 export function dropWatchEvents(): void {

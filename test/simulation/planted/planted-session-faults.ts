@@ -88,7 +88,7 @@ interface ReplicaInternals {
   tree(): { readonly state: { readonly origins: { readonly positions: Map<number, unknown> } } };
 }
 
-/** Deliberate bug: when a member is removed, the state that deduplicates its forwarded writes is discarded. */
+/** Deliberate bug: when a member is removed, the replicas discard the state that deduplicates the writes forwarded by that member. */
 export function forgetRemovedOrigins(): void {
   const { onConfigApplied } = LiveReplica.prototype;
   LiveReplica.prototype.onConfigApplied = function (config, index, term): void {

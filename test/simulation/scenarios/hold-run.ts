@@ -81,8 +81,8 @@ export class HoldRun implements ReplicaListener, LockChecker {
     for (const caller of this.callers) caller.finish();
     this.await('all callers are idle', () => this.callers.every(({ isIdle }) => isIdle));
     this.await('no sessions remain', () => this.replicas.every(({ status }) => status?.sessions === 0));
-    // Check only the children. The lock's container znode may remain if a delayed first call created it, because an unused container is
-    // deleted only after ten minutes.
+    // Check only the lock znode's children. The lock znode itself is a container and may remain: a delayed first Hold call can create it,
+    // and a container that never had children is deleted only after ten minutes.
     this.await('no lock nodes remain', () => this.childrenOf(PATH).length === 0);
     this.await('no replica retains lock state', () =>
       this.replicas.every(({ process }) => {

@@ -81,7 +81,7 @@ export class LockCaller implements EventOwner {
     this.later(this.random.exponential(100), () => this.begin());
   }
 
-  /** Makes the caller stop after its current or pending lock acquisition. */
+  /** Makes the caller stop after it has finished with the lock that it currently holds or is waiting for. */
   finish(): void {
     this.finishing = true;
   }

@@ -10,7 +10,7 @@ const FAULTS_MS = 30_000;
 const FAULT_FREE_MS = 12_000;
 const PERMITS = 2;
 
-/** Counts of what happened in a run, so that tests can detect a run that exercised nothing. */
+/** Counts of the events in a run. Tests use them to detect a run that exercised nothing. */
 export interface RecipesRunStats {
   readonly seed: number;
   readonly holds: number;

@@ -31,8 +31,9 @@ export interface RecoveryRunStats {
 }
 
 /**
- * Simulates disaster recovery. A cluster suffers crashes and power losses, then fails completely. A new cluster is bootstrapped from one of
- * its three data directories. The other two replicas return with their old data at random times, sometimes together. Throws on a violation.
+ * Simulates disaster recovery. A three-replica cluster suffers crashes and power losses, then fails completely. A new cluster is
+ * bootstrapped from the data directory of one replica. The other two replicas restart with their old data at random times, sometimes
+ * together. Throws if an invariant is violated.
  */
 export class RecoveryRun implements ReplicaListener {
   private readonly queue = new EventQueue();

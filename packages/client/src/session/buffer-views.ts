@@ -1,20 +1,20 @@
 import type { EventDetails } from '@grove/wire';
 
 /**
- * The size of Node's buffer pool. A small copy is allocated from the pool and can keep this many bytes alive, so copying data out of a
- * buffer smaller than this saves no memory.
+ * The size of Node's buffer pool. A small copy is allocated from the pool and can keep the entire pool alive. Copying data out of a buffer
+ * that is smaller than the pool therefore saves no memory.
  */
 export const RETAINED_BYTES_MIN = 8 * 1024;
 
-/** Returns true if the view keeps alive a large buffer that is at least twice as long as the view. */
+/** Returns true if the view's underlying buffer is larger than `RETAINED_BYTES_MIN` and at least twice the size of the view. */
 export function isSmallView(bytes: Uint8Array): boolean {
   const heldBytes = bytes.buffer.byteLength;
   return heldBytes > RETAINED_BYTES_MIN && bytes.length * 2 <= heldBytes;
 }
 
 /**
- * Copies a small view so that it does not keep the whole received message alive. The copy has the same class as the input. Buffer's `slice`
- * is not used, because it returns a view instead of a copy.
+ * Copies a small view (see `isSmallView`) so that it does not keep the whole received message alive. Other views are returned unchanged.
+ * The copy has the same class as the input. Buffer's `slice` is not used, because it returns a view instead of a copy.
  */
 export function detachView(bytes: Uint8Array): Uint8Array {
   return isSmallView(bytes) ? Uint8Array.prototype.slice.call(bytes) : bytes;

@@ -12,22 +12,27 @@ import type { ClientClock } from './ports';
  */
 export type ResponseHandler = 'callback' | 'promise' | 'generator';
 
-/** Sentinel value of `awaitedZxid` for when the delivered items have more than one zxid. It never equals a real zxid. */
+/**
+ * The value of `awaitedZxid` if the delivered responses and events do not all have the same zxid. This sentinel never equals a real zxid.
+ */
 const MULTIPLE_ZXIDS = -1;
 
 /**
  * Preserves zxid order for programs that use `await`. A callback runs immediately but a promise continuation runs later, so an event could
- * overtake a response that precedes it in the same frame. To prevent that, an event waits for the continuations of earlier items, and later
- * items wait for the continuations of the event.
+ * overtake a response that precedes it in the same frame. To prevent that, an event waits for the continuations of earlier items (responses
+ * and events), and later items wait for the continuations of the event.
  *
- * Promise responses keep their relative order without help, and callback responses have no continuations, so frames without events are
- * never delayed.
+ * Responses that are delivered through promises already keep their relative order, and responses that are delivered through callbacks have
+ * no continuations. Frames without events are therefore never delayed.
  */
 export class DeliveryOrder implements ItemHold {
   isHeld = false;
   /** The zxid of the delivered responses and events whose promise continuations may not have run yet; null if there are no such items. */
   private awaitedZxid: number | null = null;
-  /** True if all delivered items with pending continuations are responses to promises returned directly from a client method. */
+  /**
+   * True if every delivered item with pending continuations is a response that settled a promise returned directly by a client method. All
+   * such promises take the same number of microtasks to settle.
+   */
   private isSameDepth = true;
   /** The queue of delivery steps. Only the step at the head has started. Each step returns true when it is complete. */
   private readonly waiting: (() => boolean)[] = [];
@@ -35,15 +40,15 @@ export class DeliveryOrder implements ItemHold {
   constructor(private readonly clock: ClientClock) {}
 
   /**
-   * Returns true if the delivery of a response or event must be postponed. A postponed item is visited again later. For events, `deliveryMode` is
-   * `callback`.
+   * Returns true if the delivery of a response or event must be postponed. The frame reader offers a postponed item again later. For
+   * events, `deliveryMode` is `callback`.
    */
   holds(zxid: number, deliveryMode: ResponseHandler): boolean {
     this.isHeld = this.awaitedZxid !== null && this.awaitedZxid !== zxid && !(this.isSameDepth && deliveryMode !== 'callback');
     return this.isHeld;
   }
 
-  /** Records the delivery of an item that the program may await. */
+  /** Records the delivery of a response or event that may trigger promise continuations in the application. */
   markDelivered(zxid: number, isSameDepth: boolean): void {
     // A clock without `afterContinuations` implies that all consumers are callbacks, so there is nothing to wait for.
     if (this.clock.afterContinuations === undefined) return;
@@ -52,8 +57,8 @@ export class DeliveryOrder implements ItemHold {
   }
 
   /**
-   * Delivers the items of a frame in order. Each time reading starts or resumes, it calls `shouldContinue` and discards the rest of the frame if
-   * the result is false. `done` receives false if the frame is malformed.
+   * Delivers the items of a frame in order. Each time delivery starts or resumes, this method calls `shouldContinue`, and discards the rest
+   * of the frame if that call returns false. `done` receives false if the frame is malformed.
    */
   read(frame: Uint8Array, visitor: SessionResponseVisitor, shouldContinue: () => boolean, done: (isValid: boolean) => void): void {
     let position = 0;

@@ -96,8 +96,8 @@ export abstract class PendingRequest implements OperationSlice {
   /** The request ID used in the most recent send. */
   id = 0;
   /**
-   * The write's sequence number; 0 for reads. It is assigned when the write is first sent to a replica that has a leader, and is reused for
-   * retries. From then on, the write may or may not have been applied until its response arrives.
+   * The write's sequence number; 0 for reads. The number is assigned when the write is first sent to a replica that has a leader, and is
+   * reused for retries. From that first send until the response arrives, the client does not know whether the write has been applied.
    */
   sequence = 0;
 

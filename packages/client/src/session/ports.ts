@@ -15,7 +15,7 @@ export interface ClientClock {
   nowMs(): number;
   setTimer(delayMs: number, fire: () => void): TimerHandle;
   clearTimer(timer: TimerHandle): void;
-  /** Runs `fire` at the end of this event loop iteration, so that requests submitted until then share one frame. */
+  /** Runs `fire` at the end of this event loop iteration, so that all requests submitted during the iteration are sent in one frame. */
   defer(fire: () => void): void;
   /**
    * Runs `fire` after all pending promise continuations and before any new I/O. An implementation may omit this method if all responses and

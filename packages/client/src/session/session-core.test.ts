@@ -250,8 +250,8 @@ describe('session termination', () => {
     clock.runDeferred();
     transport.last.break();
     clock.advance(100);
-    // The first replica forwards the attach request to the leader and then crashes. The client attaches through the next replica, and that
-    // second request is applied before the first.
+    // The first replica forwards the attach request to the leader and then crashes. The client sends a second attach request through the
+    // next replica, and the second request is applied before the first.
     expect(transport.last.attach).not.toBeNull();
     transport.last.break();
     clock.advance(100);

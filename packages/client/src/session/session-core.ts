@@ -20,7 +20,7 @@ import type { SessionOptions } from './session-options';
 import { detachEvent } from './buffer-views';
 import { WatchRegistry } from './watch-registry';
 
-/** Target size of a frame. A single request may exceed it, up to the server's limit. */
+/** Target size of a frame. A single large request may make a frame exceed this size, up to the server's limit. */
 const FRAME_BYTES_SOFT_MAX = 1024 * 1024;
 /**
  * The maximum size of an encoded operation: the server's default frame limit minus space for the envelope. The client rejects a larger
@@ -39,7 +39,10 @@ interface ConnectionAttempt {
   acceptedAtMs: number;
   /** True if the replica accepted the session in read-only mode because it has no leader. */
   isReadOnly: boolean;
-  /** True once the replica has responded to a request, or to a ping while no request was pending. Accepting the session does not count. */
+  /**
+   * True once the replica has responded to a request, or has responded to a ping while no request was pending. The response that accepts
+   * the session does not set this flag.
+   */
   hasServed: boolean;
   lastFrameAtMs: number;
   pingId: number;
@@ -62,10 +65,11 @@ export interface SessionPorts {
  * The I/O-free logic of a session: batching, sequence numbers, failover, watches and state. It guarantees that:
  *
  * - Requests are sent and completed in submission order, batched per event loop iteration (P2).
- * - After a lost connection, outstanding requests are resent in the same order, and writes keep their sequence numbers, so each takes
- * effect once (P8).
- * - Every attach carries `lastZxidSeen`, so the session never sees an older state (P4), and watches are restored before any other request
- * is sent (P6, P7).
+ * - After a lost connection, outstanding requests are resent in the same order. Writes keep their sequence numbers, so each write takes
+ *   effect once (P8).
+ * - Every attach request (which resumes the session on a new connection) carries `lastZxidSeen`, so the session never sees an older state
+ *   (P4).
+ * - After a reconnect, watches are restored before any other request is sent (P6, P7).
  * @internal
  */
 export class SessionCore implements SessionResponseVisitor {
@@ -102,7 +106,10 @@ export class SessionCore implements SessionResponseVisitor {
   private lastZxid = 0;
   /** Watches have received every change up to this zxid. Lags behind `lastZxid` while watches are being restored. */
   private watchedZxid = 0;
-  /** The position from which to resume watches if only some events of the zxid after `watchedZxid` have arrived; otherwise null. */
+  /**
+   * The position from which to resume watches if the next zxid after `watchedZxid` is partially delivered, that is, if more of its events
+   * may still arrive. Otherwise null.
+   */
   private partialZxid: { readonly zxid: number; readonly cursor: Uint8Array } | null = null;
   private isReplaying = false;
   private lastSequence = 0;
@@ -259,8 +266,8 @@ export class SessionCore implements SessionResponseVisitor {
     if (attempt?.isStarted !== true) return;
     const { builder, pending, options } = this;
     const nowMs = this.ports.clock.nowMs();
-    // Delay writes if the session may have expired, for example after a process pause. The caller may have lost its locks, while the
-    // replica may not know about the expiry yet.
+    // Delay writes if the session may have expired, for example after a process pause. The caller may have lost its locks, and the replica
+    // may still accept the writes because it does not know about the expiry yet.
     const isOutdated = !attempt.isReadOnly && this.confirmation.mayHaveExpired(nowMs);
     if (isOutdated) this.updateState(nowMs);
     for (;;) {
@@ -340,7 +347,8 @@ export class SessionCore implements SessionResponseVisitor {
     if (this.end !== null) return;
     const nowMs = this.ports.clock.nowMs();
     if (attempt.hasServed) this.unusableSinceMs = nowMs;
-    // If an idle connection ended before its first ping, do not count its duration toward `giveUpAfterMs`.
+    // If the connection was accepted but stayed idle and ended before its first ping, do not count the time that it was open toward
+    // `giveUpAfterMs`.
     else if (attempt.isStarted && this.pending.size === 0) this.unusableSinceMs += nowMs - attempt.acceptedAtMs;
     if (!attempt.hasServed && this.giveUpIfOverdue(nowMs)) return;
     this.updateState();
@@ -363,7 +371,8 @@ export class SessionCore implements SessionResponseVisitor {
   private onFrame(frame: Uint8Array, attempt: ConnectionAttempt): void {
     const nowMs = this.ports.clock.nowMs();
     attempt.lastFrameAtMs = nowMs;
-    // Update the state first: data buffered before a process pause does not show that the session is still alive.
+    // Update the session state before processing the frame. A frame that was buffered before a process pause does not show that the session
+    // is still alive.
     this.updateState(nowMs);
     this.order.read(
       frame,
@@ -379,8 +388,8 @@ export class SessionCore implements SessionResponseVisitor {
   onStarted(started: SessionStarted): void {
     const attempt = this.attempt;
     if (attempt === null || attempt.isStarted) return;
-    // Check that a replica without a leader is not behind the state that the client has already seen (P4). The client must do this itself,
-    // because the request that opens a session does not include `lastZxid`.
+    // If the replica has no leader, check that it is not behind the state that the client has already seen (P4). The client must check this
+    // itself, because the request that opens a session does not include `lastZxid`.
     if (started.readOnly && started.zxid < this.lastZxid) {
       this.onLost(`${attempt.endpoint} has no leader and is at zxid ${started.zxid}, but the client has already seen zxid ${this.lastZxid}`);
       return;
@@ -510,7 +519,8 @@ export class SessionCore implements SessionResponseVisitor {
         this.finish('AUTH_FAILED', code, message);
         return;
       case ErrorCode.SESSIONMOVED:
-        // One of this client's abandoned attach requests may have been applied late. Attach again to take the session back.
+        // An attach request that this client abandoned may have been applied late, which would have moved the session away from this
+        // connection. Attach again to take the session back.
         if (this.unansweredAttaches > 0) break;
         this.finish('CLOSED', code, 'another connection has taken over the session');
         return;

@@ -1,12 +1,12 @@
 /**
- * The state of a session. It is accurate at the time it is read; after a process pause, listeners may be notified late.
+ * The state of a session. The value is accurate whenever it is read, but state listeners may be notified late after a process pause.
  *
  * - `CONNECTING`: not connected. If a session exists, the leader has confirmed it recently, so locks are still valid.
- * - `CONNECTED`: connected, and recently confirmed by the leader.
- * - `SUSPENDED`: the leader has not confirmed the session for two thirds of its timeout. Lock holders must stop immediately, because the
- * session may soon expire.
+ * - `CONNECTED`: connected, and the leader has confirmed the session recently.
+ * - `SUSPENDED`: the leader has not confirmed the session for two thirds of the session timeout. Lock holders must stop immediately,
+ *   because the session may soon expire.
  * - `CONNECTED_READ_ONLY` (requires `allowReadOnly`): connected to a replica without a leader. Reads may be stale, writes fail with
- * NOTREADONLY, and lock holders must stop as for `SUSPENDED`.
+ *   NOTREADONLY, and lock holders must stop as for `SUSPENDED`.
  * - `EXPIRED`: the session has expired and its ephemeral znodes are deleted.
  * - `CLOSED`: the client was closed or stopped reconnecting.
  * - `AUTH_FAILED`: the client was closed because the cluster rejected a credential.

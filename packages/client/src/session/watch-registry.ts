@@ -32,7 +32,7 @@ type Registry<L> = Map<string, Set<L>>;
 
 type PathList = 'dataPaths' | 'existsPaths' | 'childPaths' | 'persistentPaths' | 'persistentRecursivePaths';
 
-/** The maximum size of the paths in one SetWatches request, to stay below the server's message limit. */
+/** The maximum total size of the paths in one SetWatches request. It keeps the request below the server's message size limit. */
 const PATH_BYTES_PER_REQUEST = 256 * 1024;
 
 function add<L>(registry: Registry<L>, path: string, listener: L): void {
@@ -70,9 +70,9 @@ export class WatchRegistry {
   private readonly persistent: Registry<PersistentListener> = new Map();
   private readonly recursive: Registry<PersistentListener> = new Map();
   /**
-   * Counts how many times each event has been delivered to persistent watches while missed events are replayed after a reconnect, including
-   * replays that were interrupted. Null if no replay is in progress. A count is needed because one zxid can produce several identical
-   * events.
+   * Counts how many times each event has been delivered to persistent watches during the replay of missed events after a reconnect. The
+   * counts include deliveries from earlier replays that were interrupted. Null if no replay is in progress. Counts are needed because one
+   * zxid can produce several identical events.
    */
   private deliveredCounts: Map<string, number> | null = null;
   /**
@@ -201,8 +201,8 @@ export class WatchRegistry {
     putPersistent('persistentPaths', 'persistent', this.persistent);
     putPersistent('persistentRecursivePaths', 'persistentRecursive', this.recursive);
     this.unanswered = lists.length;
-    // Put one-shot watches in a separate request. The server can restore them without its event history, so they must not be lost if the
-    // request for the persistent watches fails with COMPACTED.
+    // Put one-shot watches in a separate request, so that they are not lost if the request for the persistent watches fails with COMPACTED.
+    // The server does not need its event history to restore one-shot watches.
     bytes = PATH_BYTES_PER_REQUEST;
     put('dataPaths', this.oneShot.data.keys());
     put('existsPaths', this.oneShot.exists.keys());

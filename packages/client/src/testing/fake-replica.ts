@@ -3,7 +3,7 @@ import type { EncodedEventDetails } from '@grove/wire';
 import type { Operation, OperationResult } from '@grove/wire';
 import type { ClientClock, ClientTransport, ConnectionEvents } from '../session';
 
-/** A manually advanced clock. */
+/** A clock that tests advance manually. */
 export class FakeClock implements ClientClock {
   private now = 1_000;
   private timers: { atMs: number; fire: () => void }[] = [];

@@ -31,7 +31,7 @@ export class FakeTree {
   readonly znodes = new Map<string, FakeZnode>();
   readonly quotas = new Map<string, Quota>();
   readonly identities = new Map<number, Identity[]>();
-  /** The registered watches, each as a string of the form `session type path`. */
+  /** The registered watches. Each is a string of the form `<session> <type> <path>`. */
   readonly watches = new Set<string>();
   maxSubtreeDeletions = 10_000;
   zxid = 10;

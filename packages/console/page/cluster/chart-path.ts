@@ -1,7 +1,7 @@
 /** Size of the SVG viewBox. The chart is stretched to the available width. */
 export const WIDTH = 300;
 export const HEIGHT = 60;
-/** Two points that are further apart in time than this are not connected, which leaves a gap in the line. */
+/** Maximum time between two points that the line connects. If the points are further apart, the line has a gap. */
 const JOINED_MS = 10_000;
 
 export interface Point {

@@ -23,7 +23,10 @@ export interface ClusterPoll {
   readonly isRefused: boolean;
   /** Load samples of the last few minutes. */
   readonly activity: readonly Activity[];
-  /** Time at which each unresponsive replica first failed a poll, or null if it was already down at the first poll. */
+  /**
+   * For each unresponsive replica, the time at which it first failed a poll. The time is null if the replica was already down when polling
+   * began.
+   */
   readonly missedSinceMs: ReadonlyMap<number, number | null>;
 }
 

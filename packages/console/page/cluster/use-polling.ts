@@ -3,13 +3,13 @@ import { useEffect } from 'preact/hooks';
 /** Minimum pause between the end of one poll and the start of the next. */
 const PAUSE_MS_MIN = 200;
 /**
- * The `restShare` argument of `usePolling` for polls whose cost grows with the cluster. Pausing for four times the duration of each poll
- * limits polling to 20% of the time.
+ * The `restShare` argument of `usePolling` for polls whose cost grows with the cluster. After each poll, the page pauses for four times the
+ * poll's duration, so it spends at most 20% of the time polling.
  */
 export const LOW_DUTY_CYCLE = 4;
 
 /**
- * Runs `work` immediately and then every `everyMs`, without overlap, while the component is mounted and the tab is visible. `signal` is
+ * Runs `work` immediately and then every `everyMs`, while the component is mounted and the tab is visible. Runs never overlap. `signal` is
  * aborted on unmount or when one of `inputs` changes. The pause after a run is at least `restShare` times the run's duration.
  */
 export function usePolling(everyMs: number, work: (signal: AbortSignal) => Promise<void>, inputs: readonly unknown[], restShare = 0): void {

@@ -2,7 +2,7 @@ import { call } from '../calls';
 import { sessionOf, type SessionJson } from '../cluster/examination-json';
 import { locksAmong, type BusyLock } from './locks-among';
 
-/** Maximum number of ListSessions pages to read, which covers a few thousand sessions. */
+/** Maximum number of ListSessions pages to read. This many pages hold a few thousand sessions. */
 const PAGES_MAX = 20;
 const SHOWN_MAX = 12;
 

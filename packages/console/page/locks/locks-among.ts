@@ -8,8 +8,8 @@ export interface BusyLock {
 }
 
 /**
- * Returns true if a znode name has the form of a lock node's name. Znodes that register service discovery instances do not count as lock
- * nodes.
+ * Returns true if a znode name has the format of a lock node name. Returns false for the znodes that register service instances for service
+ * discovery.
  */
 export function isLockNode(name: string): boolean {
   return (parseLockNode(name)?.kind ?? 'instance') !== 'instance';

@@ -49,7 +49,7 @@ export function LocksView({ rest }: { readonly rest: string }): JSX.Element {
   );
 }
 
-/** Normalizes the leading and trailing slashes of a typed path. */
+/** Normalizes the leading and trailing slashes of a path that the user entered. */
 function normalizePath(text: string): string {
   return text === '' ? '' : `/${text.replace(/^\/+|\/+$/g, '')}`;
 }

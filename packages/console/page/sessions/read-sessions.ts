@@ -8,9 +8,7 @@ export const PATHS_SHOWN = 3;
 
 export interface SessionsRead {
   readonly sessions: ReadonlyMap<number, KnownSession>;
-  /**
-   * Replicas that did not respond. The details of a client that is connected to one of these replicas are unavailable, except for its host.
-   */
+  /** Replicas that did not respond. If a client is connected to one of these replicas, its host is known but its other details are not. */
   readonly missing: readonly { readonly replica: number; readonly silence: ProbeFailure }[];
   readonly isComplete: boolean;
   /** True if the list contains every session. This is the case once at least one replica has returned its last page of sessions. */

@@ -55,8 +55,8 @@ export function SessionsView({ rest }: { readonly rest: string }): JSX.Element {
 }
 
 /**
- * Returns the search text if it is a path. A search by path is sent to the replicas, because the session list in the page has only the
- * first few paths of each session.
+ * Returns the search text if it is a path. A search by path is sent to the replicas, because the browser's copy of the session list has
+ * only the first few paths of each session.
  */
 function pathIn(search: string): string {
   const path = search.trim().replace(/\/+$/, '');

@@ -8,7 +8,7 @@ export function fromBase64(text: string): Bytes {
 
 export function toBase64(bytes: Uint8Array): string {
   let text = '';
-  // Convert in chunks to stay below the engine's limit on function arguments.
+  // Convert in chunks to stay below the JavaScript engine's limit on the number of function arguments.
   for (let at = 0; at < bytes.length; at += 8_192) text += String.fromCharCode(...bytes.subarray(at, at + 8_192));
   return btoa(text);
 }

@@ -10,7 +10,7 @@ import { isEphemeral, type ChildrenPage, type Stat } from './znode';
 
 const namesShown = 5;
 
-/** The state of the znode that is shown when the user is asked to confirm the deletion. */
+/** The znode state that the dialog shows when it asks the user to confirm the deletion. */
 interface DeletePreview {
   readonly stat: Stat;
   /** Number of descendants. */
@@ -39,7 +39,7 @@ export function DeleteDialog({ path, onClose }: { readonly path: string; readonl
     setError(null);
     setDeleting(true);
     try {
-      // The user confirmed only the state that the dialog showed, so first check that it has not changed.
+      // The user's confirmation applies only to the state that the dialog showed, so first check that this state has not changed.
       const now = await readPreview(path);
       if (signal.aborted) return;
       const isMore = now.count > seen.count || now.stat.czxid !== seen.stat.czxid || now.stat.version !== seen.stat.version;
@@ -97,7 +97,7 @@ export function DeleteDialog({ path, onClose }: { readonly path: string; readonl
   );
 }
 
-/** Reads the znode's stat and descendants with linearizable consistency. */
+/** Reads the znode's stat, its number of descendants and a few of its children's names, with linearizable consistency. */
 async function readPreview(path: string): Promise<DeletePreview> {
   const request = { path, call: { consistency: 'CONSISTENCY_LINEARIZABLE' } };
   const [{ count = '0' }, { children = [], stat = {} }] = await Promise.all([

@@ -25,8 +25,8 @@ interface Deletion {
 }
 
 /**
- * Deletes a znode and its descendants in one write, or in several if the subtree exceeds the cluster's limit. A failure can leave the
- * subtree partially deleted. A `version` of -1 matches any version.
+ * Deletes a znode and its descendants in one write, or in several writes if the subtree exceeds the cluster's limit on deletions per write.
+ * A failure can leave the subtree partially deleted. A `version` of -1 matches any version.
  */
 export async function deleteSubtree(path: string, deletion: Deletion, version = -1): Promise<void> {
   const { signal, onDeleted } = deletion;

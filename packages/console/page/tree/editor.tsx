@@ -10,8 +10,8 @@ import { editBaseOf, unsaved, type Edited, type EditBase } from './unsaved';
 import type { Znode } from './znode';
 
 /**
- * Editor for a znode's data. Saving succeeds only if no other client has written since editing began. On a conflict, the user sees both
- * versions and chooses. `current` is the live znode, which can change during editing.
+ * Editor for a znode's data. Saving succeeds only if no other client has written the data since editing began. On a conflict, the user sees
+ * both versions and chooses one. `current` is the znode's latest state, which can change during editing.
  */
 export function Editor({ path, current, onClose }: { readonly path: string; readonly current: Znode; readonly onClose: () => void }) {
   const [edited, setEdited] = useState<Edited | null>(() => unsaved.get(path) ?? null);

@@ -27,8 +27,8 @@ interface Parent {
 }
 
 /**
- * Searches the tree breadth-first for znodes whose name contains the text, ignoring case. Text that starts with `/` is a path prefix, and
- * only matching subtrees are scanned. The search advances only while the caller iterates.
+ * Searches the tree breadth-first for znodes whose name contains the text, ignoring case. Text that starts with `/` is treated as a path
+ * prefix, and only the subtrees that match the prefix are scanned. The search advances only while the caller iterates.
  */
 export async function* findZnodes(text: string, signal: AbortSignal): AsyncGenerator<SearchStep> {
   const isPath = text.startsWith('/');

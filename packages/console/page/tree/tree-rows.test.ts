@@ -39,7 +39,7 @@ test('an older page of children does not undo newer watch events', () => {
   tree.created('/made');
   tree.addPage('/', ['gone', 'kept'], 11);
   expect(paths(tree)).toEqual(['/', '/kept', '/made']);
-  // This page of children was read after the deletion, so the znode that it lists is shown again.
+  // This page of children was read after the deletion and lists `/gone`, so `/gone` is shown again.
   tree.addPage('/', ['gone'], 13);
   expect(paths(tree)).toContain('/gone');
 });

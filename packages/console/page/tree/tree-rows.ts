@@ -33,7 +33,7 @@ class OpenNode {
       .sort((one, other) => one.position - other.position);
   }
 
-  /** Returns the number of rows below this znode. */
+  /** Returns the number of rows that this znode's descendants occupy. */
   lines(): number {
     return this.openChildren().reduce((sum, { node }) => sum + node.lines(), this.names.length);
   }
@@ -157,7 +157,10 @@ export class TreeRows {
     return index;
   }
 
-  /** Appends the rows below `node` to `rows`, skipping the first `skip` rows. Returns the number of rows that remain to be skipped. */
+  /**
+   * Appends the rows of `node`'s descendants to `rows`, skipping the first `skip` rows. Returns the number of rows that remain to be
+   * skipped.
+   */
   private collect(node: OpenNode, path: string, level: number, skip: number, count: number, rows: Row[]): number {
     let left = skip;
     let from = 0;

@@ -185,7 +185,7 @@ class TreeStore {
     if (fact !== undefined) this.stats.set(path, { stat: fact.stat, staleSinceZxid: zxid });
   }
 
-  /** Schedules one render for all changes until the next frame. */
+  /** Schedules a render. All changes made before that render runs are drawn together. */
   private draw(): void {
     if (this.isDrawing) return;
     this.isDrawing = true;

@@ -147,8 +147,8 @@ function isSame(one: Stat, other: Stat): boolean {
 }
 
 /**
- * Returns the znode's ACL, or null if the ACL is not loaded yet or the caller may not read it. The ACL is reloaded when its version or the
- * znode's czxid changes, because a recreated znode can have a different ACL with the same version.
+ * Returns the znode's ACL, or null if the ACL is not loaded yet or the caller may not read it. The ACL is reloaded when its version
+ * changes. It is also reloaded when the znode's czxid changes, because a recreated znode can have a different ACL with the same version.
  */
 function useAcl(path: string, stat: Stat | undefined): readonly Acl[] | null {
   const [acl, setAcl] = useState<readonly Acl[] | null>(null);

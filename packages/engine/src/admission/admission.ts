@@ -16,13 +16,13 @@ const FIRST_READ_FIELD = OperationField.exists;
 /** Range of the retry delay returned with THROTTLEDOP. The maximum applies when the pending queue is full. */
 const RETRY_AFTER_MS_MIN = 100;
 const RETRY_AFTER_MS_MAX = 1000;
-/** Lower bound for the limit on pending session starts, in case `maxSessions` is small. */
+/** Lower bound for the limit on the number of pending session opens and attaches. It applies if `maxSessions` is small. */
 const STARTS_PENDING_MIN = 1_000;
 /** Retry delay under memory or disk pressure. It is longer because such pressure clears more slowly than a full queue. */
 const RETRY_AFTER_PRESSURE_MS = 5000;
 const TOO_MANY_OUTSTANDING = 'too many outstanding requests';
 
-/** Protobuf field numbers of the messages that carry data or ACLs. */
+/** Protobuf field numbers within the messages that carry data or ACLs. */
 const Field = { path: 1, sequential: 4, data: 2, setAclEntries: 2, createAclEntries: 6, parts: 1, partCreate: 1, partSetData: 3 } as const;
 /** Protobuf key of the `call` field, which holds the options of a unary call. */
 const CALL_OPTIONS_KEY = 15 * 8 + 2;
@@ -31,7 +31,7 @@ const SEQUENCE_BYTES = 10;
 /** Protobuf wire type of length-delimited fields. */
 const WIRE_BYTES = 2;
 
-/** Returns true if the operation changes replicated state, so it goes to the leader and consumes a sequence number. */
+/** Returns true if the operation changes replicated state. Such an operation is forwarded to the leader and consumes a sequence number. */
 export function isWrite(field: number): boolean {
   return field >= OperationField.create && field < FIRST_READ_FIELD;
 }
@@ -42,7 +42,7 @@ export function isWrite(field: number): boolean {
  */
 export class Admission {
   private readonly reader = new ByteReader();
-  /** Number of sessions that are being opened: their openSession log entry has been neither applied nor abandoned. */
+  /** Number of sessions that are being opened, that is, sessions whose openSession log entry has been neither applied nor abandoned. */
   opening = 0;
 
   constructor(
@@ -54,14 +54,14 @@ export class Admission {
     private readonly exists: (path: string) => boolean,
   ) {}
 
-  /** True if the forwarder can accept another write. */
+  /** True if the queue of writes that are forwarded to the leader has capacity for another write. */
   get hasCapacity(): boolean {
     return this.forwarder.pendingBytes < this.limits.maxPendingBytes;
   }
 
   /**
-   * Returns the error code that rejects a write before it is logged, or 0 to admit it. The operation is buffer[start, end), including its
-   * tag. Malformed operations are admitted and fail when applied. `outstanding` counts the session's unanswered requests.
+   * Checks a write before it is logged. Returns an error code to reject the write, or 0 to admit it. The operation is buffer[start, end),
+   * including its tag. Malformed operations are admitted and fail when applied. `outstanding` counts the session's unanswered requests.
    *
    * `waits` is set for front ends that use backpressure (`waitsForCapacity`). Under resource pressure these front ends get QUOTAEXCEEDED,
    * because THROTTLEDOP would make their clients retry for a long time.
@@ -84,11 +84,11 @@ export class Admission {
   }
 
   /**
-   * Returns the reason why a session cannot be opened or attached now, or null if it can. The number of pending opens and attaches is
-   * limited, because even an abandoned one keeps its sequence number until a leader is elected.
+   * Returns the reason why a session cannot be opened or attached now, or null if it can. The number of pending open and attach requests is
+   * limited, because even a request that its client has abandoned keeps its sequence number until a leader is elected.
    *
-   * `sessions` is the current session count, or null for an attach. An attach ignores the pending-bytes limit, so that other clients'
-   * writes cannot make the session expire.
+   * `sessions` is the current session count, or null for an attach request. Attach requests are exempt from the `maxPendingBytes` limit, so
+   * that other clients' writes cannot cause a session to expire.
    */
   startRefusal(sessions: number | null): string | null {
     const { forwarder, limits } = this;
@@ -100,7 +100,7 @@ export class Admission {
     return `the limit of ${limits.maxSessions} sessions has been reached; retry in ${this.retryAfterMs()} ms`;
   }
 
-  /** Returns the error code that rejects a read, or 0. Only multiRead has a limit. */
+  /** Returns an error code to reject a read, or 0 to admit it. Only multiRead is subject to a limit. */
   readRefusal(field: number, buffer: Uint8Array, start: number, end: number): number {
     if (field !== OperationField.multiRead || end - start <= 2 * this.limits.maxMultiParts) return 0;
     const reader = this.reader.reset(buffer, start, end);
@@ -175,8 +175,8 @@ export class Admission {
       reader.skip();
     }
     if (pathEnd - pathStart + (sequential ? SEQUENCE_BYTES : 0) <= this.limits.maxPathBytes) return 0;
-    // The path is too long, but if it already exists the create is admitted so that it fails with NODEEXISTS. Any parents that the create
-    // adds have shorter paths, so they need no check.
+    // The path is too long. If the znode already exists, admit the create anyway so that it fails with NODEEXISTS. Any parents that the
+    // create adds have shorter paths, so they need no check.
     return !sequential && this.exists(decodeUtf8(reader.buffer, pathStart, pathEnd) ?? '') ? 0 : ErrorCode.BADARGUMENTS;
   }
 
@@ -197,7 +197,7 @@ export class Admission {
     }
   }
 
-  /** Returns the delay that a throttled client should wait. It grows with the pending queue and is never 0. */
+  /** Returns how long a throttled client should wait before retrying. The delay grows with the pending queue and is never 0. */
   retryAfterMs(): number {
     if (this.pressure.refused !== 0) return RETRY_AFTER_PRESSURE_MS;
     const full = Math.min(1, this.forwarder.pendingBytes / Math.max(1, this.limits.maxPendingBytes));

@@ -4,7 +4,9 @@ import { ClusterPressure } from './cluster-pressure';
 
 const member = (id: number, voter: boolean) => ({ id, incarnation: `v${id}`, voter, peerAddress: `r${id}:1`, clientAddress: `r${id}:2` });
 
-/** Replica 1 is the leader and has disk space. The replicas in `short` report disk pressure. */
+/**
+ * Creates the pressure tracker of replica 1, which is the leader and has enough disk space. The replicas in `short` report disk pressure.
+ */
 function leader(config: ClusterConfig, short: readonly number[], memoryShort: readonly number[] = []): ClusterPressure {
   const pressure = new ClusterPressure({
     replica: 1,

@@ -36,16 +36,17 @@ const SILENT_MS = 5_000;
 
 /**
  * Tracks memory and disk pressure across the cluster. Members report their state to the leader, which replies with the cluster-wide
- * decision. Every replica enforces it at admission, so applying an entry never depends on it.
+ * decision. Every replica enforces that decision when it admits a write, so the result of applying a log entry never depends on resource
+ * pressure.
  *
  * - **Memory**: writes are rejected as soon as one voter reaches its limit. All voters hold the same data, so identically sized voters
- * would run out of memory together. Learners are ignored because no quorum needs them.
- * - **Disk**: writes continue, through any replica, while a quorum of voters has space. A replica that is low on space can stop accepting
- * log entries for a while (`log-intake.ts`). Without such a quorum, more writes would fill a disk that is needed to commit anything,
- * including deletions.
+ *   would run out of memory together. Learners are ignored because no quorum needs them.
+ * - **Disk**: writes continue, through any replica, while a quorum of voters has disk space. A replica that is low on space can stop
+ *   accepting log entries for a while (`log-intake.ts`). If no quorum has space, writes are rejected. They would otherwise fill a disk that
+ *   the cluster needs in order to commit anything, including deletions.
  */
 export class ClusterPressure {
-  /** Bit set of exhausted resources for which this replica rejects writes that grow the tree. */
+  /** Bit set of the exhausted resources that cause this replica to reject writes that grow the tree. */
   refused = 0;
   /** Decides whether this replica has enough disk space to store log entries from the leader. */
   readonly intake: LogIntake;
@@ -142,7 +143,8 @@ export class ClusterPressure {
   }
 
   /**
-   * Updates `refused`. Local memory pressure takes effect immediately, even if the leader's version does not announce resource pressure.
+   * Updates `refused`. Local memory pressure takes effect immediately, even if the leader runs an older version that does not announce
+   * resource pressure.
    */
   private updateRefused(): void {
     const { config, log, memory, replica } = this.parts;

@@ -5,13 +5,13 @@ const POLL_INTERVAL_MS = 2_000;
 const FAST_POLL_INTERVAL_MS = 250;
 /** Poll faster when free space is below this multiple of the reserve. */
 const FAST_POLL_FACTOR = 2;
-/** Retry a free-space query after this long, because a hung file system never responds. */
+/** Retry a free-space query if it has not completed after this long, because a query to a hung file system may never complete. */
 const QUERY_TIMEOUT_MS = 30_000;
 /** Hysteresis: disk pressure clears only when this multiple of the reserve is free. */
 const RECOVERY_FACTOR = 1.25;
 /**
- * Disk space used per byte of log data. The data is briefly stored twice: in RocksDB's write-ahead log and in the table file that replaces
- * it.
+ * Disk space used per byte of log data. The data is briefly stored twice: in RocksDB's write-ahead log, and in the table file that replaces
+ * the write-ahead log.
  */
 const WRITTEN_FACTOR = 2;
 
@@ -26,11 +26,12 @@ export interface ReserveOptions {
 }
 
 /**
- * Monitors free space on the disk that holds the log. The replica reports disk pressure to the leader if the next snapshot would leave less
- * than the reserve (see `cluster-pressure.ts`). The reserve is kept for closing sessions, deletions and the snapshot, without which the log
- * cannot be compacted.
+ * Monitors free space on the disk that holds the log. The replica reports disk pressure to the leader if writing the next snapshot would
+ * leave less free space than the reserve (see `cluster-pressure.ts`). The reserve is kept so that the replica can still close sessions,
+ * delete znodes and write a snapshot. Without a snapshot, the log cannot be compacted.
  *
- * A ballast file is not used: it helps only once, and any process can take the space it frees.
+ * Grove does not use a ballast file (a placeholder file that is deleted when the disk is full). Such a file helps only once, and any
+ * process can take the space that deleting it frees.
  */
 export class DiskReserve {
   private low = false;
@@ -61,7 +62,7 @@ export class DiskReserve {
     return this.free === null || this.reserveBytes === 0 ? Infinity : this.free - this.writtenBytes * WRITTEN_FACTOR;
   }
 
-  /** Accounts for bytes that are about to be written. */
+  /** Deducts bytes that are about to be written from the estimated free space. */
   spend(bytes: number): void {
     this.writtenBytes += bytes;
   }

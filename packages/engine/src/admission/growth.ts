@@ -10,10 +10,10 @@ const NEVER_GROWS: ReadonlySet<number> = new Set([
 const MAY_GROW: ReadonlySet<number> = new Set([OperationField.setData, OperationField.multi]);
 
 /**
- * Returns true if a write uses more of an exhausted resource (`exhausted` is a bit set). Replacing data with data of the same or a smaller
- * size uses no more memory, but does use disk space until the log is compacted.
+ * Returns true if a write would increase the use of an exhausted resource (`exhausted` is a bit set). Replacing data with data of the same
+ * or a smaller size uses no more memory, but does use disk space until the log is compacted.
  *
- * This is called only under resource pressure, so the cost of decoding is acceptable.
+ * This function is called only under resource pressure, so the cost of decoding the operation is acceptable.
  */
 export function grows(exhausted: number, field: number, operation: Uint8Array, lengthOf: (path: string) => number): boolean {
   if (NEVER_GROWS.has(field)) return false;

@@ -2,19 +2,22 @@ import type { Host } from '../ports';
 import type { DiskReserve } from './disk-reserve';
 
 /**
- * Appends are rejected if free space falls below these fractions of the disk reserve. The remaining space is kept for compaction and a
- * snapshot. The lower threshold applies if the quorum needs this replica; the cluster then accepts only deletions.
+ * Appends are rejected if free space falls below one of these two fractions of the disk reserve. The remaining space is kept for compaction
+ * and a snapshot. The lower fraction applies if the cluster cannot form a quorum without this replica; in that case the cluster accepts
+ * only deletions.
  */
 const LEFT_SHARE_MIN = 1 / 2;
 const LEFT_SHARE_MIN_IN_NEED = 1 / 8;
-/** If the commit index stalls this long while entries are pending, the quorum is assumed to need this replica. */
+/**
+ * If the commit index does not advance for this long while entries are pending, this replica assumes that there is no quorum without it.
+ */
 const STALL_MS = 1_000;
 /**
- * How long the quorum is assumed to need this replica after the commit index stalls. This gives the leader time to announce the disk
- * pressure.
+ * After the commit index stalls, this replica assumes for this long that there is no quorum without it. This gives the leader time to
+ * announce the disk pressure.
  */
 const NEED_MS = 10_000;
-/** Hysteresis: appends resume once free space reaches this multiple of the threshold. */
+/** Hysteresis: appends resume once free space reaches this multiple of the threshold at which they were stopped. */
 const RECOVERY_FACTOR = 1.25;
 
 export interface IntakeEvents {
@@ -49,8 +52,9 @@ export class LogIntake {
   constructor(private readonly parts: IntakeDeps) {}
 
   /**
-   * Returns true if `bytes` may be written, and accounts for them. Called once per message. `totalBytes` is the space needed for the whole
-   * transfer, `lastIndex` the message's last log index, and `commitIndex` the leader's commit index.
+   * Returns true if `bytes` may be written, and deducts them from the estimated free space. Called once per message. `totalBytes` is the
+   * space needed for the whole transfer that the message belongs to. `lastIndex` is the message's last log index, and `commitIndex` is the
+   * leader's commit index.
    */
   accepts(bytes: number, totalBytes: number, lastIndex: number, commitIndex: number): boolean {
     const { disk, log } = this.parts;

@@ -9,7 +9,10 @@ const RECOVERY_SHARE = 0.95;
  * reused only by values of similar size. services/replica leaves headroom for fragmentation.
  */
 const HELD_SHARE_MAX = 1.15;
-/** Fixed allowance on top of the limit on allocated memory, because the allocator keeps a partly filled 1 MiB slab for each size class. */
+/**
+ * A fixed allowance that is added to the limit on allocated memory. It is needed because the allocator keeps a partly filled 1 MiB slab for
+ * each size class.
+ */
 const HELD_EXTRA_BYTES = 64 * 1024 * 1024;
 /** Each value above 128 KiB needs a handle from a fixed-size pool. This many handles are reserved for in-flight writes. */
 const LARGE_VALUES_LEFT_MIN = 2_000;
@@ -23,8 +26,8 @@ export interface MemoryLimitOptions {
 }
 
 /**
- * Enforces the memory limit for the replicated state. It uses accounted bytes instead of resident memory, which does not shrink when data
- * is deleted.
+ * Enforces the memory limit for the replicated state. The limit is compared with the tree's own count of bytes in use, because the
+ * process's resident memory does not shrink when data is deleted.
  */
 export class MemoryLimit {
   /** True if writes that grow the state must be rejected. */

@@ -52,7 +52,7 @@ test('an existing path above the limit stays usable', () => {
   const path = pathOf(5 * LIMIT);
   expect(lenient.do(create(path)).code).toBe(0);
   expect(strict.do({ type: 'getData', path, watch: true }, { linearizable: true }).code).toBe(0);
-  // Clients that create a path if it is missing rely on NODEEXISTS.
+  // Clients that create a znode in case it is missing rely on getting NODEEXISTS if it already exists.
   expect(strict.do(create(path)).code).toBe(ErrorCode.NODEEXISTS);
   expect(strict.do({ type: 'setData', path, data: NO_DATA, version: null }).code).toBe(0);
   expect(strict.do({ type: 'delete', path, version: null }).code).toBe(0);

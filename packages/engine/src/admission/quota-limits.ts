@@ -3,8 +3,8 @@ import { decodeOperation, encodeOperation } from '@grove/wire';
 const NONE = -1;
 
 /**
- * Rewrites a setQuota operation for the log. Over gRPC, a limit of 0 means "unset". In the log and in ZooKeeper's quota znodes, 0 allows
- * nothing and -1 means unlimited.
+ * Converts the limits of a setQuota operation to the form that the log uses. Over gRPC, a limit of 0 means "unset". In the log and in
+ * ZooKeeper's quota znodes, a limit of 0 allows nothing and -1 means unlimited.
  */
 export function withoutUnsetLimits(operation: Uint8Array): Uint8Array {
   const decoded = decodeOperation(operation);

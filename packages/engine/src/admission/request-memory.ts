@@ -1,7 +1,7 @@
-/** Each session may always buffer this many bytes, so that one client cannot starve the others. */
+/** Each session may always buffer this many bytes, even if the shared limit is reached, so that one client cannot starve the others. */
 const GUARANTEED_BYTES = 64 * 1024;
 
-/** Counts the bytes of requests that wait at this replica before they are executed or forwarded, across all clients. */
+/** Tracks the total size of all clients' requests that are waiting at this replica to be executed or forwarded. */
 export class RequestMemory {
   bytes = 0;
 

@@ -9,7 +9,7 @@ import { authFailure, type CallerIdentities, type CallerResult } from './caller'
 export const ANONYMOUS = 'anonymous access is disabled; provide a password, a token or a client certificate';
 const EXPIRED = 'the token has expired; authenticate with a new token';
 const WRONG_PASSWORD = 'invalid user name or password';
-/** Returned instead of AUTHFAILED if this replica's state may be stale, because clients do not retry after AUTHFAILED. */
+/** The error that is returned instead of AUTHFAILED if this replica's state may be stale. Clients would not retry after AUTHFAILED. */
 const BEHIND: CallerResult = {
   ok: false,
   code: ErrorCode.CONNECTIONLOSS,
@@ -30,7 +30,7 @@ export interface AuthenticatorState {
   catchUp(then: () => void): void;
 }
 
-/** Authenticates passwords and tokens, and detects expired or revoked logins. All checks run before anything is logged. */
+/** Authenticates passwords and tokens, and detects expired or revoked logins. All checks run before anything is written to the Raft log. */
 export class Authenticator {
   constructor(
     private readonly callers: CallerIdentities,
@@ -55,7 +55,10 @@ export class Authenticator {
     else this.authenticate(caller, credentials, done);
   }
 
-  /** Returns true if the caller presents a credential that the local state ignores but a newer state might accept. */
+  /**
+   * Returns true if the caller presents a credential that this replica currently ignores, but might accept after catching up with the
+   * leader.
+   */
   private dependsOnNewerState(caller: Caller | undefined): boolean {
     if (caller?.authorization?.scheme === 'password' && this.users === undefined) return true;
     return !this.isSupported && caller?.identities.some((identity) => identity.startsWith('spiffe:')) === true;
@@ -151,7 +154,10 @@ export class Authenticator {
     return this.state.tree().callers.policy?.users;
   }
 
-  /** Returns false if the header's scheme is not configured. Such a header is ignored because it may be intended for a proxy. */
+  /**
+   * Returns false if the scheme of the `authorization` header is not configured. Such a header is ignored because it may be intended for a
+   * proxy.
+   */
   private isConfiguredScheme({ scheme }: Credential): boolean {
     return scheme === 'bearer' ? this.ports.verifier?.takesTokens === true : this.users !== undefined;
   }
@@ -195,7 +201,8 @@ export class Authenticator {
       else if (verdict.type === 'unavailable') done(failureOf(verdict), name);
       else if (!mayBeBehind) done(authFailure(WRONG_PASSWORD), name);
       else {
-        // Catch up with the leader first: the user may have been created, or the password changed, after this replica's current state.
+        // Catch up with the leader first, because this replica may not yet have applied the write that created the user or changed the
+        // password.
         this.state.catchUp(() => {
           if (this.users?.get(name)?.password === user?.password) done(this.refusedByState(WRONG_PASSWORD), name);
           else this.ofPassword(secret, address, false, done);

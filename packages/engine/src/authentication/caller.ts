@@ -29,8 +29,8 @@ export type CallerResult =
   { readonly ok: true; readonly identities: readonly string[] } | { readonly ok: false; readonly code: number; readonly message: string };
 
 /**
- * Resolves a caller's identities on the replica that the caller is connected to. Only these identities are logged and replicated; they
- * contain hashes, never passwords.
+ * Resolves a caller's identities on the replica that the caller is connected to. Only the resulting identities are written to the log and
+ * replicated. They contain password hashes, never passwords.
  */
 export class CallerIdentities {
   private readonly superDigest: string | null;
@@ -58,7 +58,7 @@ export class CallerIdentities {
    * Returns the identities for one addAuth credential, or AUTHFAILED if the scheme is not `digest` or the credential is not
    * `user:password`. With `takesAnyDigest`, a credential without a colon is treated as a user name.
    *
-   * As in ZooKeeper's digest scheme, there is no user database: the identity is derived from the password.
+   * As in ZooKeeper's digest scheme, there is no user database: the identity is derived from the user name and password.
    */
   ofCredential(credential: Credential, takesAnyDigest = false): CallerResult {
     if (credential.scheme !== 'digest') return authFailure(`unsupported authentication scheme '${credential.scheme.slice(0, 32)}'`);
@@ -92,8 +92,8 @@ export function authFailure(message: string): CallerResult {
 }
 
 /**
- * Returns the user name before the first colon, or null if it is too long. Unless `takesAny` is set, also returns null if the colon or the
- * name is missing.
+ * Returns the user name, which is the text before the first colon, or null if the name is too long. Unless `takesAny` is set, also returns
+ * null if the colon or the name is missing.
  */
 function userOf(credential: Uint8Array, takesAny: boolean): string | null {
   const text = decodeUtf8(credential, 0, credential.length);

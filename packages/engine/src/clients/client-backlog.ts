@@ -2,8 +2,8 @@ import { clientDrainedBytes } from '../api';
 import type { ClientSink } from '../api';
 
 /**
- * Reads pause while the client has at least this many unread response bytes. This lets a client pipeline reads whose responses exceed the
- * backlog limit, and bounds the memory used by a client that never reads.
+ * A client's read requests are paused while it has at least this many unread response bytes. The pause lets a client pipeline reads whose
+ * responses would together exceed the backlog limit. It also bounds the memory used by a client that never consumes its responses.
  */
 const READ_AHEAD_BYTES = 2 * clientDrainedBytes;
 /** Each client may always have this many unread response bytes, even if the backlog limit that all clients share is reached. */
@@ -14,7 +14,9 @@ export interface BacklogLimits {
   readonly maxBacklogBytes: number;
 }
 
-/** Tracks the bytes that one client has not read yet, and applies backpressure to its reads. */
+/**
+ * Tracks the response bytes that one client has not consumed yet, and pauses the client's read requests if there are too many such bytes.
+ */
 export class ClientBacklog {
   /** When reads were paused for this client, or null if they are not paused. */
   private fullSinceMs: number | null = null;
@@ -25,7 +27,7 @@ export class ClientBacklog {
     private readonly clock: { nowMs(): number },
   ) {}
 
-  /** Returns true if reads must pause. `gatheredBytes` is the output buffered for the end of this tick. */
+  /** Returns true if reads must pause. `gatheredBytes` is the size of the buffered output that will be sent at the end of this tick. */
   isFull(gatheredBytes: number): boolean {
     if (gatheredBytes + this.sink.backlogBytes() < READ_AHEAD_BYTES) return false;
     this.fullSinceMs ??= this.clock.nowMs();

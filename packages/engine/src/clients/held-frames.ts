@@ -6,7 +6,7 @@ export class HeldFrames {
   private frames = NONE;
   bytes = 0;
 
-  /** `total` is a counter of queued bytes that all clients share. */
+  /** `total` is a counter shared by all clients. It holds the total size of their queued frames. */
   constructor(private readonly total: { bytes: number }) {}
 
   get length(): number {

@@ -1,7 +1,9 @@
 import type { ReplicaId } from '@grove/raft';
 import type { SessionManager } from './session-lifecycle';
 
-/** Clients treat the leader as lost after it has been silent for this many maximum election timeouts. */
+/**
+ * For the purpose of serving clients, the leader counts as lost after it has been silent for this multiple of the maximum election timeout.
+ */
 export const SILENT_ELECTION_TIMEOUTS = 2;
 
 /**
@@ -15,8 +17,8 @@ export class KnownLeader {
   /** True once a leader has been known since startup. The first leader does not count as a leader change. */
   hasSeenLeader = false;
   /**
-   * Monotonic time of the last Raft message from the leader. Other messages do not count, because a leader also replies to the session
-   * reports of a removed replica.
+   * Monotonic time of the last Raft message from the leader. Other messages do not count, because the leader would keep replying to this
+   * replica's session reports even after this replica had been removed from the cluster.
    */
   lastContactMs = 0;
   /** When this replica lost its leader, or null while it has one. */

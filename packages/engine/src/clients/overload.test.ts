@@ -205,7 +205,8 @@ describe('a slow client', () => {
     testCluster.clock.run(1);
     owner.do(set('/news', 1));
     testCluster.clock.run(1);
-    // The client reads its backlog, which lets more of its queued reads run, but it stops before all of them have been answered.
+    // The client consumes its backlog, which lets more of its queued read requests run. It stops consuming before all of those requests
+    // have been answered.
     for (let round = 0; round < 2; round += 1) {
       slow.read();
       testCluster.clock.run(1);

@@ -21,7 +21,7 @@ const outcome: ReadOutcome = { code: 0, answer: EMPTY, rows: 0, watch: null };
 
 /** Executes one session's reads and registers their watches. `SessionReads` decides when each read runs. */
 export class ReadExecutor {
-  /** The setWatches request at the head of the queue if it is being processed over several ticks, otherwise null. */
+  /** The setWatches request at the head of the queue, if that request is being processed over several ticks. Otherwise null. */
   private pendingSetWatches: Generator<undefined, number> | null = null;
   private holdsApply = false;
 
@@ -47,7 +47,8 @@ export class ReadExecutor {
         this.refuseWatch(id);
       } else {
         this.builder.answer(id, outcome.answer);
-        // ZooKeeper registers an exists watch on an existing znode as a data watch. Both fire on the same events.
+        // ZooKeeper registers an exists watch on an existing znode as a data watch. The difference does not matter here, because both kinds
+        // of watch fire on the same events.
         host.watches.add(watch.kind, watch.path, watcher);
       }
     }
@@ -68,13 +69,13 @@ export class ReadExecutor {
     const { host, watcher } = this;
     const pendingSetWatches = this.pendingSetWatches ?? this.begin(operation);
     const step = pendingSetWatches.next();
-    // Clients do not report a failure to restore one-shot watches to the application. End the stream instead, so that the client
-    // reconnects, possibly to a replica that has capacity.
+    // If restoring one-shot watches fails, clients do not report the error to the application. End the stream instead of returning an
+    // error, so that the client reconnects, possibly to a replica that has capacity.
     if (step.value === OVER_BUDGET) watcher.end(ErrorCode.THROTTLEDOP, host.watchBudget.refusal);
     if (step.value === ErrorCode.THROTTLEDOP) watcher.end(ErrorCode.THROTTLEDOP, this.countRefusal());
     if (step.done === true || watcher.isEnded) host.watchBudget.release(watcher);
     if (watcher.isEnded) {
-      // Remove any watches that the last step set after the connection ended.
+      // The connection has ended, so remove any watches that the last step of the setWatches request added afterwards.
       host.watches.removeWatcher(watcher);
       return false;
     }

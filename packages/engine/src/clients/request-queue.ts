@@ -3,8 +3,8 @@ export const QueuedKind = { write: 0, read: 1, linearizable: 2, failure: 3 } as 
 export type QueuedKindNumber = (typeof QueuedKind)[keyof typeof QueuedKind];
 
 /**
- * Initial capacity; must be a power of two. Most sessions never need more. V8 stores typed arrays this small on the heap, which takes a
- * third of the memory of a separate allocation.
+ * Initial capacity; must be a power of two. Most sessions never need more. V8 stores such small typed arrays directly on its heap, where
+ * they take a third of the memory that a separate allocation would take.
  */
 const FIRST_SLOTS = 4;
 
@@ -15,8 +15,8 @@ const FIELD_SHIFT = 8;
 const FIELD_MASK = 0xff;
 const READY = 1 << 16;
 /**
- * Flag that is set on the last of several consecutive requests that share a frame. The frame's bytes count as retained memory until that
- * request is removed.
+ * If several consecutive requests share a frame, this flag is set on the last of them. The frame's bytes count as retained memory until the
+ * flagged request is removed.
  */
 const OWNS_FRAME = 1 << 17;
 /** Number of 64-bit values per slot: the request ID and `detail` (see `RequestQueue`). */
@@ -28,9 +28,10 @@ const NO_FRAMES: (Uint8Array | null)[] = [];
 
 /**
  * A session's unanswered requests in the order they were sent. The queue uses ring buffers to avoid allocating an object per request, and
- * creates them only when the first request has to wait.
+ * creates the buffers only when the first request has to wait.
  *
- * `detail` is a read's minimum zxid or a failure's error code. For a write, `end` holds the length of the operation.
+ * Each request has a `detail` value: the minimum zxid for a read, or the error code for a failure. For a write, the `end` value holds the
+ * length of the operation.
  */
 export class RequestQueue {
   private words: Uint32Array = NO_WORDS;
@@ -44,7 +45,7 @@ export class RequestQueue {
   /** Ticket (queue position) of the newest request that references a frame. */
   private lastOwner = -1;
 
-  /** `total` is a counter of retained frame bytes that all sessions share. */
+  /** `total` is a counter shared by all sessions. It holds the total size of the frames that their queues retain. */
   constructor(private readonly total: { bytes: number }) {}
 
   /** Returns true if the newest queued read already references this frame. */

@@ -4,8 +4,8 @@ import { TestClient, TestCluster, create } from '../testing/test-cluster';
 const TIMEOUT_MS = 4_000;
 const EPHEMERALS = 5;
 /**
- * Step between the times at which a fault is injected. Closing a session takes about 2 ms of virtual time, from the client's request until
- * the last replica applies it.
+ * The test injects each fault at several times, which are this far apart. Closing a session takes about 2 ms of virtual time, from the
+ * client's request until the last replica applies the close.
  */
 const STEP_MS = 0.5;
 const STEPS = 6;

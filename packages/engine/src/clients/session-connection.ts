@@ -48,11 +48,11 @@ export interface ConnectionHost extends SessionServices {
 
 /**
  * One client's session stream. Requests take effect and are answered in the order sent (P2), and a watch event precedes any response that
- * shows the change (P6). Both guarantees hold because all output is appended to a single builder, in the order it is produced on this
- * replica.
+ * shows the change (P6). Both guarantees hold because all output is appended to a single frame builder, in the order in which this replica
+ * produces it.
  *
- * Writes are forwarded to the leader immediately. A read waits until the session's earlier writes are applied here, and runs before its
- * next write is applied.
+ * Writes are forwarded to the leader immediately. A read waits until this replica has applied the session's earlier writes, and runs before
+ * the session's next write is applied.
  */
 export class SessionConnection implements SessionStream, EntryOwner, SessionRequestVisitor, ReadingConnection, AuthenticatingConnection {
   sessionId = 0;
@@ -66,13 +66,16 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   /** ID of the latest in-flight close request. The response to that request ends the stream. */
   private closeRequestId = NO_REQUEST;
   private readonly start: SessionStart;
-  /** ID of the request whose response ends the stream (a rejected credential), or NO_REQUEST. */
+  /** ID of a request whose credential was rejected, or NO_REQUEST. The response to that request ends the stream. */
   private lastRequestId = NO_REQUEST;
   private authFailureMessage = '';
   private readonly login: SessionLogin;
   /** Frames received before the session started. */
   private early: HeldFrames | null = null;
-  /** Received frames that are waiting for the session's in-flight writes to drop below the limit, or for the current send to finish. */
+  /**
+   * Received frames that are waiting for the number of in-flight writes to drop below the session's limit, or for the current `sink.send`
+   * call to return.
+   */
   private readonly held: HeldFrames;
   private readonly backlog: ClientBacklog;
   readonly reads: SessionReads;
@@ -126,7 +129,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     return this.phase === 'live';
   }
 
-  /** True if the connection accepts requests, possibly only reads. */
+  /** True if the connection accepts requests. This includes a read-only connection, which accepts only reads. */
   get isServed(): boolean {
     return this.phase === 'live' || this.phase === 'readOnly';
   }
@@ -135,7 +138,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     return this.phase === 'ended';
   }
 
-  // Input from the client.
+  // Methods that handle input from the client.
 
   receive(frame: Uint8Array): void {
     if (this.phase === 'ended') return;
@@ -192,8 +195,8 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   }
 
   /**
-   * Disconnects a client that has too many unacknowledged responses. This is the only way to bound them, because stored responses are never
-   * dropped.
+   * Disconnects a client that has too many unacknowledged responses. Disconnecting is the only way to limit the number of these responses,
+   * because the session never drops a stored response before it is acknowledged.
    */
   private stopWithoutAcknowledgements(): void {
     if (this.writes.keepsTooManyAnswers)
@@ -358,9 +361,9 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   }
 
   /**
-   * Handles an addAuth request that has no sequence number on a read-only connection. As in ZooKeeper, the identity applies only to this
+   * Handles an addAuth request without a sequence number on a read-only connection. As in ZooKeeper, the identity applies only to this
    * connection, and clients resend the credential after reconnecting. An addAuth request with a sequence number is rejected like any write,
-   * because the number could not be recorded as used.
+   * because a read-only replica cannot record that the number has been used.
    */
   private addLocalIdentities(request: RequestView, result: CallerResult): void {
     const identities = mergeIdentities(this.reader.identities, result.ok ? result.identities : NO_IDENTITIES);
@@ -371,8 +374,8 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   }
 
   /**
-   * Forwards addAuth. Only the authenticated identity is logged, never the credential. A rejected request still consumes its sequence
-   * number.
+   * Forwards an addAuth request to the leader. Only the authenticated identity is written to the log, never the credential. A rejected
+   * request still consumes its sequence number.
    */
   private forwardIdentities(request: RequestView, result: CallerResult): void {
     const payload = encodeSessionAuthenticated({ identities: result.ok ? result.identities : [] });
@@ -407,7 +410,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     if (id === this.lastRequestId) this.end(ErrorCode.AUTHFAILED, this.authFailureMessage);
   }
 
-  // Input from the replica.
+  // Methods that handle notifications from the rest of the replica.
 
   /** Runs the reads queued before a write that is about to be applied. Returns false if they need another tick. */
   beforeApplied(requestId: number): boolean {
@@ -476,10 +479,11 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
 
   /**
    * Sends a watch event. If the events of one zxid span several frames or ticks (`inParts`), the last event of each frame carries a cursor.
-   * The cursor is needed because a client would otherwise resume after the last zxid that it saw, and miss that zxid's remaining events.
+   * Without the cursor, a client that reconnects would resume after the last zxid that it saw, and would miss that zxid's remaining events.
    */
   event(type: number, path: string, zxid: number, ordinal: number, details: EncodedEventDetails | undefined, inParts: boolean): void {
-    // One change can produce an event for the znode and one for its parent. They share a cursor, so they must stay in one frame.
+    // One change can produce one event for the znode and another for its parent. The two events share a cursor, so they must stay in the
+    // same frame.
     if (this.builder.byteLength >= FRAME_BYTES_MAX && (zxid !== this.eventZxid || ordinal !== this.eventOrdinal)) this.flush();
     if (!this.isServed) return;
     const isLast = this.builder.byteLength + detailsBytes(details) + 3 * path.length + EVENT_BYTES_MAX >= FRAME_BYTES_MAX;
@@ -535,7 +539,9 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     }
   }
 
-  /** Discards the buffered output. Called if this replica's state has diverged, so that clients never see results from that state. */
+  /**
+   * Discards the buffered output. Called if this replica's state has diverged, so that clients never see results from the diverged state.
+   */
   discardOutput(): void {
     if (this.builder.byteLength > 0) this.builder.take();
   }

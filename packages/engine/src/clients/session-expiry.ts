@@ -67,7 +67,10 @@ export class SessionExpiry {
     this.lastReportMs.set(host, nowMs);
   }
 
-  /** Returns the sessions that have timed out. Each session is returned only once, and counts as ended until it is added again. */
+  /**
+   * Returns the sessions that have timed out. Each session is returned only once, and is treated as ended until it is added to this tracker
+   * again.
+   */
   due(nowMs: number): number[] {
     const ended: number[] = [];
     const current = Math.floor(nowMs / BUCKET_MS);

@@ -7,8 +7,9 @@ import { SessionExpiry } from './session-expiry';
 import { SessionReports } from './session-reports';
 
 /**
- * Maximum numbers of sessions and of ephemeral znodes that one session-expiry log entry may remove, because an entry is applied without
- * yielding. The last session added to an entry may take it over the limit on ephemeral znodes.
+ * Maximum numbers of sessions and of ephemeral znodes that one session-expiry log entry may remove. The limits are needed because an entry
+ * is applied without yielding to the event loop. The last session added to an entry may cause the entry to exceed the limit on ephemeral
+ * znodes.
  */
 const EXPIRED_PER_ENTRY = 100;
 const EPHEMERALS_PER_ENTRY = 2_000;
@@ -24,7 +25,7 @@ export interface SessionManagerDeps {
   readonly forwarder: Forwarder;
   tree(): TreeApi;
   nowMs(): number;
-  /** Returns true if the leader has applied everything committed before its term, so it knows every session that has ended. */
+  /** Returns true if the leader has applied every entry committed before its term, and therefore knows which sessions have ended. */
   isUpToDate(): boolean;
   /** Sends a session activity report to the leader, if the leader is another replica. */
   sendReport(report: { round: number; sessionIds: readonly number[] }): void;
@@ -53,7 +54,10 @@ export class SessionManager {
     this.readOnly.add(connection);
   }
 
-  /** Starts read-only service for the waiting connections that accept it. Called after the replica has had no leader for a while. */
+  /**
+   * Starts read-only service for the waiting connections whose clients accept read-only mode. Called after the replica has had no leader
+   * for a while.
+   */
   startReadOnly(): void {
     for (const connection of [...this.starting]) {
       if (connection.startReadOnly()) this.starting.delete(connection);
@@ -81,8 +85,8 @@ export class SessionManager {
     const older = this.hosted.get(connection.sessionId);
     this.hosted.set(connection.sessionId, connection);
     if (older !== undefined && older !== connection) endAsMoved(older);
-    // Count the session as confirmed by the leader at the time when its open or attach entry was forwarded. The leader accepted the entry
-    // later than that, so the confirmation never appears newer than it is, no matter how late this replica applies the entry.
+    // Record the time at which the open or attach entry was forwarded as the time of the leader's confirmation. The leader accepted the
+    // entry after that time, so the confirmation never appears newer than it is, even if this replica applies the entry late.
     this.reports.confirm(connection.sessionId, connection.requestedAtMs);
   }
 
@@ -189,8 +193,8 @@ export class SessionManager {
   }
 
   /**
-   * Ends streams whose session the leader has not confirmed for two thirds of its timeout, so that clients stop relying on their locks
-   * before the session can expire.
+   * Ends a stream if the leader has not confirmed its session for two thirds of the session timeout, so that the client stops relying on
+   * its locks before the session can expire.
    */
   endUnconfirmed(): void {
     for (const connection of [...this.hosted.values()]) {

@@ -6,8 +6,8 @@ import type { SessionConnection } from './session-connection';
 const LISTED_MAX = 250;
 const PATHS_MAX = 100;
 /**
- * Maximum numbers of sessions and of ephemeral znodes scanned for one page, because a page is built in a single tick. The last session may
- * take the page over the limit on ephemeral znodes.
+ * Maximum numbers of sessions and of ephemeral znodes scanned for one page. The limits are needed because a page is built in a single tick.
+ * The last session may cause the scan to exceed the limit on ephemeral znodes.
  */
 const SEEN_SESSIONS_MAX = 5_000;
 const SEEN_EPHEMERALS_MAX = 10_000;
@@ -18,7 +18,7 @@ export interface ListedReplica {
   readonly tree: TreeApi;
   connectionOf(sessionId: number): SessionConnection | undefined;
   watchesOf(connection: SessionConnection): number;
-  /** Returns the time since the session was last active on this replica, or null if it never was. */
+  /** Returns the time since the session was last active on this replica, or null if it has never been active here. */
   silentMs(sessionId: number): number | null;
 }
 
@@ -84,7 +84,7 @@ function detailsOf(
   };
 }
 
-/** Returns the IP address of the session's last connection, which is replicated as one of its identities. */
+/** Returns the IP address of the session's last connection. The address is replicated as one of the session's identities. */
 function hostOf({ identities }: SessionView): string {
   return identities.find((identity) => identity.startsWith('ip:'))?.slice(3) ?? '';
 }

@@ -21,8 +21,8 @@ export class SessionLogin {
   private waiting: { readonly frame: Uint8Array; readonly request: RequestView }[] = [];
   private waitingBytes = 0;
   /**
-   * The access policy under which the caller was last accepted, cached only if the caller's logins never expire. Undefined if the caller
-   * must be authorized again.
+   * The access policy under which the caller was last authorized. It is cached only if the caller's logins never expire. Undefined if the
+   * caller must be authorized again.
    */
   private admittedBy: PolicyView | null | undefined = undefined;
   private anonymousSinceMs: number | null = null;

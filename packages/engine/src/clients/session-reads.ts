@@ -16,8 +16,8 @@ const SHARED_FRAME_BYTES_MAX = 1024 * 1024;
 const EMPTY = new Uint8Array(0);
 
 /**
- * Schedules one session's reads and rejected requests in queue order (P2). A read waits for earlier writes, for the state it requires, for
- * space in the client's backlog, and for this tick's read budget.
+ * Answers one session's reads and rejected requests in queue order (P2). A read waits until earlier writes are applied, the state is fresh
+ * enough, the client's backlog has space, and the tick has read budget left.
  */
 export class SessionReads implements WaitingReader {
   private readonly executor: ReadExecutor;
@@ -112,9 +112,11 @@ export class SessionReads implements WaitingReader {
   }
 
   /**
-   * Runs the reads that are queued before a write of this session that is about to be applied. If the reads ran later, they would see that
-   * write (P2). The state is fresh enough even for linearizable reads: the write was proposed after the reads arrived, so every write that
-   * was acknowledged before them has a lower zxid and is already applied. Returns false if the reads need another tick.
+   * Called before a write of this session is applied. Runs the reads that are queued before the write, because they must not see it (P2).
+   * Returns false if the reads need another tick.
+   *
+   * The state is fresh enough even for linearizable reads. The write was proposed after the reads arrived, so every write that was
+   * acknowledged before they arrived has a lower zxid and is already applied.
    */
   finishBeforeWrite(): boolean {
     this.blocksApply = !this.drain(true);

@@ -8,8 +8,8 @@ interface Report {
 }
 
 /**
- * Tracks which sessions were active on this replica since its last report to the leader, and when the leader last confirmed each session.
- * The confirmation time is the time when the report was sent, so a confirmation never appears newer to a client than it is.
+ * Tracks which sessions were active on this replica since its last report to the leader, and when the leader last confirmed each session. A
+ * confirmation is dated to the time when the report was sent, so clients never see a confirmation as more recent than it is.
  */
 export class SessionReports {
   private active = new Set<number>();
@@ -43,7 +43,10 @@ export class SessionReports {
     return this.confirmedAtMs.get(sessionId);
   }
 
-  /** Returns the time since the session was last active here, accurate to one report interval, or null if it never was. */
+  /**
+   * Returns the time since the session was last active on this replica, or null if it has never been active here. The result is accurate to
+   * one report interval.
+   */
   silentMs(sessionId: number, nowMs: number): number | null {
     if (this.active.has(sessionId)) return 0;
     const at = this.confirmedAtMs.get(sessionId);

@@ -117,7 +117,7 @@ export class SessionStart {
     this.number = 0;
   }
 
-  /** Stops counting this session as opening, whether or not it was created. */
+  /** Removes this session from the count of sessions that are being opened, whether or not the session was created. */
   private opened(): void {
     if (!this.isOpening) return;
     this.isOpening = false;
@@ -151,7 +151,7 @@ export class SessionStart {
   applied(requestId: number, zxid: number, outcome: Outcome): StartedSession | null {
     this.number = 0;
     this.opened();
-    // The connection became read-only while the entry was in flight. Its client reconnects when it is notified that there is a leader.
+    // The connection became read-only while the entry was in flight. The client reconnects after it is notified that a leader is available.
     if (!this.connection.isStarting) return null;
     const opened = requestId === OPEN_REQUEST;
     if (outcome.code === ErrorCode.SESSIONMOVED) {

@@ -34,7 +34,7 @@ export class SessionWrites {
     if (sequence > this.acknowledgedSequence) this.acknowledgedSequence = sequence;
   }
 
-  /** True if the session has too many stored responses. They are part of the replicated state until the client acknowledges them. */
+  /** True if the session has too many stored responses. Responses remain in the replicated state until the client acknowledges them. */
   get keepsTooManyAnswers(): boolean {
     const session = this.host.tree().session(this.owner.sessionId);
     return session !== undefined && hasTooManyStoredAnswers(session, this.acknowledgedSequence);

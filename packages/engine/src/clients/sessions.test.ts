@@ -56,8 +56,8 @@ describe('overload', () => {
       testCluster.clock.run(20);
       most = Math.max(most, leader.engine?.waitingBytes ?? 0);
     }
-    // The peak can reach twice the limit, which applies separately to writes waiting to be proposed and to the unapplied log, plus one
-    // forwarded group and one block of entries.
+    // The limit applies separately to writes waiting to be proposed and to the unapplied log. The peak can therefore reach twice the limit,
+    // plus one forwarded group and one block of entries.
     expect(most).toBeGreaterThan(200_000);
     expect(most).toBeLessThan(2 * 200_000 + 256 * 1024 + 10_000 + 50_000);
     testCluster.release();

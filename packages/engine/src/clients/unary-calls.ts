@@ -83,7 +83,9 @@ interface Pending {
   readonly deadlineMs: number;
   readonly applied: (zxid: number, outcome: Outcome) => void;
   readonly failed: Fail;
-  /** Resubmits the call if its outcome is unknown. Null unless the call has a request ID, which makes it idempotent. */
+  /**
+   * Resubmits the call if its outcome is unknown. Null if the call has no request ID, because only calls with a request ID are idempotent.
+   */
   readonly retry: (() => void) | null;
 }
 
@@ -171,7 +173,7 @@ export class UnaryCalls implements EntryOwner {
 
   /**
    * Returns true if the caller is a superuser. Call this twice: once immediately, and again with `isFinal` after catching up with the
-   * leader, because the role may have been revoked.
+   * leader, because the caller's superuser role may have been revoked.
    */
   permitsSuperuser(operation: string, caller: ReadCaller, isFinal = false): boolean {
     const { isSuperuser } = this.host.tree().callers.principalOf(caller);

@@ -14,8 +14,8 @@ const PROBE_INTERVAL_MS = 50;
 const LOG_INTERVAL_MS = 5_000;
 /**
  * How long a replica that is the only initial member waits before it bootstraps a cluster. The replica may have lost its data and belong to
- * a cluster that has since grown, but it knows no peer to probe. The wait gives such a cluster time to contact it: the leader connects
- * within a second and then sends the membership every 500 ms.
+ * a cluster that has since grown, but it knows no peer to probe. The wait gives such a cluster time to contact the replica: the leader
+ * connects within a second and then sends the membership every 500 ms.
  */
 const SOLE_MEMBER_WAIT_MS = 3_000;
 
@@ -25,8 +25,8 @@ const SOLE_MEMBER_WAIT_MS = 3_000;
  * A new cluster is bootstrapped only after ALL initial members have reported empty data directories. Each member then knows the incarnation
  * (data directory ID) of every other member, and no existing data can be overlooked.
  *
- * If a cluster already exists, the replica waits until a configuration entry admits its new incarnation as a learner. It must not take over
- * as the voter with its ID, because it has lost that voter's votes and acknowledgements.
+ * If a cluster already exists, the replica waits until a configuration entry admits its new incarnation as a learner. The replica must not
+ * resume as a voter, because it has lost the votes and acknowledgements that were stored in its old data directory.
  */
 export class Bootstrap {
   private readonly seenMembers = new Map<ReplicaId, Member>();
@@ -46,7 +46,9 @@ export class Bootstrap {
   constructor(
     private readonly options: EngineOptions,
     private readonly incarnation: string,
-    /** False if this replica may only join an existing cluster, because it was a member before or knows that a cluster exists. */
+    /**
+     * False if this replica may only join an existing cluster. That is the case if it was a member before or knows that a cluster exists.
+     */
     private mayBootstrap: boolean,
     private readonly clock: Clock,
     private readonly transport: PeerTransport,

@@ -4,8 +4,8 @@ type Heartbeat = Extract<Message, { type: 'heartbeat' }>;
 type Append = Extract<Message, { type: 'append' }>;
 
 /**
- * Maximum delay of a commit notice (a message that tells a follower the new commit index) if no client is waiting for it. An append that is
- * sent within this time carries the commit index, which makes the notice unnecessary.
+ * Maximum delay of a commit notice (a message that tells a follower the new commit index) if no client is waiting for the commit. An append
+ * that is sent within this time carries the commit index and makes the notice unnecessary.
  */
 export const NOTICE_DELAY_MS_MAX = 5;
 /** For this long after a follower forwards a write, its clients are assumed to be waiting for commits. */
@@ -23,11 +23,11 @@ interface Waiting {
 }
 
 /**
- * Coalesces commit notices. Only the newest notice per follower is kept, and it is dropped if an append or heartbeat carries the same
- * commit index.
+ * Coalesces commit notices, the messages that tell followers the new commit index. Only the newest notice per follower is kept, and it is
+ * dropped if an append or heartbeat carries the same commit index.
  *
  * Notices are sent at the end of the tick, because a client may be waiting for a response or an event. If a follower reports no watches and
- * has forwarded no recent write, its notice may wait briefly for the next append.
+ * has forwarded no recent write, the notice to that follower may wait briefly for the next append.
  */
 export class CommitNotices {
   private readonly notices = new Map<ReplicaId, Waiting>();
@@ -46,13 +46,13 @@ export class CommitNotices {
     this.isNew = true;
   }
 
-  /** Drops the follower's pending notice if `message` makes it redundant. */
+  /** Drops the pending commit notice for a follower if `message` makes the notice redundant. */
   carriedBy(to: ReplicaId, message: Append | Heartbeat): void {
     const notice = this.notices.get(to)?.notice;
     if (notice !== undefined && notice.term === message.term && notice.commitIndex <= message.commitIndex) this.notices.delete(to);
   }
 
-  /** Records whether a follower's notices may be delayed. */
+  /** Records whether commit notices to this follower may be delayed. */
   onReport(from: ReplicaId, isDelayable: boolean): void {
     if (isDelayable) this.delayable.add(from);
     else this.delayable.delete(from);
@@ -79,7 +79,7 @@ export class CommitNotices {
     return dueMs;
   }
 
-  /** Removes and returns a follower's pending notice, if any. */
+  /** Removes and returns the pending commit notice for a follower, if there is one. */
   takeFor(to: ReplicaId): Heartbeat | undefined {
     const waiting = this.notices.get(to);
     this.notices.delete(to);

@@ -136,8 +136,8 @@ export class Consensus {
   }
 
   /**
-   * Sends commit notices before the leader applies the committed entries, so that the followers' clients do not wait for the leader to
-   * apply them. Returns false and does nothing if any effect after the commit is not a commit notice.
+   * Sends commit notices before the leader applies the committed entries, so that the followers' clients do not have to wait for that work.
+   * Does nothing and returns false unless all effects after the commit are commit notices.
    */
   private noticesFirst([commit, ...rest]: readonly Effect[]): boolean {
     if (commit === undefined || !rest.every((effect) => effect.type === 'send' && isCommitNotice(effect.message))) return false;

@@ -28,8 +28,8 @@ const warnings: { readonly [Status in PeerStatus]?: string } = {
  */
 export class OwnStatusMonitor {
   /**
-   * The latest status that each peer has reported for this process. A report is kept while its peer is down, because the peer may accept
-   * this process again.
+   * The latest status that each peer has reported for this process. A report is kept while its peer is down, because a peer that accepted
+   * this process may accept it again after coming back.
    */
   private readonly reports = new Map<ReplicaId, { readonly peerStatus: PeerStatus; readonly sinceMs: number; isLogged: boolean }>();
 

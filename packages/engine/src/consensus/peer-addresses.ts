@@ -10,7 +10,8 @@ export interface PeerAddress {
 export const REMOVED_GRACE_MS = 1_000;
 
 /**
- * A member's new address is used after this long even if the change is uncommitted, because committing the change may require that member.
+ * After this long, a member's new address is used even if the address change is uncommitted, because the member's acknowledgement may be
+ * needed to commit the change.
  */
 const UNCOMMITTED_MS = 5_000;
 
@@ -23,7 +24,7 @@ export class PeerAddresses {
   private members: ReadonlySet<ReplicaId> = new Set();
   /** Removed members, and the time at which to disconnect from each of them. */
   private readonly left = new Map<ReplicaId, number>();
-  /** For each member whose address has changed: the old address, and the time until which it is still used. */
+  /** For each member whose address has changed: the old address, and the time until which the old address is still used. */
   private readonly moved = new Map<ReplicaId, { readonly address: string; untilMs: number; isCommitted: boolean }>();
   /** The address in use for each member. */
   private readonly used = new Map<ReplicaId, string>();
@@ -67,8 +68,8 @@ export class PeerAddresses {
   }
 
   /**
-   * Records the membership that a leader announces to an unresponsive replica, whose log may have no current address for that leader. This
-   * affects only where messages are sent; Raft decides which leader to follow.
+   * Records a membership announcement. A leader sends one to a replica that does not respond, because that replica's log may lack the
+   * leader's current address. The announcement affects only where messages are sent; Raft decides which leader to follow.
    */
   onAnnounced(version: number, { members }: ClusterConfig): void {
     if (version <= (this.announced?.version ?? 0)) return;

@@ -18,16 +18,16 @@ export class PeerProcesses {
   private readonly accepted = new Map<ReplicaId, string>();
   private lookupCount = 0;
   /**
-   * For each peer, the number of the newest completed lookup of the process at its address. Results of older lookups that arrive later are
-   * ignored.
+   * For each peer, the sequence number of the newest completed lookup. A lookup finds out which process listens at the peer's address.
+   * Results of older lookups that arrive later are ignored.
    */
   private readonly completedLookups = new Map<ReplicaId, number>();
 
   constructor(private readonly host: PeerLookup) {}
 
   /**
-   * Returns true if `process` is the accepted process for the peer. Older versions send no process ID; they are accepted until a process
-   * that has an ID is accepted.
+   * Returns true if `process` is the accepted process for the peer. A process that runs an older version sends no process ID, and is
+   * accepted only until a process with an ID has been accepted.
    */
   isAccepted(peer: ReplicaId, process: string): boolean {
     return (this.accepted.get(peer) ?? '') === process;
@@ -68,8 +68,8 @@ export class PeerProcesses {
       // Older versions send no process ID and are accepted without a lookup.
       return dialer.process === '' && accepted === undefined ? 'counts' : 'unreached';
     }
-    // This lookup found the connecting process at the address, but the process is not accepted because a newer lookup has found a different
-    // one.
+    // This lookup found the connecting process at the peer's address, but a newer lookup has found a different process there, so the
+    // connecting process is not accepted.
     if (atAddress.process === dialer.process) return 'unreached';
     return atAddress.incarnation !== '' && atAddress.incarnation === dialer.incarnation ? 'copy' : 'other';
   }

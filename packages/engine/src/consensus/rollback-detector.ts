@@ -7,8 +7,8 @@ interface PeerRecord {
   process: string;
   starts: number;
   /**
-   * The newest term in which the peer was leader. Its stored term cannot be lower, because a candidate persists its term before requesting
-   * votes.
+   * The newest term in which the peer was leader. The term stored on the peer cannot be lower than this, because a candidate persists its
+   * term before requesting votes.
    */
   led: number;
   /** The last few distinct log indexes that the peer acknowledged to this leader, oldest first. */
@@ -16,14 +16,14 @@ interface PeerRecord {
 }
 
 /**
- * Number of acknowledged log indexes kept per peer. Only the oldest index is used to detect a rollback, because a write-ahead log can
- * silently lose its newest records, which the leader then resends.
+ * Number of acknowledged log indexes kept per peer. Only the oldest index is used to detect a rollback. A write-ahead log can silently lose
+ * its newest records, and that is not treated as a rollback because the leader resends them.
  */
 const SAMPLES_KEPT = 3;
 
 /**
- * Detects, on a best-effort basis, that a peer's data directory was replaced by an older copy. Such a voter could vote twice in a term, or
- * help elect a leader that lacks an acknowledged write.
+ * Detects, on a best-effort basis, that a peer's data directory was replaced by an older copy. A voter with such a directory could vote
+ * twice in a term, or help elect a leader that lacks an acknowledged write.
  */
 export class RollbackDetector {
   private readonly known = new Map<ReplicaId, PeerRecord>();
@@ -53,7 +53,10 @@ export class RollbackDetector {
     for (const known of this.known.values()) known.acknowledged.length = 0;
   }
 
-  /** Returns true if the peer's data directory was rolled back. `ledTerm` is the term that this replica leads, or 0. */
+  /**
+   * Returns true if the peer's data directory was rolled back. `ledTerm` is the current term if this replica is the leader, and 0
+   * otherwise.
+   */
   isRolledBack(peer: ReplicaId, { incarnation, process, volumeAge }: PeerIdentity, ledTerm: number): boolean {
     if (incarnation === '' || volumeAge === null) return false;
     if (this.old.has(incarnation)) return true;
@@ -67,8 +70,8 @@ export class RollbackDetector {
     const isOld =
       (known.process !== process && starts <= known.starts) ||
       term < known.led ||
-      // A shorter log indicates a rollback only up to the term that this replica leads. In a later term, another leader may have truncated
-      // the peer's log.
+      // A shorter log indicates a rollback only if the peer's term is not later than the term in which this replica is the leader. In a
+      // later term, another leader may have truncated the peer's log.
       (term <= ledTerm && lastIndex < acknowledged);
     if (isOld) this.old.add(incarnation);
     known.process = process;

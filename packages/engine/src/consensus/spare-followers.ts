@@ -11,11 +11,11 @@ const READ_INDEX_WINDOW_MS = 1_000;
 const SINGLE_WRITE_BYTES_MAX = 4_096;
 
 /**
- * Reduces the cost of back-to-back single writes. Each block of entries is sent immediately to only enough followers for a quorum,
- * preferring followers with waiting clients and then the fastest followers. The other followers receive several blocks in one delayed
- * message and need only one fsync for them. To Raft this looks like a slow network.
+ * Reduces the cost of back-to-back single writes. Each block of entries is sent immediately to only as many followers as a quorum needs.
+ * Followers with waiting clients are chosen first, then the fastest followers. The other followers receive several blocks in one delayed
+ * message and need only one fsync for those blocks. To Raft, the delay looks like a slow network.
  *
- * If a member of that quorum fails, one write is delayed. The next write is then no longer back-to-back and goes to all followers.
+ * If one of the chosen followers fails, one write is delayed. The next write is then no longer back-to-back and goes to all followers.
  */
 export class SpareFollowers {
   private readonly held = new Map<ReplicaId, Append>();
@@ -23,7 +23,7 @@ export class SpareFollowers {
   private readonly readIndexAtMs = new Map<ReplicaId, number>();
   /** The last block sent to all followers, and the order of their acknowledgements. */
   private race = { index: 0, atMs: -Infinity, order: [] as ReplicaId[] };
-  /** The newest block and the followers that receive it immediately (null for all). */
+  /** The newest block, and the followers that receive it immediately. `quorum` is null if all followers do. */
   private newest = { index: 0, atMs: -Infinity, quorum: null as ReplicaId[] | null };
 
   constructor(

@@ -1,7 +1,7 @@
 /**
- * Tracks whether this replica's clients need the leader to announce commits without delay. That is the case if a watch exists or was set
- * since the last session report. Each session report tells the leader the current result. If the last report allowed delays, the next new
- * watch triggers a report immediately.
+ * Tracks whether this replica's clients need the leader to announce commits without delay. They do if a watch currently exists, or if one
+ * was set since the last session report. Each session report tells the leader whether delays are allowed. If the last report allowed
+ * delays, the next new watch triggers a report immediately.
  */
 export class CommitInterest {
   private reportedIdle = false;

@@ -17,9 +17,9 @@ export interface EntryDeliveryDeps {
 }
 
 /**
- * Delivers an applied entry to clients: first its events, then its response (P6). To bound the buffered output, the apply loop is paused
- * while an entry's events span several ticks or too many clients are waiting for their output to be sent. It may pause in the middle of a
- * block of entries.
+ * Delivers an applied entry to clients: first its events, then its response (P6). To bound the buffered output, the apply loop is paused in
+ * two cases: while delivering an entry's events takes several ticks, and while too many clients are waiting for their output to be sent.
+ * The loop may pause in the middle of a block of entries.
  */
 export class EntryDelivery {
   /** The last applied entry, kept while its events are being delivered over several ticks. */
@@ -38,7 +38,7 @@ export class EntryDelivery {
   onEntry(zxid: number, origin: Origin, outcome: Outcome): void {
     const { host } = this;
     if (!host.events.dispatch()) {
-      // Copy the outcome, because its buffer is reused by reads without a session, which keep running while the events are delivered.
+      // Copy the outcome. Reads without a session keep running while the events are delivered, and they reuse the outcome's buffer.
       this.held = { zxid, origin: { ...origin }, outcome: { ...outcome, answer: outcome.answer.slice() } };
       this.hold();
       return;
@@ -47,7 +47,7 @@ export class EntryDelivery {
     if (host.frames.isBehind) host.apply().hold(host.frames);
   }
 
-  /** Delivers the watch events of a configuration change, which has no response. */
+  /** Delivers the watch events of a configuration change. Such a change has no response to deliver. */
   onOwnChange(): void {
     if (!this.host.events.dispatch()) this.hold();
   }

@@ -55,8 +55,8 @@ export class EventDispatch {
   /** True while some events of the last entry have not been sent. */
   isPending = false;
   /**
-   * The position in the change history of the next change to deliver. `change` holds the previous change until all of its watchers have
-   * been notified.
+   * The position in the change history of the next change to deliver. The `change` field holds the previous change until all watchers of
+   * that change have been notified.
    */
   private position: number;
   private change: ChangeRecord | null = null;
@@ -66,7 +66,8 @@ export class EventDispatch {
   private isUnsplittable = false;
   private readonly awaitingBookmark = new Set<SessionWatcher>();
   /**
-   * The connections that must be notified of an access change, in the bookmark (progress notification) that follows this entry's events.
+   * The connections that must be notified that an ACL or the access policy has changed. They are notified in the bookmark (progress
+   * notification) that follows this entry's events.
    */
   private readonly accessChanged = new Set<SessionWatcher>();
   private eventsLeft = 0;

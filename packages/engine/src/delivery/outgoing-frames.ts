@@ -1,7 +1,8 @@
 import type { BufferedConnection } from '../clients/connection-roles';
 
 /**
- * Maximum clients flushed per tick. Each frame costs tens of microseconds in HTTP/2, so 10,000 would block the event loop for about 300 ms.
+ * Maximum clients flushed per tick. Sending a frame over HTTP/2 takes tens of microseconds, so flushing 10,000 clients at once would block
+ * the event loop for about 300 ms.
  */
 export const FRAMES_PER_TURN = 500;
 /** Time limit for sending frames in one tick, and how often the clock is read to check that limit. */
@@ -11,8 +12,8 @@ const FRAMES_PER_CLOCK_CHECK = 32;
 const FRAMES_AT_ONCE = 4;
 
 /**
- * A FIFO queue of connections with buffered output. Each connection gets one frame per tick, which contains all of its output. Connections
- * beyond the per-tick limit wait and keep buffering, which does not change the order of their output.
+ * A FIFO queue of connections with buffered output. In one tick, all of a connection's output is sent as a single frame. Connections beyond
+ * the per-tick limit wait and keep buffering; the order of their output is preserved.
  */
 export class OutgoingFrames {
   private waiting: BufferedConnection[] = [];

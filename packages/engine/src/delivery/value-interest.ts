@@ -4,15 +4,15 @@ import type { TreeApi } from '@grove/tree';
 const STARTING_BYTES = 4 * 1024 * 1024;
 
 /**
- * Tracks whether any watch in the cluster requests the values of changes (data, Stat, previous data). These values take up to
- * `valueHistoryMaxBytes`, so no replica keeps them until the first such watch is set. After that, all replicas keep them until they
- * restart, so that a client can resume on any replica.
+ * Tracks whether any watch in the cluster requests the values of changes (data, Stat, previous data). Keeping these values uses up to
+ * `valueHistoryMaxBytes` of memory, so no replica keeps them until the first such watch is set. After that, every replica keeps values
+ * until it restarts, so that a client can resume on any replica.
  *
- * A starting process keeps `STARTING_BYTES` of values, including those from log replay, until every earlier session has reconnected or
- * expired. This covers a restart of all replicas, after which no replica remembers that values were requested.
+ * After startup, a replica keeps up to `STARTING_BYTES` of values, including those from log replay, until every earlier session has
+ * reconnected or expired. This is needed after a restart of all replicas, because no replica then remembers that values were requested.
  *
- * The first such watch is announced to all replicas immediately through the leader, and the announcement is repeated in session reports and
- * their replies. If a message is lost, a few events report their values as absent.
+ * The first watch that requests values is announced to all replicas immediately through the leader, and the announcement is repeated in
+ * session reports and their replies. If an announcement is lost, a few events report their values as absent.
  */
 export class ValueInterest {
   /** True once any watch has requested that its events include znode values. */
@@ -44,7 +44,7 @@ export class ValueInterest {
     this.announce();
   }
 
-  /** Applies the current size limit for the value history to the new tree after the tree is replaced. */
+  /** Called after the tree is replaced. Applies the current size limit for the value history to the new tree. */
   onReplaced(): void {
     if (this.isActive) this.tree().keepValues();
     else if (this.isStarting) this.tree().keepValues(STARTING_BYTES);

@@ -69,7 +69,7 @@ describe('the apply loop', () => {
     }
     loop.onBlocksAppended(null, stale);
     // Install a snapshot of another leader's log up to index 6. That leader's next block covers a different range of indexes than the stale
-    // block.
+    // block that follows index 6.
     const snapshotEnd = { index: 6, term: 2, chain: 7 };
     loop.restart(newTree(), snapshotEnd);
     const next = blockCodec.seal(snapshotEnd, 2, 'entries', 3, encodeBlockBody(9, [NOTHING]));

@@ -33,8 +33,8 @@ const TURN_BUDGET_MS = 4;
 
 /**
  * Passed to the tree for a block that has no timestamp, so that the tree uses the last timestamp in its own state. Passing the last
- * timestamp that this loop has seen would not be deterministic, because that value depends on where replay began and on blocks that had no
- * effect.
+ * timestamp that this loop has seen would not be deterministic: that value depends on where replay began, and it may come from a block that
+ * had no effect.
  */
 const NO_TIMESTAMP = 0;
 
@@ -53,7 +53,10 @@ export class ApplyLoop {
   /** True if applied blocks have not been reported to `onProgress` yet. */
   private hasUnreportedProgress = false;
   private unreportedEntries = 0;
-  /** The components that have paused the apply loop. While this set is not empty, no entry is applied, even in the middle of a block. */
+  /**
+   * The components that have paused the apply loop. While this set is not empty, no entry is applied. The loop may be paused in the middle
+   * of a block.
+   */
   private readonly holders = new Set<object>();
   /** True once this tick's time budget is used up. */
   private isSpent = false;
@@ -122,8 +125,8 @@ export class ApplyLoop {
   }
 
   /**
-   * Restarts from an installed snapshot and drops all unapplied blocks. Even blocks beyond the snapshot can be dropped: they belong to the
-   * discarded log, because Raft accepts no new blocks before this call.
+   * Restarts from an installed snapshot and drops all unapplied blocks. Even blocks beyond the snapshot can be dropped. Raft accepts no new
+   * blocks before this call, so all of those blocks belong to the discarded log.
    */
   restart(tree: TreeApi, position: LogPosition): void {
     this.tree = tree;

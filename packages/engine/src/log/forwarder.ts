@@ -6,11 +6,11 @@ import type { SlowRequests } from './slow-requests';
 
 /** The submitter of an entry, which is notified of its outcome. */
 export interface EntryOwner {
-  /** The caller on the owner's connection, or undefined if the owner serves several connections. */
+  /** The caller that uses this owner's connection, or undefined if the owner serves several connections. */
   readonly caller?: Caller | undefined;
   /** Called before the entry is applied on this replica. Returns false to postpone it to the next tick. */
   beforeApplied?(requestId: number): boolean;
-  /** Called after the entry is applied on this replica. `outcome` is reused, so copy anything that is retained. */
+  /** Called after the entry is applied on this replica. The `outcome` object is reused, so copy any data that is needed after this call. */
   onApplied(requestId: number, zxid: number, outcome: Outcome): void;
   /** Called if the outcome is unknown because an installed snapshot skipped the entry. */
   onOutcomeUnknown(requestId: number): void;
@@ -20,7 +20,7 @@ interface SentGroup {
   readonly firstNumber: number;
   readonly count: number;
   bytes: Uint8Array;
-  /** When this group of entries was completed, and when it was last sent to the leader. */
+  /** When this group of entries was assembled (`cameMs`), and when it was last sent to the leader (`sentMs`). */
   readonly cameMs: number;
   sentMs: number;
   /** The party that may withdraw this group of entries. A withdrawn group is replaced by a no-op with the same entry number. */
@@ -65,7 +65,7 @@ export class Forwarder {
   private readonly builder = new EntryGroupBuilder();
   /** A separate builder for the no-ops that replace withdrawn groups. */
   private readonly noopBuilder = new EntryGroupBuilder();
-  /** Owners and request IDs of unapplied entries, in rings indexed by entry number. The size is a power of two. */
+  /** Owners and request IDs of unapplied entries, in ring buffers indexed by entry number. The size of the buffers is a power of two. */
   private owners: (EntryOwner | null)[] = new Array<EntryOwner | null>(1024).fill(null);
   private requestIds = new Float64Array(1024);
   private nextNumber = 1;
@@ -84,7 +84,7 @@ export class Forwarder {
   /** The entry number from which the leader last requested a resend, or 0 after a full resend. */
   private resentFrom = 0;
   private lastProgressMs = 0;
-  /** Number of unapplied entries that their owners may withdraw or have withdrawn. Each such entry is in a group of its own. */
+  /** Number of unapplied entries that their owners can withdraw or have already withdrawn. Each such entry is in a group of its own. */
   withdrawablePending = 0;
   private currentEpoch = NO_EPOCH;
 
@@ -96,7 +96,10 @@ export class Forwarder {
     private readonly slow: SlowRequests,
   ) {}
 
-  /** The epoch of forwarded entries, or 0 until it is chosen. */
+  /**
+   * The epoch of the forwarded entries, which distinguishes this process from earlier processes with the same replica ID. 0 until the epoch
+   * is chosen.
+   */
   get epoch(): number {
     return this.currentEpoch;
   }
@@ -157,9 +160,10 @@ export class Forwarder {
   }
 
   /**
-   * Queues a withdrawable entry in its own group and returns its number. `withdraw` cancels the entries that are valid only while this
-   * replica is the leader, and `withdrawEntry` cancels a single entry for its owner. A cancelled entry is replaced by a no-op with the same
-   * number. If the original was already sent, whichever of the two is logged first takes effect.
+   * Queues a withdrawable entry in its own group and returns the entry's number. There are two ways to withdraw: `withdraw` cancels all
+   * entries that are valid only while this replica is the leader, and `withdrawEntry` cancels a single entry at its owner's request. A
+   * cancelled entry is replaced by a no-op with the same number. If the original entry was already sent, either it or the no-op takes
+   * effect, whichever is logged first.
    */
   addWithdrawable(owner: EntryOwner, requestId: number, entry: EntryFields, payload: Uint8Array, by: Withdrawer = 'leader'): number {
     this.cut();
@@ -186,8 +190,8 @@ export class Forwarder {
   }
 
   /**
-   * Returns the index of the first group in `sent` that does not end before `number`. Uses binary search because thousands of entries may
-   * be withdrawn at once.
+   * Returns the index of the first group in `sent` that contains entry `number` or a later entry. Uses binary search because thousands of
+   * entries may be withdrawn at once.
    */
   private indexOf(number: number): number {
     let low = this.sentHead;
@@ -243,8 +247,8 @@ export class Forwarder {
   }
 
   /**
-   * Sends groups while the in-flight window has space. A group counts as sent even if there is no leader, because it is resent when a
-   * leader is elected.
+   * Sends groups while the in-flight window has space. A group counts as sent even if there is no leader, because the group is resent after
+   * a leader is elected.
    */
   private sendWithinWindow(): void {
     if (this.currentEpoch === NO_EPOCH) return;
@@ -285,7 +289,7 @@ export class Forwarder {
     if (this.isSending && nowMs - this.lastProgressMs >= RESEND_AFTER_MS) this.resend(nowMs);
   }
 
-  /** Called before an entry from this replica is applied. Returns false if its owner needs to postpone it. */
+  /** Called before an entry from this replica is applied. Returns false if the entry's owner needs the entry to be postponed. */
   beforeOwnEntry(number: number): boolean {
     if (number !== this.firstPending || number >= this.nextNumber) return true;
     const slot = number & (this.owners.length - 1);

@@ -4,14 +4,14 @@ import { CLOCK_TOLERANCE_MS } from './voter-clocks';
 import type { ClockEvidence } from './voter-clocks';
 
 /**
- * Log time (the timestamp of log entries) catches up with the wall clocks gradually: by at most this fraction of the elapsed monotonic
- * time, plus a fixed slack.
+ * Limits how fast log time (the timestamps of log entries) catches up with the wall clocks. The correction is at most this fraction of the
+ * elapsed monotonic time, plus a fixed slack.
  */
 const SLEW_RATE = 0.1;
 const SLEW_SLACK_MS = 10_000;
 /**
- * If a majority of the voters' clocks does not agree with the leader's clock, an error in cluster time is corrected only if it exceeds this
- * threshold. The threshold is high because the peers' readings lag by the network delay.
+ * If the leader's clock is not confirmed by a majority of the voters, an error in cluster time (log time plus the clock offset) is
+ * corrected only if the error exceeds this threshold. The threshold is high because the peers' clock readings lag by the network delay.
  */
 const DISPUTED_ERROR_MS = 10_000;
 /**
@@ -38,8 +38,8 @@ export interface LogClockDeps {
 }
 
 /**
- * Chooses the timestamps (log time) of the blocks that a leader appends. The age of TTL znodes and request IDs is measured in log time. The
- * timestamps that clients see are log time plus the clock offset, which is 0 below feature level 4. See "Time" in DESIGN.md.
+ * Chooses the timestamps (log time) of the blocks that a leader appends. The age of TTL znodes and request IDs is measured in log time.
+ * Clients see cluster time, which is log time plus the clock offset. The offset is 0 below feature level 4. See "Time" in DESIGN.md.
  */
 export class LogClock {
   /**
@@ -76,8 +76,8 @@ export class LogClock {
   }
 
   /**
-   * Returns true if blocks can be timestamped. A new leader must first apply the log that it inherited, which may change the log time and
-   * the clock offset.
+   * Returns true if blocks can be timestamped. A new leader must first apply the log that it inherited, because those entries may change
+   * the log time and the clock offset.
    */
   canStamp(): boolean {
     if (this.isStamping) return true;
@@ -110,7 +110,7 @@ export class LogClock {
     return { timeMs: this.lastMs, clockOffsetMs: this.offsetMs };
   }
 
-  /** Leader only: returns how far cluster time is ahead of the voters' clocks, or a negative value if it is behind. */
+  /** Leader only: returns how far cluster time is ahead of the voters' clocks. The result is negative if cluster time is behind. */
   errorMs(): number {
     const nowMs = this.deps.nowMs();
     const { lastTimeMs } = this.deps.tree();
@@ -157,7 +157,10 @@ export class LogClock {
     return Math.max(this.lastMs, this.referenceMs + (nowMs - this.referenceAtMs));
   }
 
-  /** Returns the wall-clock time to follow. If the voters' clocks allow a range, picks the time closest to `expectedMs`. */
+  /**
+   * Returns the wall-clock time that cluster time should follow. If the voters' clocks disagree and give only a range, picks the time in
+   * that range closest to `expectedMs`.
+   */
   private targetMs(evidence: ClockEvidence, expectedMs: number): number {
     if (evidence.type === 'disputed') return clamp(expectedMs, evidence);
     if (evidence.type === 'confirmed') return evidence.wallMs;

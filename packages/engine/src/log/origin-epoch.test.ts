@@ -106,7 +106,7 @@ test('an epoch exceeds all epochs in the state and those of earlier starts', () 
   for (let boots = 1; boots < 50; boots += 1) {
     const epoch = epochAbove({ ...volume, epoch: volume.epoch + boots, boots }, last);
     expect(epoch).toBeGreaterThan(Math.max(last, before));
-    // Only every third process start writes an entry, so the state does not record the other epochs.
+    // Only every third process start writes an entry, so the state does not record the epochs of the other starts.
     if (boots % 3 === 0) last = epoch;
     before = epoch;
   }

@@ -38,9 +38,9 @@ const ACCEPTED: GroupVerdict = { taken: true };
 const BLOCK_ENTRIES_MAX = 4_096;
 
 /**
- * Runs on the leader and batches the groups of entries that replicas forward into log blocks. Everything that arrives while one block is
- * being committed forms the next block, but a full block does not wait. Each block costs every replica an fsync and at least three
- * messages, so batching raises throughput. A write that arrives on its own is not delayed. See DESIGN.md.
+ * Runs on the leader and builds log blocks from the groups of entries that replicas forward. All groups that arrive while one block is
+ * being committed form the next block. A full block is proposed without waiting for that commit. Each block costs every replica an fsync
+ * and at least three messages, so batching raises throughput. A write that arrives on its own is not delayed. See DESIGN.md.
  */
 export class Proposer {
   private waiting: WaitingGroup[] = [];
@@ -60,7 +60,7 @@ export class Proposer {
     private readonly onProposed: (entries: number, bytes: number) => void,
   ) {}
 
-  /** Drops waiting groups when leadership begins or ends. The replicas that forwarded them resend them to the current leader. */
+  /** Drops the waiting groups when leadership begins or ends. Each replica resends its dropped groups to the current leader. */
   reset(): void {
     this.waiting = [];
     this.waitingBytes = 0;
@@ -72,7 +72,8 @@ export class Proposer {
   }
 
   /**
-   * True if one entry is waiting and the last block also had just one, so waiting for the end of the tick is unlikely to improve batching.
+   * True if exactly one entry is waiting and the last block also had only one entry. In that case, waiting for the end of the tick is
+   * unlikely to improve batching.
    */
   get hasSingleWrite(): boolean {
     return this.lastBlockEntries === 1 && this.waiting.length === 1 && this.waiting[0]?.count === 1;
@@ -135,8 +136,9 @@ export class Proposer {
   }
 
   /**
-   * Builds the next block once the previous block is committed. The previous block need not be on this replica's own disk, which may be
-   * hung. A full block does not wait for the commit: it is built as soon as the local disk has caught up.
+   * Builds the next block once the previous block is committed. This does not wait for the previous block to reach this replica's own disk,
+   * because the disk may be hung. If enough entries are waiting to fill a block, that block is built without waiting for the commit, as
+   * soon as the local disk has caught up.
    */
   pump(): void {
     while (

@@ -8,7 +8,7 @@ import { truncatePath } from './truncate-path';
 const REPORTS_MAX = 10;
 const REPORT_WINDOW_MS = 10_000;
 
-/** Timing data for a local client's write, available when it is applied. */
+/** Timing data for a local client's write. The data is available once the write is applied. */
 export interface AppliedWrite {
   /** The encoded group that contains the write, and the write's entry number. */
   readonly group: Uint8Array;

@@ -14,13 +14,13 @@ export type ClockEvidence =
   /** The clocks of a majority of voters, including this replica, agree with this replica's clock. */
   | { readonly type: 'confirmed'; readonly wallMs: number }
   /**
-   * The clocks disagree. Provided that a majority of them is correct, the true time is in this range. `isComplete` is true if every voter
-   * has reported its clock.
+   * The clocks disagree. If a majority of the clocks is correct, the true time is between `minMs` and `maxMs`. `isComplete` is true if
+   * every voter has reported its clock.
    */
   | { readonly type: 'disputed'; readonly minMs: number; readonly maxMs: number; readonly isComplete: boolean }
   /**
-   * Fewer than a majority of the voters have reported their clocks, for example because the peers run a release that does not report its
-   * time.
+   * Fewer than a majority of the voters have reported their clocks, for example because the peers run a version that does not send clock
+   * readings.
    */
   | { readonly type: 'unverified'; readonly wallMs: number };
 
@@ -52,8 +52,8 @@ export class VoterClocks {
       times.push(timeMs);
     }
     times.sort((one, other) => one - other);
-    // Assuming that most clocks are correct, any majority of the readings contains a correct one, which bounds the true time from both
-    // sides.
+    // If most clocks are correct, any majority of the readings contains a correct reading. This gives both a lower and an upper bound for
+    // the true time.
     const minMs = times[times.length - majority];
     const maxMs = times[majority - 1];
     if (minMs === undefined || maxMs === undefined) return { type: 'unverified', wallMs };

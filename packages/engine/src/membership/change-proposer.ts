@@ -26,11 +26,14 @@ export interface ChangeProposerDeps {
 /** Maximum number of membership change requests whose replies are remembered in one term. */
 const REMEMBERED_MAX = 100;
 /**
- * A membership change is rejected only after a quorum has been unreachable for this many polls (50 ms apart). This rules out that the peers
- * only seem unreachable because this replica was paused.
+ * A membership change is rejected only after a quorum has been unreachable for this many polls (50 ms apart). The delay is needed because
+ * peers can briefly appear unreachable after this replica was paused.
  */
 const NO_QUORUM_POLLS = 3;
-/** Number of polls to wait for the first report from a member that has just started or just found this leader. */
+/**
+ * Number of polls to wait for a member's first report of its supported feature level, if the member has just started or just found this
+ * leader.
+ */
 const NO_REPORT_POLLS = 20;
 
 /** The leader's side of a membership change: validates each request and proposes it at most once. */
@@ -55,7 +58,7 @@ export class ChangeProposer {
 
   /**
    * Handles a request and returns the reply, or null if the requester should retry with the current leader. Requests from other terms are
-   * ignored; the requester determines their outcome. Must not be called from within a Raft step.
+   * ignored, and the requester must find out their outcome itself. Must not be called from within a Raft step.
    */
   take(from: ReplicaId, term: number, token: number, change: MembershipChange, isMember: boolean): MembershipReply | null {
     const { host } = this;
@@ -107,8 +110,8 @@ export class ChangeProposer {
       return null;
     }
     host.step({ type: 'proposeConfig', config });
-    // Raft validates the change again when it is proposed, and may reject it if this process was paused in between. The requester then
-    // retries.
+    // Raft validates the change again when it is proposed, and may reject it if this process was paused since the first validation. The
+    // requester then retries.
     if (raft.config !== config) return null;
     return this.remember(key, buildReply(0, '', raft.configIndex, raft.term));
   }
@@ -160,8 +163,8 @@ export class ChangeProposer {
   }
 
   /**
-   * Returns true if the request has been blocked for at least `polls` polls. Several polls are required because, after a pause of this
-   * process, it takes a few polls to read the peers' messages.
+   * Returns true if the request has been blocked for at least `polls` polls. A single poll is not enough, because after a pause this
+   * process needs a few polls to read the peers' messages.
    */
   private hasPersisted(key: string, polls = NO_QUORUM_POLLS): boolean {
     const since = this.blockedSince.get(key) ?? this.polls;
@@ -170,14 +173,15 @@ export class ChangeProposer {
     return this.polls - since >= polls;
   }
 
-  /** Counts one poll, which is the unit in which a request's waiting time is measured. Must be called periodically. */
+  /** Increments the poll counter, which measures how long requests have been waiting. Must be called periodically. */
   poll(): void {
     this.polls += 1;
   }
 
   /**
-   * Returns the next voter to try as the new leader, among those that remain after the change, preferring the longest log. Each voter is
-   * tried once, because writes stall during a transfer. After all have been tried, returns null and starts over.
+   * Returns the next voter to try as the new leader. Only voters that remain after the change are considered, and the one with the longest
+   * log is preferred. Each voter is tried once, because writes stall during a transfer. After all voters have been tried, returns null, and
+   * the next call starts over.
    */
   private successor(raft: Raft, requested: ClusterConfig): ReplicaId | null {
     const stays = (id: ReplicaId): boolean => requested.members.some((member) => member.id === id && member.voter);

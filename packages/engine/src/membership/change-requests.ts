@@ -19,12 +19,12 @@ interface Request {
   readonly fail: Fail;
   /** The last membership version known not to include this change. */
   versionBefore: number;
-  /** The term in which the request was sent, or 0 if no leader can have proposed it. */
+  /** The term in which the request was sent, or 0 if it is certain that no leader has proposed the change. */
   term: number;
   sentMs: number;
   /** The log position at which the leader proposed the change. */
   placed: { readonly index: number; readonly term: number } | null;
-  /** True while determining whether a previous leader proposed the change. */
+  /** True while this replica is determining whether a previous leader proposed the change. */
   isResolving: boolean;
 }
 
@@ -148,7 +148,8 @@ export class ChangeRequests {
 
   /**
    * Resolves pending requests after this replica learns that the committed `config` excludes it. This is needed because a removed replica
-   * never applies that configuration itself. A request with an expected version succeeds only if the leader's reply was received.
+   * never applies that configuration itself. A request that specifies an expected membership version is reported as successful only if the
+   * leader's reply was received.
    */
   onRemoved(config: ClusterConfig, version: number): void {
     for (const request of [...this.requests]) {
@@ -166,7 +167,7 @@ export class ChangeRequests {
     return this.requests.size > 0;
   }
 
-  /** Fails the requests that no leader has received, which therefore had no effect. */
+  /** Fails the requests that no leader has received. Such requests have had no effect. */
   failUnsent(message: string): void {
     for (const request of [...this.requests]) if (request.term === 0) this.failed(request, ErrorCode.CONNECTIONLOSS, message);
   }

@@ -29,9 +29,9 @@ export function hasJoint(tree: Pick<TreeApi, 'featureLevel'>): boolean {
 }
 
 /**
- * Returns the configuration that promotes the next caught-up learner, or null if there is none. Promoting the last new learner also removes
- * the voters being replaced. A learner whose incarnation (data directory ID) is not known yet never counts as caught up, because its match
- * index may belong to an earlier member with the same ID.
+ * Returns the configuration that promotes the next caught-up learner, or null if there is no such learner. The configuration that promotes
+ * the last new learner also removes the voters that are being replaced. A learner whose incarnation (data directory ID) is not known yet
+ * never counts as caught up, because its match index may belong to an earlier member with the same replica ID.
  */
 export function promotion(raft: Raft): ClusterConfig | null {
   const { config } = raft;
@@ -75,8 +75,8 @@ export function replacement(config: ClusterConfig, probe: { replica: ReplicaId; 
 }
 
 /**
- * Returns an error message if the change needs a higher feature level, or null. The replica that receives the request performs this check,
- * because a leader that runs an older version would ignore the fields that it does not know and apply only part of the change.
+ * Returns an error message if the change needs a higher feature level, or null. This check runs on the replica that receives the request,
+ * not on the leader, because a leader that runs an older version would ignore unknown fields and apply only part of the change.
  */
 export function levelBlocker(change: MembershipChange, allowsJoint: boolean): string | null {
   return isExtended(change) && !allowsJoint ? `observers and voter replacement require ${LEVEL_NEEDED}` : null;

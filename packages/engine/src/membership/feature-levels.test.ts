@@ -93,7 +93,7 @@ test('an older replica that was down when the feature level was raised stops rep
   for (const replica of cluster.replicas) restart(cluster, replica, FEATURE_LEVEL_NEWEST);
   const away = cluster.replicas.find((replica) => replica !== cluster.leader) as TestReplica;
   cluster.clock.run(500);
-  // Kill the replica. Its last report of its supported feature level is still recent enough to count.
+  // Kill the replica. Its last report of the feature level that it supports is still recent enough to be used.
   away.kill();
   const requester = cluster.replicas.find((replica) => replica !== away) as TestReplica;
   expect(codeOf(cluster, requestChange(requester, raise()))).toBe(0);

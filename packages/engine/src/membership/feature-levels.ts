@@ -27,10 +27,10 @@ const REPORT_MAX_AGE_MS = 2_000;
 const INITIAL_LEVEL = 1;
 
 /**
- * Raises the replicated feature level. Entries are applied and snapshots are written according to that level, not according to the running
- * version. Replicas that run different versions therefore keep identical state, and a downgrade is possible until an operator raises the
- * level. A version that does not support the new level cannot read the log block that raises it, and stops there instead of applying
- * entries incorrectly.
+ * Raises the replicated feature level. That level, not the running version, determines how entries are applied and snapshots are written.
+ * Replicas that run different versions therefore keep identical state, and a downgrade is possible until an operator raises the level. A
+ * version that does not support the new level cannot read the log block that raises the level, so it stops at that block instead of
+ * applying entries incorrectly.
  */
 export class FeatureLevels {
   private readonly reported = new Map<ReplicaId, { readonly level: number; readonly atMs: number }>();

@@ -29,11 +29,11 @@ interface PendingProbe {
 }
 
 /**
- * Runs on the leader and admits a new incarnation (data directory) of a member: a newly added replica, or a replica that has lost its data
- * directory.
+ * Runs on the leader and admits a new incarnation (data directory) of a member. The member is either a newly added replica or a replica
+ * that has lost its data directory.
  *
- * Admission revokes the previous incarnation's vote, and a process may have been started with the wrong ID. The process must therefore echo
- * a challenge sent to the member's registered address, and the previous incarnation must be unreachable.
+ * Admission revokes the previous incarnation's vote, so a process that was started with the wrong replica ID must not be admitted. The new
+ * process must therefore echo a challenge sent to the member's registered address, and the previous incarnation must be unreachable.
  */
 export class IncarnationAdmission {
   private readonly challenges = new Map<ReplicaId, { readonly address: string; readonly challenge: number }>();

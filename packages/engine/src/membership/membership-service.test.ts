@@ -237,7 +237,8 @@ test('a wiped initial member started with --join rejoins instead of bootstrappin
   expect(client.do(create('/after')).code).toBe(0);
   testCluster.untilConverged();
   testCluster.assertHealthy();
-  // A replica that may only join a cluster does not bootstrap one even if it knows no peers, both before and after the leader reaches it.
+  // A replica that may only join a cluster never bootstraps one, even if it knows no peers. Check this both before and after the leader
+  // reaches the replica.
   const alone = grown({ joinsOnly: true, initialMembers: [{ id: 1, peerAddress: 'r1:7420', clientAddress: 'r1:7410' }] });
   for (const id of [2, 3]) alone.testCluster.partition(1, id);
   alone.testCluster.clock.run(5_000);
@@ -260,7 +261,7 @@ test('a wiped initial member that bootstrapped its own cluster does not count to
   testCluster.clock.run(2_000);
   expect(client.answers.some(({ id, code }) => id === 2 && code === 0)).toBe(false);
   expect(leader?.engine?.status()).toMatchObject({ commitIndex: before });
-  // The replica with the empty data directory cannot help elect a leader with its vote either.
+  // The replica with the empty data directory cannot vote either, so the other replicas elect no leader.
   expect(testCluster.replicas.filter((replica) => replica !== fresh && replica.engine?.status().role === 'leader')).toEqual([]);
   expect(leader?.logLines.some((line) => line.includes('ignoring a replica whose data directory'))).toBe(true);
 });

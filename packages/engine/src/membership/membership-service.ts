@@ -51,7 +51,7 @@ export interface MembershipServiceDeps {
   keepConnected(peer: ReplicaId, untilMs: number): void;
   /** Returns the address in use for a peer. */
   addressOf(peer: ReplicaId): string | undefined;
-  /** Called when this replica learns that it was removed, after the request that removed it is answered. */
+  /** Called after this replica has learned of its own removal and has answered the request for that removal. */
   onRemoved(): void;
   /** Returns a random number in [0, 1). */
   random(): number;
@@ -85,11 +85,11 @@ export class MembershipService {
   private wasRemoved = false;
   /** The current or most recent leader. */
   private lastLeader: ReplicaId | null = null;
-  /** Removed members, each with the time until which removal notices are sent to it. Used only on the leader. */
+  /** For each removed member, the time until which removal notices are sent to that member. Used only on the leader. */
   private readonly removalNotices = new Map<ReplicaId, number>();
   /**
-   * Removed members and the time when each removal was applied. Every replica tracks them, because the leader that removed them may fail
-   * before notifying them.
+   * For each removed member, the time when its removal was applied. Every replica tracks this, because the leader may fail before it
+   * notifies the removed member.
    */
   private readonly removedAtMs = new Map<ReplicaId, number>();
   /** The last term in which this replica, as leader, resent removal notices. */
@@ -159,7 +159,8 @@ export class MembershipService {
   }
 
   /**
-   * Like `UnaryCalls.whenFresh`, but fails early if this replica has no leader, because another replica may still be in contact with one.
+   * Like `UnaryCalls.whenFresh`, but fails early if this replica has no leader. The caller can then try another replica, which may still be
+   * in contact with a leader.
    */
   private whenFresh(consistency: ReadConsistency, fail: Fail, then: () => void): void {
     const entry = { fail };
@@ -232,7 +233,7 @@ export class MembershipService {
     // If this replica's ID is listed, even without an incarnation (data directory ID), the replica is being added again rather than
     // removed.
     if (config.members.some(({ id }) => id === replica)) return;
-    // Ignore a delayed removal notice that a later change has undone.
+    // Ignore a delayed removal notice if a later membership change has undone the removal.
     if (version < versionOf(this.host.tree())) return;
     if (!this.wasRemoved) {
       this.wasRemoved = true;
@@ -303,7 +304,7 @@ export class MembershipService {
     }
   }
 
-  /** Sends the membership to unresponsive members, whose log or settings may have outdated addresses. */
+  /** Sends the membership to unresponsive members, because their logs or settings may contain outdated addresses. */
   private announceToUnresponsive(): void {
     const { replica, transport } = this.host;
     const raft = this.host.raft();

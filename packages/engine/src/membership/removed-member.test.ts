@@ -3,7 +3,7 @@ import { TestClient, create } from '../testing/test-cluster';
 
 test('a replica that was removed while down is notified whenever it reconnects', () => {
   const { testCluster, leader, follower, other } = cluster();
-  // At startup, a replica knows for certain only the membership in its snapshot.
+  // Make the replica take snapshots often, because at startup a replica knows for certain only the membership that is in its snapshot.
   other.crash();
   other.overrides = { snapshotEveryEntries: 10 };
   other.start();

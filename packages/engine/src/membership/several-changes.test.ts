@@ -115,7 +115,7 @@ test.each<[string, Partial<MembershipChange>]>([
   expect(list(testCluster, follower).version).toBe(0);
 });
 
-/** Makes the replica decode membership changes as the released version does, which skips newer fields. */
+/** Makes the replica skip newer fields when it decodes membership changes, as the released version does. */
 function readsAsReleased({ engine }: TestReplica): void {
   const onPeerMessage = engine?.onPeerMessage.bind(engine);
   if (engine === null || onPeerMessage === undefined) throw new Error('no engine');

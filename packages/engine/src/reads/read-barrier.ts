@@ -55,7 +55,9 @@ export class ReadBarrier {
     this.requestReadIndex(token);
   }
 
-  /** Handles the result of a read index request. A null index means that the request failed; `retry` repeats it. */
+  /**
+   * Handles the result of a read index request. A null index means that the request failed; a later call to `retry` repeats the request.
+   */
   onReady(token: number, index: number | null): void {
     const waiters = this.inFlight.get(token);
     if (waiters === undefined) return;

@@ -34,7 +34,7 @@ function withMany(): { cluster: TestCluster; leader: number; slow: Operation; mo
   const owner = new TestClient(cluster).open(leader, TIMEOUT_MS);
   const { zxid } = owner.do(create('/many'));
   owner.do(create('/small'));
-  // A handcrafted page token older than all children, so the read scans all of them and returns an empty page.
+  // This handcrafted page token is older than all children, so the read scans every child and returns an empty page.
   const pageToken = Uint8Array.of(1, zxid, 0, 0, 0);
   const slow: Operation = { type: 'getChildren', path: '/many', watch: false, pageSize: 1, pageToken };
   for (let at = 0; at < CHILDREN; at += 4_000) {
@@ -159,7 +159,8 @@ test('P2 P6 setWatches replays a long history over several ticks from one state,
   expect(zxids).toEqual([...zxids].sort((a, b) => a - b));
   const answered = client.received.filter((line) => line.startsWith('answer'));
   expect(answered).toEqual([set, setMore, read, write].map((id) => `answer ${id}`));
-  // The other client's write was applied after the replay, and its event precedes the response that shows it.
+  // The other client's write was applied after the missed events were replayed. Its event arrives before the response that reflects the
+  // write.
   expect(client.received.indexOf('created /many/other')).toBeLessThan(client.received.indexOf(`answer ${write}`));
   // A watch set by one setWatches request must not fire before the next request finishes, or the next request would replay the same event.
   expect(client.received.indexOf('created /many/other')).toBeGreaterThan(client.received.indexOf(`answer ${setMore}`));

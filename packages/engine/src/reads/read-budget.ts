@@ -1,6 +1,9 @@
 /** Read budget per tick. One unit is a simple read of about 2 µs, so the budget is about 8 ms. */
 export const READ_WORK_PER_TURN = 4_000;
-/** The number of znodes scanned, and the number of response bytes, that each count as one unit of the read budget. */
+/**
+ * One unit of the read budget is charged for this many znodes scanned (`ROWS_PER_UNIT`), or for this many response bytes
+ * (`BYTES_PER_UNIT`).
+ */
 const ROWS_PER_UNIT = 16;
 const BYTES_PER_UNIT = 16 * 1024;
 
@@ -10,8 +13,8 @@ export function readWork(rows: number, responseBytes: number): number {
 }
 
 /**
- * Per-session rate limit for reads that block the apply loop because they precede a write of their session. The limit corresponds to
- * scanning 1,000,000 znodes per second. Further reads are rejected.
+ * Per-session rate limit for reads that block the apply loop. A read blocks the loop if it must run before a later write of the same
+ * session is applied. The limit corresponds to scanning 1,000,000 znodes per second. Further reads are rejected.
  */
 const BLOCKING_WORK_PER_SECOND = 62_500;
 /** Per-tick limit for reads that block the apply loop. */
@@ -41,9 +44,9 @@ export interface WaitingReader {
 }
 
 /**
- * The per-tick budget for all reads, counted in work units instead of time. It is needed because one frame can hold thousands of expensive
- * reads. When the budget is spent, readers wait and are served round-robin. Waiting readers and new readers each get a full budget per
- * tick, so neither starves the other.
+ * The per-tick budget for all reads, counted in work units instead of time. The budget is needed because one frame can hold thousands of
+ * expensive reads. When the budget is spent, readers wait and are served round-robin. In each tick, the waiting readers share one full
+ * budget and new readers share another, so neither group starves the other.
  */
 export class ReadBudget {
   private work = 0;

@@ -48,8 +48,8 @@ export class DigestGuard {
   }
 
   /**
-   * Returns the state checksums to send with the next heartbeat. Also compares the checksums that peers sent before this replica had
-   * reached the corresponding zxid.
+   * Returns the state checksums to send with the next heartbeat. Also compares any peer checksums that could not be compared earlier
+   * because this replica had not yet reached their zxid.
    */
   report(): DigestReport {
     const checkpoints = this.host.tree().checkpoints();

@@ -19,8 +19,9 @@ export interface DivergenceDeps {
  * Handles a diverged state (P11). The replica stops serving, transfers leadership, deletes the snapshots that may be affected, and exits,
  * because nothing in its memory can be trusted.
  *
- * The restart rebuilds the state from the last snapshot before the divergence and the log after it, so the replica can vote immediately. If
- * the log does not reach back to such a snapshot, the replica gets its state from the leader and does not vote until then.
+ * After the restart, the replica rebuilds its state from the last snapshot before the divergence and the log after that snapshot, so it can
+ * vote immediately. If the log does not reach back to such a snapshot, the replica gets its state from the leader and does not vote until
+ * then.
  */
 export class Divergence {
   private startedAtMs: number | null = null;

@@ -126,7 +126,7 @@ test('a later recovery starts above every zxid that an earlier recovery can have
     expect(begun).toBeGreaterThan(highest);
     highest = after(begun, 4_000);
   }
-  // The first zxid is higher than the data's even if the wall clock is far behind the time of the data.
+  // The first zxid is higher than every zxid in the data, even if the wall clock is far behind the data's timestamps.
   const late = firstZxid(highest, savedMs, beganMs - 1_000 * day);
   expect(late).toBeGreaterThan(highest + 2 ** 39);
 });

@@ -32,8 +32,9 @@ export interface RescuedDataDir extends RescuedState {
 }
 
 /**
- * A recovered cluster derives its first zxid from the wall clock, so that zxids, session IDs, cursors and fencing tokens never repeat. No
- * cluster sustains a million writes per second, so no earlier cluster can have reached that zxid. This scheme works until the year 2290.
+ * A recovered cluster derives its first zxid from the wall clock, so that zxids, session IDs, cursors and fencing tokens never repeat. The
+ * first zxid grows by about a million per second. No cluster sustains that many writes, so no earlier cluster can have reached that zxid.
+ * This scheme works until the year 2290.
  *
  * If the recovered data is newer than the current time, either this clock or the old cluster's clock was wrong. The first zxid is then
  * chosen far above the newest zxid in the data, and still varies with the current time.

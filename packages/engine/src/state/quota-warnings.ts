@@ -8,9 +8,10 @@ export interface QuotaReport {
 }
 
 /**
- * Logs once when a quota limit is exceeded and once when usage falls below it again. Even a hard limit can be exceeded: by writes from
- * streams with `quotaWarnsOnly`, or if the limit was set below the current usage.
- * Only the leader logs, to avoid duplicates. Every replica exports the metric.
+ * Logs once when a quota limit is exceeded, and once when usage falls below the limit again. Even a hard limit can be exceeded, either by
+ * writes from streams with `quotaWarnsOnly` or because the limit was set below the current usage.
+ *
+ * Only the leader logs, to avoid duplicates. Every replica exports the quota metric.
  */
 export class QuotaWarnings {
   private exceeded = new Map<string, QuotaOverrun>();

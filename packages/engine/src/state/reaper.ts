@@ -17,8 +17,8 @@ export interface ReaperDeps {
  * Deletes expired TTL znodes and empty containers. The leader scans for them and proposes their deletion, and each znode is checked again
  * when the entry is applied. Pending proposals are withdrawn if leadership is lost.
  *
- * Expiry is based on log time (the timestamps of log entries), which a wrong wall clock cannot advance far (`log-clock.ts`). Log time
- * stands still without writes, so each scan starts by logging an entry that advances it.
+ * Expiry is based on log time (the timestamps of log entries). A wrong wall clock cannot advance log time by much (see `log-clock.ts`). Log
+ * time advances only with writes, so each scan starts by logging an entry that advances it.
  */
 export class Reaper implements EntryOwner {
   private phase: 'off' | 'resting' | 'proposed' | 'looking' = 'off';
@@ -48,7 +48,7 @@ export class Reaper implements EntryOwner {
     }
   }
 
-  /** Continues the scan after its previous log entry, which advanced the log time or deleted znodes, is applied. */
+  /** Continues the scan after the scan's previous log entry is applied. That entry either advanced the log time or deleted znodes. */
   onApplied(): void {
     if (this.phase === 'proposed') this.phase = 'looking';
   }

@@ -24,16 +24,19 @@ const INTERVAL_MS_MIN = 5_000;
 /** How often disk pressure is checked. */
 const PRESSURE_CHECK_MS = 2_000;
 /**
- * Under disk pressure, a snapshot is taken early if the log since the last snapshot exceeds this multiple of that snapshot's size. At least
- * that much disk space must also be free.
+ * Under disk pressure, a snapshot is taken early if the log since the last snapshot exceeds this multiple of that snapshot's size. The free
+ * disk space must also be at least this multiple of the snapshot's size.
  */
 const PRESSURE_GAIN = 2;
-/** Under disk pressure, a snapshot is also taken after this interval, because the previous one still contains deleted data. */
+/**
+ * Under disk pressure, a snapshot is also taken after this interval, because the previous snapshot may still contain data that has since
+ * been deleted.
+ */
 const PRESSURE_INTERVAL_MS = 30_000;
 
 /**
- * While a state checksum mismatch is unresolved, snapshots are postponed until the log has grown to this multiple of the usual distance
- * between snapshots.
+ * While a state checksum mismatch is unresolved, snapshots are postponed until the log has grown by this multiple of the amount that
+ * normally triggers a snapshot.
  */
 const DISPUTED_DISTANCE_FACTOR = 16;
 
@@ -91,8 +94,8 @@ export class SnapshotSchedule {
   }
 
   /**
-   * Records the feature level of a loaded state in the log store. A level that this version does not support is not recorded, because this
-   * version would then refuse to start.
+   * Takes the feature level from a loaded state and records it in the log store. A level that this version does not support is not
+   * recorded, because this version would then refuse to start.
    */
   private noteLevelOf({ featureLevel }: TreeApi): void {
     if (featureLevel <= this.options.featureLevel) this.log.noteLevel(featureLevel);
@@ -121,7 +124,7 @@ export class SnapshotSchedule {
   }
 
   private serveRequests(): void {
-    // Do not hand out a snapshot while one is being installed, because that snapshot has not been verified yet.
+    // Do not serve requests while a snapshot is being installed, because the snapshot being installed has not been verified yet.
     if (this.installing || this.requests.size === 0 || this.snapshots.isStopped) return;
     const { newest } = this.snapshots;
     for (const request of [...this.requests]) {
@@ -140,8 +143,8 @@ export class SnapshotSchedule {
 
   private isDue(): boolean {
     const { options, events } = this;
-    // Postpone snapshots while a state checksum mismatch is unresolved. A lagging replica could receive the snapshot instead of replaying
-    // the log, and would then confirm a checksum that may be wrong.
+    // Postpone snapshots while a state checksum mismatch is unresolved. A lagging replica could receive a new snapshot instead of replaying
+    // the log. It would then copy this replica's state and confirm its checksum, which may be wrong.
     const isDisputed = events.isDisputed();
     const factor = isDisputed ? DISPUTED_DISTANCE_FACTOR : 1;
     if (events.position().index - this.lastIndex >= factor * options.snapshotEveryEntries) return true;
@@ -169,8 +172,8 @@ export class SnapshotSchedule {
   }
 
   /**
-   * Under disk pressure, keeps only the newest snapshot and takes the next one sooner. Deleting znodes frees no disk space until that next
-   * snapshot, because the log and older snapshots still contain the data.
+   * Under disk pressure, keeps only the newest snapshot and takes the next one sooner. Deleting znodes frees no disk space until the next
+   * snapshot is taken, because the log and older snapshots still contain the deleted data.
    */
   private checkSpace(): void {
     const pressure = this.events.shortage();

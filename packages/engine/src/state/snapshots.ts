@@ -28,9 +28,9 @@ function corrupted(reason: string): SnapshotDefect {
 const REFUSAL_DELAY_MS = 1000;
 
 /**
- * Amount of snapshot data that is built per tick, which takes about 0.5 ms. Building a whole chunk at once would lengthen ticks, and long
- * ticks are preempted when all cores are busy (see services/replica/DESIGN.md). Larger slices would also need a fresh allocation from the
- * operating system each time.
+ * Amount of snapshot data that is built per tick. Building this amount takes about 0.5 ms. Building a whole chunk at once would lengthen
+ * ticks, and the operating system preempts long ticks when all cores are busy (see services/replica/DESIGN.md). Larger slices would also
+ * need a fresh allocation from the operating system each time.
  */
 const SLICES_PER_TURN = 2;
 const SLICE_BYTES = 64 * 1024;
@@ -50,7 +50,7 @@ export class Snapshots {
   private store: SnapshotStore | null = null;
   private taking = false;
   private stopped = false;
-  /** The leader's snapshot that was last rejected for its format, so that the error is logged once. */
+  /** The last snapshot from the leader that was rejected because of its format. It is remembered so that the error is logged only once. */
   private refused: SnapshotMeta | null = null;
   /** Callbacks to run when the snapshot in progress completes, is aborted or fails. */
   private readonly onTaken: (() => void)[] = [];
@@ -176,7 +176,7 @@ export class Snapshots {
       for (const next of this.onTaken.splice(0)) next();
     };
     if (writer === null) {
-      // A snapshot at this index already exists, received from the leader.
+      // A snapshot at this index was already received from the leader.
       end(null, null);
       return;
     }
@@ -214,8 +214,9 @@ export class Snapshots {
   }
 
   /**
-   * Loads the newest complete snapshot that has a valid checksum, and passes null to `done` if there is none. A snapshot in another format
-   * causes an error and is not deleted, because it is newer than any alternative and may be the only copy.
+   * Loads the newest complete snapshot that has a valid checksum, and passes null to `done` if there is none. If a snapshot in another
+   * format is found first, loading fails with an error. That snapshot is not deleted, because it is newer than the remaining snapshots and
+   * may be the only copy of the data.
    */
   loadNewest(options: TreeOptions, done: (error: Error | null, loaded: LoadedSnapshot | null) => void): void {
     const candidates = [...this.opened().list()].sort((a, b) => b.meta.index - a.meta.index);

@@ -7,7 +7,7 @@ const REMEDIES = {
 
 /**
  * Returns the error that stops the only voter of a cluster if its data is damaged. The damage is fatal because no other replica can become
- * leader and repair it.
+ * leader and repair the data.
  */
 export function soleVoterError(cause: string, recoverFrom: keyof typeof REMEDIES): Error {
   return new Error(

@@ -60,9 +60,10 @@ const EPOCH_OFFSET_RANGE = 2 ** 20;
 /**
  * Returns the epoch for this process's forwarded entries. `last` is the newest epoch that the state has recorded for this replica ID.
  *
- * Normally the result is `epochOf`, as in older versions, which keeps a downgrade possible. If a clock was wrong or a replaced data
- * directory is in use again, the result is instead a value above `last` that differs between starts. If an earlier process still has
- * entries in flight with a higher epoch, the forwarder detects them and restarts with an epoch above theirs.
+ * Normally the result is the value of `epochOf`. Older versions use the same value, so a downgrade remains possible. That value may not
+ * exceed `last` if a clock was wrong or a replaced data directory is in use again. The result is then a value above `last` that differs
+ * between starts. If an earlier process still has entries in flight with a higher epoch, the forwarder detects those entries and restarts
+ * with an epoch above theirs.
  */
 export function epochAbove({ incarnation, epoch, boots }: Pick<Recovered, 'incarnation' | 'epoch' | 'boots'>, last: number): number {
   if (epoch > last) return epoch;
@@ -72,8 +73,8 @@ export function epochAbove({ incarnation, epoch, boots }: Pick<Recovered, 'incar
 }
 
 /**
- * The tree's limits must be the same on all replicas, so they are the highest configurable values. The configured limits are enforced at
- * admission (`admission.ts`).
+ * The tree's limits must be the same on all replicas, so they are fixed at the highest configurable values. Each replica enforces its
+ * configured limits when it admits a request (see `admission.ts`).
  */
 const MAX_DATA_BYTES = 64 * 1024 * 1024;
 const MAX_MULTI_PARTS = 1_000_000;
@@ -239,15 +240,18 @@ class DataDirOpener {
       this.done(null, { ...state, logStart: opened.logStart, config: startConfig });
       return;
     }
-    // The snapshot is ahead of the log (a crash interrupted its installation) or conflicts with the log's tail. The snapshot is committed,
-    // so restart the log at its index.
+    // The snapshot is ahead of the log because a crash interrupted the snapshot's installation, or the snapshot conflicts with the log's
+    // tail. The snapshot contains only committed state, so restart the log at the snapshot's index.
     log.resetTo(position, meta.config, (error) => {
       if (error !== null) this.fail(error);
       else this.done(null, { ...state, logStart: position, blocks: [], committed: 0, config: meta.config });
     });
   }
 
-  /** Fetches the state from the peers. Used if the log starts after the newest intact snapshot, so the state cannot be rebuilt locally. */
+  /**
+   * Fetches the state from the peers. Used if there is a gap between the newest intact snapshot and the start of the log, which makes it
+   * impossible to rebuild the state locally.
+   */
   private rebuildFromPeers(opened: FormattedLog, config: ClusterConfig): void {
     const log = opened.store;
     const reason = `the log begins after index ${opened.logStart.index}, but no intact snapshot reaches that index`;
@@ -316,8 +320,8 @@ class DataDirOpener {
   }
 
   /**
-   * Returns true if this replica is the only voter. Data directories of older releases do not record whether it is, so the number of
-   * members is used as a fallback.
+   * Returns true if this replica is the only voter. Older releases did not record this in the data directory, so the number of members is
+   * used as a fallback.
    */
   private isSoleVoter(log: LogStore, members = this.options.joinsOnly ? Infinity : this.options.initialMembers.length): boolean {
     return log.soleVoter ?? members <= 1;

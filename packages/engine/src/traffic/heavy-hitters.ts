@@ -1,6 +1,6 @@
 import type { TrafficShare } from '@grove/wire';
 
-/** Maximum number of tracked names. At this limit, the least frequent half of the names is evicted. */
+/** Maximum number of tracked names (clients or paths). At this limit, the half of the names with the fewest requests is evicted. */
 const NAMES_MAX = 1_000;
 const SESSIONS_MAX = 10;
 
@@ -14,8 +14,8 @@ interface Count {
 }
 
 /**
- * Counts requests by name in bounded memory. The most frequent names are always retained, each with an upper bound on the number of its
- * requests that were not counted.
+ * Counts requests by name (a client or a path) in bounded memory. The most frequent names are always retained. For each name, the class
+ * also keeps an upper bound on the number of requests that were not counted.
  */
 export class HeavyHitters {
   readonly counts = new Map<string, Count>();

@@ -1,6 +1,6 @@
 import type { EngineObserver } from '../ports';
 
-/** Counts client requests during a tick and reports them to the observer at its end. */
+/** Counts client requests during a tick, and reports the counts to the observer at the end of the tick. */
 export class TrafficCounts {
   private reads = 0;
   private writes = 0;

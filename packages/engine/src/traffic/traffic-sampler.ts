@@ -24,11 +24,11 @@ class Period {
 }
 
 /**
- * Estimates the busiest clients and paths on this replica. Requests are sampled at random intervals, and each sample is weighted by its
- * interval, so the estimates are unbiased. For a request that is not sampled, the only overhead is one subtraction.
+ * Estimates the busiest clients and paths on this replica. Requests are sampled at random intervals. Each sample is weighted by the number
+ * of requests in its interval, so the estimates are unbiased. For a request that is not sampled, the only overhead is one subtraction.
  */
 export class TrafficSampler {
-  /** Requests until the next sample, and the weight of that sample. */
+  /** Number of requests that remain until the next sample, and the weight of that sample. */
   private left = 1;
   private sampleWeight = 1;
   /** Mean sampling interval, in requests. */
@@ -50,7 +50,7 @@ export class TrafficSampler {
     if (this.left <= 0) this.sample(field, buffer, start, end, sessionId, caller);
   }
 
-  /** Returns the `limit` clients and paths with the most requests. A limit of 0 means 20. */
+  /** Returns the `limit` clients and paths with the most requests. If `limit` is 0, the default of 20 is used. */
   report(limit: number): Traffic {
     this.rotatePeriod();
     const { now, before } = this;

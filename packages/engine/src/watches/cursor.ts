@@ -2,8 +2,8 @@ import { ByteReader, ByteWriter } from '@grove/wire';
 
 const CURSOR_VERSION = 1;
 /**
- * A cursor ordinal (the position of a change within its zxid) that is greater than any real one. It means that all changes of the zxid were
- * seen.
+ * A special cursor ordinal that means that all changes of the zxid were seen. An ordinal is the position of a change within its zxid, and
+ * this value is greater than any real ordinal.
  */
 export const WHOLE_ZXID = 0xffffffff;
 

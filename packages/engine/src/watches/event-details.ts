@@ -3,15 +3,17 @@ import type { ChangeRecord, EventTypeNumber, TreeApi, ZnodeValue } from '@grove/
 import type { EncodedEventDetails } from '@grove/wire';
 
 /**
- * To find the value that a change wrote, at most this many later changes with the same zxid are examined. If there are more, the value is
- * reported as absent.
+ * Maximum number of later changes with the same zxid that are examined to check whether a change's value was overwritten. If there are more
+ * such changes, the value is reported as absent.
  */
 const SAME_ZXID_MAX = 64;
 
 /**
- * Returns the values that a watcher requested for an event (`wanted` holds `Wanted` bits), or undefined if there are none. The values come
- * from the history of recent values. If that history has dropped the new data and the znode has not been written since, the data is read
- * from the znode itself, whose Stat may then reflect later changes to its children. Unavailable values are marked absent.
+ * Returns the values that a watcher requested for an event, or undefined if there are none. `wanted` is a bit set of `RequestedValues`.
+ *
+ * The values come from the history of recent values. If that history has dropped the data that the change wrote, and the znode has not been
+ * written since, the data is read from the znode itself. The returned Stat may then reflect later changes to the znode's children.
+ * Unavailable values are marked absent.
  */
 export function eventDetails(
   tree: TreeApi,

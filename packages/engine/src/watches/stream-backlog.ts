@@ -11,14 +11,14 @@ const END_GRACE_MS = 5_000;
 /** Limits the total size of the unread responses of all Watch streams. */
 export class StreamBacklog {
   bytes = 0;
-  /** Sinks with unread responses: their backlog at the last count, and when their client last made progress. */
+  /** For each sink with unread responses: its backlog at the last count, and when its client last made progress. */
   private readonly unread = new Map<WatchSink, { bytes: number; progressMs: number; dropMs: number }>();
 
   constructor(private readonly maxBytes: number) {}
 
   /**
-   * Returns true if more may be sent to this sink. If the total backlog exceeds half of the limit, only clients that have read all their
-   * responses are served.
+   * Returns true if more responses may be sent to this sink. If the total backlog exceeds half of the limit, only clients that have read
+   * all their responses are served.
    */
   admits(sink: WatchSink): boolean {
     return this.bytes < this.maxBytes / 2 || (this.bytes < this.maxBytes && !this.unread.has(sink));

@@ -2,7 +2,10 @@ import type { EngineOptions } from '../options';
 import type { Host } from '../ports';
 
 const MIB = 1024 * 1024;
-/** The default limit on watch memory is this fraction of the replica's memory limit, clamped so that it fits in the JavaScript heap. */
+/**
+ * The default limit on watch memory is this fraction of the replica's memory limit. The result is clamped so that the watches fit in the
+ * JavaScript heap.
+ */
 const DEFAULT = { share: 1 / 4, minBytes: 16 * MIB, maxBytes: 1024 * MIB };
 /**
  * Once watch memory reaches this fraction of the limit, clients that already have many watches cannot add more. The remaining memory is
@@ -45,8 +48,8 @@ export class WatchBudget {
   }
 
   /**
-   * True if a watch was rejected in the last five minutes. Current memory usage would not reveal that the limit was reached, because a
-   * rejected client may lose all its watches.
+   * True if a watch was rejected in the last five minutes. Current memory usage is no reliable sign that the limit was reached, because a
+   * rejected client may lose all its watches, which frees their memory.
    */
   get hasRefusedRecently(): boolean {
     return this.deps.nowMs() - this.refusedAtMs < RECENT_MS;
@@ -57,8 +60,8 @@ export class WatchBudget {
   }
 
   /**
-   * Returns true if a client with `ownWatches` watches may add `bytes`. Rejections are logged because ZooKeeper clients receive no error
-   * message.
+   * Returns true if a client that already has `ownWatches` watches may use `bytes` more bytes of watch memory. Rejections are logged
+   * because ZooKeeper clients receive no error message.
    */
   admits(bytes: number, ownWatches: number): boolean {
     const isSmall = ownWatches < SMALL_CLIENT.watches && bytes <= SMALL_CLIENT.requestBytes;

@@ -42,7 +42,10 @@ interface MissedChanges {
   /** The last change to each path, and the last change to its children. */
   readonly last: Map<string, ChangeRecord>;
   readonly lastBelow: Map<string, ChangeRecord>;
-  /** Paths for which a change to the znode itself, or to its children, was already replayed for a persistent watch. */
+  /**
+   * Paths for which a change was already replayed for a persistent watch. `replayedOwn` is for changes to the znode itself, and
+   * `replayedBelow` is for changes to its children.
+   */
   readonly replayedOwn: Set<string>;
   readonly replayedBelow: Set<string>;
   /** True if the access policy or the ACL of a watched znode changed. */
@@ -114,8 +117,8 @@ export function* rearm<W>(
     }
     let stat = tree.lookup(path);
     if (stat !== null && visibility !== Visibility.whole) {
-      // The zxids in the Stat also reflect changes that the reader is not allowed to see, so use the visible changes from the change
-      // history instead. If the history is incomplete, fire the watch so that the client reads again.
+      // The zxids in the Stat also reflect changes that the reader is not allowed to see, so derive the zxids from the visible changes in
+      // the change history instead. If the history is incomplete, fire the watch so that the client reads the znode again.
       const pzxid = complete ? (missed.lastBelow.get(path)?.zxid ?? stat.czxid) : tree.appliedZxid;
       stat = { ...stat, pzxid, mzxid: visibility === Visibility.name ? stat.czxid : stat.mzxid };
     }
@@ -161,8 +164,8 @@ function emptyMissed(): MissedChanges {
 }
 
 /**
- * Replays missed events for persistent watches as they would have been delivered live. A temporary watch table ensures one event per change
- * even if several watches match, and needs only one pass over the history.
+ * Replays missed events for persistent watches as they would have been delivered live. Using a temporary watch table produces one event per
+ * change even if several watches match, and requires only one pass over the history.
  */
 function* replayMissed(
   request: SetWatches,

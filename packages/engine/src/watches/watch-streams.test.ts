@@ -14,7 +14,10 @@ import { WatchStreams } from './watch-streams';
 const HISTORY_BYTES = 110;
 const WHOLE_ZXID = 0xffffffff;
 
-/** What a stream received: all event paths and, for each response, the event count so far and the reported position. */
+/**
+ * What a stream has received: the paths of all events and, for each response, the cumulative event count and the position that the response
+ * reported.
+ */
 interface Seen {
   readonly paths: string[];
   readonly progress: { readonly told: number; readonly cursor: Uint8Array }[];

@@ -26,7 +26,7 @@ export interface WatchServices {
   /** Requests a flush at the end of this tick. */
   wantFlush(): void;
   countEvents(count: number): void;
-  /** Called when a stream is opened whose events must include znode values. */
+  /** Called when a client opens a stream whose events must include znode values. */
   valuesWanted(): void;
   /** Called when any stream is opened. */
   onWatchAdded(): void;
@@ -40,7 +40,9 @@ const RECORDS_PER_TURN = 20_000;
 const RECORDS_PER_STREAM_MIN = 500;
 /** A stream is paused while its unread responses exceed this size. */
 const BACKLOG_BYTES_MAX = 1024 * 1024;
-/** Interval between bookmarks (responses that only report progress) while the state advances but no events match the stream. */
+/**
+ * Interval between bookmarks (responses that only report progress) while the state is changing but none of the changes match the stream.
+ */
 const PROGRESS_EVERY_MS = 1000;
 /**
  * Maximum interval between responses, even if the state is unchanged. Regular responses let clients distinguish an idle replica from a hung
@@ -60,7 +62,7 @@ interface Stream {
   readonly sink: WatchSink;
   readonly authResult: CallerResult;
   readonly reader: ReadCaller;
-  /** The values that the stream's events must include, as a bit set of `Wanted`. */
+  /** The values that the stream's events must include, as a bit set of `RequestedValues`. */
   readonly wanted: number;
   /** The next history position to examine, or -1 until the stream has started. */
   position: number;
@@ -73,8 +75,8 @@ interface Stream {
 }
 
 /**
- * Implements the Watch RPC. Each stream is a position in the change history, so no event is lost or duplicated (P7). A slow stream uses no
- * extra memory: it falls behind, and ends with COMPACTED once its position is dropped from the history.
+ * Implements the Watch RPC. Each stream tracks its position in the change history, so no event is lost or duplicated (P7). A slow stream
+ * uses no extra memory: it falls behind, and ends with COMPACTED once its position is dropped from the history.
  */
 export class WatchStreams {
   private readonly streams = new Set<Stream>();
@@ -281,8 +283,8 @@ export class WatchStreams {
         served.push(stream);
       } else advanceToApplied(stream, tree);
       let dueMs = bookmarkDueMs(stream);
-      // Send a progress bookmark if one is due. If the stream has not advanced, the bookmark means that nothing has changed, which only a
-      // caught-up replica may report.
+      // Send a progress bookmark if one is due. If the stream has not advanced, the bookmark tells the client that nothing has changed.
+      // Only a caught-up replica may send such a bookmark.
       if (dueMs <= nowMs && bookmarks > 0 && (isFresh || stream.zxid > stream.sentZxid) && this.streams.has(stream)) {
         bookmarks -= 1;
         this.respond(stream, EMPTY_EVENTS, 0, stream.zxid, stream.ordinal, nowMs);
@@ -402,7 +404,7 @@ function requiredZxidOf({ minZxid, startCursor }: WatchCall): number {
   return Math.max(minZxid, startCursor.length === 0 ? 0 : (decodeCursor(startCursor)?.zxid ?? 0));
 }
 
-/** Advances the stream's cursor to the applied zxid if it has examined every change. */
+/** Advances the stream's cursor to the applied zxid if the stream has examined every change. */
 function advanceToApplied(stream: Stream, tree: TreeApi): void {
   if (stream.position !== tree.history.nextPosition || tree.appliedZxid < stream.zxid) return;
   stream.zxid = tree.appliedZxid;

@@ -82,7 +82,7 @@ test('a Watch stream waits for a session that this replica does not know yet', (
   testCluster.replica(leader).engine?.openSession(40_000, (result) => {
     if (!result.ok) throw new Error(result.message);
     const { sessionId, sessionSecret } = result.value;
-    // The other replica does not know yet that the entry that opened the session is committed.
+    // The other replica does not yet know that the session's open entry is committed.
     streams.push(openWatch(testCluster, other, { sessionId, sessionSecret }));
     streams.push(openWatch(testCluster, other, { sessionId, sessionSecret: new Uint8Array(16) }));
   });
@@ -396,7 +396,7 @@ test('P6 P7: four changes of one entry reach 1,200 sessions over several ticks, 
   const [first, last] = [watchers[0], watchers[WATCHERS - 1]];
   if (first === undefined || last === undefined) throw new Error('no watchers');
   testCluster.clock.until(() => first.events.length > 0);
-  // Events are still pending, so no read may show the entry. The disconnected client resumes from its cursor.
+  // Events are still pending, so no read may reflect the entry yet. The client that disconnects below resumes from its cursor.
   const read = last.add({ type: 'getChildren', path: '/w', watch: false });
   last.flush();
   expect(first.events.map(({ path }) => path)).toEqual(['/w/a', '/w/b']);

@@ -219,7 +219,8 @@ export class Chaos implements TestHost {
     if (!this.alive(replica)) return;
     for (let result = replica.answers.shift(); result !== undefined; result = replica.answers.shift()) {
       const input = result;
-      // If a snapshot has superseded a write, confirm that write immediately so that tokens are confirmed in order.
+      // A `persisted` result here belongs to a write that was flushed before a snapshot was installed. Deliver it without delay, so that
+      // writes are confirmed in order.
       this.at(this.nowMs + (input.type === 'persisted' ? 0 : this.between(0.1, 3)), () => this.deliver(replica, input));
     }
     this.wakeDisk(replica);
@@ -283,8 +284,8 @@ export class Chaos implements TestHost {
       }
     }
     const { id } = replica;
-    // Often restart within milliseconds. A fast restart is the harder case, because peers are still acting on messages from before the
-    // crash.
+    // In many cases, restart the replica within milliseconds. A fast restart is the harder case, because peers are still acting on messages
+    // from before the crash.
     this.at(this.nowMs + (this.chance(0.4) ? this.between(0.5, 4) : this.between(10, 900)), () => {
       if (!this.replicas.has(id)) this.start(id);
     });
@@ -363,7 +364,7 @@ export class Chaos implements TestHost {
       this.proposeConfig(leader, { members: this.chance(0.5) ? swapped : swapped.filter(({ id }) => id !== one.id) });
       return;
     }
-    // Keep at least three members. With fewer, a single fault could lose quorum permanently.
+    // Keep at least three members. With fewer, a single fault could make the cluster lose quorum permanently.
     if (members.length > 3)
       this.proposeConfig(leader, { members: members.filter((each) => each !== one && (each !== other || members.length < 5)) });
   }
@@ -482,8 +483,8 @@ export class Chaos implements TestHost {
     this.leaderOfTerm.set(term, leader.id);
     const held = new Map(leader.log.map((block) => [block.lastIndex, block.chain]));
     for (const [at, block] of this.committed.entries()) {
-      // Only a leader of a later term is required to have the committed block. A leader of an earlier term may learn that it won its
-      // election only after the block was committed.
+      // A leader must have the block only if its term is later than the term in which the block was committed. A leader of an earlier term
+      // may lack the block, because it may learn that it won its election only after the commit.
       if ((this.committedInTerm[at] ?? Infinity) >= term || block.lastIndex <= (leader.disk.snapshot?.meta.index ?? 0)) continue;
       if (held.get(block.lastIndex) !== block.chain)
         throw new Error(`leader ${leader.id} of term ${term} lacks the committed block that ends at index ${block.lastIndex}`);

@@ -21,8 +21,8 @@ export interface ClusterSettings {
 }
 
 /**
- * A cluster under full test control. Messages are delivered on demand, in order for each pair of replicas, and time passes only in
- * `advance`. Throws if two replicas apply different blocks at the same index.
+ * A cluster that the test controls completely. Messages are delivered only when the test requests it, and in order for each pair of
+ * replicas. Time passes only in `advance`. Throws if two replicas apply different blocks at the same index.
  */
 export class TestCluster implements TestHost {
   readonly replicas = new Map<ReplicaId, TestReplica>();
@@ -89,7 +89,7 @@ export class TestCluster implements TestHost {
     return [...this.replicas.values()].filter((replica) => replica.raft.role === 'leader');
   }
 
-  /** The leader of the highest term. */
+  /** The leader. If several replicas consider themselves the leader, this is the one with the highest term. */
   get leader(): TestReplica {
     const [first] = this.leaders.sort((a, b) => b.raft.term - a.raft.term);
     if (first === undefined) throw new Error('there is no leader');

@@ -41,7 +41,7 @@ export function emptyDisk(config: ClusterConfig, incarnation: string): TestDisk 
   };
 }
 
-/** Executes the effects of one Raft instance against a simulated disk that syncs on demand. */
+/** Executes the effects of one Raft instance against a simulated disk. Writes become durable when `sync` is called. */
 export class TestReplica {
   raft: Raft;
   /** Writes that have been issued but not synced. */

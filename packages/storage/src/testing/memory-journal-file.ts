@@ -6,7 +6,7 @@ export class MemoryJournalFile implements JournalFile {
   readonly byteLength: number;
   private bytes: Uint8Array;
   private inFlight: { readonly pages: Uint8Array; readonly offset: number } | null = null;
-  /** Incremented on each crash, which cancels the callbacks scheduled before it. */
+  /** Incremented on each crash. Callbacks that were scheduled in an earlier epoch are dropped. */
   epoch = 0;
   private failure: { countdown: number; readonly error: Error } | null = null;
   writes = 0;

@@ -156,8 +156,8 @@ export class MemoryKeyValueStore implements KeyValueStore {
   }
 
   /**
-   * Undoes the `count` batches that precede the last `after` batches. This simulates the gap that recovery from a corrupted write-ahead log
-   * can leave. Returns the number of batches undone.
+   * Undoes `count` consecutive batches, but keeps the newest `after` batches, which follow them. This simulates the gap that can remain
+   * after recovery from a corrupted write-ahead log. Returns the number of batches undone.
    */
   dropBatches(after: number, count: number): number {
     const end = Math.max(0, this.journal.length - after);

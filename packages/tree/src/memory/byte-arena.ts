@@ -124,8 +124,8 @@ export class ByteArena {
   }
 
   /**
-   * Starts a compaction pass by selecting the sparsely used slabs to empty. Returns false if there are none. Until `endCompaction`,
-   * `relocate` moves blocks out of these slabs.
+   * Starts a compaction pass by selecting the sparsely used slabs that should be emptied. Returns false if there are none. Until
+   * `endCompaction` is called, `relocate` moves blocks out of the selected slabs.
    */
   beginCompaction(): boolean {
     const sparse = new Map<number, Slab[]>();
@@ -173,7 +173,10 @@ export class ByteArena {
     return SLABS_MAX + 1 - this.slabs.length + this.freeNumbers.length;
   }
 
-  /** Copies bytes into the arena and returns their reference. The caller must keep the length too, because `free` needs both. */
+  /**
+   * Copies bytes into the arena and returns a reference to the copy. The caller must also keep the length, because `free` needs both the
+   * reference and the length.
+   */
   store(source: Uint8Array, start: number, end: number): number {
     const length = end - start;
     if (length === 0) {
@@ -228,7 +231,10 @@ export class ByteArena {
     return this.store(source, start, end);
   }
 
-  /** Returns the slab that contains the block, which starts at `offsetOf(reference)`. Valid until the block is freed. */
+  /**
+   * Returns the bytes of the slab that contains the referenced block. The block starts at `offsetOf(reference)`. The result is valid until
+   * the block is freed.
+   */
   bytesOf(reference: number): Uint8Array {
     return this.slabOf(reference).bytes;
   }

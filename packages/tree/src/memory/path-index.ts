@@ -30,7 +30,9 @@ export class PathIndex {
     return this.heads.length * (4 << CHUNK_BITS);
   }
 
-  /** Returns the row number of the znode whose path is bytes[start, end) and has the given hash, or 0 if there is no such znode. */
+  /**
+   * Returns the row number of the znode whose path is bytes[start, end), or 0 if there is no such znode. `hash` is the hash of that path.
+   */
   find(bytes: Uint8Array, start: number, end: number, hash: number): number {
     const bucket = this.bucketOf(hash);
     let row = this.headsOf(bucket)[bucket & CHUNK_MASK] ?? 0;

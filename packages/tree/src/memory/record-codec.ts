@@ -146,7 +146,7 @@ export class RecordReader {
       }
       factor *= 0x80;
     }
-    // The negated comparison also rejects NaN, which results when a long run of zero groups overflows `factor`.
+    // The negated comparison also rejects NaN. The value becomes NaN if a long run of 0x80 bytes overflows `factor`.
     if (!(value <= SAFE_INTEGER_MAX)) {
       throw new Error(`the snapshot contains an integer (${value}) that exceeds 2^53`);
     }

@@ -4,8 +4,8 @@ import { Field, NumberField, type ZnodeColumns } from './znode-columns';
 const { floor } = Math;
 
 /**
- * Sibling znodes are ordered newest first, by czxid and then by creation order within that zxid. The order is visible in stored responses,
- * in the order of the changes from a subtree deletion, and in page tokens. It must therefore be the same on every replica, whether the
+ * Sibling znodes are ordered newest first, by czxid and then by creation order within that zxid. The order affects stored responses, page
+ * tokens, and the sequence of changes that a subtree deletion produces. It must therefore be the same on every replica, whether the
  * replica's state came from the log or from a snapshot.
  */
 

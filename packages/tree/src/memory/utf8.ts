@@ -1,8 +1,8 @@
 import { decodeUtf8 } from '@grove/wire';
 
 /**
- * UTF-8 conversion for paths and other short strings. Unlike `encodeUtf8` in packages/wire, this encodes a lone surrogate as three bytes,
- * which path validation rejects. Replacing it with U+FFFD would produce a different, valid path.
+ * UTF-8 conversion for paths and other short strings. Unlike `encodeUtf8` in packages/wire, this module encodes a lone surrogate as three
+ * bytes, so that path validation rejects it. Replacing the surrogate with U+FFFD would produce a different, valid path.
  */
 
 // Cache the functions in local constants, because global lookups are slow in Jest's sandbox.
@@ -43,10 +43,7 @@ export function readUtf8(source: Uint8Array, start: number, end: number): string
   return decodeUtf8(source, start, end) ?? readLeniently(source, start, end);
 }
 
-/**
- * A slower decoder that also accepts lone surrogates. V8 stores the result as a rope rather than a flat string, which takes much more
- * memory.
- */
+/** A slower decoder that also accepts lone surrogates. V8 stores the result as a rope, which takes much more memory than a flat string. */
 function readLeniently(source: Uint8Array, start: number, end: number): string {
   let text = '';
   let position = start;

@@ -2,8 +2,8 @@ import type { ChangeValues } from '../types';
 
 const SEGMENT_WORDS = 64 * 1024;
 /**
- * Size of a record header, in 32-bit words. The header holds the byte lengths of the Stat, the data and the previous data. A data length is
- * `NONE` if the znode did not exist at that point.
+ * Size of a record header, in 32-bit words. The header holds the byte lengths of the Stat, the data and the previous data. The data length
+ * is `NONE` if the change deleted the znode, and the previous data length is `NONE` if there is no previous data.
  */
 const HEADER_WORDS = 3;
 const NONE = -1;
@@ -36,10 +36,12 @@ function copyWords(source: Int32Array, start: number, count: number, target: Int
 
 /**
  * A size-limited ring buffer that holds the Stat, data and previous data of recent changes, for watchers that request values. Records are
- * indexed by history position. The ring is not replicated, so a replica that starts from a snapshot has no values for earlier changes.
- * Values are copied one word at a time, because copying by bytes would take a fifth of the time of a small write.
+ * indexed by their position in the change history. The ring is not replicated, so a replica that starts from a snapshot has no values for
+ * earlier changes. Values are copied one word at a time, because copying byte by byte would account for a fifth of the time that a small
+ * write takes.
  *
- * Evicted segments are reused, because repeatedly allocating buffers of this size makes V8 mark its entire heap.
+ * The buffers of evicted segments are reused, because repeatedly allocating buffers of this size makes V8's garbage collector mark the
+ * entire heap.
  */
 export class ValueRing {
   /** Position in the change history that the next record will have. */
@@ -67,8 +69,8 @@ export class ValueRing {
   }
 
   /**
-   * Makes `position` in the change history the position of the next record. Discards any records from `position` on (left by a failed
-   * multi), or empties the ring buffer if records before `position` are missing.
+   * Sets the change history position of the next record to `position`. Discards any records at or after `position`, which a failed multi
+   * may have left. Empties the ring buffer if there would be a gap between the last record and `position`.
    */
   alignTo(position: number): void {
     if (this.nextPosition === position) return;
@@ -126,7 +128,10 @@ export class ValueRing {
     this.evict(1);
   }
 
-  /** Limits the ring to `allowedBytes` until the next call. The newest segment is kept if it was written since the previous call. */
+  /**
+   * Limits the ring buffer to `allowedBytes` until the next call. The newest segment is kept if a record was appended since the previous
+   * call.
+   */
   shrink(allowedBytes: number): void {
     this.allowedBytes = allowedBytes;
     this.evict(this.shrunkAt === this.nextPosition ? 0 : 1);

@@ -1,10 +1,11 @@
 import { invalidReference } from './invalid-reference';
 
 /**
- * The fixed-size part of every znode, stored as a row of 40 words. Rows are grouped in chunks of 4,096, each with an Int32Array and a
- * Float64Array view. A znode keeps its row number until it is deleted, and freed rows are reused. Growth adds a chunk and moves nothing.
+ * Stores the fixed-size part of each znode as a row of 40 words. Rows are grouped in chunks of 4,096, and each chunk has an Int32Array view
+ * and a Float64Array view. A znode keeps its row number until it is deleted, and freed rows are reused. The table grows by adding a chunk,
+ * so existing rows never move.
  *
- * Words from `HASHED_START` on are replicated content. Earlier words are links, references and caches local to this process.
+ * The words from `HASHED_START` on are replicated content. Earlier words are links, references and caches that are local to this process.
  */
 
 /** Word offsets of the 32-bit fields in a znode's row. In a field that holds a row number or a reference, 0 means none. */
@@ -13,7 +14,7 @@ export const Field = {
   dataRef: 1,
   parent: 2,
   firstChild: 3,
-  /** Row of the next sibling. In a free row, this field links the free list. */
+  /** Row of the next sibling. In a free row, this field points to the next row on the free list. */
   nextSibling: 4,
   previousSibling: 5,
   nextEphemeral: 6,
@@ -39,7 +40,10 @@ export const Field = {
   dataLow: 21,
   dataHigh: 22,
   version: 23,
-  /** Number of children ever created, wrapping at 2^31. This is ZooKeeper's stored cversion and the next sequence number. */
+  /**
+   * Number of children ever created, wrapping at 2^31. This is the value that ZooKeeper stores as cversion. It is also the sequence number
+   * of the next sequential child.
+   */
   creations: 24,
   aversion: 25,
   childCount: 26,

@@ -10,8 +10,8 @@ import type { ZnodeStore } from '../state/znode-store';
 export const Permission = { read: 1, write: 2, create: 4, delete: 8, admin: 16, all: 31 } as const;
 
 /**
- * Maximum ACL bytes that one log entry or read may evaluate. Each distinct ACL counts once per permission. Without this limit, a subtree of
- * 10,000 znodes with 256 addresses per ACL would block every replica's event loop for seconds.
+ * Maximum number of ACL bytes that may be evaluated for one log entry or read. Each distinct ACL counts once per permission checked.
+ * Without this limit, checking a subtree of 10,000 znodes with 256 addresses per ACL would block every replica's event loop for seconds.
  */
 export const ACL_EVALUATED_BYTES_MAX = 2 * 1024 * 1024;
 
@@ -19,9 +19,9 @@ const NO_IDENTITIES: readonly string[] = [];
 const RIGHT_BITS = 5;
 
 /**
- * Checks znode ACLs for the caller of the current entry or read, as set by `begin`. The access policy (`rules`) must also allow the
- * operation. ACLs are not inherited, and a superuser bypasses them. Checking the open ACL takes a single comparison; results for other ACLs
- * are cached for the duration of the operation.
+ * Checks znode ACLs for the caller of the current log entry or read. `begin` sets the caller. The access policy (`rules`) must also allow
+ * the operation. ACLs are not inherited, and a superuser bypasses them. Checking the open ACL takes a single comparison; results for other
+ * ACLs are cached for the duration of the operation.
  */
 export class AccessCheck {
   /**
@@ -66,8 +66,8 @@ export class AccessCheck {
   }
 
   /**
-   * True once the operation has evaluated more ACL bytes than the limit allows, after which further checks fail. The value is the same on
-   * every replica.
+   * True once the operation has exceeded the limit on evaluated ACL bytes. Further ACL checks then fail. The value is the same on every
+   * replica.
    */
   get isExhausted(): boolean {
     return this.bytesEvaluated > ACL_EVALUATED_BYTES_MAX;

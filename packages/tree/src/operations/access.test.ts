@@ -304,7 +304,7 @@ describe('the limit on ACL evaluation per operation', () => {
     ...Array.from({ length: 31 }, (_, k) => grant(31, `x509:CN=${n}-${k}-${'x'.repeat(990)}`)),
     grant(31, CERTIFICATE),
   ];
-  /** A number of maximum-size ACLs that exceeds what one operation may evaluate. */
+  /** The number of maximum-size ACLs that is enough to exceed the limit on ACL bytes evaluated per operation. */
   const LISTS = Math.ceil(ACL_EVALUATED_BYTES_MAX / (31 * 1000)) + 2;
   const driver = new TreeDriver(new Tree({ ...TEST_LIMITS, maxMultiParts: 10_000 }));
   driver.create('/deep');
@@ -388,7 +388,7 @@ describe('S48 ACL memory', () => {
       driver.write(set('/p', grant(31, `x509:CN=parent ${n}`)), by('super:'));
       driver.write(data('/p/c'));
     }
-    // Only the ACLs that the short change history still references are retained.
+    // An unused ACL is retained only while the change history references it, and the history is short in this test.
     expect(acls.size).toBeLessThan(100);
     audit(driver);
     for (const path of ['/x', '/p/c', '/p']) driver.write(remove(path), by('super:'));

@@ -21,7 +21,7 @@ const FIELD_ID = 2;
  * identities, and every other entry must have a known scheme and a valid ID.
  */
 export class AclRequest {
-  /** Why the ACL is invalid. This text is part of the replicated response and must not change. */
+  /** The reason why the ACL is invalid. This text is part of the replicated response and must not change. */
   reason = '';
   private readonly decoder = new OperationDecoder();
   private bytes = new Uint8Array(1024);
@@ -36,7 +36,7 @@ export class AclRequest {
     private readonly state: { readonly featureLevel: number },
   ) {}
 
-  /** Parses the ACL and returns OK or INVALIDACL. After OK, call `take` to store it. A missing ACL means the open ACL. */
+  /** Parses the ACL and returns OK or INVALIDACL. If the result is OK, call `take` to store the ACL. A missing ACL means the open ACL. */
   read(buffer: Uint8Array, operation: Operation): number {
     this.open = operation.aclField === 0;
     if (this.open) {

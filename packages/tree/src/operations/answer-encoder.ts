@@ -38,8 +38,8 @@ export class AnswerEncoder {
   private readonly stat = new Uint8Array(this.statWords.buffer);
   private statLength = 0;
   /**
-   * The znode row, and the revision of the znode table, from which the cached `stat` was encoded. The Stat is cached because a write needs
-   * it twice: for the response and for watchers.
+   * The znode row and the znode table revision for which the cached `stat` is valid. The Stat is cached because a write needs it twice: for
+   * the response and for watchers.
    */
   private statRow = 0;
   private statRevision = -1;
@@ -187,7 +187,7 @@ export class AnswerEncoder {
     const { columns, rules } = this;
     const first = columns.get(row, Field.firstChild);
     const parentLength = columns.get(row, Field.pathLength);
-    // The root path already ends with the separator.
+    // The root path already ends with a slash, so there is no additional slash to skip before a child's name.
     const nameStart = parentLength === 1 ? 1 : parentLength + 1;
     let namesLength = 0;
     for (let child = rules.firstVisible(first); child !== 0; child = rules.nextVisible(child)) {

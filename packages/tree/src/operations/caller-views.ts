@@ -11,7 +11,7 @@ import type { OperationDecoder } from './operation-decoder';
 
 const NO_IDENTITIES: readonly string[] = [];
 
-/** Evaluates the access policy outside of operations: for watch events, logins and replayed responses. */
+/** Evaluates the access policy outside the execution of an operation, namely for watch events, logins and replayed responses. */
 export class CallerViews implements CallersApi {
   /** The most recently checked path. Its encoded form is cached, because the same change is checked for many watchers. */
   private path = '';
@@ -47,7 +47,7 @@ export class CallerViews implements CallersApi {
     return hidesChildren ? Visibility.someChildren : Visibility.whole;
   }
 
-  /** Returns true if the log entry is a multi with a read that the access policy no longer allows the caller to perform. */
+  /** Returns true if the log entry is a multi that contains a read which the access policy no longer allows for the caller. */
   readsHidden({ sessionId, caller, buffer, operationStart, operationEnd }: EntryView): boolean {
     const { decoder } = this;
     const grants = this.policy === null ? null : this.principalOf({ sessionId, identities: caller }).grants;

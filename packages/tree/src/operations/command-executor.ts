@@ -22,19 +22,19 @@ import { ZnodeDeletion } from './znode-deletion';
 
 const TOO_MANY_RULE_STEPS = 'the multi requires too many access rule checks; split it into smaller requests';
 const VERSION_ANY = -1;
-/** ZooKeeper limits a path only by the request size, 1 MiB - 1. */
+/** ZooKeeper limits the length of a path only by the maximum request size, which is 1 MiB minus 1 byte. */
 const PATH_BYTES_MAX = 1024 * 1024 - 1;
 
 /**
- * Executes create, delete, setData, and the checks and reads of a multi, with the same order of checks as ZooKeeper 3.9.5. Methods return
- * an error code. On success, `row` is the znode that was created, changed or found.
+ * Executes create, delete, setData, and the check and read operations of a multi. Validates each operation in the same order as ZooKeeper
+ * 3.9.5. Methods return an error code. On success, `row` is the znode that was created, changed or found.
  *
- * All checks run before any state is changed.
+ * All validation runs before any state is changed.
  */
 export class CommandExecutor implements CreationContext, DeletionContext {
   /** Row number of the znode that the last successful operation created, changed or read. A delete does not set it. */
   row = 0;
-  /** Error message that supplements the code. It is stored in replicated state and hashed, so existing messages must not change. */
+  /** Error message that accompanies the error code. It is stored in replicated state and hashed, so existing messages must not change. */
   reason = '';
   zxid = 0;
   timeMs = 0;
@@ -46,7 +46,7 @@ export class CommandExecutor implements CreationContext, DeletionContext {
    */
   undo: UndoLog | null = null;
 
-  /** Records the Stat and data of each change for watchers, or null if recording is disabled. */
+  /** The recorder that saves the Stat and data of each change for watchers, or null if recording is disabled. */
   values: ValueRecorder | null = null;
 
   readonly scan = new PathScan();
@@ -361,7 +361,10 @@ export class CommandExecutor implements CreationContext, DeletionContext {
   }
 }
 
-/** Returns the policy permission that a read requires. Ancestors of a readable path may be listed and checked for existence. */
+/**
+ * Returns the access policy permission that a read requires. exists and getChildren require only that the znode is visible, so they are
+ * also allowed on the ancestors of a readable path.
+ */
 export function rightToRead(field: number): number {
   return field === OperationField.exists || field === OperationField.getChildren ? VISIBLE : Permission.read;
 }

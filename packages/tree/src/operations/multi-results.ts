@@ -22,7 +22,9 @@ const MULTI_READ_RESULT_FIELDS = new Map<number, number>([
 ]);
 const TAG_RESULTS = 0x0a;
 const TAG_CODE = 0x08;
-/** Encoded size of a result in a multi that holds only an error code. The code is a negative int32, which takes ten bytes. */
+/**
+ * Encoded size of a multi operation's result if the result holds only an error code. The code is a negative int32, which takes ten bytes.
+ */
 export const CODE_PART_BYTES = 13;
 
 /**

@@ -7,12 +7,16 @@ import type { SessionExecutor } from './session-executor';
  * clients use them as fencing tokens.
  */
 const SKIPPED_SEQUENCE_NUMBERS = 1_000_000;
-/** Highest sequence counter that is still advanced for a new cluster. The limit exists because sequence numbers must fit in an int32. */
+/**
+ * When a new cluster starts, only sequence counters up to this value are advanced. The limit exists because sequence numbers must fit in an
+ * int32.
+ */
 const CREATIONS_MAX = 0x7fffffff - 10 * SKIPPED_SEQUENCE_NUMBERS;
 
 /**
- * Turns the state into the initial state of a new cluster. Closes all sessions, clears the history so that old cursors get COMPACTED, and
- * skips sequence numbers that the old cluster may have issued. Must be called at a zxid that the old cluster cannot have reached.
+ * Turns the state into the initial state of a new cluster. Closes all sessions, clears the change history so that old watch cursors get a
+ * COMPACTED error, and skips sequence numbers that the old cluster may have issued. Must be called at a zxid that the old cluster cannot
+ * have reached.
  */
 export function beginNewCluster(state: TreeState, sessionEntries: SessionExecutor): void {
   for (const session of [...state.sessions.values()]) sessionEntries.end(session, true);

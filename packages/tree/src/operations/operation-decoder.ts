@@ -3,8 +3,8 @@ import { Operation } from './operation';
 import { MULTI_PARTS, MULTI_READ_PARTS, SHAPES, Slot, type PartShape, type Shape } from './operation-shapes';
 
 /**
- * Decodes the `operation` oneof of grove.v1.Request, including its tag, as the client encoded it (proto/grove/v1/coordination.proto).
- * Decoded fields refer to the caller's buffer. Unknown fields are skipped. The decoder never throws.
+ * Decodes the `operation` oneof of grove.v1.Request (proto/grove/v1/coordination.proto) from the bytes that the client encoded, which
+ * include the field tag. Decoded fields refer to the caller's buffer. Unknown fields are skipped. The decoder never throws.
  */
 
 const SAFE_INTEGER_MAX = Number.MAX_SAFE_INTEGER;
@@ -122,7 +122,7 @@ export class OperationDecoder {
     return this.buffer.subarray(start, this.failed ? start : start + length);
   }
 
-  /** Appends the varints of a repeated field, packed or unpacked. */
+  /** Reads the varints of a repeated field, packed or unpacked, and appends them to `into`. */
   takeNumbers(into: number[]): void {
     if ((this.lastTag & 7) === WIRE_VARINT) {
       into.push(this.takeNumber());

@@ -23,7 +23,7 @@ export const Slot = {
   noData: 15,
 } as const;
 
-/** The slots of a message, indexed by field number. */
+/** The `Slot` into which each field of a message is decoded, indexed by field number. */
 export type Shape = readonly number[];
 
 const CREATE_SHAPE: Shape = [0, Slot.path, Slot.data, Slot.kind, Slot.sequential, Slot.ttl, Slot.acl, Slot.parents, Slot.noData];

@@ -28,7 +28,7 @@ export class Operation {
   watch = false;
   /** The TTL in milliseconds, or -1 if the request has a negative TTL. Values above 2^53 lose precision. */
   ttlMs = 0;
-  /** Field number of the repeated Acl in the message, or 0 if the message has no ACL entries. */
+  /** Field number of the message's repeated `Acl` field, or 0 if the message has no ACL entries. */
   aclField = 0;
   parents = false;
   subtree = false;

@@ -10,9 +10,10 @@ import type { Operation } from './operation';
 /**
  * Lists children in pages, optionally with their data and Stat.
  *
- * Siblings are ordered newest first. A page token identifies the last child returned by (czxid, creation ordinal), and the next page holds
- * the children created before it. A child that exists throughout is therefore returned exactly once, on any replica. The token also carries
- * row numbers as hints, which are validated before use. If they are stale, the children are scanned from the start.
+ * Siblings are ordered newest first. A page token holds the czxid and creation ordinal of the last child returned, and the next page holds
+ * the children created before that child. A child that exists throughout the listing is therefore returned exactly once, on any replica.
+ * The token also carries row numbers as hints, which are validated before use. If the hints are stale, the children are scanned from the
+ * start.
  */
 
 const TOKEN_VERSION = 1;
@@ -38,7 +39,7 @@ interface Token {
 export class PagedChildren {
   private readonly out = new RecordWriter(16 * 1024);
   private readonly token = new RecordWriter(64);
-  /** Number of children examined for the last page. */
+  /** Number of children examined for the most recently encoded page. */
   rows = 0;
 
   constructor(
@@ -108,7 +109,7 @@ export class PagedChildren {
     const { out } = this;
     const { columns, arena } = this.store;
     const parentLength = columns.get(parent, Field.pathLength);
-    // The root path already ends with the separator.
+    // The root path already ends with a slash, so there is no additional slash to skip before a child's name.
     const skip = parentLength === 1 ? 1 : parentLength + 1;
     const pathRef = columns.get(child, Field.pathRef) >>> 0;
     const nameStart = arena.offsetOf(pathRef) + skip;

@@ -31,7 +31,8 @@ const TAG_BYTES = 0x20;
 
 /**
  * Implements setQuota, removeQuota and listQuotas. setQuota and removeQuota make the same changes to the quota znodes as ZooKeeper's shell
- * does, but in a single log entry. Permissions are checked on /zookeeper/quota, and new quota znodes get a copy of its ACL.
+ * does, but in a single log entry. Permissions are checked against the ACL of /zookeeper/quota, and new quota znodes get a copy of that
+ * ACL.
  */
 export class QuotaOperations {
   private readonly decoder = new OperationDecoder();
@@ -89,8 +90,8 @@ export class QuotaOperations {
   }
 
   /**
-   * Executes removeQuota. Checks for these errors in order: an invalid path, NONODE (the path has no quota, whether or not its znode
-   * exists), NOAUTH, and a limits znode that has children.
+   * Executes removeQuota. Checks for these errors in order: an invalid path, NONODE (the path has no quota, regardless of whether a znode
+   * exists at the path), NOAUTH, and a limits znode that has children.
    */
   remove(buffer: Uint8Array, operation: Operation): number {
     if (!this.commands.isValidPath(buffer, operation.pathStart, operation.pathEnd, false)) {
@@ -165,7 +166,7 @@ export class QuotaOperations {
     return ErrorCode.OK;
   }
 
-  /** Creates the znode or replaces its data. */
+  /** Creates the znode at `path`, or replaces its data if it already exists. */
   private write(path: string, data: Uint8Array): number {
     const row = this.rowOf(path);
     if (row !== 0) {

@@ -31,7 +31,7 @@ function usage(driver: TreeDriver, path = '/'): [string, number, number][] {
   return result.quotas.map((use) => [use.path, use.count, use.bytes]);
 }
 
-/** Returns a tree with /qq, /r, and /q with two children and 30 bytes. */
+/** Returns a tree with /q, /q/a and /q/a/b, which hold 30 bytes of data in total, plus /qq and /r. */
 function populatedTree(): TreeDriver {
   const driver = new TreeDriver();
   for (const operation of [create('/q', 5), create('/q/a', 10), create('/q/a/b', 15), create('/qq', 100), create('/r', 100)]) {

@@ -26,7 +26,7 @@ const COST_PER_PART = 8;
 export class Reader {
   private readonly results = new MultiResults();
   private readonly pages: PagedChildren;
-  /** Error message that supplements the code. */
+  /** Error message that accompanies the error code. */
   private reason = '';
   private rows = 0;
   /** Maximum size, in bytes, of a list in a response to the current caller. */
@@ -187,8 +187,8 @@ export class Reader {
     results.reset();
     // Charge a fixed cost for each read in the multiRead, to cover its path lookup and the encoding of its result.
     this.rows = COST_PER_PART * partCount;
-    // Limit the total number of children that the multiRead may scan. Every child takes at least one byte in the response, so the byte
-    // limit serves as that limit too. Without it, each read could scan a child list that is too large to return.
+    // Limit the total number of children that the multiRead may scan. Otherwise each read could scan a child list that is too large to
+    // return. Every child takes at least one byte in the response, so the response's byte limit also serves as the limit on children.
     let childrenLeft = bytesMax;
     for (let i = 0; i < partCount; i += 1) {
       const part = parts[i];
@@ -225,8 +225,8 @@ export class Reader {
 }
 
 /**
- * Returns the watch that a read sets, if any. As in ZooKeeper, `exists` sets a watch even if the znode is missing; other reads set one only
- * if it exists.
+ * Returns the watch that a read sets, if any. As in ZooKeeper, `exists` sets a watch even if the znode is missing; other reads set a watch
+ * only if the znode exists.
  */
 function watchOf(buffer: Uint8Array, operation: Operation, code: number): ReadOutcome['watch'] {
   const exists = operation.field === OperationField.exists;

@@ -75,8 +75,8 @@ describe('pages of children', () => {
       return { type: 'create', path: `/p/${name}`, data: new Uint8Array(0), kind: 'persistent', sequential: false };
     });
     driver.write({ type: 'multi', parts: multi });
-    // Load a second tree from a snapshot. It allocates rows in snapshot order, so its row numbers can differ from those of the original
-    // tree.
+    // Load a second tree from a snapshot. The second tree allocates rows in snapshot order, so its row numbers can differ from those of the
+    // original tree.
     const cursor = driver.tree.beginSnapshot();
     driver.write({ type: 'setData', path: '/p/x', data: utf8Bytes('1'), version: null });
     const replica = new TreeDriver(loadSnapshot(cursor));

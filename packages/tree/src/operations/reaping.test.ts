@@ -110,7 +110,7 @@ describe('expiry', () => {
       const found = driver.tree.reapable(driver.timeMs, 3);
       expect(found.length).toBeLessThanOrEqual(3);
       seen.push(...found.map(({ path }) => path));
-      // Delete a znode between calls. It may be the znode at which the scan for expired znodes would resume.
+      // Delete a znode between calls to `reapable`. The deleted znode may be the one at which the scan for expired znodes would resume.
       driver.write(remove(`/t${49 - seen.length * 2}`));
     } while (driver.tree.reapPassPending);
     expect(new Set(seen).size).toBe(seen.length);

@@ -1,8 +1,8 @@
 /**
  * The error messages of failed writes are hashed into the state checksum, so all replicas must produce the same bytes. Below feature level
- * 4, a replica may share a cluster with version 0.1.0 and must therefore use that version's wording.
+ * 4, the cluster may include replicas that run version 0.1.0, so every replica must use that version's wording.
  *
- * Each entry pairs a part of a current message with the text that version 0.1.0 has in its place.
+ * Each entry pairs a fragment of a current message with the corresponding text in version 0.1.0.
  */
 const RELEASED_WORDING: readonly (readonly [current: string | RegExp, released: string])[] = [
   ['the ACL of the access policy znode can be set only when the znode is created', 'the list of the access policy is set when it is created'],
@@ -44,7 +44,7 @@ const RELEASED_WORDING: readonly (readonly [current: string | RegExp, released: 
   [/expected (true or false|a path of .+|one of .+)/, '$1 is wanted'],
 ];
 
-/** Returns an error message as version 0.1.0 words it. */
+/** Converts an error message to the wording of version 0.1.0. */
 export function releasedWording(message: string): string {
   for (const [current, released] of RELEASED_WORDING) {
     const replaced = message.replace(current, released);

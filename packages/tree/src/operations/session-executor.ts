@@ -114,8 +114,8 @@ export class SessionExecutor {
   }
 
   /**
-   * Applies SessionAuthenticated, which adds identities for the lifetime of the session (ZooKeeper ties them to the connection). Returns
-   * BADARGUMENTS and adds none if the total would exceed IDENTITIES_MAX.
+   * Applies SessionAuthenticated, which adds identities to a session. The identities last for the lifetime of the session, whereas
+   * ZooKeeper ties them to the connection. Returns BADARGUMENTS and adds no identities if their total number would exceed IDENTITIES_MAX.
    */
   authenticate(entry: EntryView): number {
     const decoder = this.decoder;
@@ -207,7 +207,10 @@ export class SessionExecutor {
   }
 }
 
-/** Returns true if the identity exceeds its length limit. Counts UTF-16 code units, each of which takes at least one byte. */
+/**
+ * Returns true if the identity exceeds its length limit. The length is measured in UTF-16 code units, which is a lower bound on the size in
+ * UTF-8 bytes.
+ */
 function isTooLong(identity: string): boolean {
   return identity.length > (isLogin(identity) ? LOGIN_LENGTH_MAX : IDENTITY_BYTES_MAX);
 }

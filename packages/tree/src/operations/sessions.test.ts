@@ -100,7 +100,8 @@ describe('exactly-once writes', () => {
     expect(driver.tree.session(sessionId)?.storedAnswerBytes).toBeLessThan(bytes / 10);
     expect(driver.create('/n49', {}, { sessionId, generation: 1, sequence: 49 })).toMatchObject({ repeated: true, answer: null });
     expect(driver.create('/n50', {}, { sessionId, generation: 1, sequence: 50 }).answer?.result).toMatchObject({ path: '/n50' });
-    // An acknowledgement beyond the last sequence number discards only the existing responses.
+    // An acknowledgement beyond the last sequence number discards the responses that are already stored, but not the response to this
+    // write.
     driver.create('/x', {}, { sessionId, generation: 1, sequence: 52, acknowledgedSequence: 1000 });
     expect(driver.tree.session(sessionId)).toMatchObject({ lastSequence: 52, storedAnswerCount: 1 });
     expect(driver.tree.recomputeDigest()).toBe(driver.tree.digest());

@@ -95,7 +95,7 @@ describe('create with parents', () => {
   });
 });
 
-/** Returns a tree in which /t has two branches that include an ephemeral znode of `session`, a container and a TTL znode. */
+/** Returns a tree in which /t has two branches. The subtree includes an ephemeral znode owned by `session`, a container and a TTL znode. */
 function populatedTree(): { driver: TreeDriver; session: number } {
   const driver = new TreeDriver();
   const session = driver.open();

@@ -26,7 +26,7 @@ export class ValueRecorder {
     this.ring.keepPrevious(arena.wordsOf(ref), arena.offsetOf(ref) >>> 2, length);
   }
 
-  /** Records the znode's Stat and data after a change. Must be called once for each record in the change history, in the same order. */
+  /** Records the znode's Stat and data after a change. Must be called once for each record in the change history, in history order. */
   changed(change: number, row: number): void {
     const { columns, arena } = this.store;
     if (change === ChangeNumber.deleted) {

@@ -203,8 +203,8 @@ export class ZnodeCreation {
   }
 
   /**
-   * Checks the creation of the znode at path[start, end) against the quota rules. `shift` converts an offset in the buffer that was scanned
-   * for the parent into an offset in `path`.
+   * Checks the creation of the znode at path[start, end) against the quota rules. The parent's position may have been found by scanning a
+   * different buffer; adding `shift` converts an offset in that buffer into an offset in `path`.
    */
   private quotaError(path: Uint8Array, start: number, end: number, shift: number): string {
     const { scan } = this.commands;
@@ -213,8 +213,8 @@ export class ZnodeCreation {
   }
 
   /**
-   * Returns the deepest existing ancestor of a path whose parent [start, parentEnd) does not exist. Walks down from the root with an
-   * incremental hash, because a path can have half a million components.
+   * Returns the deepest existing ancestor of a path whose parent, buffer[start, parentEnd), does not exist. Walks down from the root and
+   * extends the path hash incrementally, because a path can have half a million components.
    */
   private lowestAncestor(buffer: Uint8Array, start: number, parentEnd: number): number {
     const scan = this.parentScan;
@@ -299,8 +299,8 @@ export class ZnodeCreation {
 }
 
 /**
- * Returns an error message, or '' if kind, sequential flag and TTL are a valid combination (ZooKeeper's CreateMode and
- * EphemeralType.validateTTL).
+ * Returns an error message, or '' if the znode kind, sequential flag and TTL are a valid combination. The rules follow ZooKeeper's
+ * CreateMode and EphemeralType.validateTTL.
  */
 function validateKind(operation: Operation): string {
   const { kind, ttlMs } = operation;
@@ -313,7 +313,7 @@ function validateKind(operation: Operation): string {
   return kind === RowKind.container && operation.sequential ? 'a container znode cannot be sequential' : '';
 }
 
-/** Returns the position of the first slash at or after `start`, or `end`. */
+/** Returns the position of the first slash at or after `start`. Returns `end` if there is no slash. */
 function componentEnd(bytes: Uint8Array, start: number, end: number): number {
   let at = start;
   while (at < end && bytes[at] !== SLASH) {

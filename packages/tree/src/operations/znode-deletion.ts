@@ -57,7 +57,8 @@ export class ZnodeDeletion {
       return ErrorCode.BADVERSION;
     }
     if (row === this.access.policyZnode.row) {
-      // Deleting the policy removes all access rules, so the delete must be a standalone operation with an explicit version.
+      // Deleting the access policy removes all access rules. As a safeguard, the delete must be a standalone operation with an explicit
+      // version.
       if (commands.undo !== null) return commands.badArguments(POLICY_IN_MULTI);
       if (operation.version < 0) return commands.badArguments('deleting the access policy requires its expected version');
       if (columns.get(row, Field.childCount) > 0) return ErrorCode.NOTEMPTY;
@@ -103,7 +104,7 @@ export class ZnodeDeletion {
     return ErrorCode.OK;
   }
 
-  /** Checks the DELETE permission on every znode in the subtree that has children. */
+  /** Checks the DELETE permission on each znode in the subtree, except for leaf znodes. */
   private allowsAllBelow(root: number): boolean {
     const { columns } = this.store;
     let row = root;

@@ -37,7 +37,7 @@ export class ZnodeReaper {
   }
 
   /**
-   * Applies ZnodesReaped. A znode is deleted only if it is unchanged since the leader listed it and has expired by the entry's timestamp.
+   * Applies ZnodesReaped. A znode is deleted only if it is unchanged since the leader listed it and is expired at the entry's timestamp.
    * Znodes that were recreated, modified or given children are skipped.
    */
   apply(entry: EntryView): number {
@@ -64,7 +64,7 @@ export class ZnodeReaper {
     return ErrorCode.OK;
   }
 
-  /** Returns null if the entry is malformed, in which case none of it is applied. */
+  /** Decodes the log entry. Returns null if the entry is malformed, in which case no part of it is applied. */
   private decode(entry: EntryView): ReapCandidate[] | null {
     const { decoder } = this;
     const messages: Uint8Array[] = [];

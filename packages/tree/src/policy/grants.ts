@@ -1,7 +1,7 @@
 import { Right } from '@grove/wire';
 import type { RulePaths } from './rule-paths';
 
-/** Flags that describe a path's descendants. They share a bit mask with `Permission`. */
+/** Flags that describe a path's descendants. They are stored in the same bit mask as the `Permission` bits. */
 export const SubtreeFlag = {
   /** A descendant is readable, so the caller may see this path's name even if the path itself is not readable. */
   readableBelow: 32,
@@ -21,7 +21,7 @@ export interface CompiledRule {
   readonly deny: number;
 }
 
-/** One caller's effective permissions, precomputed for every rule path. */
+/** One caller's effective permissions, precomputed for every rule path (a path named by an access rule, or an ancestor of such a path). */
 export class Grants {
   /** Number of rule paths visited by the last `exceptionsBelow`. */
   visited = 0;
@@ -60,8 +60,8 @@ export class Grants {
   }
 
   /**
-   * Returns a path's match key, which is the same for all callers: twice the index of the deepest matching rule path, plus 1 for an exact
-   * match.
+   * Returns a key that identifies which rule path matches the given path. The key is the same for all callers: twice the index of the
+   * deepest matching rule path, plus 1 for an exact match.
    */
   matchKeyOf(bytes: Uint8Array, start: number, end: number): number {
     return 2 * this.paths.find(bytes, start, end) + (this.paths.isExact ? 1 : 0);
@@ -74,7 +74,7 @@ export class Grants {
 
   /**
    * Returns the children whose visibility differs from that of the given path: the hidden children of a readable path, or the visible
-   * children of an unreadable path. With `deep`, also returns the topmost hidden paths further down.
+   * children of an unreadable path. If `deep` is true, also returns the roots of hidden subtrees at deeper levels.
    */
   exceptionsBelow(bytes: Uint8Array, start: number, end: number, deep: boolean): string[] {
     const top = this.paths.find(bytes, start, end);

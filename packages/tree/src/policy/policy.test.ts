@@ -149,7 +149,7 @@ test.each(Array.from({ length: 25 }, (_, seed) => seed))(
     const mayRead = (path: string): boolean =>
       rules.some((rule) => covers(rule.path, path)) && !rules.some((rule) => rule.deny && covers(rule.path, path));
     const isVisible = (path: string): boolean => PATHS.some((below) => covers(path, below) && mayRead(below));
-    // Both trees have the same zxids and times, but the second has no hidden znodes.
+    // Both trees have the same zxids and timestamps, but the second tree has no hidden znodes.
     const [full, bare] = [true, false].map((hasHidden) => {
       const built = treeWithRules(rules);
       for (const path of PATHS) {

@@ -6,12 +6,12 @@ import { QUOTA_ROOT } from '../state/quota-znodes';
 import { Grants, type CompiledRule } from './grants';
 import { RulePaths } from './rule-paths';
 
-/** The subject that, in a rule or role, matches every authenticated caller. */
+/** The special subject that matches every authenticated caller. It can be used in a rule or as a member of a role. */
 export const AUTHENTICATED = 'auth:';
 export const ADMIN = `role:${ADMIN_ROLE}`;
 const GRANTS_CACHE_SIZE = 1_024;
 
-/** The access policy, indexed for lookup by caller. Immutable: each write creates a new instance. */
+/** The access policy, indexed for lookup by caller. Instances are immutable; each write to the policy creates a new instance. */
 export class Policy {
   readonly admitsAnonymous: boolean;
   readonly users: ReadonlyMap<string, AccessUser>;
@@ -53,7 +53,7 @@ export class Policy {
     return typeof document === 'string' ? document : (validatePolicy(document) ?? new Policy(document, zxid));
   }
 
-  /** Returns true if the identity has a role or an allow rule. Being named only in deny rules is not enough. */
+  /** Returns true if the identity is a member of a role or is named by an allow rule. Being named only in deny rules is not enough. */
   admits(identity: string): boolean {
     return this.rolesOf.has(identity) || this.rulesOf.get(identity)?.some(({ allow }) => allow !== 0) === true;
   }

@@ -6,8 +6,8 @@ import { SubtreeFlag, VISIBLE, type Grants } from './grants';
 
 /**
  * Maximum number of steps spent filtering out znodes that the access policy hides. Once the limit is exceeded, the remaining operations of
- * a multi are rejected. A separate limit is needed because filtering adds no bytes to the response, so the response size limits do not
- * bound it.
+ * a multi are rejected. This limit is needed because hidden znodes add no bytes to the response, so the response size limits do not bound
+ * the filtering work.
  */
 export const FILTER_STEPS_MAX = 500_000;
 const STEPS_PER_LOOKUP = 16;
@@ -25,7 +25,10 @@ export interface StatMask {
  * reveals whether a hidden znode exists.
  */
 export class RuleCheck {
-  /** True if a path checked since `begin` is unreadable or has hidden descendants. While false, Stats and child lists need no filtering. */
+  /**
+   * True if a path checked since `begin` is unreadable or has hidden descendants. While this flag is false, Stats and child lists need no
+   * filtering.
+   */
   mayHide = false;
   /** Work spent on filtering out hidden znodes since `begin`, counted in znodes. The value is the same on every replica. */
   steps = 0;
@@ -98,7 +101,7 @@ export class RuleCheck {
     return row;
   }
 
-  /** Returns the next visible sibling after `hidden`. Looks it up in the rules instead of scanning the siblings. */
+  /** Returns the next visible sibling after `hidden`. Finds that sibling through the access rules instead of scanning the sibling list. */
   private nextVisibleByRules(parent: number, hidden: number): number {
     const { columns } = this.store;
     const byAge = (one: number, other: number): number =>

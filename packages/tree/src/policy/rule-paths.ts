@@ -12,7 +12,10 @@ export interface RulePath {
   readonly children: number[];
 }
 
-/** A byte trie of all rule paths. A lookup needs no string or hash, regardless of the number of rules. */
+/**
+ * A byte-wise trie of the paths named by access rules, and of their ancestors. A lookup creates no string and computes no hash, regardless
+ * of the number of rules.
+ */
 export class RulePaths {
   readonly entries: RulePath[] = [{ path: '/', parent: 0, children: [] }];
   /** True if the path passed to the last `find` is itself a rule path, and false if only one of its ancestors is. */
@@ -35,7 +38,7 @@ export class RulePaths {
     return number;
   }
 
-  /** Returns the index of the deepest rule path that is bytes[start, end) or one of its ancestors. */
+  /** Returns the index of the deepest rule path that equals the path bytes[start, end) or is an ancestor of that path. */
   find(bytes: Uint8Array, start: number, end: number): number {
     const { nodes } = this;
     let pathIndex = 0;

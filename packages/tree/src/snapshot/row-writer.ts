@@ -31,7 +31,8 @@ export class RowWriter extends RecordWriter {
     const { bytes, view } = this;
     let at = this.length;
     bytes[at] = RecordType.znode;
-    // Older snapshot formats have no null data flag, but null data cannot exist at their feature levels, so the flag is never set for them.
+    // Older snapshot formats have no null data flag. The flag is never set in those formats, because null data cannot exist at the feature
+    // levels that use them.
     bytes[at + 1] = (words[base + Field.kind] ?? 0) | (columns.hasNoData(row) ? NO_DATA_FLAG : 0);
     at = writeVarint(bytes, at + 2, pathLength);
     this.copy(arena, (words[base + Field.pathRef] ?? 0) >>> 0, pathLength, at);

@@ -10,7 +10,8 @@ import { RecordReader } from '../memory/record-codec';
  * Snapshot format versions.
  * - `first`: the first release.
  * - `absentData`: adds null data.
- * - `accessPolicy`: the same records, with a new number so that versions that would ignore the access policy reject the snapshot.
+ * - `accessPolicy`: has the same records as `absentData`. The new number makes older versions of Grove reject the snapshot instead of
+ *   ignoring the access policy.
  * - `clockOffset`: the header ends with the clock offsets.
  */
 export const SnapshotFormat = { first: 3, absentData: 4, accessPolicy: 5, clockOffset: 6 } as const;
@@ -30,7 +31,8 @@ export function isKnownFormat(format: number): boolean {
 }
 
 /**
- * The snapshot has an unsupported format. Every format starts with the header type and the format number, so any version can detect this.
+ * Reports that a snapshot has an unsupported format. Every format starts with the header's record type and the format number, so any
+ * version of Grove can detect an unsupported format.
  */
 export class UnsupportedSnapshotFormatError extends Error {
   constructor(readonly format: number) {

@@ -12,8 +12,8 @@ import { RowWriter } from './row-writer';
 import { RecordType, snapshotFormatAt } from './snapshot-format';
 
 /**
- * Bytes of change history kept in a snapshot: about 80,000 changes. This is enough for clients that resume their watches after this replica
- * restarts, because those clients were nearly up to date, and replaying the log adds more history (see DESIGN.md, "Snapshots").
+ * Size of the change history kept in a snapshot, in bytes (about 80,000 changes). This is enough for clients that resume their watches
+ * after this replica restarts: those clients were nearly up to date, and replaying the log adds more history. See DESIGN.md, "Snapshots".
  */
 export const SNAPSHOT_HISTORY_BYTES = 4 * 1024 * 1024;
 
@@ -273,8 +273,8 @@ export class SnapshotWriter implements SnapshotCursor, RowSaver, SessionSaver {
   }
 
   /**
-   * Writes the remaining copy-on-write records and the end record. Only the last, partly filled buffer of those records is left: earlier
-   * calls returned all the full buffers, and no buffer can be added during this call.
+   * Writes the remaining copy-on-write records and the end record. Only the last, partly filled copy-on-write buffer remains to be written:
+   * earlier calls to `next` returned all the full buffers, and no buffer can be added during this call.
    */
   private writeEnd(): void {
     this.out.raw(this.aside.bytes, this.aside.length);

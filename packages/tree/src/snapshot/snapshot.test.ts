@@ -269,7 +269,7 @@ describe('snapshots', () => {
 });
 
 describe('S51 overflow', () => {
-  /** Returns a tree in which the counters of /n are set directly. */
+  /** Returns a tree with a znode /n whose version and count of created children are set directly to the given values. */
   function withCounters(version: number, creations: number): TreeDriver {
     const state = new TreeState(TEST_LIMITS);
     const driver = new TreeDriver(new Tree(TEST_LIMITS, state));
@@ -378,7 +378,7 @@ describe('history', () => {
       // A history segment holds 4,096 records, and each record here takes 40 bytes.
       expect((end - start) * 40).toBeGreaterThanOrEqual(Math.min(maxBytes, (end % 4096) * 40));
       expect((end - start) * 40).toBeLessThan(maxBytes + 2 * 4096 * 40);
-      // `firstZxid` must be the first zxid for which the saved part of the history has all the records.
+      // `firstZxid` must be the first zxid whose history records are all included in the snapshot.
       expect(history.at(start - 1).zxid).toBe(firstZxid - 1);
       expect(start).toBeLessThanOrEqual(history.positionAfter(firstZxid - 1, Number.MAX_SAFE_INTEGER));
     }

@@ -31,8 +31,8 @@ interface Header {
 }
 
 /**
- * During loading, the `nextEphemeral` field of a non-ephemeral row counts the children linked to it so far. The field is otherwise unused
- * until `finish` links container and TTL znodes through it.
+ * During loading, the `nextEphemeral` field of a non-ephemeral znode counts the children linked to that znode so far. The field is
+ * otherwise unused until `finish` uses it for the list of container and TTL znodes.
  */
 const LINKED_CHILDREN = Field.nextEphemeral;
 
@@ -49,7 +49,7 @@ export class StateLoader {
   private ended = false;
   private placeholders = 0;
   private firstUnindexed = ROOT_ROW;
-  /** Number of znodes whose count of children linked so far differs from the child count recorded in the snapshot. */
+  /** Number of znodes for which the number of children linked so far differs from the child count recorded in the snapshot. */
   private incompleteParents = 0;
   private readonly ephemerals: number[] = [];
   private readonly reapable: number[] = [];
@@ -69,7 +69,8 @@ export class StateLoader {
 
   constructor(protected readonly options: TreeOptions) {
     this.state = new TreeState(options, true);
-    // Retain unreferenced ACLs. With a small history limit, history records may be evicted before the znodes that share their ACLs arrive.
+    // Retain unreferenced ACLs during the load. If the history limit is small, a history record may be evicted before the znodes that use
+    // the same ACL are loaded, which would otherwise free the ACL.
     this.state.store.acls.pin();
     for (const path of RESERVED_PATHS) {
       const bytes = utf8Bytes(path);
@@ -82,7 +83,10 @@ export class StateLoader {
     this.addPart(chunk, 0, chunk.length);
   }
 
-  /** Loads about `bytes` bytes of records from offset `start`. Returns the offset of the next record, or the chunk length at the end. */
+  /**
+   * Loads records from offset `start` until about `bytes` bytes have been read. Returns the offset of the next record, or the chunk length
+   * if the chunk has no more records.
+   */
   addPart(chunk: Uint8Array, start: number, bytes: number): number {
     const reader = new RecordReader(chunk);
     reader.position = start;
@@ -137,8 +141,8 @@ export class StateLoader {
   }
 
   /**
-   * Does part of the work of `finish` after the last chunk, to avoid blocking the event loop. Returns true once no incremental work is
-   * left.
+   * Performs a small part of the work of `finish`, so that `finish` does not block the event loop. Call this method after the last chunk.
+   * Returns true once no incremental work is left.
    */
   settle(): boolean {
     const { columns } = this.state.store;

@@ -5,12 +5,12 @@ import { readUtf8 } from '../memory/utf8';
 import { parseAnyIdentity, type AclIdentity } from './identity';
 
 /**
- * Interns ACLs. Each distinct ACL is stored once under an ID and is reference counted by the znodes and change records that use it. ID 0 is
- * the open ACL (`world:anyone`, all permissions) and is not stored.
+ * Interns ACLs. Each distinct ACL is stored once under an ID, with a count of the znodes and change records that reference it. ID 0 is the
+ * open ACL (`world:anyone`, all permissions) and is not stored.
  *
  * An ACL is encoded as a sequence of entries: permissions (1 byte), identity length (2 bytes, little-endian) and `scheme:id` in UTF-8. IDs
- * are local to a replica, so the digest uses a hash of the bytes. The bytes are stored in the arena and the metadata in chunks. The index
- * uses linear hashing like PathIndex, so growth copies nothing.
+ * are local to a replica, so the state checksum uses a hash of the encoded ACL instead of the ID. The encoded ACLs are stored in the arena,
+ * and their metadata in chunks. Like PathIndex, the index uses linear hashing, so it grows without copying.
  */
 
 /** Limits on one ACL after `auth` is expanded: number of entries and encoded size. */
@@ -54,7 +54,9 @@ export class AclTable {
 
   constructor(private readonly arena: ByteArena) {}
 
-  /** Returns the ID of the ACL bytes[0, length), storing it if it is new, and increments its reference count. */
+  /**
+   * Returns the ID of the ACL that is encoded in bytes[0, length), and increments its reference count. Stores the ACL first if it is new.
+   */
   intern(bytes: Uint8Array, length: number): number {
     const hash = hashOf(bytes, 0, length);
     for (let ref = this.headOf(this.bucketOf(hash)); ref !== 0; ref = this.get(ref, Word.next)) {
@@ -168,7 +170,7 @@ export class AclTable {
     }
   }
 
-  /** Reserves all IDs up to `ref`, since an ACL may arrive in a snapshot after the records that refer to it. */
+  /** Reserves all IDs up to and including `ref`, because in a snapshot an ACL may come after the records that refer to it. */
   reserve(ref: number): void {
     while (this.limit <= ref) {
       this.addRow();
@@ -181,7 +183,10 @@ export class AclTable {
     this.fill(ref, bytes, start, end, hashOf(bytes, start, end));
   }
 
-  /** Ends a restore that began with `pin` and frees the unused IDs. Throws if a referenced ACL is missing. */
+  /**
+   * Finishes restoring ACLs from a snapshot, undoes the `pin` call that began the restore, and frees the unused IDs. Throws if a referenced
+   * ACL is missing.
+   */
   finishRestore(): void {
     this.kept = null;
     this.free = 0;

@@ -6,16 +6,16 @@ import type { AclTable } from './acl-table';
 
 /**
  * The recent changes, oldest first. A record holds the zxid, ordinal, kind and path of a change, the ACLs of the znode and its parent at
- * that time, and which operation of the log entry contains the value. The history cannot be derived from the log alone, because replaying a
- * command needs the state at its zxid.
+ * that time, and the index of the operation, within its log entry, that contains the value. The history cannot be derived from the log
+ * alone, because replaying a command requires the state as of the command's zxid.
  *
- * Records are appended to segments of a few thousand records and dropped from the front. They are immutable, so a snapshot can read the
- * segments without copying them.
+ * Records are appended to segments of a few thousand records each, and the oldest are dropped first. Records are immutable, so a snapshot
+ * can read the segments without copying them.
  */
 
 const SEGMENT_RECORDS = 4096;
 const SEGMENT_PATH_BYTES = 128 * 1024;
-/** Bytes charged per record in addition to its path. */
+/** Bytes that each record counts towards the history's size limit, in addition to its path. */
 const RECORD_BYTES = 32;
 
 const KINDS: readonly ChangeKind[] = ['created', 'deleted', 'dataChanged', 'aclChanged'];
@@ -71,8 +71,8 @@ export class ChangeHistory implements HistoryApi {
 
   private segments: HistorySegment[] = [];
   /**
-   * The values that `nextPosition` had at the previous call to `shrink` (this field), and at the previous search for ACLs that only the
-   * history references (the next field).
+   * `shrunkAt` is the value that `nextPosition` had at the previous call to `shrink`. `aclsCheckedAt` is the value it had at the previous
+   * search for ACLs that only the history references.
    */
   private shrunkAt = 0;
   private aclsCheckedAt = 0;
@@ -188,7 +188,7 @@ export class ChangeHistory implements HistoryApi {
     while (this.oldestPosition < first) this.dropOldest();
   }
 
-  /** Returns the oldest history position that can be kept so that the ACLs referenced only by the history take at most `maxAclBytes`. */
+  /** Returns the oldest history position that can be kept while limiting the ACLs that only the history references to `maxAclBytes`. */
   private firstPositionWithin(maxAclBytes: number): number {
     // For each ACL, the number of history records that reference it and the position of the newest such record. The most recently
     // referenced ACL comes first.

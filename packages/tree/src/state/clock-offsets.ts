@@ -13,9 +13,9 @@ interface Period {
 }
 
 /**
- * Tracks the offset between znode timestamps and the log's internal clock, both now and before each correction of the system clock. The
- * offsets convert a znode's stored timestamp to the current time scale, so a correction changes neither a znode nor its age. The offsets
- * are replicated state, and there are none below feature level 4.
+ * Tracks the offset between znode timestamps and the log's internal clock: the current offset, and the offset before each correction of the
+ * system clock. The offsets convert a znode's stored timestamp to the current time scale, so a clock correction does not modify any znode
+ * or change its age. The offsets are replicated state. Below feature level 4, there are no offsets.
  */
 export class ClockOffsets {
   currentMs = 0;

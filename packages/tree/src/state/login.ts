@@ -1,7 +1,7 @@
 /**
  * The result of authenticating with a password or token. A login is encoded as a single string, so that all of its identities expire
- * together. That string is written to the Raft log and stored among the identities of a session or call. It has one line each for
- * `login:EXPIRY`, the user ID and every identity.
+ * together. That string is written to the Raft log and stored among the identities of a session or call. The string consists of a
+ * `login:EXPIRY` line, a line with the user ID, and one line per identity.
  */
 export interface Login {
   /** The login's identities, as `scheme:id` strings without newlines. The first identity is the caller's own name. */
@@ -36,7 +36,10 @@ function isToken(identity: string): boolean {
   return isLogin(identity) && !identity.startsWith(`${PREFIX}0\n`);
 }
 
-/** Returns `identities` without its token login if `newer` also contains a token login, because a session has at most one token. */
+/**
+ * If `newer` contains a token login, returns `identities` without its own token login, because a session has at most one token. Otherwise
+ * returns `identities` unchanged.
+ */
 export function withoutReplacedToken(identities: readonly string[], newer: readonly string[]): readonly string[] {
   return newer.some(isToken) ? identities.filter((identity) => !isToken(identity)) : identities;
 }

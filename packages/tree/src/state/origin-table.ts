@@ -11,8 +11,8 @@ interface Position {
  * starting at 1 in each epoch (process lifetime). The entries are applied exactly once and in that order, even if a leader change
  * duplicates or drops some of them.
  *
- * Removed members stay in the table, because they may return in the same epoch and old copies of their entries may still arrive. Replica
- * IDs range from 1 to 9, so the table stays small.
+ * A replica that is removed from the cluster stays in the table, because it may rejoin in the same epoch and old copies of its entries may
+ * still arrive. Replica IDs range from 1 to 9, so the table stays small.
  */
 export class OriginTable {
   private readonly positions = new Map<number, Position>();

@@ -1,6 +1,6 @@
 interface PathNode {
   isQuota: boolean;
-  /** Children by path component. A child exists only if it leads to a quota. */
+  /** The child nodes, keyed by path component. A child node exists only if there is a quota at or below it. */
   readonly below: Map<string, PathNode>;
 }
 

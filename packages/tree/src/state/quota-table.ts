@@ -87,9 +87,9 @@ export class QuotaTable implements RowObserver {
   }
 
   /**
-   * Checks the quota rules for creating the znode at path[start, end) together with its missing parents, whose paths end between
-   * `existingEnd` and `parentEnd`. Returns an error message, or '' if the creation is allowed. A `zookeeper_limits` znode cannot be created
-   * implicitly as a parent, because that could nest quotas.
+   * Checks the quota rules for creating the znode at path[start, end) together with its missing parents. The paths of the missing parents
+   * end at offsets after `existingEnd`, up to and including `parentEnd`. Returns an error message, or '' if the creation is allowed. A
+   * `zookeeper_limits` znode cannot be created implicitly as a parent, because that could nest quotas.
    */
   validateCreation(path: Uint8Array, start: number, end: number, parentEnd: number, existingEnd: number): string {
     for (let at = existingEnd + 1; at <= parentEnd; at += 1) {

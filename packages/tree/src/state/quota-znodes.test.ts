@@ -27,7 +27,7 @@ const setQuota = (path: string, limits: Partial<Quota>): Operation => ({ type: '
 const removeQuota = (path: string): Operation => ({ type: 'removeQuota', path });
 const hard = (count: number): string => `count=-1,bytes=-1=;byteHardLimit=-1;countHardLimit=${count}`;
 
-/** Returns a tree with /a, one child and 5 bytes of data. */
+/** Returns a tree with /a and its child /a/b, which has 5 bytes of data. */
 function populatedTree(): TreeDriver {
   const driver = new TreeDriver();
   for (const operation of [create('/a'), create('/a/b', '12345')]) expect(driver.write(operation).code).toBe(0);

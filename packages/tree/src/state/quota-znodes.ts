@@ -15,8 +15,8 @@ const PREFIX = utf8Bytes(`${QUOTA_ROOT}/`);
 /** Minimum path length of a quota znode. */
 export const QUOTA_ZNODE_PATH_BYTES_MIN = PREFIX.length + STATS_NAME.length;
 /**
- * Maximum path length of a quota znode, in bytes. A znode with a longer path is treated as an ordinary znode. This bounds the work when a
- * very long path is created with its parents, since each parent is checked.
+ * Maximum path length of a quota znode, in bytes. A znode with a longer path is treated as an ordinary znode. The limit bounds the work of
+ * creating a very long path together with its parents, because each parent must be checked for being a quota znode.
  */
 export const QUOTA_ZNODE_PATH_BYTES_MAX = 4096;
 /** Maximum data size of a limits znode, in bytes. Longer data is treated as setting no limits. */

@@ -6,8 +6,8 @@ import { ClockOffsets } from './clock-offsets';
 const ROWS_PER_CALL = 10_000;
 
 /**
- * A linked list of all container and TTL znodes, used to find the expired ones. It reuses the link fields of ephemeral znodes. The list
- * order can differ between replicas, so expired znodes are never deleted directly, only through a log entry.
+ * A linked list of all container and TTL znodes, used to find the expired ones. The list uses the same link fields as the lists of
+ * ephemeral znodes. The list order can differ between replicas, so expired znodes are deleted only through a log entry, never directly.
  */
 export class ReapableZnodes {
   readonly clockOffsets = new ClockOffsets();
@@ -79,7 +79,7 @@ export class ReapableZnodes {
     }
   }
 
-  /** Returns one of the znode's timestamps, adjusted for the clock corrections made since the zxid that wrote the timestamp. */
+  /** Returns one of the znode's timestamps, adjusted for the clock corrections made since that timestamp was written. */
   private timestampMs(row: number, timeField: number, zxidField: number): number {
     return this.columns.getNumber(row, timeField) + this.clockOffsets.shiftSince(this.columns.getNumber(row, zxidField));
   }

@@ -17,7 +17,7 @@ export const REQUEST_ID_KEPT_MS = 5 * 60_000;
 
 const SEGMENT_RECORDS = 1024;
 const SEGMENT_WORDS = 8 * 1024;
-/** Bytes charged per record in addition to its response. */
+/** Bytes that each record counts towards the size limit, in addition to its response. */
 const RECORD_BYTES = 64;
 const ID_WORDS = REQUEST_ID_BYTES / 4;
 
@@ -59,7 +59,7 @@ export class RequestIds {
   oldestPosition = 0;
   nextPosition = 0;
   heldBytes = 0;
-  /** Error code of the record from the last successful `find`. */
+  /** Error code stored in the record that the last successful `find` located. */
   foundCode = 0;
   private foundSegment: RequestIdSegment | null = null;
   private foundIndex = 0;
@@ -76,9 +76,9 @@ export class RequestIds {
   }
 
   /**
-   * Hashes the operation buffer[start, end), the session and the caller's authenticated names into `out`. The names are included because a
-   * response may contain data that other callers must not see. The caller's IP address is excluded because it may differ when a retry goes
-   * through another replica.
+   * Hashes the operation in buffer[start, end), the session ID and the caller's authenticated names into `out`. The names are included
+   * because a response may contain data that other callers must not see. The caller's IP address is excluded because it may differ when a
+   * retry goes through another replica.
    */
   hashOperation(sessionId: number, caller: readonly string[], buffer: Uint8Array, start: number, end: number, out: OperationHash): void {
     const { hasher } = this;
@@ -98,7 +98,7 @@ export class RequestIds {
     out.high = hasher.high;
   }
 
-  /** Looks up an ID. If it returns true, the `found…` members describe the record. */
+  /** Looks up a request ID and returns true if it is found. In that case, the `found…` members describe its record. */
   find(id: Uint8Array): boolean {
     const position = this.count === 0 ? undefined : this.positions.get(keyOf(id));
     if (position === undefined) {

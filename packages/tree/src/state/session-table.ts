@@ -28,8 +28,8 @@ export class Session implements SessionView {
   private identitiesHigh = 0;
 
   /**
-   * ID of the latest snapshot that can skip this session, because it has already written the session or began before the session was opened
-   * (see `Field.snapshotMark`).
+   * ID of the latest snapshot that can skip this session, either because that snapshot has already written the session or because it began
+   * before the session was opened (see `Field.snapshotMark`).
    */
   snapshotMark = 0;
   ended = false;
@@ -83,7 +83,10 @@ export class Session implements SessionView {
     return this.answers.byteLength;
   }
 
-  /** Replaces both sets of identities: those of the connection, and those added later, which last for the lifetime of the session. */
+  /**
+   * Replaces both sets of identities: the identities of the connection, and the identities that the client added later. The added
+   * identities last for the lifetime of the session.
+   */
   setIdentities(connection: readonly string[], added: readonly string[], hasher: ItemHasher): void {
     this.connectionIdentities = connection;
     this.addedIdentities = added.length === 0 ? NO_IDENTITIES : added;
@@ -162,8 +165,7 @@ export class SessionTable {
   }
 
   /**
-   * Opens a session. `secretHash` is copied, so that the session does not keep the larger buffer that contains the hash from being garbage
-   * collected.
+   * Opens a session. `secretHash` is copied, because it may be a view of a larger buffer that the session would otherwise keep in memory.
    */
   open(id: number, timeoutMs: number, secretHash: Uint8Array): Session {
     const session = new Session(id, timeoutMs, secretHash, this.hasher, this.storedAnswers);

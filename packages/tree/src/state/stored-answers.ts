@@ -31,8 +31,8 @@ export function hashAnswer(
 }
 
 /**
- * Tracks the memory used by the stored responses of all sessions, and pools the arrays that hold them. One spare array of each length is
- * kept, because the array of a client that writes in batches grows and shrinks with every batch.
+ * Tracks the memory used by the stored responses of all sessions, and pools the arrays that hold them. The pool keeps one spare array of
+ * each length. Pooling helps when a client writes in batches, because that client's array grows and shrinks with every batch.
  */
 export class AnswerMemory {
   /** Total size of the stored responses. */
@@ -72,7 +72,7 @@ export class StoredAnswers {
     return (this.tail - this.head) * 4;
   }
 
-  /** Stores the response for sequence number `firstSequence + count`: the first `byteLength` bytes of `source`. */
+  /** Stores the first `byteLength` bytes of `source` as the response for the next sequence number, `firstSequence + count`. */
   append(sessionId: number, code: number, source: Int32Array, byteLength: number, hasher: ItemHasher, sum: DigestSum): void {
     const sequence = this.firstSequence + this.count;
     const needed = HEADER_WORDS + ((byteLength + 3) >>> 2);
@@ -115,7 +115,10 @@ export class StoredAnswers {
     }
   }
 
-  /** Looks up a response. If it returns true, `foundBytes` and `foundCode` describe it. */
+  /**
+   * Looks up the response with this sequence number and returns true if it is found. In that case, `foundBytes` and `foundCode` describe
+   * the response.
+   */
   find(sequence: number): boolean {
     if (sequence < this.firstSequence || sequence >= this.firstSequence + this.count) {
       return false;

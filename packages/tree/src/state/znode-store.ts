@@ -160,8 +160,8 @@ export class ZnodeStore {
   }
 
   /**
-   * Links a znode created by `prepare` under its parent, and into the list of ephemeral or expiring znodes if it belongs there. The caller
-   * must call `beginChange` and `endChange` for the parent.
+   * Links a znode created by `prepare` under its parent. If the znode is ephemeral, or is a container or TTL znode, also adds it to the
+   * corresponding list. The caller must call `beginChange` and `endChange` for the parent.
    */
   attach(row: number, parent: number): void {
     const columns = this.columns;

@@ -7,8 +7,8 @@ import { ANONYMOUS, OPEN_ACL, READ_ONLY_ACL, RIGHT, expandAcl, grants, identityO
 import type { ReferenceAcl, ReferenceCaller } from './reference-access';
 
 /**
- * A reference model of the state machine, built from plain objects and maps. Its only optimization is that it never searches all znodes.
- * Differential tests and the cluster simulation compare the real tree against it.
+ * A reference model of the state machine, built from plain objects and maps. Its only optimization is that it avoids scanning all znodes.
+ * Differential tests and the cluster simulation compare the real tree against this model.
  */
 
 interface Znode {
@@ -66,7 +66,7 @@ export interface ReferenceChange {
   readonly previousData: string;
 }
 
-/** Represents null data in changes and listings. No byte string can equal it. */
+/** Represents null data in changes and child listings. It cannot equal any real data, which is stored with one code unit per byte. */
 export const NO_DATA = '\u{2205}';
 
 /** A child list with all optional details. */
@@ -135,7 +135,7 @@ export class ReferenceTree {
   private timeMs = 0;
   private ordinal = 0;
   private caller: ReferenceCaller = ANONYMOUS;
-  /** During a multi, the original state of each changed path, or null if it did not exist. */
+  /** During a multi, maps each changed path to its original znode, or to null if the znode did not exist. Null outside a multi. */
   private before: Map<string, Znode | null> | null = null;
 
   constructor(private readonly maxDataBytes: number) {
@@ -188,7 +188,10 @@ export class ReferenceTree {
     session.connectionIdentities = unique(identities);
   }
 
-  /** Expires sessions, except those that have reattached since the generation recorded for them in `generations`. */
+  /**
+   * Expires sessions. Skips a session whose generation no longer matches its entry in `generations`, which means that the session has
+   * reattached.
+   */
   expire(zxid: number, timeMs: number, ids: readonly number[], generations: readonly number[]): void {
     this.begin(zxid, timeMs);
     for (const [n, id] of ids.entries()) if (this.sessions.get(id)?.generation === generations[n]) this.end(id);

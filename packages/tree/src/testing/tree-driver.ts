@@ -175,7 +175,7 @@ export class TreeDriver {
     return this.entry(EntryKind.reap, encodeZnodesReaped(seen));
   }
 
-  /** Returns all expired znodes, running a complete scan. */
+  /** Runs a complete scan and returns all expired znodes. */
   reapable(max = 1000): ReapableZnode[] {
     const found: ReapableZnode[] = [];
     do found.push(...this.tree.reapable(this.timeMs, max));

@@ -2,8 +2,9 @@ import { Right, type Acl } from './acl';
 import { decodeUtf8, encodeUtf8 } from '../encoding/utf8';
 
 /**
- * The access policy is a JSON document stored in one znode. Replicas validate it when they apply the write, so the validation rules and the
- * error messages in this file may change only with a new feature level.
+ * The access policy is a JSON document stored in one znode. Every replica validates the document when it applies a write to that znode, and
+ * all replicas must get the same result. The validation rules and the error messages in this file may therefore change only with a new
+ * feature level.
  */
 
 export const POLICY_PATH = '/zookeeper/access';

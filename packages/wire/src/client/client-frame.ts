@@ -32,8 +32,8 @@ export class SessionRequestBuilder {
   }
 
   /**
-   * Appends a request to the frame. The bytes of `operation` from `start` to `end` are the encoded oneof field, including its tag, and are
-   * copied. `consistency` is 0 or 1 for a local read and 2 for a linearizable read.
+   * Appends a request to the frame. `operation[start, end)` holds the encoded oneof field, including its tag; these bytes are copied.
+   * `consistency` is 0 or 1 for a local read and 2 for a linearizable read.
    */
   request(
     id: number,
@@ -93,7 +93,8 @@ export interface SessionResponseVisitor {
    */
   onAnswer(frame: Uint8Array, answer: AnswerView): void;
   /**
-   * Called for each watch event. `details` is omitted if the event carries no details. Its byte fields are views of the frame, not copies.
+   * Called for each watch event. `details` is omitted if the event carries no details. The byte fields of `details` are views of the frame,
+   * not copies.
    */
   onEvent(type: WatchEventType, path: string, zxid: number, details?: EventDetails): void;
   onPong(id: number, zxid: number, confirmedMsAgo: number): void;
@@ -216,7 +217,7 @@ const neverHeld: ItemHold = { isHeld: false };
 
 /**
  * Passes the items of a SessionResponse to `visitor`, from offset `start` until the visitor pauses by setting `hold.isHeld`. Returns the
- * offset of the item at which it paused, the frame's length if all items were consumed, or −1 if the frame is malformed.
+ * offset of the item at which the visitor paused, the frame's length if all items were consumed, or −1 if the frame is malformed.
  */
 export function visitSessionResponseFrom(frame: Uint8Array, start: number, visitor: SessionResponseVisitor, hold: ItemHold): number {
   // Allocate a new reader and AnswerView for each frame instead of sharing them, because the visitor runs user code that may re-enter this

@@ -102,12 +102,12 @@ export function errorName(code: number): string {
   return nameByCode.get(code) ?? `ERROR_${code}`;
 }
 
-/** Returns the code for an error name, such as an ErrorInfo reason; null if it is unknown. */
+/** Returns the error code for an error name, such as the `reason` of a gRPC ErrorInfo. Returns null if the name is unknown. */
 export function errorCodeOf(name: string): number | null {
   return Object.hasOwn(ErrorCode, name) ? ErrorCode[name as ErrorName] : null;
 }
 
-/** Returns the gRPC status for an error code; UNKNOWN if the code is unknown. */
+/** Returns the gRPC status for an error code, or the UNKNOWN status if the error code is not recognized. */
 export function grpcStatusOf(code: number): number {
   const name = nameByCode.get(code);
   return name === undefined ? GrpcStatus.UNKNOWN : grpcStatusByName[name];

@@ -14,7 +14,7 @@ const withoutPath: ReadonlySet<number> = new Set([
 
 /**
  * Returns the path that an encoded operation refers to, or the first path of a multi. Returns an empty string if the operation has no path.
- * The range from `start` to `end` includes the operation's tag.
+ * The operation is encoded in buffer[start, end), which includes its tag.
  */
 export function pathOfOperation(field: number, buffer: Uint8Array, start: number, end: number): string {
   if (withoutPath.has(field)) return '';

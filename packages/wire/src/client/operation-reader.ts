@@ -10,8 +10,8 @@ import { NodeKindNumber, nodeKindOf } from './stat';
 import { readAddWatch, readSetWatches, readWatcher } from './watch-operations';
 
 /**
- * Decodes protobuf operations into the `Operation` types. Committed log entries are not decoded here: packages/tree has its own decoder for
- * applying them.
+ * Decodes protobuf operations into the `Operation` types. Committed log entries are not decoded here: packages/tree applies them with its
+ * own decoder.
  */
 
 function readPath(reader: ByteReader): string {

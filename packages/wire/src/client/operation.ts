@@ -119,7 +119,7 @@ export type OperationType = Operation['type'];
 /** The lowest protobuf field number of a read operation. Operations with a lower field number are writes. */
 export const FIRST_READ_FIELD = 32;
 
-/** Returns true for operations that change replicated state and take a sequence number. */
+/** Returns true for operations that change replicated state and therefore need a sequence number. */
 export function isWrite(type: OperationType): boolean {
   return OperationField[type] < FIRST_READ_FIELD;
 }
@@ -131,7 +131,10 @@ export interface OperationSlice {
   end: number;
 }
 
-/** Operations are encoded back to back into shared buffers, because allocating one buffer each costs more than the encoding. */
+/**
+ * Size of a shared encoding buffer. Operations are encoded consecutively into shared buffers, because allocating a buffer for each
+ * operation would cost more than encoding it.
+ */
 const SHARED_BYTES = 64 * 1024;
 /** The number of bytes reserved for an operation's fields other than `data`. The writer grows its buffer if the fields need more. */
 const FIELDS_BYTES = 1024;
@@ -261,10 +264,10 @@ function writeBody(writer: ByteWriter, operation: Exclude<Operation, { readonly 
 export function encodeOperationInto(operation: Operation, slice: OperationSlice): void {
   const writer = operationWriter;
   const bytes = FIELDS_BYTES + ('data' in operation ? operation.data.length : 0);
-  // Start a new buffer if the operation does not fit. Also do so if the current buffer is oversized, so that small operations do not
-  // prevent it from being garbage collected.
+  // Start a new buffer if the operation does not fit. Also start a new buffer if the current one is oversized, so that small operations do
+  // not keep the oversized buffer in memory.
   if (writer.byteLength + bytes > SHARED_BYTES || writer.bufferSize > SHARED_BYTES) writer.renew(Math.max(bytes, SHARED_BYTES));
-  // Start at the end of the buffer, after any partial output left by an operation that failed to encode.
+  // Start after everything written so far, including any partial output left by an operation that failed to encode.
   const start = writer.byteLength;
   const field = OperationField[operation.type];
   if (operation.type === 'create' || operation.type === 'delete' || operation.type === 'setData') {

@@ -2,7 +2,8 @@ import type { ByteReader } from '../encoding/byte-reader';
 import type { ByteWriter } from '../encoding/byte-writer';
 
 /**
- * The limits of a subtree, including its root; −1 means unlimited. A hard limit rejects writes, while a soft limit only produces a warning.
+ * The limits on a subtree. The subtree's root counts towards the limits, and a limit of −1 means unlimited. Exceeding a hard limit causes
+ * the write to be rejected, while exceeding a soft limit only produces a warning.
  */
 export interface Quota {
   /** Hard limit on the number of znodes. */

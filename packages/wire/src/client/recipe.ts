@@ -17,7 +17,7 @@ export interface HoldRequest {
   /** The kind of lock, or null if this version of Grove does not know the requested kind. */
   readonly kind: HoldKind | null;
   readonly permits: number;
-  /** The lock znode expires after this many milliseconds without a call. 0 selects the server's default. */
+  /** The caller's lock znode expires if the caller makes no call for this many milliseconds. 0 selects the server's default. */
   readonly timeoutMs: number;
   /** The data to store in the caller's lock znode, or null if the request did not set the field. */
   readonly data: Uint8Array | null;
@@ -33,7 +33,9 @@ export interface HoldRequest {
 const HoldStateNumber = { queued: 1, held: 2, lost: 3 } as const;
 
 export type HoldResponse =
-  /** `ahead` is the number of callers that must leave the queue before the lock is granted. `holder` is the first holder's data. */
+  /**
+   * `ahead` is the number of callers that must leave the queue before the lock is granted. `holder` is the data of the first lock holder.
+   */
   | { readonly state: 'queued'; readonly token: number; readonly ahead: number; readonly holder: Uint8Array; readonly znode: string }
   /** The lock is valid for `validMs` milliseconds, counted from when the caller sent the request. */
   | { readonly state: 'held'; readonly token: number; readonly validMs: number; readonly znode: string }

@@ -131,7 +131,7 @@ function readDeleteResult(reader: ByteReader): ResultOf<'delete'> {
 }
 
 function readDataResult(reader: ByteReader): ResultOf<'getData'> {
-  // Allocating a typed array is the main cost here, so allocate an empty one only if the data field is absent.
+  // Allocating a typed array is the main cost here, so allocate an empty array only if the data field turns out to be absent.
   let data: Uint8Array | null = null;
   let stat: Stat | null = null;
   let noData = false;
@@ -223,7 +223,7 @@ function readPartResult<Type extends (typeof multiPartTypes)[number]>(
   return { code, result };
 }
 
-/** Reads the repeated elements of field 1. */
+/** Reads the elements of repeated field 1. */
 function readList<Element>(reader: ByteReader, read: (reader: ByteReader) => Element): Element[] {
   const list: Element[] = [];
   while (reader.next()) {
@@ -242,7 +242,7 @@ function readCount(reader: ByteReader): number {
   return count;
 }
 
-/** Reads an operation's result message up to the reader's end. Skips the `zxid` field of unary responses. */
+/** Reads an operation's result message, up to the end of the reader's input. Skips the `zxid` field of unary responses. */
 export function readResult(type: OperationType, reader: ByteReader): OperationResult {
   switch (type) {
     case 'create':
@@ -369,7 +369,9 @@ function writePartResult(writer: ByteWriter, part: MultiPartResult, types: reado
 
 const answerWriter = new ByteWriter(1024);
 
-/** Encodes all fields of an Answer message except its ID. The tree and the replica's engine pass responses around in this form. */
+/**
+ * Encodes all fields of an Answer message except its ID. This is the form in which the tree and the replica's engine exchange responses.
+ */
 export function encodeAnswer(answer: {
   readonly zxid: number;
   readonly code: number;
@@ -407,7 +409,7 @@ export function newAnswerView(): AnswerView {
   return { id: 0, zxid: 0, code: 0, message: '', retryAfterMs: 0, resultField: 0, resultStart: 0, resultEnd: 0 };
 }
 
-/** Reads an Answer message into `answer`, up to the reader's end. Sets `reader.failed` if the input is malformed. */
+/** Reads an Answer message into `answer`, up to the end of the reader's input. Sets `reader.failed` if the input is malformed. */
 export function readAnswer(reader: ByteReader, answer: AnswerView): void {
   answer.id = 0;
   answer.zxid = 0;

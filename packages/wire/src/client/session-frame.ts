@@ -173,9 +173,9 @@ function visit(frame: Uint8Array, visitor: SessionRequestVisitor, reader: ByteRe
 }
 
 /**
- * Decodes a SessionRequest and passes its contents to `visitor`. An acknowledgement of 0 is not passed on. If a singular field or the
- * `start` oneof occurs more than once, the last value wins. Returns false if the frame is malformed, in which case some of its contents may
- * already have been visited. Never throws.
+ * Decodes a SessionRequest and passes its contents to `visitor`. An acknowledgement with the value 0 is not passed to the visitor. If a
+ * singular field or the `start` oneof occurs more than once, the last value wins. Returns false if the frame is malformed, in which case
+ * some of its contents may already have been visited. Never throws.
  */
 export function visitSessionRequest(frame: Uint8Array, visitor: SessionRequestVisitor): boolean {
   if (sharedInUse) {
@@ -195,7 +195,10 @@ export function visitSessionRequest(frame: Uint8Array, visitor: SessionRequestVi
 /** The pool of writers that all response builders share. A builder borrows a writer only while it has unsent items. */
 const writerPool = new WriterPool();
 
-/** Builds frames of ordered items; see SessionResponse in proto/grove/v1/coordination.proto. */
+/**
+ * Builds the server's response frames. Each frame is an ordered list of items, such as responses and watch events. See SessionResponse in
+ * proto/grove/v1/coordination.proto.
+ */
 export class SessionResponseBuilder {
   /**
    * The writer that is borrowed from the pool, or null while the builder is empty. Writers are pooled because a server can have 10,000

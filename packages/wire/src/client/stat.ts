@@ -12,7 +12,7 @@ export const NodeKindNumber = { persistent: 1, ephemeral: 2, container: 3, ttl: 
 
 const nodeKinds: readonly (NodeKind | undefined)[] = [undefined, 'persistent', 'ephemeral', 'container', 'ttl'];
 
-/** Returns the kind for a protocol value; null for 0 or an unknown value. */
+/** Returns the znode kind for a protobuf enum value, or null if the value is 0 or unknown. */
 export function nodeKindOf(number: number): NodeKind | null {
   return nodeKinds[number] ?? null;
 }
@@ -25,7 +25,7 @@ export interface Stat {
   readonly mzxid: number;
   /** The zxid at which a child was last created or deleted. */
   readonly pzxid: number;
-  /** The creation time by the leader's clock, in milliseconds since the Unix epoch. */
+  /** The creation time according to the leader's clock, in milliseconds since the Unix epoch. */
   readonly ctimeMs: number;
   /** The time of the last data change, in milliseconds since the Unix epoch. */
   readonly mtimeMs: number;
@@ -35,7 +35,10 @@ export interface Stat {
   readonly cversion: number;
   /** The number of ACL changes. */
   readonly aversion: number;
-  /** The kind of znode. `unknown` is a kind introduced by a newer server, and must not be treated as persistent. */
+  /**
+   * The kind of znode. The value `unknown` stands for a kind that a newer server version introduced. Do not treat such a znode as
+   * persistent.
+   */
   readonly kind: NodeKind | 'unknown';
   /** The session that owns an ephemeral znode; 0 for other kinds. */
   readonly ownerSessionId: number;
@@ -55,14 +58,14 @@ const LOW_BITS = 28;
 const HIGH_BITS = 21;
 const TWO_POW_28 = 0x10000000;
 
-/** Reads the fields of a Stat message to its end. */
+/** Reads all fields of a Stat message. */
 export function readStat(reader: ByteReader): Stat {
   return readStatFast(reader) ?? readStatGeneral(reader);
 }
 
 /**
- * A fast path for reading a Stat, with inlined varint decoding, because Stats dominate the cost of decoding responses. Returns null without
- * consuming input if it finds a negative or very large number, an unknown field or malformed bytes.
+ * A fast path for reading a Stat, with inlined varint decoding. It exists because Stats dominate the cost of decoding responses. Returns
+ * null without consuming input if the Stat contains a negative or very large number, an unknown field or malformed bytes.
  */
 function readStatFast(reader: ByteReader): Stat | null {
   const { buffer, end } = reader;
@@ -95,7 +98,8 @@ function readStatFast(reader: ByteReader): Stat | null {
         byte = buffer[position++] ?? 0;
         high |= (byte & 0x7f) << bits;
       }
-      // Give up on large or negative values of int32 fields. The caller then uses the general decoder, which truncates them to 32 bits.
+      // Leave the fast path if the varint is too long, or if an int32 field has a large or negative value. The caller then uses the general
+      // decoder, which truncates int32 fields to 32 bits.
       if (byte >= 0x80 || (key >= 6 << 3 && key !== 10 << 3 && key !== 11 << 3)) return null;
       value += high * TWO_POW_28;
     }

@@ -20,7 +20,7 @@ export interface StatusDetails {
   readonly retryAfterMs: number;
   /** The zero-based index of the operation that failed in a multi; null for other calls. */
   readonly part: number | null;
-  /** The encoded MultiResponse of a failed multi. Null for other calls, or if it was too large for a trailer. */
+  /** The encoded MultiResponse of a failed multi. Null for other calls, or if the MultiResponse was too large for a gRPC trailer. */
   readonly multiResponse: Uint8Array | null;
 }
 

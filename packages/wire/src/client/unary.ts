@@ -9,8 +9,8 @@ import { newAnswerView, readAnswer, readResult } from './result';
 import type { OperationResult } from './result';
 
 /**
- * Codecs for unary calls. They carry the same operations as the Session stream, with CallOptions in the request and the zxid in the
- * response.
+ * Codecs for unary calls. Unary calls carry the same operations as the Session stream, but add CallOptions to the request and the zxid to
+ * the response.
  */
 
 /** The operations that are also unary RPCs. The RPC's name is the capitalized operation name. */
@@ -46,7 +46,7 @@ export interface CallOptions {
   readonly sessionSecret: Uint8Array;
   readonly linearizable: boolean;
   readonly minZxid: number;
-  /** If true, a replica whose state may be out of date still serves the read, however stale the result. */
+  /** If true, the replica serves the read even if its state may be out of date. The result can be arbitrarily stale. */
   readonly allowReadOnly?: boolean;
   /** The 16-byte idempotency key. Empty or absent if the call has no key. */
   readonly requestId?: Uint8Array;
@@ -54,18 +54,21 @@ export interface CallOptions {
 }
 
 export interface SplitUnaryRequest extends Required<CallOptions> {
-  /** The operation as it is logged and applied: the oneof field of a Request, including its tag and excluding CallOptions. */
+  /**
+   * The operation in the form that is written to the Raft log and applied: the oneof field of a Request, including its tag and excluding
+   * CallOptions.
+   */
   readonly operation: Uint8Array;
 }
 
 const NO_CREDENTIALS: readonly Credential[] = [];
 /**
- * The maximum number of credentials that are decoded from one request. This is higher than any limit that a server enforces, so the server
- * still rejects a list that was truncated to this length.
+ * The maximum number of credentials that are decoded from one request. This number exceeds any limit that a server enforces, so a list that
+ * was truncated to this length is still rejected as too long.
  */
 const CREDENTIALS_READ_MAX = 1_000;
 
-/** Reads the fields of a CallOptions message to its end. */
+/** Reads all fields of a CallOptions message. */
 export function readCallOptions(reader: ByteReader): Required<CallOptions> {
   let sessionId = 0;
   let sessionSecret = reader.buffer.subarray(0, 0);

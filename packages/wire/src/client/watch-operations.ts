@@ -11,8 +11,8 @@ export type WatchMode = 'persistent' | 'persistentRecursive';
 export const WatchModeNumber = { persistent: 1, persistentRecursive: 2 } as const;
 
 /**
- * Selects which of a session's watches on a path an operation applies to. `data` (set by `getData` and `exists`) and `children` are
- * one-shot watches.
+ * Selects the watches that an operation applies to, among a session's watches on a path. The types `data` (set by `getData` and `exists`)
+ * and `children` are one-shot watches.
  */
 export type WatcherType = 'children' | 'data' | 'any' | 'persistent' | 'persistentRecursive';
 
@@ -56,13 +56,13 @@ export interface SetWatchesOperation {
   readonly persistentPaths: readonly string[];
   readonly persistentRecursivePaths: readonly string[];
   /**
-   * The position from which to resume the watches, used if the client received only some of the events of one zxid. If absent, the watches
-   * resume after `relativeZxid`.
+   * The position from which to resume the watches. It is needed if the client received only some of the events of one zxid. If absent, the
+   * watches resume after `relativeZxid`.
    */
   readonly cursor?: Uint8Array;
   /**
-   * The persistent watches to restore that have options, such as an event filter. They are restored in addition to the watches that the
-   * other fields list by path.
+   * The persistent watches to restore, for watches that have options such as an event filter. These watches are restored in addition to
+   * those that the other fields list by path.
    */
   readonly persistentWatches?: readonly AddWatchOperation[];
   /** If true, missed events are replayed as ZooKeeper would replay them. Set for ZooKeeper clients. */

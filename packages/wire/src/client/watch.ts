@@ -20,7 +20,10 @@ export function eventTypeName(number: number): WatchEventType | undefined {
 
 /** The optional fields of a watch event. */
 export interface EventDetails {
-  /** The position for resuming after this event. On the Session stream, it is set only if the events of one zxid span several frames. */
+  /**
+   * The position from which a watch can resume after this event. On the Session stream, the cursor is set only if the events of one zxid
+   * span several frames.
+   */
   readonly cursor?: Uint8Array;
   /** The new data. Absent if it was not requested, is no longer retained, or does not apply to the event type. */
   readonly data?: Uint8Array;
@@ -77,7 +80,7 @@ export interface WatchRequest {
    * default.
    */
   readonly bookmarkIntervalMs?: number;
-  /** Allow the watch on a replica that has no leader or has not caught up since it started. */
+  /** If true, the watch is allowed even on a replica that has no leader or has not caught up since the replica started. */
   readonly allowReadOnly?: boolean;
   readonly sessionId: number;
   readonly sessionSecret: Uint8Array;

@@ -1,13 +1,13 @@
 import { decodeUtf8 } from './utf8';
 
 const TWO_POW_28 = 0x10000000;
-/** 2^53 / 2^28. If bits 28 to 55 of a varint, read as a number, are at least this limit, the varint is too large to be a safe integer. */
+/** Equals 2^53 / 2^28. A varint is too large to be a safe integer if the number formed by its bits 28 to 55 is at least this limit. */
 const MIDDLE_LIMIT = 0x2000000;
 const TWO_POW_32 = 0x100000000;
 
 /**
- * A protobuf reader for untrusted input. It never throws: malformed data or an unsafe integer sets `failed`, after which reads return zero
- * or empty and `next` returns false.
+ * A protobuf reader for untrusted input. It never throws: malformed data or an integer outside JavaScript's safe range sets `failed`. After
+ * that, reads return zero or an empty value, and `next` returns false.
  *
  * Read a message with
  * `while (reader.next()) switch (reader.key) { case (1 << 3) | 0: …; break; default: reader.skip(); }`
@@ -83,7 +83,7 @@ export class ByteReader {
     }
   }
 
-  /** Reads an int64 or uint64. Fails outside ±(2^53 − 1). */
+  /** Reads an int64 or uint64. Fails if the value is outside ±(2^53 − 1). */
   integer(): number {
     const buffer = this.buffer;
     const end = this.end;

@@ -5,7 +5,10 @@ const TWO_POW_28 = 0x10000000;
 const TWO_POW_31 = 0x80000000;
 /** Up to this length in bytes, copying with a loop is faster than creating a subarray and calling `set`. */
 const COPY_LOOP_MAX = 32;
-/** The buffer shrinks to its initial size after SHRINK_AFTER consecutive `take` calls that each used less than 1/SHRINK_BELOW of it. */
+/**
+ * The buffer shrinks to its initial size after SHRINK_AFTER consecutive `take` calls at which less than 1/SHRINK_BELOW of the buffer was in
+ * use.
+ */
 const SHRINK_BELOW = 8;
 const SHRINK_AFTER = 64;
 
@@ -28,8 +31,8 @@ export function integerFieldLength(value: number): number {
 /**
  * A protobuf writer with one buffer, which grows by doubling and is reused after `take`.
  *
- * The `…Field` methods write a tag and value, and omit zero values as proto3 specifies. Unsafe integers throw a RangeError, because
- * rounding would silently produce a different zxid.
+ * The `…Field` methods write a tag and value, and omit zero values as proto3 specifies. Writing an integer outside JavaScript's safe range
+ * throws a RangeError, because rounding could silently change a value such as a zxid.
  */
 export class ByteWriter {
   private buffer: Uint8Array;
@@ -75,8 +78,8 @@ export class ByteWriter {
   }
 
   /**
-   * The underlying buffer. The writer replaces it with a larger one when it is full. A caller that keeps a reference to the buffer must
-   * call `renew` instead of `take` or `reset`, which would let later writes overwrite it.
+   * The underlying buffer. When the buffer is full, the writer replaces it with a larger one. A caller that keeps a reference to the buffer
+   * must call `renew` instead of `take` or `reset`, because after those two methods, later writes overwrite the buffer.
    */
   get bytes(): Uint8Array {
     return this.buffer;

@@ -13,15 +13,15 @@ declare class TextDecoder {
 }
 
 const encoder = new TextEncoder();
-// `fatal` makes invalid UTF-8 an error, because substituting replacement characters would turn it into a different, valid znode path.
-// `ignoreBOM` keeps a byte order mark as data.
+// `fatal` makes invalid UTF-8 an error, because substituting replacement characters could turn an invalid znode path into a different,
+// valid path. `ignoreBOM` keeps a byte order mark as data.
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 /** Above this length in bytes, TextDecoder is faster than decoding ASCII in a JavaScript loop. */
 const ASCII_LOOP_MAX = 64;
 /**
- * Reusable arrays of character codes, indexed by string length. Strings are built from these arrays because V8 would keep a string built
- * with `+=` as a rope, which uses 32 bytes per character.
+ * Reusable arrays of character codes, indexed by string length. Strings are built from these arrays instead of with `+=`, because V8 stores
+ * a concatenated string as a rope, which uses 32 bytes per character.
  */
 const codesByLength = Array.from({ length: ASCII_LOOP_MAX + 1 }, (_, length) => Array.from({ length }, () => 0));
 const { fromCharCode } = String;

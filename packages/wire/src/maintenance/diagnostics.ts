@@ -79,7 +79,7 @@ export interface Examination {
   readonly clockMs: number;
   /** The replica's measurements, as integers keyed by name. Each name ends with the unit of the measurement. */
   readonly figures: Readonly<Record<string, number>>;
-  /** The cluster's members, as applied by this replica. */
+  /** The cluster's members, according to the log entries that this replica has applied. */
   readonly members: readonly ClusterMember[];
   /** The IDs of the other members that are reachable and caught up. Only the leader reports this list. */
   readonly inStep: readonly number[];
@@ -103,7 +103,7 @@ const SessionField = {
 const ExaminationField = { status: 1, findings: 2, clockMs: 3, figures: 4, members: 5, inStep: 6, featureLevelSupported: 7 } as const;
 const FindingField = { severity: 1, name: 2, problem: 3, remedy: 4, ofCluster: 5 } as const;
 const EntryField = { key: 1, value: 2 } as const;
-/** The field number of ListMembersResponse.members, whose codec is reused here. */
+/** The field number of ListMembersResponse.members. This file reuses the codec for that field. */
 const LISTED_MEMBERS = 1;
 const INTEGER = 0;
 const BYTES = 2;

@@ -67,11 +67,11 @@ export interface MembershipChange {
   readonly joining: readonly MemberAddress[];
   /** The IDs of the members to remove. */
   readonly leaving: readonly number[];
-  /** The complete new membership, instead of `joining` and `leaving`. Null or empty for an incremental change. */
+  /** The complete new membership. Use it instead of `joining` and `leaving`. Null or empty for an incremental change. */
   readonly members: readonly MemberAddress[] | null;
   /**
-   * The feature level to raise the cluster to, instead of changing members. -1 selects the highest level that the receiving replica
-   * supports. Raising the feature level is irreversible.
+   * If set, the request raises the cluster to this feature level instead of changing the members. -1 selects the highest level that the
+   * receiving replica supports. Raising the feature level is irreversible.
    */
   readonly featureLevel?: number;
   /** Members to add as non-voting observers. A listed replica that is already a member is demoted to observer. */
@@ -105,8 +105,8 @@ const INTEGER = 0;
 const BYTES = 2;
 
 /**
- * The maximum number of elements that are decoded from a list of replicas. This exceeds the number of valid replica IDs, so the server
- * still rejects a list that was truncated to this length.
+ * The maximum number of elements that are decoded from a list of replicas. This number exceeds the number of valid replica IDs, so a list
+ * that was truncated to this length is still rejected by the server.
  */
 const LIST_LENGTH_MAX = 100;
 
@@ -151,7 +151,8 @@ function readAddress(reader: ByteReader): MemberAddress {
 export function encodeMembershipChange(change: MembershipChange, call: CallOptions | null): Uint8Array {
   const writer = new ByteWriter(256);
   if (change.dryRun === true) {
-    // Nest the change inside the dry-run field. An older server without dry-run support then sees an empty change instead of applying it.
+    // Nest the change inside the dry-run field. An older server without dry-run support ignores that field, so it sees an empty change and
+    // does not apply the real one.
     writer.presentBytesField(Field.dryRun, encodeMembershipChange({ ...change, dryRun: false }, null));
     if (call !== null) writeCallOptions(writer, Field.call, call);
     return writer.take();

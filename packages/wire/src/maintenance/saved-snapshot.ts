@@ -56,7 +56,7 @@ const HeaderField = {
   bytes: 11,
   version: 12,
 } as const;
-/** The field number of ListMembersResponse.members, whose codec is reused here. */
+/** The field number of ListMembersResponse.members. This file reuses the codec for that field. */
 const LISTED_MEMBERS = 1;
 const INTEGER = 0;
 const BYTES = 2;
@@ -88,7 +88,7 @@ export function encodeSavedSnapshotHeader(header: SavedSnapshotHeader): Uint8Arr
   writer.integerField(HeaderField.sessions, header.sessions);
   writer.stringField(HeaderField.cluster, header.cluster);
   writer.stringField(HeaderField.clusterId, header.clusterId);
-  // Write empty IDs too, because the empty ID stands for the original cluster, before any recovery or restore.
+  // Also write empty cluster IDs, because the empty ID stands for the original cluster, before any recovery or restore.
   for (const id of header.earlierClusterIds) writer.presentStringField(HeaderField.earlierClusterIds, id);
   writer.integerField(HeaderField.featureLevel, header.featureLevel);
   const listed = new ByteReader(encodeMembership({ members: header.members, version: 0, featureLevel: 0 }));
@@ -99,7 +99,7 @@ export function encodeSavedSnapshotHeader(header: SavedSnapshotHeader): Uint8Arr
   return writer.take();
 }
 
-/** Copies the chunk once, into a newly allocated message. */
+/** Encodes a snapshot chunk as a newly allocated message, copying the chunk only once. */
 export function encodeSavedSnapshotChunk(chunk: Uint8Array): Uint8Array {
   const writer = new ByteWriter(chunk.length + CHUNK_FRAME_BYTES);
   writer.presentBytesField(PartField.chunk, chunk);

@@ -5,7 +5,7 @@ import { ByteWriter } from '../encoding/byte-writer';
 
 /** The traffic of one client or path. */
 export interface TrafficShare {
-  /** The client's address or the znode path that these counts belong to. Empty in the entry for the total. */
+  /** The client address or znode path that these counts belong to. Empty in the `total` entry. */
   readonly name: string;
   /** The number of reads. */
   readonly reads: number;
@@ -13,7 +13,7 @@ export interface TrafficShare {
   readonly writes: number;
   /** The total size of the requests, in bytes. */
   readonly requestBytes: number;
-  /** The maximum amount by which the sum of `reads` and `writes` may be too low. */
+  /** The error bound: the sum of `reads` and `writes` may be lower than the true count by at most this amount. */
   readonly error: number;
   /** The IDs of the client's first ten sessions. Empty if this entry describes a path. */
   readonly sessionIds: readonly number[];

@@ -10,12 +10,12 @@ const GROUP_KEY = (2 << 3) | 2;
 const ENTRY_KEY = (5 << 3) | 2;
 
 /**
- * Reads the entries of a BlockBody (a batch of log entries) incrementally, so that the caller can pause. It yields exactly `count` entries;
- * packages/storage has already checked that count against the body's length.
+ * Reads the entries of a BlockBody (a batch of log entries) incrementally, so that the caller can pause. The reader yields exactly `count`
+ * entries; packages/storage has already checked that count against the body's length.
  *
  * Unreadable entries are replaced with NOOPs. The replacement depends only on the bytes, so all replicas assign the same indexes to later
- * entries. A corrupted entry becomes one NOOP, a truncated group is padded with NOOPs to its declared count, and every entry after an
- * unreadable group header becomes a NOOP.
+ * entries. Entries are stored in groups. A corrupted entry becomes one NOOP, a truncated group is padded with NOOPs to its declared count,
+ * and every entry after an unreadable group header becomes a NOOP.
  */
 export class BlockBodyReader {
   /**
@@ -23,9 +23,12 @@ export class BlockBodyReader {
    * applies.
    */
   readonly timeMs: number | null = null;
-  /** The new offset that is added to the leader's timestamps, or null if this block does not change the offset. */
+  /** The new clock offset to add to the leader's timestamps, or null if this block does not change the offset. */
   readonly clockOffsetMs: number | null = null;
-  /** The origin and contents of the entry that `next` last read. Each call to `next` overwrites both objects. */
+  /**
+   * The origin (originating replica and entry number) and the contents of the entry that `next` last read. Each call to `next` overwrites
+   * both objects.
+   */
   readonly origin: Origin = { replica: 0, epoch: 0, number: 0 };
   readonly entry: EntryView;
   private readonly reader: ByteReader;
@@ -93,8 +96,8 @@ export class BlockBodyReader {
       break;
     }
     if (--this.leftInGroup === 0) {
-      // Clear any decoding failure and continue with the next group. Even if this group was corrupted, its length prefix shows where it
-      // ends.
+      // Clear any decoding failure and continue with the next group of entries. Even if the current group was corrupted, its length prefix
+      // shows where it ends.
       reader.failed = false;
       reader.leave(this.body.length);
     }

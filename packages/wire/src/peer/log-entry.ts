@@ -41,8 +41,8 @@ export interface EntryFields {
 }
 
 /**
- * The origin of a log entry: the replica that received the write from a client, that replica's epoch (which increases on each restart), and
- * the entry's number within the epoch.
+ * Identifies where a log entry came from. `replica` is the replica that received the write from a client, `epoch` is a counter that
+ * increases each time that replica restarts, and `number` is the entry's sequence number within the epoch.
  */
 export interface Origin {
   replica: number;
@@ -62,11 +62,13 @@ export interface EntryView {
   refusalCode: number;
   /** The idempotency key of a unary write: 16 bytes, or empty. */
   requestId: Uint8Array;
-  /** The identities (`scheme:id`) of the client that made the unary call, in addition to the identities of its session. */
+  /**
+   * The identities (`scheme:id`) of the client that made the unary call. If the call has a session, the session's identities also apply.
+   */
   caller: readonly string[];
   /** If true, exceeding a hard quota only produces a warning. */
   quotaWarnsOnly?: boolean;
-  /** The operation is buffer[operationStart, operationEnd). */
+  /** The buffer that contains the encoded operation, in the range [operationStart, operationEnd). */
   buffer: Uint8Array;
   operationStart: number;
   operationEnd: number;
@@ -101,7 +103,7 @@ export class EntryGroupBuilder {
     const writer = this.entries;
     const operationLength = end - start;
     const refusal = ((entry.refusalCode << 1) ^ (entry.refusalCode >> 31)) >>> 0;
-    // Compute the length first, so that the operation is copied only once.
+    // Compute the entry's encoded length first, so that the entry can be written in place and its operation is copied only once.
     let length =
       integerFieldLength(entry.kind) +
       integerFieldLength(entry.sessionId) +

@@ -52,7 +52,10 @@ export interface SessionAttached {
    * absent, the session's superuser status is unchanged.
    */
   readonly superuser?: string;
-  /** The generation (a counter that increases on each attach) that the session must have. If 0 or absent, any generation is accepted. */
+  /**
+   * The generation that the session must have for the attach to succeed. The generation is a counter that increases on each attach. If this
+   * field is 0 or absent, any generation is accepted.
+   */
   readonly generation?: number;
 }
 
@@ -106,7 +109,7 @@ export function decodeSessionAttached(buffer: Uint8Array, start = 0, end: number
 }
 
 export interface SessionAuthenticated {
-  /** The identities as `scheme:id`, hashed for the digest scheme. Never contains a password. */
+  /** The identities, as `scheme:id`. They never contain a password; a `digest` identity contains only a hash of the password. */
   readonly identities: readonly string[];
 }
 
@@ -127,7 +130,7 @@ export function decodeSessionAuthenticated(buffer: Uint8Array, start = 0, end: n
   return reader.failed ? null : { identities };
 }
 
-/** Identifies an expired container or TTL znode, and the version of it that the leader found to be expired. */
+/** Identifies an expired container or TTL znode. The zxids record the state that the znode had when the leader found it to be expired. */
 export interface ReapedZnode {
   readonly path: string;
   readonly czxid: number;

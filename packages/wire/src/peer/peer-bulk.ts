@@ -3,11 +3,17 @@ import { ByteWriter, varintLength } from '../encoding/byte-writer';
 import { decodeOneof, readHello, writeHello } from './peer-control';
 import type { AppendMessage, MessageOf, SnapshotMessage } from './peer-message';
 
-/** Codecs for the Append and Snapshot streams. Blocks, groups and chunks are copied once, into a preallocated buffer. */
+/**
+ * Codecs for the Append and Snapshot streams. The large payloads (log blocks, entry groups and snapshot chunks) are copied only once, into
+ * a preallocated buffer.
+ */
 
 const shared = new ByteWriter(256);
 
-/** Encodes oneof member `field`. Its content is the bytes in the shared writer, followed by `tailLength` bytes that `tail` writes. */
+/**
+ * Encodes a message whose oneof is set to field number `field`. The field's content is the bytes in the `shared` writer, followed by the
+ * `tailLength` bytes that the `tail` callback writes.
+ */
 function wrap(field: number, tailLength: number, tail: (writer: ByteWriter) => void): Uint8Array {
   const length = shared.byteLength + tailLength;
   // The extra 16 bytes cover the tag, the length prefix, and the spare capacity that the writer reserves before it writes the last varint.
@@ -16,8 +22,8 @@ function wrap(field: number, tailLength: number, tail: (writer: ByteWriter) => v
   writer.varint(length);
   writer.append(shared.view());
   tail(writer);
-  // Return a copy of a small message rather than a view. Creating a view would force V8 to move the small array out of its heap, which
-  // costs more than the copy.
+  // If the message is small, return a copy rather than a view. To create a view, V8 would have to move the small array off the JavaScript
+  // heap, which costs more than copying it.
   return tailLength === 0 ? writer.take() : writer.view();
 }
 

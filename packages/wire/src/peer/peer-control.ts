@@ -29,7 +29,7 @@ const NONE = new Uint8Array(0);
 export function writeHello(writer: ByteWriter, hello: PeerHello): void {
   writer.integerField(1, hello.replica);
   const { clusterId } = hello.lineage ?? BOOTSTRAP_LINEAGE;
-  // Append the cluster ID to the cluster name, so that older versions, which have no cluster ID field, also detect a mismatch.
+  // Append the cluster ID to the cluster name. Older versions compare only the name, so this lets them detect a different cluster ID too.
   writer.stringField(2, clusterId === '' ? hello.cluster : `${hello.cluster}#${clusterId}`);
   writer.stringField(3, hello.incarnation);
   writer.integerField(4, hello.featureLevel);
@@ -450,7 +450,9 @@ export function decodeControl(bytes: Uint8Array): ControlMessage | null {
   return decodeOneof(bytes, 14, readMember);
 }
 
-/** Decodes a message that consists only of a oneof of messages, with field numbers 1 to `lastField`. */
+/**
+ * Decodes a message that contains only a oneof. Every member of the oneof is a nested message, with a field number from 1 to `lastField`.
+ */
 export function decodeOneof<T>(bytes: Uint8Array, lastField: number, readMemberAtKey: (reader: ByteReader) => T | null): T | null {
   const reader = new ByteReader(bytes);
   let message: T | null = null;

@@ -3,7 +3,10 @@
  * are views of the received bytes.
  */
 
-/** Counters that record how far a data directory has advanced. Peers use them to detect that it was replaced with an older copy. */
+/**
+ * Counters that record how far a data directory has advanced. Peers use the counters to detect that the directory was replaced with an
+ * older copy.
+ */
 export interface VolumeAge {
   readonly starts: number;
   readonly term: number;
@@ -22,13 +25,13 @@ export interface PeerHello {
   readonly volumeAge?: VolumeAge | null;
   /** The current and earlier IDs of the sender's cluster. If absent, the cluster is assumed never to have been recovered or restored. */
   readonly lineage?: Lineage;
-  /** True if the data directory does not belong to a cluster yet. */
+  /** True if the sender's data directory does not belong to a cluster yet. */
   readonly joins?: boolean;
 }
 
 /**
- * The current and earlier IDs of a cluster. Each recovery or restore assigns a new ID, which distinguishes clusters that have the same
- * name.
+ * The current and earlier IDs of a cluster. Each recovery or restore assigns a new ID, so that the new cluster can be distinguished from
+ * the old cluster of the same name.
  */
 export interface Lineage {
   /** The random ID assigned when the cluster was recovered or restored. Empty if the cluster has never been recovered or restored. */
@@ -83,7 +86,10 @@ export type ControlMessage =
       readonly sessionIds: readonly number[];
       /** True if some watch in the cluster needs znode data in its events. */
       readonly valuesWanted: boolean;
-      /** True if the sending replica has no watches, so the leader may slightly delay notifying it of commits. */
+      /**
+       * True if the sending replica has no watches. The leader may then briefly delay the commit notifications that it sends to this
+       * replica.
+       */
       readonly commitsUnhurried: boolean;
       /** The highest feature level that the sending replica supports; 0 if its version predates feature levels. */
       readonly featureLevel: number;
@@ -111,8 +117,8 @@ export type ControlMessage =
       readonly peerAddress: string;
       readonly clientAddress: string;
       /**
-       * The last challenge that the sender received from the recipient, echoed to prove that the sender listens on its configured address.
-       * 0 if no challenge has arrived.
+       * The last challenge that the recipient sent to this sender, or 0 if there was none. By echoing the challenge, the sender proves that
+       * it listens on its configured address.
        */
       readonly proof: number;
       /** The highest feature level that the sender supports; 0 if its version predates feature levels. */

@@ -3,7 +3,7 @@ import type { Acl, Identity, Operation, OperationResult, ReadPart, ReadPartSucce
 
 const kinds = ['persistent', 'ephemeral', 'container', 'ttl'] as const;
 
-/** Generates one of each operation and result, using boundary values for their fields. */
+/** Generates a random example of every operation type and result type, using boundary values for the fields. */
 export function randomValues(seed: number) {
   const random = seededRandom(seed);
   const below = (limit: number): number => Math.floor(random() * limit);

@@ -31,7 +31,9 @@ const CONNECT: ConnectRequest = {
   readOnly: false,
 };
 
-/** A transport-independent ZooKeeper protocol client for tests. It sends requests and records everything it receives, in order. */
+/**
+ * A ZooKeeper protocol client for tests that works over any transport. It sends requests and records everything that it receives, in order.
+ */
 export class TestConnection {
   readonly received: ClientEvent[] = [];
   private readonly packets = new PacketStream(PACKET_BYTES_MAX);
@@ -58,7 +60,7 @@ export class TestConnection {
     return this.requests([request])[0] ?? Promise.resolve(null);
   }
 
-  /** Sends all requests in one write. */
+  /** Sends all the requests in a single write to the transport. */
   requests(requests: readonly ZooKeeperRequest[]): Promise<Reply | null>[] {
     const writer = new JuteWriter();
     const replies = requests.map((request) => {

@@ -90,8 +90,8 @@ export async function applyPolicy(context: Context, file: string): Promise<void>
 }
 
 /**
- * Returns the names of the users that a policy file lists. The output of `grove access show --json` lists users, for example, but applying
- * a policy file never changes any user.
+ * Returns the names of the users that a policy file lists. A file can list users if, for example, it was saved from `grove access show
+ * --json`. Applying the file never changes any user, so the names are used only to report users that do not exist.
  */
 function userNamesIn(policy: unknown, file: string): string[] {
   const users = (policy as { readonly users?: unknown }).users ?? [];

@@ -12,7 +12,8 @@ export interface PasswordOptions {
 }
 
 /**
- * Calls `store` with the password from --password-file, or with a generated one. A generated password is printed after it has been stored.
+ * Calls `store` with the password from --password-file, or with a generated password. A generated password is printed after it has been
+ * stored.
  */
 export async function withPassword(
   { terminal, output }: Context,

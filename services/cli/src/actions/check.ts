@@ -11,7 +11,7 @@ import type { Piece } from '../output/piece';
 
 const POLL_INTERVAL_MS = 100;
 
-/** Prints the cluster's health findings. Returns exit code 1 if any has the severity `problem`. */
+/** Prints the cluster's health findings. Returns exit code 1 if any finding has the severity `problem`. */
 export async function check(context: Context): Promise<number> {
   const cluster = await unlessInterrupted(context.terminal, pollCluster(context));
   const findings = diagnoseCluster(cluster);
@@ -40,8 +40,8 @@ async function pollCluster(context: Context): Promise<ClusterOverview> {
   const again = async (each: ProbedReplica): Promise<ProbedReplica> =>
     isResponding(each) ? probeReplica(context, each.endpoint, each.replica) : each;
   const untilMs = Date.now() + PROBE_TIMEOUT_MS;
-  // If any replica failed to respond, always poll again. That replica may have been the leader, and the remaining replicas may have elected
-  // a new leader since the first poll.
+  // If any replica failed to respond, poll at least once more. That replica may have been the leader, and the remaining replicas may have
+  // elected a new leader since the first poll.
   let isNew = probed.every(({ silence }) => silence === null);
   while (!isNew || ((overviewOf(probed).leader === 0 || behind().length > 0) && Date.now() < untilMs)) {
     if (isNew) await sleep(POLL_INTERVAL_MS);

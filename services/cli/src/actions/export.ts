@@ -27,7 +27,8 @@ export async function exportDirectory(
   const { terminal } = context;
   await checkDirectory(directory, options.force === true);
   const counts = await withClient(context, async (client) => {
-    // Sync first, because the replica may lag behind acknowledged writes. A replica without a leader cannot sync.
+    // Sync first, because the replica may not have applied all acknowledged writes yet. Skip the sync in read-only mode, because a replica
+    // without a leader cannot sync.
     if (client.state !== 'CONNECTED_READ_ONLY') await client.sync();
     const layout = new ExportLayout(directory);
     const { folders, files } = await plan(client, path, layout);
@@ -67,7 +68,10 @@ async function checkDirectory(directory: string, isForced: boolean): Promise<voi
     throw new CliError(`${directory} is not empty; choose another directory, or use --force to write into it`);
 }
 
-/** A znode that has data, and the file to write it to. The paths are relative to the exported subtree and to the output directory. */
+/**
+ * A znode that has data, and the file to write the data to. The znode path is relative to the exported subtree, and the file path is
+ * relative to the output directory.
+ */
 interface ExportedFile {
   readonly znode: string;
   readonly file: string;

@@ -10,8 +10,8 @@ import { colored } from '../output/piece';
 import type { Table } from '../output/table';
 
 /**
- * Interval at which the lock is reread even if no watch event arrives. Polling is needed because the command notices an expired session
- * only when a request fails.
+ * Interval at which the lock's queue is read again even if no watch event arrives. Without these reads, the command would not notice that
+ * its session has expired, because it learns of the expiry only when a request fails.
  */
 const POLL_INTERVAL_MS = 5_000;
 

@@ -13,14 +13,14 @@ import { Progress } from '../output/progress';
 
 /** Number of files imported in parallel: high enough to batch requests efficiently, and low enough to bound memory use. */
 const FILES_AT_A_TIME = 64;
-/** Number of directories created in parallel. This can be higher than for files, because directories have no data. */
+/** Number of directories created in parallel. This limit can be higher than the limit for files, because directories have no data. */
 const DIRECTORIES_AT_A_TIME = 1_000;
 
 const NO_DATA = new Uint8Array(0);
 
 /**
- * Creates a znode for every file and subdirectory. All writes use one session, which resends unanswered requests after a failover, so each
- * write is applied exactly once.
+ * Creates a znode for every file and subdirectory. All writes use one session. After a failover, the session resends unanswered requests
+ * and the server deduplicates them, so each write is applied exactly once.
  */
 export async function importDirectory(
   context: Context,
@@ -87,8 +87,8 @@ async function checkTarget(client: GroveClient, path: string, isForced: boolean)
 }
 
 /**
- * Checks the kinds of the existing target znodes before the first write. Throws if a target is ephemeral, and warns if the target of a file
- * is a container or TTL znode.
+ * Checks the kind of each target znode that already exists, before the first write. Throws if a target znode is ephemeral, and warns if a
+ * file would be imported into a container or TTL znode.
  */
 async function checkKinds(
   client: GroveClient,
@@ -125,7 +125,7 @@ async function putFile(client: GroveClient, path: string, data: Uint8Array, isFo
       return;
     }
     // For an empty file, create the znode and then set its data, so that the znode has version 1. The export command uses the version to
-    // tell an empty file from an empty directory (see file-kind.ts).
+    // distinguish an empty file from an empty directory (see file-kind.ts).
     await client.multi([
       { type: 'create', path, data, kind: 'persistent', sequential: false },
       { type: 'setData', path, data, version: null },

@@ -53,8 +53,8 @@ async function listChildren({ terminal, output }: Context, client: GroveClient, 
   let own: Stat | null = null;
   for await (const { children, stat } of client.getChildrenPages(path, { withStat: isLong })) {
     own = stat;
-    // If a long-format (-l) listing spans several pages, print each page as it arrives to bound memory use. Rows are then in the server's
-    // order (newest first).
+    // If a long-format (-l) listing spans several pages, print each page as it arrives, to limit memory use. The rows then appear in the
+    // order in which the server returns them (newest first).
     if (isLong && output === 'table' && stat !== null && stat.numChildren > children.length) printLong(terminal, children, widths);
     else for (const child of children) found.push(child);
   }

@@ -76,8 +76,8 @@ async function holdAndRun(
       const code = await runCommand(command, {
         environment: { GROVE_LOCK_PATH: path, GROVE_LOCK_TOKEN: String(hold.token), GROVE_LOCK_ZNODE: hold.znode },
         signal: hold.signal,
-        // If the lock is at risk, its abort signal fires when a third of the session timeout is left. The command then gets a quarter of
-        // the session timeout to exit, so it is killed before another client can acquire the lock.
+        // If the session is about to expire, the lock's abort signal fires when a third of the session timeout is left. The command then
+        // gets a quarter of the session timeout to exit before it is killed, so it stops before another client can acquire the lock.
         graceMs: grove.client.sessionTimeoutMs / 4,
         note: (line) => terminal.note(line),
       });
@@ -85,8 +85,8 @@ async function holdAndRun(
       const lost = `${formatError(hold.signal.reason)}. The command has exited (exit code ${code})`;
       if (isOnce || stopping.signal.aborted) throw new CliError(lost);
       terminal.note(`grove: ${lost}; rejoining the election`);
-      // The release is not awaited, because it can block until a replica is reachable. The next attempt to acquire the lock is still
-      // ordered after the release.
+      // Do not await the release, because it can block until a replica is reachable. The next attempt to acquire the lock still takes
+      // effect after the release.
       hold.release().catch(() => undefined);
     }
   } catch (error) {

@@ -61,8 +61,8 @@ async function pollProgress({ terminal, endpoints }: Context, replicas: readonly
 }
 
 /**
- * Returns the reachability and lag of the given members. The cluster reports this information in a dry run, so the function requests a dry
- * run of an empty membership change.
+ * Returns whether each of the given members is reachable and how far it lags. The cluster includes this information in the result of a dry
+ * run, so the function requests a dry run of an empty membership change.
  */
 async function statesOf(endpoints: readonly string[], replicas: readonly number[], options: MembershipOptions): Promise<readonly Member[]> {
   const nothing = { version: null, joining: [], leaving: [], members: null, dryRun: true };

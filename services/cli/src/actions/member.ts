@@ -23,7 +23,7 @@ export interface AddOptions extends MemberOptions {
 type Edit = Pick<MembershipChange, 'joining' | 'leaving' | 'observing' | 'promoting' | 'replacing'>;
 
 const EMPTY_EDIT: Edit = { joining: [], leaving: [] };
-/** Maximum attempts if the membership changes between reading and updating it. */
+/** Maximum number of attempts to apply an edit. An attempt is retried if the membership changes between the read and the update. */
 const ATTEMPTS = 10;
 
 export async function showMembers(context: Context): Promise<void> {

@@ -16,7 +16,9 @@ export interface InspectCommandOptions {
 }
 
 const LARGEST = 10;
-/** A subtree is omitted from the "largest subtrees" table if a single child accounts for at least this fraction of its size. */
+/**
+ * A subtree is omitted from the "largest subtrees" table if one of its children accounts for at least this fraction of the subtree's size.
+ */
 const DOMINANT_CHILD_SHARE = 0.9;
 /** Length of the data preview, in characters. --data prints all of the data. */
 const PREVIEW_CHARACTERS = 200;

@@ -52,7 +52,8 @@ export async function saveBackup(context: Context, file: string | undefined, opt
   const { backupName, keepNewest } = await backupPackage();
   const startMs = performance.now();
   if (dir !== undefined) await mkdir(dir, { recursive: true });
-  // A generated name contains the time and the zxid, so a file with the same name has the same content and can be replaced.
+  // A generated file name contains the time and the zxid. An existing file with the same name therefore has the same content, and it is
+  // safe to replace that file.
   const fileOf = (header: SavedSnapshotHeader): string => file ?? join(dir ?? '', backupName(header, Date.now()));
   const saved = await interruptible(terminal, async (signal) => {
     const stream = file === undefined ? null : await openBackupStream(terminal, file, signal);
@@ -103,7 +104,7 @@ export async function saveBackup(context: Context, file: string | undefined, opt
   for (const name of retained.deleted) terminal.out(`deleted ${name}\n`);
 }
 
-/** Runs `work` with a signal that is aborted on Ctrl-C. After Ctrl-C, rejects only once `work` has cleaned up. */
+/** Runs `work` with a signal that is aborted on Ctrl-C. After Ctrl-C, the returned promise does not reject until `work` has cleaned up. */
 async function interruptible<T>(terminal: Terminal, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
   const controller = new AbortController();
   void terminal.interrupted.then(() => controller.abort(new Interrupted()));

@@ -6,7 +6,7 @@ import { json, table } from '../output/format';
 import { colored } from '../output/piece';
 import type { Piece } from '../output/piece';
 
-/** Prints the status of every endpoint. Returns exit code 1 if any did not respond. */
+/** Prints the status of every endpoint. Returns exit code 1 if any endpoint did not respond. */
 export async function status(context: Context): Promise<number> {
   const rows = await Promise.all(
     context.endpoints.map(async (endpoint): Promise<{ endpoint: string; status: ReplicaStatus | null; error: string | null }> => {

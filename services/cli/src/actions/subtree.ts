@@ -17,8 +17,8 @@ const RESERVED_PATHS: ReadonlySet<string> = new Set(['/zookeeper', '/zookeeper/q
 export async function deleteAll(context: Context, path: string): Promise<void> {
   checkPath(path);
   if (path === '/') throw new CliError('the root cannot be deleted; specify a subtree', 2);
-  // Reject a reserved path before deleting anything. Otherwise the fallback that deletes children one by one would delete the quotas under
-  // the path, and only then fail.
+  // Reject a reserved path before deleting anything. Otherwise `deleteSubtree` would fall back to deleting the children one by one, and
+  // would delete the quotas under the path before it failed on the path itself.
   if (RESERVED_PATHS.has(path)) throw new CliError(`${path} is reserved by Grove and cannot be deleted`, 2);
   const progress = new Progress(context.terminal, 'deleted');
   await withClient(context, (client) => deleteSubtree(client, path, progress));
@@ -39,7 +39,8 @@ async function deleteSubtree(client: GroveClient, path: string, progress: Progre
     } catch (error) {
       if (!isError(error, ErrorCode.BADARGUMENTS)) throw error;
       const { stat } = await client.getChildren(path).catch(() => ({ stat: null }));
-      // A znode without children cannot exceed the subtree size limit, so the error means that this znode cannot be deleted at all.
+      // BADARGUMENTS usually means that the subtree is too large for one write. That cannot be the cause if the znode has no children, so
+      // in that case the znode cannot be deleted at all.
       if (stat?.numChildren === 0) throw error;
       if (round === DELETE_ROUNDS)
         throw new CliError(
@@ -74,8 +75,8 @@ export async function getAllChildrenNumber(context: Context, path: string): Prom
 }
 
 /**
- * Lists the ephemeral znodes of all sessions, or only those of `options.session`. Listing only the caller's own would be useless, because
- * the command's session owns no ephemeral znodes.
+ * Lists the ephemeral znodes of all sessions, or only those of `options.session`. Listing the ephemeral znodes of the command's own session
+ * would be useless, because that session has none.
  */
 export async function getEphemerals(context: Context, path = '/', options: { readonly session?: number }): Promise<void> {
   checkPath(path);

@@ -8,8 +8,8 @@ import { json, table } from '../output/format';
 import { requireSuperuser } from './check';
 
 /**
- * Number of entries requested from each replica. It is larger than the number shown, because a path can rank low on each replica but high
- * in the cluster-wide total.
+ * Number of entries requested from each replica. This is more than the number of entries shown, because a path can rank low on each replica
+ * but high in the cluster-wide total.
  */
 const ROWS_PER_REPLICA = 100;
 

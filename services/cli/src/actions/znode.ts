@@ -29,7 +29,8 @@ export async function get(context: Context, path: string, options: { readonly st
     return;
   }
   terminal.out(data);
-  // Redirected output gets the exact bytes. At a terminal, add a newline so that the prompt starts on its own line.
+  // Redirected output gets exactly the bytes of the data. At a terminal, or if a stat follows, end the data with a newline so that the next
+  // output starts on its own line.
   if ((terminal.isInteractive || options.stat === true) && data.length > 0 && data[data.length - 1] !== 10) terminal.out('\n');
   if (options.stat === true) terminal.out(statTable(stat));
 }

@@ -35,7 +35,8 @@ export interface RestorePlan {
   /** Paths in the cluster at which an ephemeral znode exists. The restore skips the subtrees at these paths. */
   readonly occupied: readonly string[];
   /**
-   * Parent znodes whose sequence counter (the next suffix for a sequential child) must be raised to the value that it has in the backup.
+   * Parent znodes whose sequence counter must be raised to the value in the backup. The sequence counter is the suffix that the next
+   * sequential child receives.
    */
   readonly parents: readonly string[];
   /** Number of parent znodes whose sequence counter is not restored, because raising it would take too long (see sequence-counter.ts). */
@@ -61,8 +62,8 @@ export function targetOf({ path, target }: Pick<RestoreRequest, 'path' | 'target
 }
 
 /**
- * Returns a check for an existing znode that is about to be overwritten. The check rejects the znode if it is of a kind that the cluster
- * deletes automatically, unless the znode at `path` in the backup has the same kind.
+ * Returns a function that checks whether an existing znode may be overwritten. The function rejects a znode that the cluster could delete
+ * automatically (ephemeral, container or TTL), unless the znode at `path` in the backup has the same kind.
  */
 export function kindCheck({ state }: RestoreRequest, path: string): TargetCheck {
   return (target, { kind }) =>
@@ -134,8 +135,8 @@ async function presentBelow(client: GroveClient, target: string): Promise<Readon
 }
 
 /**
- * Returns the ancestors of the target that do not exist in the cluster. These ancestors can be restored from the backup only if the subtree
- * is restored to its original path.
+ * Returns the ancestors of the target that do not exist in the cluster, so that they can be restored from the backup. Throws if an ancestor
+ * is missing and the subtree is not being restored to its original path.
  */
 async function missingAbove(client: GroveClient, { state, path, target }: RestoreRequest): Promise<readonly SavedZnode[]> {
   const missing: SavedZnode[] = [];

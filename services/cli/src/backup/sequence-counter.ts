@@ -5,9 +5,9 @@ import { sequenceCounterOf } from '../mirror/side';
 const SEQUENTIAL_NAME = /\d{10}$/;
 
 /**
- * If a parent has no sequential children, its sequence counter is restored only if the counter needs to be raised by at most this much. The
- * limit exists because raising a counter by a million takes about a minute, and disaster recovery of a cluster adds a million to the
- * counter of every znode that ever had a child.
+ * The largest increase that a restore applies to the sequence counter of a parent that has no sequential children. If a larger increase is
+ * needed, the counter is not restored. Raising a counter by a million takes about a minute, and such values are common in a recovered
+ * cluster: disaster recovery adds a million to the counter of every znode that ever had a child.
  */
 const RAISE_WITHOUT_SEQUENTIAL_CHILD_MAX = 10_000;
 

@@ -75,8 +75,8 @@ export async function writeRestored(
 }
 
 /**
- * Returns true if a batch failed because of a concurrent change by another client. The other client either created one of the znodes or
- * deleted a parent. A parent can also be missing because such a change caused the earlier batch that creates the parent to fail.
+ * Returns true if a batch failed because another client created one of its znodes or deleted a parent. A parent can also be missing because
+ * the earlier batch that should have created it failed for one of these reasons.
  */
 function isChangedMeanwhile(error: unknown): boolean {
   return error instanceof GroveError && (error.code === ErrorCode.NODEEXISTS || error.code === ErrorCode.NONODE);
@@ -124,9 +124,9 @@ function createPart(restoration: RestoreRequest, path: string): Extract<MultiPar
 /**
  * Returns pairs of create and delete operations that raise the sequence counter of a newly restored parent. The operations run in the same
  * multi that creates the parent, so that no client gets a reused sequence number.
- * Each child that is restored later also advances the counter, so the number of these children is subtracted from the increase. Nothing is
- * subtracted for an ancestor of the restored subtree, or for a parent of sequential children, where a child that a client creates during
- * the restore must sort after all restored children.
+ * Each child that is restored later also advances the counter, so the increase is normally reduced by the number of these children. The
+ * increase is not reduced for an ancestor of the restored subtree. It is also not reduced for a parent of sequential children, because a
+ * child that a client creates there during the restore must sort after all restored children.
  * Any increase that does not fit in one multi is applied at the end of the restore. A container's counter is raised only at the end,
  * because the cluster could delete the container while it has no children.
  */
@@ -168,7 +168,10 @@ async function overwrite(client: GroveClient, restoration: RestoreRequest, { pat
   if (acl) await retryThrottled(() => client.setAcl(target, state.acl(path)), client);
 }
 
-/** Raises the remaining sequence counters: those of parents that already existed, and those whose increase did not fit in one multi. */
+/**
+ * Raises the sequence counters that were not fully restored when their znodes were created. This covers parents that already existed, and
+ * parents whose increase did not fit in one multi.
+ */
 async function raiseCounters(
   client: GroveClient,
   restoration: RestoreRequest,

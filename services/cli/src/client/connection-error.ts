@@ -4,7 +4,7 @@ import { CliError } from '../errors/cli-error';
 
 const STATUS_TIMEOUT_MS = 1_000;
 
-/** Replaces a connection error with a more specific one if a replica is reachable but has no leader. */
+/** Replaces a generic connection error with a more specific error if a replica is reachable but has no leader. */
 export async function explainNoSession(
   context: { readonly endpoints: readonly string[]; readonly connection: { readonly tls?: TlsOptions } },
   error: unknown,

@@ -1,6 +1,6 @@
 /**
- * Runs `work` for each item with at most `limit` in flight. After the first failure, starts no new work and throws that error once the
- * running work has finished.
+ * Runs `work` for each item, with at most `limit` calls running at a time. After the first failure, the function starts no new calls, waits
+ * for the running calls to finish, and throws the first error.
  */
 export async function inParallel<T>(items: Iterable<T>, limit: number, work: (item: T) => Promise<void>): Promise<void> {
   const iterator = items[Symbol.iterator]();

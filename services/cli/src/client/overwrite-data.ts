@@ -13,10 +13,10 @@ export const refuseEphemeral: TargetCheck = (path, { kind }) =>
     : null;
 
 /**
- * Sets the data of an existing znode, provided that the znode passes `check`. Another client could replace the znode between the check and
- * the write: a write cannot be made conditional on the znode's kind, and a version check can pass even if the znode was deleted and
- * recreated. The check is therefore repeated on the stat that the write returns, and a znode that was replaced in the meantime causes an
- * error.
+ * Sets the data of an existing znode, provided that the znode passes `check`.
+ * Another client could replace the znode between the check and the write. This cannot be prevented: a write cannot be conditional on the
+ * znode's kind, and a version check can pass even if the znode was deleted and recreated. The function therefore repeats the check on the
+ * stat that the write returns, and throws if that check fails.
  */
 export async function overwriteData(client: GroveClient, path: string, data: Uint8Array | null, check: TargetCheck): Promise<void> {
   const before = await retryThrottled(() => client.exists(path), client);

@@ -2,8 +2,8 @@ import { InvalidArgumentError } from 'commander';
 import type { Context } from '../client/context';
 
 /**
- * The implementation of a subcommand. Commander does not type its arguments, so a handler receives whatever its declaration specifies. A
- * numeric result becomes the exit code.
+ * The implementation of a subcommand. The arguments are untyped, because Commander passes whatever arguments the subcommand declares. If
+ * the handler returns a number, that number becomes the exit code.
  */
 export type Handler = (context: Context, ...args: never[]) => Promise<unknown>;
 

@@ -5,8 +5,8 @@ import { parsePositiveNumber } from './declaration';
 import type { Environment } from './declaration';
 
 /**
- * Creates a repeatable option for credentials. It defaults to the space-separated credentials in an environment variable. The help text
- * never shows the credentials.
+ * Creates a repeatable option for credentials. The option's default is the space-separated list of credentials in the environment variable
+ * `variable`. The help text never shows the credentials.
  */
 export function credentialsOption(flags: string, description: string, variable: string, environment: Environment): Option {
   return new Option(flags, `${description}; repeatable (env: ${variable}, space-separated)`)

@@ -8,8 +8,8 @@ import { formatError } from '../errors/cli-error';
 /** Response timeout per replica. */
 export const PROBE_TIMEOUT_MS = 2_000;
 /**
- * Time within which a healthy replica responds. If a member has not responded through any configured endpoint by then, it is probed at the
- * address in the member list.
+ * Time within which a healthy replica responds. If a member has not responded through any configured endpoint within this time, the CLI
+ * probes the member at the address that the cluster's member list gives.
  */
 const TYPICAL_RESPONSE_MS = 300;
 

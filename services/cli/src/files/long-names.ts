@@ -2,9 +2,9 @@ import { createHash } from 'node:crypto';
 import { resolve } from 'node:path';
 
 /**
- * Supports exporting znodes whose name or path is too long for the file system. Such a znode is written as `📄long-HASH`, and the sibling
- * file `📄long-HASH.path` holds the znode's path relative to that directory. These file names cannot collide with other znodes, because 📄
- * is not allowed in a znode name.
+ * Supports exporting znodes whose name or path is too long for the file system. Such a znode is written under the alias `📄long-HASH`. A
+ * file `📄long-HASH.path` in the same directory holds the znode's real path, relative to that directory. These file names cannot collide
+ * with other znodes, because 📄 is not allowed in a znode name.
  */
 
 const PREFIX = '\u{1F4C4}long-';
@@ -14,13 +14,14 @@ const ALIAS = new RegExp(`^${PREFIX}[0-9a-f]{32}$`, 'u');
 const NAME_BYTES_MAX = 255;
 const PATH_BYTES_MAX = process.platform === 'linux' ? 4095 : 1023;
 /**
- * Number of bytes of path length that are reserved below every exported directory, so that the extra files that the export adds always fit.
+ * Number of bytes to keep free in the path of every exported directory, so that the extra files that the export adds to the directory never
+ * exceed the path length limit.
  */
 const RESERVED_BYTES = Buffer.byteLength(`/${aliasOf('')}${PATH_FILE_SUFFIX}`);
 
 /**
- * Returns the file name that replaces a path that is too long. The hash in the name also lets import detect a truncated or edited .path
- * file.
+ * Returns the alias (a short file name with a hash of the path) for a znode whose path is too long. The hash also lets `grove import`
+ * detect that the `.path` file, which holds the real path, was truncated or edited.
  */
 export function aliasOf(relativePath: string): string {
   return PREFIX + createHash('sha256').update(relativePath).digest('hex').slice(0, 32);
@@ -30,7 +31,10 @@ export function isAlias(name: string): boolean {
   return ALIAS.test(name);
 }
 
-/** Chooses the location of each exported znode. All paths are relative: '' or '/a/b'. */
+/**
+ * Chooses the location on disk of each exported znode. Paths are relative to the root of the export: '' is the root itself, and '/a/b' is a
+ * descendant.
+ */
 export class ExportLayout {
   /**
    * The content of each `.path` file (a file that records the real path of a znode exported under an alias), keyed by the file's location.
@@ -52,7 +56,7 @@ export class ExportLayout {
     const fits = (location: string): boolean => Buffer.byteLength(location) <= this.bytesMax;
     let location = `${parent}/${name}`;
     if (Buffer.byteLength(name) > NAME_BYTES_MAX || !fits(location)) {
-      // If even the alias would make the path too long, put the znode in the top-level directory of the export.
+      // If the path would be too long even with the alias (a short hashed name), put the znode in the top-level directory of the export.
       const [directory, relativePath] = fits(`${parent}/${aliasOf('')}`) ? [parent, `/${name}`] : ['', znode];
       location = `${directory}/${aliasOf(relativePath)}`;
       this.pathFiles.set(location + PATH_FILE_SUFFIX, `${relativePath}\n`);

@@ -103,7 +103,10 @@ export async function scanDirectory(directory: string): Promise<Scan> {
   return { entries, skipped };
 }
 
-/** Returns the relative znode path of a file or directory that export has written under an alias. */
+/**
+ * Returns the relative znode path of a file or directory that `grove export` wrote under an alias (a short hashed name that replaces a long
+ * path).
+ */
 async function pathOfAlias(source: string, alias: string): Promise<string> {
   const file = source + PATH_FILE_SUFFIX;
   const path = (await fileAt(file)) === null ? '' : textOfFile(await readFile(file), file).replace(/[\r\n]+$/, '');

@@ -1,8 +1,8 @@
 import { usageError } from '../errors/cli-error';
 
 /**
- * Validates the fields of a `grove multi` operation. A field is rejected if ignoring it could produce a result that the user does not
- * expect.
+ * Validates the fields of a `grove multi` operation. A field that the operation does not use is rejected if ignoring the field could
+ * produce a result that the user does not expect.
  */
 
 const FLAGS = ['sequential', 'ephemeral', 'container', 'parents', 'subtree'];
@@ -46,8 +46,8 @@ export function checkFields(part: Readonly<Record<string, unknown>>, number: num
 }
 
 /**
- * Returns true if a field's value has no effect. Such fields are accepted because generated files often include the fields of every
- * operation type, set to zero values.
+ * Returns true if a field's value has no effect. Such fields are accepted because a generated file often includes every possible field in
+ * each operation, with the unused fields set to zero values.
  */
 function hasNoEffect(op: unknown, name: string, value: unknown): boolean {
   if (!KNOWN_FIELDS.has(name)) return false;
@@ -65,7 +65,7 @@ function dataProblem(data: string, encoding: unknown): string | null {
   return /\p{Surrogate}/u.test(data) ? '"data" has an unpaired surrogate, which UTF-8 cannot encode; use "encoding": "base64"' : null;
 }
 
-/** Returns true if a key is one of those that are conventionally used for comments in JSON, which has no comment syntax. */
+/** Returns true if the key is conventionally used for comments in JSON, which has no comment syntax. */
 function isCommentKey(key: string): boolean {
   return /^(?:\/\/|#|x-|[_$]*(?:comment|note|description|doc|reason|why|label|title|name|id|tag|meta|metadata)s?\d*$|_+$)/i.test(key);
 }

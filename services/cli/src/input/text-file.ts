@@ -33,8 +33,8 @@ export function pemOfFile(bytes: Uint8Array, label: string): Uint8Array {
 function encodingOf(bytes: Uint8Array): string {
   const marked = marks.find((mark) => mark.bytes.every((byte, at) => bytes[at] === byte));
   if (marked !== undefined) return marked.encoding;
-  // Detect UTF-16 that has no byte order mark. The files that the CLI reads start with an ASCII character, so in UTF-16 one of the first
-  // two bytes is 0.
+  // Detect UTF-16 that has no byte order mark. The files that the CLI reads start with an ASCII character, and in UTF-16 one of that
+  // character's two bytes is 0.
   const [first, second] = bytes;
   if (first === 0 && second !== undefined && second !== 0) return 'utf-16be';
   return second === 0 && first !== undefined && first !== 0 ? 'utf-16le' : 'utf-8';

@@ -3,8 +3,8 @@ import { readFileSync, readdirSync } from 'node:fs';
 /** The processes of a running command. */
 export interface JobProcesses {
   /**
-   * Returns the IDs to pass to `kill` to signal the running processes. A negative ID is a process group. The list is empty after all
-   * processes have exited.
+   * Returns the IDs to pass to `kill` to signal the command's running processes. A negative ID denotes a process group. The list is empty
+   * after all processes have exited.
    */
   targets(): number[];
 }
@@ -81,8 +81,8 @@ export function sharedSession(pid: number, isRunning: () => boolean, environment
 }
 
 /**
- * Returns true if the process `pid` appears to have cleared its environment. An unrelated process in the same script or pipeline does not
- * match, because it shares most of its environment with the current process.
+ * Returns true if the process `pid` appears to have cleared its environment, that is, if it has fewer than half of the current process's
+ * environment variables. This excludes unrelated processes in the same script or pipeline, because they share most of these variables.
  */
 function hasClearedEnvironment(pid: number): boolean {
   const entries = new Set(readProcessFile(pid, 'environ').split('\0'));
@@ -90,7 +90,7 @@ function hasClearedEnvironment(pid: number): boolean {
   return 2 * own.filter(([name, value]) => entries.has(`${name}=${value}`)).length < own.length;
 }
 
-/** Returns the POSIX session of this process, or undefined without /proc. */
+/** Returns the POSIX session ID of this process, or undefined if the system has no /proc. */
 export function currentSession(): number | undefined {
   return statusOf(process.pid)?.session;
 }
@@ -116,8 +116,8 @@ function statusOf(pid: number): ProcessStatus | null {
   const stat = readProcessFile(pid, 'stat');
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   const field = (number: number): number => Number(fields[number - 3]);
-  // Treat a zombie as exited only if it has no other threads. A process whose main thread has exited is shown as a zombie while its other
-  // threads still run.
+  // Treat a zombie as exited only if it has no other threads. If the main thread of a process has exited, /proc shows the process as a
+  // zombie even while its other threads still run.
   if (stat === '' || (fields[0] === 'Z' && field(20) <= 1)) return null;
   return {
     pid,

@@ -24,7 +24,7 @@ kill -s TERM -- $(printf '%s\\n' $targets $(marked) | sort -u)
 sleep "$grace"
 kill -s KILL -- $targets $(marked)`;
 
-/** A separate process that terminates the job if the CLI process dies before it can do so, for example because of SIGKILL. */
+/** A separate process that terminates the job if the CLI process dies without terminating it, for example because of SIGKILL. */
 export interface JobWatchdog {
   /** Replaces the list of PIDs that the watchdog will terminate. A negative value is a process group. */
   watch(targets: readonly number[]): void;
@@ -32,8 +32,8 @@ export interface JobWatchdog {
 }
 
 /**
- * Starts the watchdog process. If the job shares this process's POSIX session, `environment` holds the variables that identify the job's
- * processes; otherwise it is null. Does nothing on a system without /bin/sh.
+ * Starts the watchdog process. If the job shares this process's POSIX session, `environment` holds the environment variables that identify
+ * the job's processes; otherwise `environment` is null. The function does nothing on a system without /bin/sh.
  */
 export function startWatchdog(graceMs: number, environment: Readonly<Record<string, string>> | null): JobWatchdog {
   const marks = Object.entries(environment ?? {}).map(([name, value]) => `${name}=${value}`);

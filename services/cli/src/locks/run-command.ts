@@ -50,8 +50,8 @@ export async function runCommand(command: readonly string[], options: CommandOpt
   const isAtTerminal = [process.stdin, process.stdout, process.stderr].some(({ isTTY }) => isTTY);
   let job: JobProcesses = { targets: () => [] };
   const kill = (name: NodeJS.Signals): void => job.targets().forEach((target) => sendSignal(target, name));
-  // Forward signals to the command, except for SIGINT in the foreground of a terminal. There, Ctrl-C already reaches the command directly,
-  // and many programs treat a second SIGINT as a request to skip their cleanup.
+  // Forward signals to the command. Do not forward SIGINT if this process runs in the foreground of a terminal: Ctrl-C then already reaches
+  // the command directly, and many programs treat a second SIGINT as a request to skip their cleanup.
   const forwardSignal = (name: NodeJS.Signals): void => {
     if (name !== 'SIGINT' || !isAtTerminal || isInBackground()) kill(name);
   };
@@ -110,7 +110,8 @@ async function untilExited(job: JobProcesses, onSlow: (targets: readonly number[
   let reportAtMs = performance.now() + QUIET_MS;
   for (;;) {
     const targets = job.targets();
-    // List the processes twice, because a listing is not atomic: it can miss a new process whose parent forks and exits during the listing.
+    // List the processes twice, because a listing is not atomic. If a process forks and then exits during a listing, that listing can miss
+    // both the process and its child.
     if (targets.length === 0 && job.targets().length === 0) return;
     if (targets.length > 0 && performance.now() >= reportAtMs) {
       onSlow(targets);

@@ -1,8 +1,8 @@
 /** The state and statistics of a copy between ZooKeeper and Grove. They are kept when a session is lost and the copy reconnects. */
 export class CopyState {
   /**
-   * Znodes that were copied and still existed in the source when it was last read. `round` is the number of the last pass over the source
-   * that found the znode.
+   * The znodes that have been copied and that still existed when the source was last read. `round` is the number of the most recent pass
+   * over the source in which the znode was found.
    */
   private readonly known = new Map<string, { readonly bytes: number; readonly mark: string; round: number }>();
   private readonly skippedEphemerals = new Set<string>();

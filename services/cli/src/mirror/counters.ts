@@ -4,7 +4,7 @@ import type { MirrorSide } from './side';
 
 /** Number of parents compared in parallel. */
 const PARENTS_AT_A_TIME = 256;
-/** Number of sequence counters raised in parallel. The number is low because raising a counter takes a large write. */
+/** Number of sequence counters raised in parallel. The number is low because raising a counter requires a large multi request. */
 const WRITES_AT_A_TIME = 2;
 const PROGRESS_INTERVAL_MS = 5_000;
 
@@ -21,9 +21,9 @@ export interface SequenceCountersOptions {
 }
 
 /**
- * Raises the target's sequence counters to match the source's. Otherwise, new items in a copied queue would sort before the existing ones
- * and be processed out of order, or not at all. A counter is raised by creating and deleting temporary children in one multi, so reads
- * never see those children and an aborted copy leaves none behind.
+ * Raises the target's sequence counters to match the source's. Otherwise, new items in a copied queue would sort before the existing items,
+ * and would be processed out of order or not at all. A counter is raised by creating and deleting temporary children in one multi. Because
+ * a multi is atomic, reads never see those children, and an aborted copy leaves none of them behind.
  */
 export class SequenceCounters {
   private parents = new Set<string>();
@@ -54,8 +54,8 @@ export class SequenceCounters {
       if (from === null || to === null) return;
       if (lagOf(from, to) > 0) found.push({ path, lag: lagOf(from, to) });
     });
-    // Find the parents with changes that have not been copied yet. Responses and watch events arrive in order, so the watch has already
-    // delivered every change that is reflected in the counters read above.
+    // Find the parents that have changes that are not yet copied. The result includes every change that is reflected in the counters read
+    // above, because the watch event for a change arrives before any response that reflects the change.
     const waiting = pending();
     const behind = found.filter(({ path }) => !waiting.has(path));
     for (const { path } of found) if (waiting.has(path)) this.parents.add(path);

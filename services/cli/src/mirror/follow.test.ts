@@ -32,7 +32,9 @@ function options(more: Partial<FollowOptions> = {}): FollowOptions {
   };
 }
 
-/** Starts a copy that follows changes. The returned `inStep` function waits until the target next catches up with the source. */
+/**
+ * Starts a copy that follows changes. The returned `inStep` function waits until the next time that the target catches up with the source.
+ */
 function following(more: Partial<FollowOptions> = {}): {
   readonly ended: ReturnType<typeof follow>;
   readonly inStep: () => Promise<void>;

@@ -7,11 +7,14 @@ import { SessionLostError, parentOf } from './side';
 import type { OpenSide, MirrorSide } from './side';
 import { CopyState } from './copy-state';
 
-/** The copy fails if its session is lost this many times in a row without the target catching up in between. */
+/**
+ * Maximum number of consecutive session losses, after which the copy fails. The count is reset whenever the target catches up with the
+ * source.
+ */
 const LOSSES_MAX = 10;
 /** Maximum number of extra comparison rounds if the source does not support recursive watches. */
 const ROUNDS_WITHOUT_WATCH = 5;
-/** Timeout for the final catch-up after Ctrl-C. */
+/** Time limit for copying the remaining changes after Ctrl-C. */
 const FINAL_CATCH_UP_MS = 10_000;
 
 export interface FollowOptions {

@@ -18,7 +18,9 @@ export interface MirrorOptions {
   /** If set, every copied znode gets this ACL instead of its original ACL. */
   readonly acl: readonly Acl[] | null;
   readonly tally: CopyState;
-  /** Restores sequence counters in the target. Every source znode that has ever had children is added to it. */
+  /**
+   * The object that restores sequence counters in the target. Every source znode that has ever had children is registered with this object.
+   */
   readonly counters: SequenceCounters;
   /** Progress callback, called once per znode. */
   readonly advance: () => void;
@@ -26,7 +28,7 @@ export interface MirrorOptions {
 
 interface Task {
   readonly path: string;
-  /** True if the parent was just created, so the znode is assumed not to exist in the target. */
+  /** True if the znode's parent was just created in the target, in which case the znode is assumed not to exist there yet. */
   readonly isNew: boolean;
   /** True if all descendants of the znode must be compared too. */
   readonly isDeep: boolean;
@@ -40,7 +42,10 @@ interface Task {
  * copied.
  */
 export class Mirror {
-  /** The largest recent data size, which decays over time. It is used to limit the number of znodes that are copied concurrently. */
+  /**
+   * The size of the largest recently read znode, in bytes. The value decays with each read. It is used to limit the number of znodes that
+   * are copied concurrently.
+   */
   private recentBytes = 0;
   private readonly waiting: Task[] = [];
 
@@ -84,8 +89,8 @@ export class Mirror {
             }, reject);
         }
         if (active > 0) return;
-        // Reject only after all writes in flight have finished. Otherwise one of these writes could overwrite a newer write from the next
-        // session.
+        // Reject only after all writes in flight have finished. Otherwise one of these writes could arrive after the copy has reconnected,
+        // and overwrite a newer write from the new session.
         const failed = failure;
         if (failed === null) resolve();
         else reject(failed.error instanceof Error ? failed.error : new Error(String(failed.error)));
@@ -117,7 +122,7 @@ export class Mirror {
       tally.recordAbsent(path, from !== null);
       return;
     }
-    // Never overwrite an ephemeral znode in the target, because it belongs to a client that has already migrated.
+    // Never overwrite an ephemeral znode in the target, because the znode belongs to a client that has already migrated to the target.
     if (to?.kind === 'ephemeral') {
       tally.occupy(path);
       return;
@@ -150,8 +155,8 @@ export class Mirror {
     const { source, target, tally } = this.options;
     const acl = this.options.acl ?? from.acl;
     if (acl.some(isHidden)) {
-      // The source server has masked the password hash in this ACL. Fail instead of copying the ACL, because no client could match a masked
-      // hash.
+      // The source server has masked the password hash in this ACL. Fail instead of copying the ACL, because no client could authenticate
+      // as an identity with a masked hash.
       throw new CliError(
         `${source.name} masks part of the ACL of ${path || 'the root'}; copying it requires the admin permission (${source.authOption} digest:USER:PASSWORD), ` +
           'or --acl to replace all ACLs',
@@ -176,7 +181,7 @@ export class Mirror {
   /** Deletes a target subtree that does not exist in the source. Returns false if the znode is kept. */
   private async remove(path: string, to: Znode): Promise<boolean> {
     const { target, tally } = this.options;
-    // Never delete an ephemeral znode from the target, because it belongs to a client that has already migrated.
+    // Never delete an ephemeral znode from the target, because the znode belongs to a client that has already migrated to the target.
     if (to.kind === 'ephemeral' || !tally.mayDelete(path)) return false;
     for (let tries = 0; tries < TRIES; tries++) {
       const outcome = await target.delete(path);

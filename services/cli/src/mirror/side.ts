@@ -73,8 +73,8 @@ export interface MirrorSide {
 }
 
 /**
- * Sequence counters are compared modulo 2^31. The server's counter wraps at 2^32, but the value derived from a Stat wraps at 2^31, because
- * cversion grows about twice as fast as the counter.
+ * Sequence counters are compared modulo 2^31. The server's counter wraps at 2^32, but the CLI derives the counter from a Stat as (cversion
+ * + numChildren) / 2. That sum wraps at 2^32, so the derived value wraps at 2^31.
  */
 export const COUNTER_MODULUS = 2 ** 31;
 

@@ -203,8 +203,8 @@ class ZooKeeperSide implements MirrorSide {
     };
     const { error } = await this.send({ type: 'addWatch', path: this.root, mode: AddWatchMode.persistentRecursive });
     if (error === ErrorCode.UNIMPLEMENTED) {
-      // The server does not support addWatch, and closes the session when it receives that request. Record this so that the next session
-      // does not set a watch.
+      // The server does not support addWatch, and closes the session when it receives that request. Record that watches are unsupported, so
+      // that the next session does not try to set one.
       this.servers.noWatches();
       throw new SessionLostError(`${this.connection.server} is older than ZooKeeper 3.6 and does not support recursive watches`);
     }
@@ -266,12 +266,15 @@ function aclOf(list: readonly Acl[]): ZooKeeperAcl[] {
 }
 
 /**
- * Special values of `ephemeralOwner`, from ZooKeeper's EphemeralType. ZooKeeper 3.8 reports owner 0 for containers and TTL znodes, but if a
- * server reports the raw value, these znodes must not be mistaken for ephemeral znodes.
+ * Special values of `ephemeralOwner` that mark container and TTL znodes, from ZooKeeper's EphemeralType. ZooKeeper 3.8 hides these values
+ * and reports owner 0. If another server does report them, the znodes must not be mistaken for ephemeral znodes.
  */
 const CONTAINER = 1n << 63n;
 const EXTENDED_MASK = 0xffn << 56n;
-/** Marks a TTL znode. The two bytes that follow `EXTENDED_MASK` in `ephemeralOwner` identify an extended feature, and TTL is feature 0. */
+/**
+ * The `ephemeralOwner` prefix that marks a TTL znode. The top byte (`EXTENDED_MASK`) marks an extended feature, and the next two bytes hold
+ * the feature number. TTL is feature 0, so this prefix equals `EXTENDED_MASK`.
+ */
 const TTL = EXTENDED_MASK;
 const FEATURE_MASK = 0xffffffn << 40n;
 const TTL_MASK = (1n << 40n) - 1n;

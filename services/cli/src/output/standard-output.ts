@@ -3,7 +3,7 @@ import { fstatSync, writeFileSync } from 'node:fs';
 /** Writes to this process's standard output. An output error ends the process with exit code 1. */
 
 /**
- * Text for the error message that describes what is lost if the reader closes the stdout pipe. Null if a closed pipe is harmless, as when a
+ * Describes what is lost if the reader closes the stdout pipe, for use in the error message. Null if a closed pipe is harmless, as when a
  * listing is piped to `head`.
  */
 let closedPipeLoss: string | null = null;
@@ -29,8 +29,8 @@ export function writeOutput(data: string | Uint8Array): void {
     return;
   }
   try {
-    // Write to the file descriptor directly, because process.stdout ignores a partial write to a file and would hide the first sign of a
-    // full disk.
+    // Write to the file descriptor directly. If the disk is full, a write to a file can be partial, and process.stdout would ignore that
+    // instead of reporting an error.
     writeFileSync(1, data);
   } catch (error) {
     exitOnOutputError(error as NodeJS.ErrnoException);

@@ -6,8 +6,8 @@ import { failOnClosedPipe, outputFlushed, writeOutput } from './standard-output'
 export interface Terminal {
   out(text: string | Uint8Array): void;
   /**
-   * Writes to stdout like `out`, but is meant for output that is useless if truncated. It applies backpressure, and treats a closed pipe as
-   * a failure.
+   * Writes to stdout like `out`, but is meant for output that is useless if truncated. Unlike `out`, this function applies backpressure and
+   * treats a closed pipe as a failure.
    */
   readonly outRequired?: (bytes: Uint8Array) => Promise<void>;
   /** Writes one line to stderr. */
@@ -56,7 +56,7 @@ export function processTerminal(): Terminal {
     },
     isInteractive: process.stdout.isTTY,
     isNoteInteractive: process.stderr.isTTY,
-    // See no-color.org for NO_COLOR. hasColors() checks the terminal type.
+    // Use colors only if NO_COLOR is not set (see no-color.org) and the terminal type supports them.
     hasColors: process.stdout.isTTY && !process.env['NO_COLOR'] && process.stdout.hasColors(),
     get hasInput() {
       const input = fstatSync(0);

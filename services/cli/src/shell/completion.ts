@@ -41,7 +41,7 @@ export async function candidatesOf(program: Command, words: readonly string[], {
   return last === '' ? ['/'] : [...(await paths(last))].sort();
 }
 
-/** The role of the next word: the value of an option, or an argument of a command. */
+/** Describes whether the next word is the value of an option or an argument of a command. */
 interface WordPosition {
   readonly command: Command;
   readonly option: Option | null;
@@ -99,7 +99,7 @@ export function afterWordBreak({ typed, found, isQuoted }: Completion): readonly
   return found.map((each) => each.slice(start));
 }
 
-/** Strips the common directory prefix, for display in a list of candidates. */
+/** Strips the directory that the user has already typed from each completion, for display in a list of candidates. */
 export function afterLastSlash({ typed, found }: Completion): { readonly typed: string; readonly found: string[] } {
   const start = typed.lastIndexOf('/') + 1;
   return { typed: typed.slice(start), found: found.map((each) => each.slice(start)) };

@@ -3,8 +3,8 @@ import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 export const HISTORY_MAX = 1_000;
 
 /**
- * The shell's history file. Only its owner can read it, because lines can contain data and passwords. Lines that start with a space are not
- * saved. I/O errors are ignored.
+ * The shell's history file. Only the file's owner can read it, because command lines can contain data and passwords. Lines that start with
+ * a space are not saved. I/O errors are ignored.
  */
 export class History {
   constructor(private readonly file: string) {}

@@ -51,7 +51,10 @@ export function wordsOf(line: string): readonly string[] | null {
 /** Characters that may be special to a Unix shell. */
 const SPECIAL = /[^\p{L}\p{M}\p{N}_\-./:=@%+,]/gu;
 
-/** Escapes a word for use inside an open quote, or outside quotes. The inverse of `readLine`. */
+/**
+ * Escapes a word so that `readLine` parses it back unchanged. `quote` is the quote character that is open at this point in the line, or
+ * null if none is open.
+ */
 export function quoted(word: string, quote: Quote | null = null): string {
   if (quote === "'") return word.replaceAll("'", String.raw`'\''`);
   return word.replaceAll(quote === null ? SPECIAL : /["\\$`]/g, String.raw`\$&`);

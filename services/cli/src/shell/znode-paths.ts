@@ -22,8 +22,8 @@ export class ZnodePaths implements AsyncDisposable {
       const client = await (this.client ??= this.connect());
       const shown: string[] = [];
       /**
-       * Common prefix of all matching paths, including those that are not offered because of `SHOWN_MAX`. The shell must not complete
-       * beyond this prefix.
+       * Common prefix of all matching paths, including the paths that are not offered because there are more than `SHOWN_MAX`. The shell
+       * must not autocomplete the word beyond this prefix.
        */
       let common: string | null = null;
       let isCut = false;

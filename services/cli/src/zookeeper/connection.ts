@@ -29,8 +29,8 @@ export interface ConnectionOptions {
   /** Timeout for connecting and creating the session. */
   readonly openTimeoutMs: number;
   /**
-   * The highest zxid that the client has seen. A server that has not reached this zxid rejects the connection, because it would serve stale
-   * data.
+   * The highest zxid that the client has seen. A server that has not reached this zxid rejects the connection, so that the client never
+   * reads older data than it has already seen.
    */
   readonly lastZxidSeen: number;
 }
@@ -53,8 +53,8 @@ interface PendingRequest {
 }
 
 /**
- * A minimal ZooKeeper client with one session on one connection. It never resumes the session after a disconnect. A persistent watch does
- * not report changes made while the client was disconnected, so the caller would have to reread everything anyway.
+ * A minimal ZooKeeper client with one session on one connection. It never resumes the session after a disconnect. Resuming would not help,
+ * because a persistent watch does not report changes made while the client was disconnected, so the caller has to reread everything anyway.
  */
 export class ZooKeeperConnection {
   readonly server: string;

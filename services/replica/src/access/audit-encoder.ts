@@ -3,7 +3,10 @@ import { errorName } from '@grove/wire';
 
 /** Maximum length of a path in an audit record. Longer paths are truncated and end in an ellipsis. */
 const PATH_BYTES_MAX = 4_096;
-/** Maximum size of a record without the caller's identity, assuming that every byte of the path is escaped. */
+/**
+ * Maximum size of a record in bytes, not counting the caller's identity. The size assumes the worst case, in which every byte of the path
+ * is escaped.
+ */
 const REST_BYTES_MAX = 512 + 6 * PATH_BYTES_MAX;
 /** Digest user names are truncated to this length, because the client can choose any name. */
 const DIGEST_NAME_MAX = 64;

@@ -6,8 +6,8 @@ const FILES = 10;
 const TAIL_BYTES = 256 * 1024;
 
 /**
- * An audit log file that rotates to FILE.1 through FILE.9 as it fills. Unlike common logging libraries, it reopens the file after a failed
- * write.
+ * An audit log file. When the file is full, it is rotated; old files are kept as FILE.1 through FILE.9. Unlike common logging libraries,
+ * this class reopens the file after a failed write.
  */
 export class AuditFile {
   private handle: FileHandle | null = null;

@@ -7,11 +7,14 @@ import { AuditEncoder, encodeAuditNote } from './audit-encoder';
 
 const FLUSH_MS = 100;
 const FLUSH_BYTES = 256 * 1024;
-/** Limit on records buffered for a slow disk. Further records are dropped and counted, so that auditing never blocks the cluster. */
+/**
+ * Maximum total size of the records that are buffered while the disk is slow. Further records are dropped and counted, so that auditing
+ * never blocks the cluster.
+ */
 const WAITING_BYTES_MAX = 16 * 1024 * 1024;
 /**
  * Rate limits for records of denied requests, in bytes per second. Any client can cause denials, so without a limit these records could
- * displace the records of writes.
+ * push the records of writes out of the audit log.
  */
 const REFUSAL_BYTES = { ofAddress: 64 * 1024, ofAll: 256 * 1024 };
 

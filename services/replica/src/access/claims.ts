@@ -1,7 +1,7 @@
 type Claims = Readonly<Record<string, unknown>>;
 
 /**
- * Returns a claim by name or dotted path. An exact name match takes precedence, because names can contain dots
+ * Returns a claim by its name or by a dotted path to a nested claim. An exact name match takes precedence, because names can contain dots
  * (`https://example.com/groups`).
  */
 export function claimAt(claims: unknown, path: string): unknown {
@@ -14,7 +14,7 @@ export function claimAt(claims: unknown, path: string): unknown {
   return undefined;
 }
 
-/** Returns true if the token indicates that the issuer omitted the claim's values. */
+/** Returns true if the token indicates that the issuer left this claim's values out of the token. */
 export function isClaimOmitted(claims: Claims, path: string): boolean {
   const [root = path] = path.split('.');
   if ([path, root].some((name) => claimAt(claims['_claim_names'], name) !== undefined)) return true;

@@ -8,8 +8,8 @@ const WAITING_MAX = 10_000;
 export const BUSY = { type: 'unavailable', reason: 'too many credential checks are queued on this replica' } as const;
 
 /**
- * Caches successful credential checks, because unary clients send credentials with every call. It stores keyed hashes, never the
- * credentials.
+ * Caches successful credential checks, because clients that use unary calls send credentials with every call. The cache stores only keyed
+ * hashes of the credentials, never the credentials themselves.
  */
 export class CredentialCache<Verified> {
   private readonly secret = randomBytes(32);

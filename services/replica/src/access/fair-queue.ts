@@ -1,6 +1,7 @@
 /**
- * Runs credential checks one at a time, round-robin across client addresses. The checks share a thread pool with log writes. With this
- * queue, a flood of invalid credentials occupies only one thread, and delays a client at another address by only one check.
+ * Runs credential checks one at a time, round-robin across client addresses. The checks share a thread pool with log writes, so they must
+ * not fill the pool. With this queue, a flood of invalid credentials from one address occupies only one thread, and delays a client at
+ * another address by only one check.
  */
 export class FairQueue {
   private readonly lanes = new Map<string, (() => Promise<void>)[]>();
@@ -14,7 +15,7 @@ export class FairQueue {
 
   isFull(address: string): boolean {
     const own = this.lanes.get(address)?.length ?? 0;
-    // Half of the capacity is reserved for addresses that have nothing queued.
+    // Half of the queue's capacity is reserved for client addresses that have no tasks queued.
     return own >= this.laneMax || this.waiting >= (own === 0 ? this.waitingMax : this.waitingMax / 2);
   }
 

@@ -10,12 +10,15 @@ export function proxyFor(url: URL, environment: Environment): URL | null {
   const exclusions = variable(environment, 'NO_PROXY').toLowerCase();
   if (url.protocol !== 'https:' || proxy === '' || exclusions.split(/[\s,]+/).some((entry) => matches(url, entry))) return null;
   const text = proxy.includes('://') ? proxy : `http://${proxy}`;
-  // The value may contain a password, so the message does not quote it.
+  // The value may contain a password, so the error message does not include the value.
   if (!/^https?:/i.test(text) || !URL.canParse(text)) throw new Error('HTTPS_PROXY is not an HTTP proxy URL; set it to http://HOST:PORT');
   return new URL(text);
 }
 
-/** Returns request options that tunnel through the proxy. TLS remains end to end, so the proxy cannot change the response. */
+/**
+ * Returns request options that tunnel the request through the proxy. The TLS connection is end-to-end, so the proxy cannot change the
+ * response.
+ */
 export async function tunnelOptions(proxy: URL, url: URL, timeoutMs: number): Promise<RequestOptions> {
   const { HttpsProxyAgent } = await import('https-proxy-agent');
   return {

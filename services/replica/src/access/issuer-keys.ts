@@ -17,7 +17,10 @@ export class IssuerKeys {
   keys: JWTVerifyGetKey | null = null;
   /** The error from the last attempt to load the keys, or null if that attempt succeeded. */
   problem: string | null = null;
-  /** Resolves after the first key load succeeds or, if it fails, after the saved keys have been read from disk. */
+  /**
+   * Resolves after the first attempt to load the keys succeeds. If that attempt fails, resolves after the saved keys have been read from
+   * disk instead.
+   */
   readonly initialized: Promise<void>;
   private loaded = '';
   /** The value of `loaded` when the keys were last saved to disk. */
@@ -37,8 +40,8 @@ export class IssuerKeys {
   }
 
   /**
-   * Reloads the keys. Waits for a load that starts after this call, so the result includes every key that the issuer had used before the
-   * call.
+   * Reloads the keys. The returned promise waits for a load that starts after this call, not for one already in progress, so the loaded
+   * keys include every key that the issuer used before the call.
    */
   refresh(): Promise<void> {
     if (this.next === null) {
@@ -92,7 +95,10 @@ export class IssuerKeys {
     }
   }
 
-  /** Loads the keys saved on disk. The issuer may have revoked them in the meantime, so they are used only if the first load fails. */
+  /**
+   * Loads the keys that were saved on disk. The issuer may have revoked these keys since, so they are used only if the first attempt to
+   * fetch current keys fails.
+   */
   private async restore(): Promise<void> {
     const { saved } = this.issuer;
     if (saved === null || this.keys !== null) return;

@@ -61,7 +61,7 @@ function oidcIssuer(
       const groups = [claimAt(claims, groupsClaim) ?? []].flat();
       if (!isName(own)) return `the token's ${nameClaim} claim is missing or is not a valid name`;
       if (nameClaim === 'email' && !isEmailVerified(claims)) return 'the email address in the token is not verified';
-      // Reject incomplete group lists, because a missing group could bypass a deny rule.
+      // Reject a token whose group list is incomplete, because the caller could otherwise bypass a deny rule for one of the missing groups.
       if (isClaimOmitted(claims, groupsClaim))
         return `the issuer omitted the ${groupsClaim} claim from the token (indicated by _claim_names or hasgroups), usually because the user is in too many groups; configure the issuer to send only the groups assigned to this application`;
       if (!groups.every(isName) || hasMalformedParent(claims, groupsClaim))
@@ -72,8 +72,8 @@ function oidcIssuer(
 }
 
 /**
- * Creates the issuer for Kubernetes service account tokens. Every service account may read the API server's keys, so the pod needs no RBAC
- * role. The API server is inside the cluster, so no proxy is used.
+ * Creates the issuer for Kubernetes service account tokens. The signing keys are fetched from the API server. Every service account may
+ * read these keys, so the pod needs no RBAC role. No proxy is used, because the API server is inside the Kubernetes cluster.
  */
 function kubernetesIssuer({ url, accountDir }: NonNullable<TokenSettings['kubernetes']>, { dataDir }: IssuerDeps): Issuer {
   return {

@@ -10,11 +10,17 @@ import { BUSY, CredentialCache } from './credential-cache';
 const TOKEN_BYTES_MAX = 32 * 1024;
 const QUEUED_PER_ADDRESS_MAX = 2_000;
 const WAITING_MAX = 10_000;
-/** Clock skew allowed for `nbf`. The engine checks expiry separately, without tolerance. */
+/**
+ * Clock skew allowed when checking a token's `nbf` (not before) claim, in seconds. The engine checks the expiry time separately, without
+ * tolerance.
+ */
 const CLOCK_TOLERANCE_S = 60;
 const ALGORITHMS = ['RS256', 'RS384', 'RS512', 'PS256', 'PS384', 'PS512', 'ES256', 'ES384', 'ES512', 'EdDSA', 'Ed25519'];
 
-/** The result for a token that no known key has signed. It is the only rejection that refreshing the issuer's keys can resolve. */
+/**
+ * The result for a token that is not signed by any known key. This is the only kind of rejection that can be resolved by refreshing the
+ * issuer's keys.
+ */
 const NOT_SIGNED = { type: 'refused', reason: "the token's signature does not match any of the issuer's keys" } as const;
 const NO_KEYS = { type: 'unavailable', reason: "cannot load the token issuer's keys; see the replica's log for the cause" } as const;
 
@@ -60,7 +66,7 @@ export class TokenVerifier {
     const verify = () => this.queue.run(address, () => this.verify(token, from).catch(toRejection)) ?? BUSY;
     const first = await verify();
     if (first !== NOT_SIGNED) return first;
-    // Refresh the keys and retry, so that key rotation does not fail any call.
+    // Refresh the keys and retry, so that calls do not fail when the issuer rotates its keys.
     await from.refresh();
     return from.problem === null ? verify() : NO_KEYS;
   }

@@ -57,8 +57,8 @@ export function auditSettings(values: SettingValues): AuditSettings | null {
 }
 
 /**
- * Returns true if signing keys can be fetched safely from the URL, which must use HTTPS or a loopback host. An attacker who can modify the
- * keys in transit can forge any token.
+ * Returns true if signing keys can be fetched safely from the URL, that is, if the URL uses HTTPS or a loopback host. An attacker who can
+ * modify the keys in transit can forge any token.
  */
 export function isSafeSource(url: string): boolean {
   const { protocol = '', hostname = '' } = URL.canParse(url) ? new URL(url) : {};

@@ -1,6 +1,9 @@
 import { ConfigurationError } from './configuration-error';
 
-/** Parses `--browser-origins`. There is no wildcard, because it would let any web page access the tree through a visitor's browser. */
+/**
+ * Parses `--browser-origins`. Wildcards are not supported, because a wildcard would let any web page access the znode tree through a
+ * visitor's browser.
+ */
 export function parseOrigins(list: string): ReadonlySet<string> {
   const origins = list
     .split(',')

@@ -4,7 +4,7 @@ import { posix } from 'node:path';
 /** Memory limits of a cgroup, in bytes. Infinity means no limit. */
 export interface CgroupLimits {
   readonly own: number;
-  /** The lowest memory limit of any ancestor cgroup. Other processes also count against this limit. */
+  /** The lowest memory limit of any ancestor cgroup. The memory of other processes in that cgroup also counts against this limit. */
   readonly inherited: number;
 }
 
@@ -28,7 +28,8 @@ export function cgroupLimits(read: (file: string) => string = readOrEmpty): Cgro
   const files = v1 === undefined ? ['memory.max', 'memory.high'] : ['memory.limit_in_bytes'];
   const fileAt = (depth: number, file: string): string => read(posix.join(mountPoint, ...names.slice(0, depth), file));
   const limitAt = (depth: number): number => Math.min(...files.map((file) => bytesOf(fileAt(depth, file))));
-  // cgroup v1 also reports the limit of ancestor cgroups that are not visible inside a container.
+  // With cgroup v1, `memory.stat` also reports the limit that is inherited from ancestor cgroups, even if those cgroups are not visible
+  // inside a container.
   const hidden = bytesOf(/^hierarchical_memory_limit (\d+)/m.exec(fileAt(names.length, 'memory.stat'))?.[1] ?? '');
   return { own: limitAt(names.length), inherited: Math.min(hidden, ...names.map((_, depth) => limitAt(depth))) };
 }

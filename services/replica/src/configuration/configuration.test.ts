@@ -217,7 +217,7 @@ describe('a StatefulSet pod', () => {
       engine: { initialMembers: { length: 3 } },
       statefulSet: { name: 'my-grove', forms: true },
     });
-    // An ordinal beyond the maximum cluster size is not a configuration error.
+    // A pod ordinal beyond the maximum cluster size is not a configuration error.
     expect(of('grove-9')).toMatchObject({ statefulSet: { ordinal: 9 } });
     expect(of('grove-0', { GROVE_JOIN: 'true' })).toMatchObject({ statefulSet: { forms: false } });
   });

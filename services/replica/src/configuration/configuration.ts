@@ -29,10 +29,11 @@ export interface Configuration {
   readonly audit: AuditSettings | null;
   readonly peer: PeerSettings;
   readonly client: ClientSettings;
-  /** The StatefulSet whose replica count determines the membership, or null if membership is changed only manually. */
+  /** The Kubernetes StatefulSet whose replica count determines the membership, or null if the membership is only changed manually. */
   readonly statefulSet: StatefulSet | null;
   /**
-   * How long the replica keeps serving during shutdown after it starts to report that it is not ready. Counts toward `shutdownTimeoutMs`.
+   * How long a replica that is shutting down keeps serving after it begins to report that it is not ready. This time counts toward
+   * `shutdownTimeoutMs`.
    */
   readonly shutdownPauseMs: number;
   readonly shutdownTimeoutMs: number;
@@ -92,7 +93,10 @@ export type ConfigurationResult =
 /** The default `jute.maxbuffer` of Java clients. */
 const JUTE_BUFFER_BYTES = 1024 * 1024 - 1;
 const BUFFER_BYTES_MIN = 64 * 1024;
-/** Space reserved in a client's backlog for earlier responses that are still unread when a maximum-size response is queued. */
+/**
+ * Space reserved in a client's backlog (its queue of unread responses), so that a maximum-size response fits even if earlier responses are
+ * still unread.
+ */
 const BACKLOG_HEADROOM_BYTES = 2 * 1024 * 1024;
 
 /** Placeholder values for the settings that have no default, used when such a setting is not specified. */
@@ -183,9 +187,11 @@ function declareCommand(version: string, print: (text: string) => void): Command
   for (const [title, settings] of Object.entries(settingGroups)) {
     for (const [flag, setting] of Object.entries<Setting>(settings)) {
       const option = new Option(`--${flag}${placeholderOf(setting)}`, setting.help).helpGroup(title);
-      // Key the values by flag name instead of Commander's camel case, so that error messages can use the keys.
+      // Store each value under its flag name instead of Commander's camel-case name, so that error messages can use the key as the flag
+      // name.
       option.attributeName = () => flag;
-      // Show only real defaults in `--help`. If a setting has no default or a computed default, its help text already says so.
+      // Show a default in `--help` only if the setting has a fixed default value. If a setting has no default or a computed default, its
+      // help text already says so.
       if (setting.initial !== '' && setting.initial !== false) option.default(setting.initial);
       if (setting.kind !== 'switch') option.argParser((value) => parseValue(setting, value));
       command.addOption(option);
@@ -204,7 +210,7 @@ function placeholderOf(setting: Setting): string {
 function addEnvironment(command: Command, environment: Readonly<Record<string, string | undefined>>): void {
   for (const [flag, setting] of Object.values(settingGroups).flatMap((group) => Object.entries<Setting>(group))) {
     const envValue = environment[environmentName(flag)];
-    // Treat an empty variable as unset, because a manifest cannot omit a variable conditionally.
+    // Treat an empty variable as unset, because a deployment manifest cannot omit a variable conditionally.
     if (envValue === undefined || envValue === '' || command.getOptionValueSource(flag) === 'cli') continue;
     command.setOptionValueWithSource(flag, parseFromEnvironment(flag, setting, envValue), 'env');
   }

@@ -10,7 +10,10 @@ export async function usableHost(host: string): Promise<string> {
   return name === ANY_ADDRESS && !(await isUsable(name)) ? ANY_IPV4_ADDRESS : name;
 }
 
-/** Returns true if the process can listen on the address. The test binds an ephemeral port, so that a port conflict cannot make it fail. */
+/**
+ * Returns true if the process can listen on the address. The check binds an ephemeral port, so that it cannot fail because of a port
+ * conflict.
+ */
 function isUsable(host: string): Promise<boolean> {
   return new Promise((resolve) => {
     const server = createServer();

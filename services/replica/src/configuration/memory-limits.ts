@@ -18,8 +18,9 @@ const DATA_SHARE = 0.65;
 const DATA_BYTES_MIN = 16 * MIB;
 
 /**
- * Caps on default buffer limits, as fractions of available memory. Uncapped, the defaults would not fit in a small container. The snapshot
- * threshold is included because startup loads the log since the last snapshot into memory.
+ * Upper bounds for the default buffer limits, as fractions of the available memory. Without these bounds, the default buffers would not fit
+ * in a small container. The snapshot threshold is also bounded, because at startup the replica loads all log entries since the last
+ * snapshot into memory.
  */
 const BUFFER_DEFAULTS = {
   'pending-max-bytes': { initial: defaultEngineOptions.maxPendingBytes, share: 1 / 16 },
@@ -43,7 +44,10 @@ export function dataBytesMax(processBytes: number): number {
   return Math.max(DATA_BYTES_MIN, Math.floor((processBytes - FIXED_OVERHEAD_BYTES) * DATA_SHARE));
 }
 
-/** Returns a buffer's limit. A default value is capped to a fraction of available memory; any other value is used as is. */
+/**
+ * Returns the size limit of a buffer. If the setting has its default value, the limit is capped to a fraction of the available memory. Any
+ * other value is used unchanged.
+ */
 export function bufferLimit(name: keyof typeof BUFFER_DEFAULTS, values: SettingValues, processBytes: number): number {
   const { initial, share } = BUFFER_DEFAULTS[name];
   return values[name] === initial ? Math.min(initial, Math.floor(processBytes * share)) : values[name];

@@ -9,7 +9,10 @@ export interface StatefulSet {
   readonly ordinal: number;
   /** The headless Service that provides the pods' DNS names. */
   readonly service: string;
-  /** True if this pod is responsible for bootstrapping the cluster, which it does after all pods have reported empty data directories. */
+  /**
+   * True if this pod is responsible for bootstrapping the cluster. The pod bootstraps the cluster after all pods have reported empty data
+   * directories.
+   */
   readonly forms: boolean;
   readonly peerPort: number;
   readonly clientPort: number;

@@ -6,8 +6,8 @@ import { parseCertificates, normalizePem } from './pem';
 import { trustAnchors } from './trust-anchors';
 
 /**
- * TLS certificates and key in PEM format. They can be reloaded at run time (`process/reloading-tls.ts`), so read them for each new
- * connection.
+ * TLS certificates and key in PEM format. They can be reloaded at run time (`process/reloading-tls.ts`), so read these fields again for
+ * each new connection.
  */
 export interface Tls {
   /** The certificate chain, starting with the leaf. */
@@ -85,8 +85,8 @@ function certificates(flag: string, file: string, pem: Buffer): readonly X509Cer
 }
 
 /**
- * Runs an OpenSSL operation and, if it fails, throws a ConfigurationError with the given message. OpenSSL's own message can span several
- * lines and does not name the file.
+ * Runs an OpenSSL operation and, if it fails, throws a ConfigurationError with the given message. OpenSSL's own message is not used,
+ * because it can span several lines and does not name the file.
  */
 function attempt<T>(errorMessage: string, make: () => T): T {
   try {

@@ -2,8 +2,8 @@
 const TRUSTED_FOR_TLS = Buffer.from('3016301406082b0601050507030106082b06010505070302', 'hex');
 
 /**
- * Marks every certificate of a normalized CA bundle as a trust anchor, as Java does, so that an intermediate CA works without its root.
- * Node's `allowPartialTrustChain` would do the same, but `tls.Server` ignores it.
+ * Marks every certificate of a normalized CA bundle as a trust anchor, as Java does, so that an intermediate CA is trusted even if its root
+ * CA is not in the bundle. Node's `allowPartialTrustChain` option would have the same effect, but `tls.Server` ignores that option.
  */
 export function trustAnchors(bundle: Buffer): Buffer {
   const marked = bundle.toString('latin1').replace(/-----BEGIN CERTIFICATE-----([^-]+)-----END CERTIFICATE-----/g, (_, base64: string) => {

@@ -14,8 +14,8 @@ const subjects = new Map<string, readonly string[]>();
 const subjectsKept = 1_000;
 
 /**
- * Returns the caller's identities that follow from the connection itself: the remote address and, if the client certificate was verified,
- * its subject and SPIFFE ID. On a TLS connection, call this only after the handshake.
+ * Returns the caller's identities that are derived from the connection itself. These are the remote address and, if the client certificate
+ * was verified, the certificate's subject and SPIFFE ID. On a TLS connection, call this function only after the handshake.
  */
 export function callerOf(socket: Socket): Caller {
   const identities: string[] = [];
@@ -42,8 +42,8 @@ export function withAuthorization(caller: Caller, header: string | undefined): C
 }
 
 /**
- * Returns the certificate's SPIFFE ID, or null if it has none. The ID must be the certificate's only URI name. Splitting on commas is safe
- * because Node.js escapes commas within names.
+ * Returns the certificate's SPIFFE ID, or null if it has none. The ID must be the only URI among the certificate's subject alternative
+ * names. Splitting the list of names on commas is safe, because Node.js escapes commas within names.
  */
 export function spiffeIdOf(alternativeNames: string): string | null {
   const [uri = '', ...others] = alternativeNames.split(', ').filter((name) => name.startsWith('URI:'));
@@ -63,7 +63,10 @@ export function formatRemoteAddress(socket: Socket): string {
   return `${isIP(address) === 6 ? `[${address}]` : address}:${socket.remotePort ?? ''}`;
 }
 
-/** Returns the certificate subject in OpenSSL's format and, if different, in Java's format. ACLs and policy rules can use either. */
+/**
+ * Returns the certificate subject in OpenSSL's format, and also in Java's format if the two differ. ACLs and policy rules can use either
+ * format.
+ */
 function subjectFormats(fingerprint: string, raw: Buffer): readonly string[] {
   let spellings = subjects.get(fingerprint);
   if (spellings === undefined) {

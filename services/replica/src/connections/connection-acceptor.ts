@@ -12,7 +12,10 @@ const TICK_BUDGET_MS = 8;
 
 export interface AcceptorOptions {
   readonly connectionsMax: number;
-  /** Which share of the process's open-file limit these connections count against. Default: `client`. */
+  /**
+   * The process's open-file limit is split between client and peer connections. This field selects the share that these connections count
+   * against. Default: `client`.
+   */
   readonly fileShare?: 'client' | 'peer';
   /** TLS options, or null if connections are plaintext. */
   readonly tls: ListenerOptions | null;
@@ -24,9 +27,9 @@ export interface AcceptorOptions {
 }
 
 /**
- * Accepts connections, performs the TLS handshake if configured, and passes them on in small batches per event loop iteration. Node.js
- * accepts all pending connections at once, so a reconnect storm would otherwise stall the event loop. Connections above the limit are
- * closed before any setup.
+ * Accepts connections, performs the TLS handshake if configured, and hands the connections over to the server. Only a small batch is set up
+ * per event loop iteration: Node.js accepts all pending connections at once, so a reconnect storm would otherwise stall the event loop.
+ * Connections above the connection limit are closed before any setup.
  * Accepted sockets stay paused until they are set up, so incoming data waits in the kernel.
  */
 export class ConnectionAcceptor {

@@ -20,7 +20,7 @@ export interface Http1CallOptions {
   readonly unfinished?: ReassemblyBudget;
 }
 
-/** Maximum time for which a client may read nothing from a finished response before its connection is closed. */
+/** After a response has been completed, the connection is closed if the client reads none of the remaining data for this long. */
 const UNREAD_MS_MAX = 30_000;
 const PREFIX_BYTES = 5;
 

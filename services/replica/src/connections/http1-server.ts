@@ -46,10 +46,11 @@ export class Http1Server {
     times = defaultTimes,
   ) {
     this.server = createServer({ ...times, maxHeaderSize: HEAD_BYTES_MAX }, (request, response) => this.onRequest(request, response));
-    // Remove the header count limit, because Node.js silently drops excess headers, which could include `Origin`. The size limit still
-    // applies.
+    // Remove the limit on the number of headers. Node.js silently drops headers beyond that limit, and a dropped header could be `Origin`.
+    // The limit on the total header size still applies.
     this.server.maxHeadersCount = 0;
-    // Emit 'listening' manually. This server never listens on a port, but Node.js enforces the HTTP timeouts only after that event.
+    // Emit 'listening' manually. This server never listens on a port, but Node.js starts to enforce the HTTP timeouts only after the
+    // 'listening' event.
     this.server.emit('listening');
   }
 
@@ -110,8 +111,8 @@ export class Http1Server {
       this.notifyIfDrained();
     });
     const { turns } = this.options;
-    // Give the request its own fault scope, which closes this connection on an uncaught exception. Node's HTTP parser reads the socket
-    // directly, so the socket's fault scope does not cover the request.
+    // Give the request its own fault scope, so that an uncaught exception while handling the request closes only this connection. The
+    // socket's fault scope does not cover the request, because Node's HTTP parser reads from the socket directly.
     const scope = new FaultScope(() => socket.destroy());
     scope.cover(request);
     scope.cover(response);

@@ -13,9 +13,9 @@ export function isHttp1(first: Buffer): boolean | null {
 }
 
 /**
- * Detects from a connection's first bytes whether it uses HTTP/1.1, passes the result to `known`, and then replays the bytes to the
- * socket's new listeners. A connection that sends nothing for `silentMsMax` is closed. Connection setup runs on the `turns` scheduler,
- * which limits the work per event loop iteration.
+ * Reads a connection's first bytes to detect whether it uses HTTP/1.1, and passes the result to the `known` callback. The bytes are then
+ * replayed to the listeners that the callback has added to the socket. A connection that sends nothing for `silentMsMax` is closed.
+ * Connection setup runs on the `turns` scheduler, which limits the work per event loop iteration.
  */
 export function detectProtocol(socket: Socket, silentMsMax: number, turns: ReadScheduler, known: (isHttp1: boolean) => void): void {
   let first: Buffer = Buffer.alloc(0);

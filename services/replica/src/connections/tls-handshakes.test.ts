@@ -74,7 +74,7 @@ describe('certificate reload on a listener', () => {
       accepted.length = 0;
       await echo(before.socket);
       const after = await dial(bob, { maxVersion });
-      // The client's CA has been removed, so its TLS session must not be resumed.
+      // The CA that signed the client's certificate is no longer trusted, so the client's TLS session must not be resumed.
       const again = await dial(alice, { maxVersion, ...(before.session && { session: before.session }) });
       expect([after.shown, again.shown, again.socket.isSessionReused(), accepted]).toEqual(['CN=new', 'CN=new', false, [true, false]]);
     },

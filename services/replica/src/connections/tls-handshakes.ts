@@ -3,8 +3,8 @@ import { createServer, type Server, type TLSSocket } from 'node:tls';
 import { secureOptions, type ListenerOptions, type Tls } from '../configuration/tls';
 
 /**
- * Performs server-side TLS handshakes with the current certificates. A reload does not affect established connections, but it invalidates
- * session tickets, so reconnecting clients are verified again.
+ * Performs server-side TLS handshakes with the current certificates. Reloading the certificates does not affect established connections,
+ * but it invalidates TLS session tickets, so reconnecting clients are verified again.
  */
 export class TlsHandshakes {
   /** The TLS server that performs the handshakes. It never listens on a port; connections are passed to it through `begin`. */

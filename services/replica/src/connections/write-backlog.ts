@@ -14,8 +14,9 @@ export interface DrainListener {
 }
 
 /**
- * Counts the bytes written to a stream that have not yet left the process. Write callbacks arrive in order, so one shared callback and a
- * queue of lengths avoid a closure per write. The queue is allocated only if several writes are pending.
+ * Counts the bytes that have been written to a stream but have not yet left the process. Writes complete in order, so the class uses one
+ * shared callback and a queue of write lengths instead of allocating a closure per write. The queue is allocated only if several writes are
+ * pending.
  */
 export class WriteBacklog {
   private readonly stream: ByteWritable;

@@ -1,8 +1,8 @@
 import type { HealthInputs } from './findings';
 
 /**
- * Returns the measurements on which the health findings are based, and the counters since startup, as integers. Unknown values are omitted.
- * Each name ends with its unit. The names must not change, because programs read them.
+ * Returns the measurements on which the health findings are based, together with the cumulative counters since startup. All values are
+ * integers, and unknown values are omitted. Each name ends with its unit. The names must not change, because programs read them.
  */
 export function buildFigures(facts: HealthInputs): Readonly<Record<string, number>> {
   const { status, recent, certificates, nowMs, sinceStart } = facts;

@@ -14,7 +14,7 @@ export interface HealthInputs {
   /** Unix time, in milliseconds. */
   readonly nowMs: number;
   readonly recent: RecentCounts;
-  /** Number of checkpoints since startup at which a peer's checksum of the replicated state differed from this replica's checksum. */
+  /** Number of checkpoints since startup at which this replica and a peer had different checksums of the replicated state. */
   readonly differences: number;
   /** Event loop lag, 99th percentile. */
   readonly loopLateMs: number;
@@ -24,7 +24,7 @@ export interface HealthInputs {
   readonly diskReserveBytes: number;
   readonly certificates: readonly CertificateExpiry[];
   readonly quotas: readonly QuotaUse[];
-  /** The highest watch count of any client. */
+  /** The number of watches of the client that has the most watches. */
   readonly mostWatches: number;
   readonly maxWatchesPerSession: number;
   readonly maxSessions: number;
@@ -52,9 +52,12 @@ const warningThreshold = 0.8;
 const slowShare = 0.01;
 const slowSyncsMin = 5;
 const diskHangsMs = 5_000;
-/** Leader changes tolerated in five minutes. A rolling restart causes up to three. */
+/** Maximum number of leader changes in five minutes that is not reported as a finding. A rolling restart causes up to three. */
 const leaderChangesMax = 3;
-/** Number of session expirations tolerated in five minutes. A few are normal, because some clients exit without closing their sessions. */
+/**
+ * Maximum number of session expirations in five minutes that is not reported as a finding. A few expirations are normal, because some
+ * clients exit without closing their sessions.
+ */
 const sessionsExpiredMax = 10;
 const loopLateMsMax = 250;
 const clusterTimeOffsetMsMax = 5_000;

@@ -18,16 +18,20 @@ const TAIL_BYTES = 64 * 1024;
 
 /** RocksDB's info log in the database directory. Older logs have a timestamp suffix. */
 const LOG_NAME = 'LOG';
-/** After this error, RocksDB deletes the partial output and retries every second, so it may recover without intervention. */
+/**
+ * The text of the out-of-space error. After this error, RocksDB deletes the partial output file and retries every second, so it may recover
+ * without intervention.
+ */
 const NO_SPACE = 'No space left on device';
 const REASON = /Waiting after background (flush|compaction) error: (.*?)(?:, )?Accumulated background error counts/g;
 
 /**
  * Detects failed RocksDB flushes and compactions.
  * The binding opens RocksDB with `paranoid_checks` off. RocksDB then retries failed background work every second without failing any call,
- * and all writes block forever once the write buffers are full. The only evidence is a counter and a line in the info log.
- * A full disk is not reported as an error. Compaction needs space only temporarily, and all data is still in the write-ahead log. Writes
- * that cannot wait for space fail on their own.
+ * and all writes block forever once the write buffers are full. The only signs of the failure are an error counter and a line in the info
+ * log.
+ * This class does not report a full disk as an error, because a compaction needs space only temporarily and all data is still in the
+ * write-ahead log. A write that needs disk space immediately fails with its own error.
  */
 export class BackgroundErrorMonitor {
   private readonly timer: NodeJS.Timeout;
@@ -67,7 +71,7 @@ export class BackgroundErrorMonitor {
   }
 }
 
-/** Deletes old info logs. RocksDB starts a new one every time the database is opened, and would otherwise keep up to 1,000. */
+/** Deletes old info logs. RocksDB starts a new info log every time the database is opened, and would otherwise keep up to 1,000 of them. */
 export function removeOldLogs(directory: string): void {
   let names: readonly string[];
   try {

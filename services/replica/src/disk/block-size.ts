@@ -5,8 +5,9 @@ const FUSE_TYPE = 0x65735546;
 const known = new Map<string, number>();
 
 /**
- * Returns the unit of statfs's block counts, in bytes. On Linux the unit is `frsize`, not `bsize`, which is the preferred I/O size (1 MiB
- * on virtiofs). Node.js 20 does not report `frsize`, so this function runs stat(1), once per directory.
+ * Returns the size in bytes of the blocks that statfs counts. On Linux this is `frsize` (the fragment size), whereas `bsize` is only the
+ * preferred I/O size (1 MiB on virtiofs). Node.js 20 does not report `frsize`, so this function gets it by running stat(1), once per
+ * directory.
  */
 export function blockBytes(directory: string, stats: { readonly type: number; readonly bsize: number; readonly frsize?: number }): number {
   if (stats.frsize !== undefined && stats.frsize > 0) return stats.frsize;

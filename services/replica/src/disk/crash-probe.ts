@@ -17,9 +17,9 @@ interface Database {
 /**
  * The script that the child process runs to open and scan each database. The script is a string so that it runs unchanged from source, from
  * the bundle and from the package.
- * The first database stays open, because its lock also protects the other databases. The child ignores ordinary errors, which the parent
- * detects when it opens the store. The child exits by SIGKILL, because exit handlers can crash while RocksDB's threads run. The child also
- * exits if the parent exits, so that it does not hold the lock during the next startup.
+ * The child keeps the first database open, because that database's lock also protects the other databases. The child ignores ordinary
+ * errors, because the parent detects them when it opens the store. The child exits by SIGKILL, because exit handlers can crash while
+ * RocksDB's threads run. The child also exits if the parent exits, so that it does not still hold the lock at the next startup.
  */
 const CHILD_SCRIPT = `
 const end = () => process.kill(process.pid, 'SIGKILL');
@@ -43,8 +43,8 @@ probe(0);
 
 /**
  * Checks in a child process whether reading the store crashes RocksDB. Returns a description of the crash, or null.
- * The store counts as corrupted only if it crashes twice and an empty database does not crash, because running out of threads or memory
- * also aborts a process.
+ * A process can also crash because it runs out of threads or memory. The store therefore counts as corrupted only if reading it crashes
+ * twice and opening an empty database does not crash.
  */
 export async function probeForCrash(directory: string, use: StoreUse): Promise<string | null> {
   const settings = rocksDbSettings(directory, use);

@@ -27,7 +27,10 @@ export class DirectFile {
     return !this.isUnsupported && pages.length <= this.aligned.length;
   }
 
-  /** Writes pages. Calls must not overlap. If there is no error and `isWritten` is false, the caller must fall back to a buffered write. */
+  /**
+   * Writes pages. Calls must not overlap. If `done` receives no error but `isWritten` is false, the caller must fall back to a buffered
+   * write.
+   */
   write(pages: Uint8Array, offset: number, done: (error: Error | null, isWritten: boolean) => void): void {
     this.aligned.set(pages);
     write(this.fd, this.aligned, 0, pages.length, offset, (error, count) => {
@@ -43,7 +46,10 @@ export class DirectFile {
   }
 }
 
-/** Allocates 64 KiB of page-aligned memory, as O_DIRECT requires. Only WebAssembly memory is guaranteed to be aligned. */
+/**
+ * Allocates 64 KiB of page-aligned memory, as O_DIRECT requires. WebAssembly memory is used because it is the only memory in Node.js that
+ * is guaranteed to be page-aligned.
+ */
 function alignedMemory(): Uint8Array | null {
   try {
     return new Uint8Array(new WebAssembly.Memory({ initial: 1, maximum: 1 }).buffer);

@@ -48,7 +48,7 @@ test('a new journal is fully allocated, zero-filled and readable only by its own
   await close(file);
   const { size, blocks, mode } = statSync(path);
   expect(size).toBe(4 * 1024 * 1024);
-  // The file must be fully allocated. In a sparse file, the first write to each page would have to allocate it, which is slow.
+  // The file must be fully allocated. In a sparse file, the first write to each page would have to allocate that page, which is slow.
   expect(blocks * 512).toBeGreaterThanOrEqual(size);
   expect(mode & 0o777).toBe(0o600);
 });
@@ -177,7 +177,10 @@ test('a write that makes no progress is an error', async () => {
   const invalid = (): Error => Object.assign(new Error('EINVAL: invalid argument'), { code: 'EINVAL' });
   const pages = filled(2 * JOURNAL_PAGE_BYTES);
 
-  /** Opens a journal with O_DIRECT either rejected or simulated. Also returns the descriptors opened with that flag. */
+  /**
+   * Opens a journal while O_DIRECT is either rejected or simulated. Returns the journal and the file descriptors that were opened with
+   * O_DIRECT.
+   */
   async function openWhere(isRefused: boolean, path: string): Promise<readonly [FileJournal, number[]]> {
     const real = fs.open;
     const direct: number[] = [];

@@ -13,8 +13,8 @@ type Done = (error: Error | null) => void;
 export const JOURNAL_PAGES = 1024;
 
 /**
- * Whether this platform supports the journal (the log's write-ahead file), which requires O_DSYNC writes to be durable. On platforms other
- * than Linux, such writes may reach only the disk's volatile cache.
+ * Whether this platform supports the journal (the log's write-ahead file). The journal relies on O_DSYNC writes being durable. On platforms
+ * other than Linux, such writes may reach only the disk's volatile cache.
  */
 export const JOURNAL_IS_SUPPORTED = process.platform === 'linux';
 
@@ -53,7 +53,10 @@ export function openJournalFile(path: string, pages: number, done: (error: Error
   });
 }
 
-/** Reads `byteLength` bytes, padded with zeros past the end of the file, and reports how many bytes the file had. */
+/**
+ * Reads `byteLength` bytes from the start of the file, padding the result with zeros if the file is shorter. Also reports how many bytes
+ * were actually read.
+ */
 function readFully(fd: number, byteLength: number, done: (error: Error | null, content: Buffer, length: number) => void): void {
   const content = Buffer.alloc(byteLength);
   const from = (offset: number): void => {

@@ -31,7 +31,10 @@ afterAll(() => rmSync(directory, { recursive: true, force: true }));
 const run = (call: (done: (error: Error | null) => void) => void): Promise<void> =>
   new Promise((resolve, reject) => call((error) => (error === null ? resolve() : reject(error))));
 
-/** Opens a store with small write buffers, so that megabytes of log produce the same files as gigabytes would. */
+/**
+ * Opens a store with small write buffers, so that a few megabytes of log produce the kinds of RocksDB files that would normally take
+ * gigabytes.
+ */
 function smallBuffers(path: string): Promise<RocksDbStore> {
   const database = (createRequire(__filename)('rocksdb') as typeof rocksdb)(path);
   return new Promise((resolve, reject) =>
@@ -125,7 +128,7 @@ beforeAll(async () => {
   intact = { dataDir, chains: await written(dataDir) };
 }, 60_000);
 
-/** Returns the oldest and the newest matching file. */
+/** Returns the oldest and the newest of the files that match `pattern`. */
 function filesOf(use: 'log' | 'snapshots' | '.', pattern: RegExp): string[] {
   return readdirSync(join(intact.dataDir, use))
     .filter((name) => pattern.test(name))
@@ -141,8 +144,8 @@ function flip(file: string, at: number): void {
 }
 
 function offsetsToCorrupt(length: number): number[] {
-  // A file of this size is the tail marker, which records the end of the log. Corrupt the magic, the counter and the content in each of its
-  // two slots.
+  // A file of this size is the tail marker, which records the end of the log. Corrupt the magic number, the counter and the content in each
+  // of the file's two slots.
   if (length === 8192) return [0, 5, 40, 4096, 4101, 4136];
   const between = Array.from({ length: MIDDLE_OFFSETS }, (_, n) => Math.floor(((n + 0.5) * length) / MIDDLE_OFFSETS));
   return [...new Set([0, ...between, length - 60, length - 5, length - 1])].filter((at) => at >= 0 && at < length);

@@ -17,8 +17,9 @@ type Done = (error: Error | null) => void;
 export type StoreUse = 'log' | 'snapshots';
 
 /**
- * Limits on the log's write buffer size, as fractions of process memory and of disk size. RocksDB holds up to three write buffers in
- * memory. On disk, it compacts four buffer-sized tables at once, which temporarily doubles the space that they use.
+ * Limits on the log's write buffer size, as fractions of process memory and of disk size. The fractions are small because RocksDB holds up
+ * to three write buffers in memory. On disk, it compacts four buffer-sized tables at once, which temporarily doubles the space that those
+ * tables use.
  */
 const WRITE_BUFFER_SHARE_OF_MEMORY = 1 / 32;
 const WRITE_BUFFER_SHARE_OF_VOLUME = 1 / 64;
@@ -49,8 +50,8 @@ export function logWriteBufferBytes(directory: string): number {
 }
 
 /**
- * Maximum number of bytes that one call into the binding returns during a scan. A scan may need several calls, and is limited only by its
- * number of key-value pairs.
+ * Maximum number of bytes that one call into the RocksDB binding returns during a scan. This does not limit the whole scan, which may make
+ * several calls and is limited only by a count of key-value pairs.
  */
 const SCAN_BYTES = 16 * 1024 * 1024;
 
@@ -64,7 +65,7 @@ function view(bytes: Uint8Array): Buffer {
 
 /**
  * Opens or creates a RocksDB database. The parent directory must exist. Call `ensureNativeBinding` first, because loading an incompatible
- * binding aborts the process. `onFailure` receives the open store's first error.
+ * binding aborts the process. `onFailure` receives the first error that occurs after the store has opened.
  */
 export function openRocksDb(
   directory: string,

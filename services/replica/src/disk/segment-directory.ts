@@ -9,7 +9,8 @@ const RESOURCE_EXHAUSTED = /No space left|quota exceeded|Too many open files|No 
 const RECURSIVE = { recursive: true, force: true };
 
 /**
- * Manages the log segments on disk. Each is a RocksDB database in a subdirectory of the log directory. The caller must hold the log's lock.
+ * Manages the log segments on disk. Each segment is a RocksDB database in a subdirectory of the log directory. The caller must hold the
+ * log's lock.
  */
 export function openSegmentDirectory(log: string, writeBufferSize: number, onFailure: (error: Error) => void): SegmentDirectory {
   const pathOf = (number: number): string => join(log, `stretch-${number}`);

@@ -55,8 +55,8 @@ async function openJournaled(stores: Stores): Promise<OpenedLog> {
       opened === null ? reject(error ?? new Error('nothing')) : resolve(opened),
     ),
   );
-  // Never update the tail marker (the file that records the end of the log). It then lags behind the log, as it does after a kill, and
-  // cannot reveal that data is missing.
+  // Never update the tail marker (the file that records the end of the log). The marker then lags behind the log, as it does after the
+  // process is killed, and cannot reveal that data is missing.
   return openLog(stores, store, { lost, later: NEVER.later });
 }
 
@@ -69,9 +69,9 @@ async function close(stores: Stores): Promise<void> {
 }
 
 /**
- * Creates a data directory with 40 individually synced log blocks, and closes it. After a corrupted record, RocksDB skips the rest of that
- * 32 KiB unit of its write-ahead log. The blocks are large enough to span several units, so that the skipped data can be in the middle of
- * the log.
+ * Creates a data directory with 40 individually synced log blocks, and closes its stores. RocksDB reads its write-ahead log in 32 KiB
+ * units, and skips the rest of a unit after a corrupted record. Together the blocks span several units, so the skipped data can be in the
+ * middle of the log.
  */
 async function filled(dataDir: string): Promise<Block[]> {
   const stores = await openStores(dataDir);

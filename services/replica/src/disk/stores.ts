@@ -32,11 +32,11 @@ export interface Stores {
 }
 
 export interface OpenOptions {
-  /** Called after a corrupted store's directory was renamed to make way for an empty store. */
+  /** Called after a corrupted store's directory has been renamed so that an empty store can replace it. */
   readonly onSetAside?: (event: { readonly store: StoreUse; readonly movedTo: string; readonly reason: string }) => void;
   /**
-   * Check the stores for corruption even if the previous startup was not interrupted. Used by commands that are not restarted after a
-   * crash.
+   * If true, the stores are checked for corruption even if the previous startup was not interrupted. Commands that are not restarted after
+   * a crash set this option.
    */
   readonly alwaysProbe?: boolean;
 }
@@ -97,8 +97,8 @@ function openJournal(dataDir: string): Promise<FileJournal> {
  * Opens a store. A corrupted store is renamed (never deleted) and replaced with an empty store. The tail marker (a separate file that
  * records the end of the log) prevents the empty log from being mistaken for a new data directory (see packages/storage).
  * Corruption found at run time terminates the process and leaves an `.is-corrupt` file for the next startup. If corruption crashes RocksDB,
- * only the `OPENING` marker file is left behind. Killing the process leaves the same file, so a child process reads the store to tell the
- * two cases apart.
+ * only the `OPENING` marker file is left behind. Killing the process during startup leaves the same file, so a child process reads the
+ * store to tell a crash from a kill.
  */
 async function openOrQuarantine(
   dataDir: string,
@@ -141,8 +141,8 @@ async function openOrQuarantine(
 }
 
 /**
- * Returns an unused name for the directory to which a corrupted store is moved, even if an operator has deleted some of the earlier
- * directories.
+ * Returns the name of the directory to which a corrupted store is moved. The name is unused even if an operator has deleted some of the
+ * earlier quarantine directories.
  */
 function nextQuarantineDirectory(dataDir: string, use: StoreUse): string {
   const pattern = new RegExp(`^${use}\\.corrupt-(\\d+)$`);

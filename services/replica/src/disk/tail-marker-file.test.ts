@@ -56,8 +56,8 @@ test('S12 a write torn at any byte leaves the last synced content or a later one
     const first = after.findIndex((byte, at) => byte !== before[at]);
     for (let torn = first; torn < after.length; torn++) {
       if (after[torn] === before[torn]) continue;
-      // Simulate a torn write, of which only the first bytes reach the disk. Test it both with and without the earlier unsynced writes on
-      // disk.
+      // Simulate a torn write, in which only the first bytes reach the disk. Test two cases: the earlier unsynced writes reached the disk,
+      // and they did not.
       for (const base of [before, onDisk]) {
         const half = Buffer.from(base);
         after.copy(half, first, first, torn);
@@ -80,7 +80,8 @@ test('S12 content written after a restart supersedes all earlier content', async
   for (let start = 0; start < 5; start++) {
     const file = await open(path);
     expect(await read(file)).toBe(start === 0 ? null : `content ${start - 1}`);
-    // Write more often in the earlier runs, so that a write counter that was reset by a restart would let old content win.
+    // Write more often in the earlier runs. If a restart wrongly reset the write counter, the old content would then have the higher
+    // counter and the test would fail.
     for (let n = start; n < 3; n++) await write(file, 'overwritten', true);
     await write(file, `content ${start}`, true);
     await close(file);

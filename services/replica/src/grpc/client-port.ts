@@ -2,7 +2,7 @@ import type { Configuration } from '../configuration/configuration';
 import { reportFault } from '../process/fault-scope';
 import { GrpcServer } from './grpc-server';
 
-/** HTTP/2 flow control window per stream and per connection. It fits a few hundred pipelined 1 KiB writes. */
+/** HTTP/2 flow control window per stream and per connection. It is large enough for a few hundred pipelined 1 KiB writes. */
 const RECEIVE_WINDOW_BYTES = 256 * 1024;
 /**
  * Maximum memory allocated for a message before its bytes arrive. Without a limit, a client could exhaust memory by sending only the length
@@ -10,7 +10,7 @@ const RECEIVE_WINDOW_BYTES = 256 * 1024;
  */
 const PREALLOCATED_BYTES_MAX = 2_048;
 
-/** The server through which client calls arrive, either from this process's own connections or from those of its worker processes. */
+/** The server through which client calls arrive. The client connections belong either to this process or to its worker processes. */
 export type ClientPort = Omit<GrpcServer, 'adopt'>;
 
 export interface ClientPortSettings {

@@ -75,12 +75,12 @@ export class ClientServer {
     this.server.open();
   }
 
-  /** Keeps serving, but disables HTTP/1.1 keep-alive so that those clients reconnect elsewhere. */
+  /** Keeps serving, but disables HTTP/1.1 keep-alive so that HTTP/1.1 clients reconnect to another replica. */
   disableKeepAlive(): void {
     this.server.disableKeepAlive();
   }
 
-  /** Sends GOAWAY to all clients and serves the calls that still arrive. Resolves when no call remains, or after `msMax`. */
+  /** Sends GOAWAY to all clients and serves the calls that still arrive. Resolves when no call remains, or after `msMax` milliseconds. */
   drain(msMax: number): Promise<void> {
     this.reflection.close();
     return this.server.drain(msMax);

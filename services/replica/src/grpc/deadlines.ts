@@ -20,7 +20,10 @@ export interface Expiring {
   expire(): void;
 }
 
-/** Maximum interval between checks of a call. It limits how long a finished call stays referenced and cannot be garbage collected. */
+/**
+ * Maximum interval between checks of a call. A finished call stays referenced until its next check, so this interval limits how long its
+ * garbage collection is delayed.
+ */
 const KEPT_MS_MAX = 1_000;
 
 /**

@@ -22,7 +22,7 @@ interface Task {
 
 /**
  * Decompresses messages off the event loop, because a small message can expand greatly. Only one task runs at a time, to leave the thread
- * pool free for storage. A connection pauses while it waits, so the queue holds at most one task per connection.
+ * pool free for storage. A connection is not read while its task is waiting, so the queue holds at most one task per connection.
  */
 export class DecompressionQueue {
   private tasks: Task[] = [];

@@ -20,8 +20,8 @@ export interface Call {
   /** The caller's identities and credentials. */
   readonly caller: Caller;
   /**
-   * Sends a message. The call owns `message` until `written` is called, after the message has left the process or was discarded. Callbacks
-   * run in write order.
+   * Sends a message. The call owns `message` until `written` is called, which happens after the message has left the process or has been
+   * discarded. The `written` callbacks run in the order of the writes.
    */
   write(message: Uint8Array, written?: () => void): void;
   /** Sends pending messages now instead of at the end of this event loop iteration. */

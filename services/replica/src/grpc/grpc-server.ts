@@ -13,7 +13,10 @@ import { DecompressionQueue } from './decompression';
 import { GrpcCall, type CallDeps, type Method } from './grpc-call';
 
 const HANDSHAKE_MS_MAX = 30_000;
-/** Maximum HTTP/2 frame size. Clients send 16 KiB frames in practice, and a small limit bounds the data buffered before parsing. */
+/**
+ * Maximum HTTP/2 frame size. The limit is small in order to bound the data that is buffered before parsing. In practice, clients send 16
+ * KiB frames.
+ */
 const FRAME_BYTES_MAX = 65_536;
 const isGrpc = /^application\/grpc($|[+;])/;
 
@@ -23,7 +26,7 @@ export interface NonGrpcRequest {
   readonly headers: Headers;
   /** True if the headers exceeded the limit and were truncated. */
   readonly isCut: boolean;
-  /** True for HTTP/1.1, whose clients send the entire request before reading the response. */
+  /** True if the request uses HTTP/1.1. HTTP/1.1 clients send the entire request before they read the response. */
   readonly isHttp1: boolean;
   readonly caller: Caller;
   /** Maximum accepted message size, in bytes. */
@@ -95,7 +98,7 @@ export class GrpcServer {
 
   /**
    * Stops accepting connections and sends GOAWAY to all clients. Calls that a client sent before it received the GOAWAY are still served.
-   * Resolves when no call remains, or after `msMax`.
+   * Resolves when no call remains, or after `msMax` milliseconds.
    */
   async drain(msMax: number): Promise<void> {
     this.acceptor.stopListening();

@@ -17,7 +17,7 @@ const STREAMS_MAX = 64;
 const REQUEST_BYTES_MAX = 64 * 1024;
 /** Estimated memory overhead of a queued request. */
 const REQUEST_COST_BYTES = 128;
-/** Limit on queued requests per stream. */
+/** Maximum total size of the queued requests of one stream, in bytes. */
 const WAITING_BYTES_MAX = 256 * 1024;
 
 /**

@@ -4,7 +4,7 @@ export class StreamLimit {
 
   constructor(private readonly max: number) {}
 
-  /** Reserves a slot. Returns false if the limit is reached. */
+  /** Reserves a slot for one stream. Returns false if the limit has been reached. */
   tryAcquire(): boolean {
     if (this.open >= this.max) return false;
     this.open += 1;

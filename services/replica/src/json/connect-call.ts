@@ -15,7 +15,7 @@ export interface ConnectDeps {
   readonly decompression: DecompressionQueue;
   readonly deadlines: Deadlines;
   readonly thread: JsonThread;
-  /** Total size of the requests waiting for decompression or conversion, and its limit. */
+  /** Total size of the requests that are waiting for decompression or conversion, and the limit on that total, in bytes. */
   readonly requests: { bytes: number; readonly bytesMax: number };
 }
 
@@ -170,8 +170,8 @@ export class ConnectCall implements Call, CallEvents, Expiring {
   }
 
   /**
-   * Runs `work`, and meanwhile counts the size of `message` against the limit on queued request bytes that all calls share. Returns a
-   * failure if the limit would be exceeded.
+   * Runs `work`. While it runs, the size of `message` counts against the limit on queued request bytes, which is shared by all calls.
+   * Returns a failure if the limit would be exceeded.
    */
   private async counted(message: Buffer, work: () => Promise<Buffer | CallFailure>): Promise<Buffer | CallFailure> {
     const { requests } = this.deps;

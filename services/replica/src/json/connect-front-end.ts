@@ -75,8 +75,8 @@ export class ConnectFrontEnd {
     const { call, headers, isCut } = request;
     if (isCut) return new StaticResponse(call, 431, 'text/plain', 'the request headers are too large');
     const origin = headers.get('origin');
-    // Reject requests from browser origins that are not allowed. Any web page can make the browser send requests to this port, with the
-    // user's client certificate and even under the page's own hostname (DNS rebinding).
+    // Reject requests from browser origins that are not allowed. Any web page can make the browser send requests to this port with the
+    // user's client certificate. With DNS rebinding, the page can even reach the port under its own hostname.
     if (origin !== undefined && !this.origins.has(origin)) {
       const details = `the origin ${origin.slice(0, LETTERS_MAX)} is not allowed; add it to --browser-origins`;
       return errorResponse(call, GrpcStatus.PERMISSION_DENIED, details);

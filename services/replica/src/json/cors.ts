@@ -7,7 +7,7 @@ const PREFLIGHT_MAX_AGE_S = 7_200;
 export function corsHeaders(origin: string): readonly HeaderField[] {
   return [
     { name: 'access-control-allow-origin', value: origin },
-    // Allow browsers to send requests with a client certificate.
+    // Allow browsers to present a client certificate with their requests.
     { name: 'access-control-allow-credentials', value: 'true' },
     { name: 'access-control-expose-headers', value: 'grpc-status, grpc-message, grpc-status-details-bin' },
     { name: 'vary', value: 'origin' },

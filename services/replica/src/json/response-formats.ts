@@ -5,8 +5,8 @@ import type { ConnectError } from './connect-error';
 /** Writes a call's messages and final status to an HTTP response. */
 export interface ResponseWriter {
   /**
-   * Writes a message that is already in the client's encoding. `written` is called only after the message has left the process, and may
-   * never be called.
+   * Writes a message that is already in the client's encoding. `written` is not called before the message has left the process, and might
+   * not be called at all.
    */
   message(bytes: Buffer, written?: () => void): void;
   /** Ends the response. `error` is null on success. `sent` is called after everything has been sent. */

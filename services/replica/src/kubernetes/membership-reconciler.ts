@@ -19,8 +19,8 @@ export interface ReconcilerDeps {
 }
 
 /**
- * How long the first pod tries to read the replica count that it needs to bootstrap the cluster. If it times out, the pod waits to join an
- * existing cluster instead.
+ * How long the first pod tries to read the StatefulSet's replica count, which it needs to bootstrap the cluster. If the lookup times out,
+ * the pod waits to join an existing cluster instead.
  */
 const BOOTSTRAP_LOOKUP_MS = 3_000;
 const BOOTSTRAP_RETRY_MS = 250;
@@ -248,8 +248,8 @@ export class MembershipReconciler {
   }
 
   /**
-   * Converts a member to the reconciler's view of it. Whether the member is a pod is decided by its address, because a manually added
-   * member can have a pod's replica ID but a different address.
+   * Converts a cluster member to an ObservedMember. The member's address determines whether it is a pod of the StatefulSet, because a
+   * manually added member can have a pod's replica ID but a different address.
    */
   private observed({ replica, voter, peerAddress }: Membership['members'][number]): ObservedMember {
     const { name, service } = this.deps.statefulSet;

@@ -42,8 +42,8 @@ function randomOf(seed: number): (below: number) => number {
 }
 
 /**
- * A model of Kubernetes pods, and of a cluster that accepts a change only if a majority is reachable before and after it. A terminating pod
- * tries to leave until its grace period ends.
+ * A model of Kubernetes pods and of a cluster. The cluster accepts a membership change only if a majority is reachable both before and
+ * after the change. A terminating pod tries to leave the cluster until its grace period ends.
  */
 class Model {
   wanted = 3;

@@ -3,8 +3,8 @@ export interface ObservedMember {
   readonly replica: number;
   readonly votes: boolean;
   /**
-   * True if the member is a pod of the StatefulSet. False if it was added manually at another address; the reconciler never removes such
-   * members.
+   * True if the member is a pod of the StatefulSet. False if the member was added manually with an address outside the StatefulSet. The
+   * reconciler never removes a manually added member.
    */
   readonly isPod: boolean;
 }

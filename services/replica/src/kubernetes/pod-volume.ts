@@ -21,7 +21,9 @@ const SET_ASIDE = 'removed-';
 export class PodVolume {
   constructor(private readonly dataDir: string) {}
 
-  /** On the bootstrapping pod, if the data directory is empty, records that the initial member count is still to be determined. */
+  /**
+   * If this pod bootstraps the cluster and its data directory is empty, records that the initial member count has not been determined yet.
+   */
   prepareBootstrap(): void {
     if (this.initialMemberCount === null && listStores(this.dataDir).length === 0) this.initialMemberCount = 0;
   }
@@ -45,9 +47,9 @@ export class PodVolume {
   }
 
   /**
-   * If this replica has left the cluster, moves its old data aside so that the replica can rejoin with an empty data directory. Only the
-   * latest copy of old data is kept, and only if the free disk space is at least its size plus `reserveBytes`.
-   * Returns the new location, '' if the data was deleted, or null if the replica had not left.
+   * If this replica has left the cluster, moves its old data aside so that the replica can rejoin with an empty data directory. Earlier
+   * copies of old data are deleted. The new copy is deleted too if the free disk space is less than the copy's size plus `reserveBytes`.
+   * Returns the copy's location, '' if the copy was deleted, or null if the replica had not left.
    */
   archiveDataIfLeft(reserveBytes: number, nowMs: number): string | null {
     const { dataDir } = this;

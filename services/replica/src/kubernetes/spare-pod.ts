@@ -4,14 +4,14 @@ import { usableHost } from '../configuration/listen-host';
 import { PODS_MAX } from '../configuration/stateful-set';
 import { HttpEndpoints } from '../process/http';
 
-/** Returns true if this pod's ordinal exceeds the maximum cluster size. */
+/** Returns true if this pod's replica ID (its ordinal plus one) exceeds the maximum cluster size. */
 export function isSpare({ statefulSet }: Configuration): boolean {
   return statefulSet !== null && statefulSet.ordinal >= PODS_MAX;
 }
 
 /**
- * Runs a pod that exceeds the maximum cluster size. The pod never becomes ready, and reports why. It keeps running because exiting would
- * cause a crash loop.
+ * Runs a spare pod: a pod whose replica ID exceeds the maximum cluster size. The pod never becomes ready, and reports why. It keeps running
+ * because exiting would cause a crash loop.
  */
 export function runSparePod({ statefulSet, listenHost, httpPort }: Configuration, logger: Logger): void {
   const reason = `a cluster has at most ${PODS_MAX} replicas, so this pod is idle; scale down with: kubectl scale statefulset ${statefulSet?.name ?? ''} --replicas=${PODS_MAX}`;

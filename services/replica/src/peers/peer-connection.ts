@@ -12,7 +12,8 @@ export interface PeerConnectionEvents {
   onUp(status: PeerStatus): void;
   /**
    * Called when an established connection breaks or a dial fails. `counted` is false if the connection was up but the peer did not
-   * recognize this process as a member. `distrust` is the Node.js error code if the peer's certificate failed verification, or null.
+   * recognize this process as a member. `distrust` is the Node.js error code if the peer's certificate failed verification, and null
+   * otherwise.
    */
   onDown(wasUp: boolean, counted: boolean, distrust: string | null): void;
 }
@@ -31,7 +32,8 @@ type State =
 
 /**
  * Delays between successive connection attempts. After the last delay in the list, the configured maximum is used. Each delay is shortened
- * by random jitter. Only the control channel starts at the first delay and so reconnects immediately.
+ * by random jitter. The control channel starts at the first delay, so it reconnects immediately. The other channels skip the shortest
+ * delays.
  */
 const redialDelaysMs = [0, 20, 50, 100, 200, 400, 800];
 /** Timeout for a dial that gets no response, for example because packets are dropped. */
@@ -75,7 +77,9 @@ export class PeerConnection {
     return this.isUp && this.status === 'counts';
   }
 
-  /** Returns false if the message was dropped. If the peer is not reading, the connection is closed to bound memory use. */
+  /**
+   * Sends a message. Returns false if the message was dropped. If the peer is not reading, the connection is closed to limit memory use.
+   */
   send(bytes: Uint8Array): boolean {
     const state = this.state;
     if (state.type !== 'up') return false;
@@ -158,8 +162,8 @@ export class PeerConnection {
   private lost(connection: Connection): void {
     const state = this.state;
     if ((state.type !== 'dialling' && state.type !== 'up') || state.connection !== connection) return;
-    // If the peer has died, all its streams break one after another. Channels other than control therefore skip the shortest redial delays,
-    // which leaves time to see whether the control stream breaks too.
+    // If the peer has died, all its streams break one after another. All channels except the control channel therefore skip the shortest
+    // redial delays, which leaves time to see whether the control stream breaks too.
     const skipped = this.channel === 'control' ? 0 : 2;
     const delayMs = redialDelaysMs[skipped + this.failures] ?? this.settings.redialMsMax;
     this.failures += 1;

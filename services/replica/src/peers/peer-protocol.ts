@@ -16,7 +16,10 @@ export const pathOfChannel: { readonly [Channel in PeerChannel]: string } = {
 /** The method that returns the identity of the listening process. */
 export const identifyPath = '/grove.peer.v1.PeerService/Identify';
 
-/** Response headers of a stream: the ID of the listening process, and the reason why it does not recognize the dialer as a member. */
+/**
+ * Names of a stream's response headers. The first header holds the ID of the listening process. The second holds the reason why that
+ * process does not recognize the dialer as a member.
+ */
 export const processField = 'grove-process';
 export const notCountedField = 'grove-not-counted';
 
@@ -26,8 +29,8 @@ export const channelOfPath: ReadonlyMap<string, PeerChannel> = new Map(peerChann
 const RECEIVE_WINDOW_BYTES = 8 * 1024 * 1024;
 
 /**
- * Known values of the `grove-not-counted` header, which says why the peer does not recognize this process as a member. An unknown value
- * from a later version is treated as 'unreached', for which the dialer only has to wait.
+ * Known values of the `grove-not-counted` header, which gives the reason why the peer does not recognize this process as a member. An
+ * unknown value from a later version is treated as 'unreached', a status that requires nothing from the dialer except waiting.
  */
 const notCountedStatuses: readonly PeerStatus[] = ['copy', 'other', 'forgotten', 'superseded', 'foreign'];
 

@@ -21,8 +21,8 @@ import {
 } from './peer-protocol';
 
 /**
- * Maximum number of incoming peer connections. Each peer needs three, and may reconnect before this replica notices that its old
- * connections are closed.
+ * Maximum number of incoming peer connections. Each peer needs three connections, and may open new ones before this replica notices that
+ * the old ones are closed.
  */
 const CONNECTIONS_MAX = 1_000;
 /** Maximum number of concurrent calls per peer connection. A peer normally uses only one. */
@@ -208,7 +208,7 @@ class PeerStream implements CallEvents {
     this.key = `${replica} ${this.channel} ${incarnation} ${process}`;
   }
 
-  /** Sends response headers with this process's ID and whether the dialer is recognized as a member. */
+  /** Sends the response headers, which contain this process's ID and state whether the dialer is recognized as a member. */
   accept(status: PeerStatus, self: string): void {
     this.isAccepted = true;
     this.status = status;

@@ -230,7 +230,7 @@ describe('peers', () => {
     b.close();
     await a.engine.until(() => a.engine.resets.length >= 1);
     expect(performance.now() - killedAt).toBeLessThan(100);
-    // Three outgoing and three incoming streams break. Refused redials also count.
+    // Three outgoing and three incoming streams break. Refused redials are also reported as resets.
     await a.engine.until(() => a.engine.resets.length >= 8);
     a.engine.connected.length = 0;
     const again = shell(2);

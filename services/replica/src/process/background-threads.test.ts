@@ -43,8 +43,7 @@ onLinux('RocksDB flushes behind the event loop, which stays as it was, and compa
   expect([...nice.keys()].filter((name) => name.startsWith('rocksdb:')).sort()).toEqual(
     expect.arrayContaining([expect.stringMatching(/^rocksdb:high/), expect.stringMatching(/^rocksdb:low/)]),
   );
-  // A thread inherits the nice value of the thread that created it, so its nice value may already be higher than the value that Grove would
-  // set.
+  // A thread inherits its nice value from the thread that created it, so the value may already be higher than the one that Grove would set.
   for (const [name, value] of nice) {
     if (name.startsWith('rocksdb:')) expect(value).toBeGreaterThanOrEqual(Math.max(mine, name.startsWith('rocksdb:low') ? 10 : 5));
   }

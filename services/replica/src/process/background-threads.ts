@@ -13,7 +13,10 @@ const BACKGROUND = 'rocksdb:';
  */
 const NICE = 5;
 
-/** Name prefix of compaction threads. They do most of the work and are the least urgent, so they get about a tenth of a normal share. */
+/**
+ * Name prefix of compaction threads. They do most of RocksDB's background work and are the least urgent, so they get about a tenth of a
+ * normal CPU share.
+ */
 const COMPACTION = 'rocksdb:low';
 const COMPACTION_NICE = 10;
 
@@ -26,7 +29,7 @@ const POLL_INTERVAL_MS = 1_000;
 export class BackgroundThreads {
   private known = new Set<string>();
 
-  /** Checks for new threads now and then every second. */
+  /** Checks for new threads immediately, and then once per second. */
   watch(): void {
     this.poll();
     setInterval(() => this.poll(), POLL_INTERVAL_MS).unref();

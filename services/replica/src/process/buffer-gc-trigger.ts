@@ -4,7 +4,10 @@ import { processMemoryBytes } from '../configuration/memory-limits';
 
 const MIB = 1024 * 1024;
 const POLL_INTERVAL_MS = 200;
-/** A garbage collection is triggered when buffer memory has grown by this fraction of the process's memory, clamped to the bounds below. */
+/**
+ * Growth in buffer memory that triggers a garbage collection, as a fraction of the process's memory. The resulting threshold is clamped to
+ * the bounds below.
+ */
 const GROWTH_SHARE = 1 / 16;
 const GROWTH_BYTES_MIN = 24 * MIB;
 const GROWTH_BYTES_MAX = 256 * MIB;

@@ -9,8 +9,8 @@ const warningMs = 21 * dayMs;
 const NEVER_MS = 8.64e15;
 
 /**
- * Returns the earliest expiry time in the certificate chain. The chain includes the issuing CA if that CA is in the CA bundle, which is the
- * case for peer certificates. If several CA certificates match the issuer, the latest of their expiry times is used.
+ * Returns the earliest expiry time in the certificate chain. The chain includes the issuing CA if that CA is in the CA bundle, as it is for
+ * peer certificates. If the bundle has several certificates of the issuing CA, the one that expires last is used.
  */
 export function chainExpiryMs({ cert, ca }: Tls): number {
   const chain = parseCertificates(cert);
@@ -35,7 +35,7 @@ function expiryMs({ validTo }: X509Certificate): number {
   return Number.isNaN(ms) ? NEVER_MS : ms;
 }
 
-/** Returns the reason why the certificate is not currently valid, or null if it is. */
+/** Returns the reason why the certificate is not currently valid, or null if it is valid. */
 export function whyNotValid({ validFrom, validTo }: X509Certificate, nowMs: number): string | null {
   if (Date.parse(validFrom) > nowMs) return `is not valid until ${timeText(Date.parse(validFrom))}`;
   return Date.parse(validTo) <= nowMs ? `expired at ${timeText(Date.parse(validTo))}` : null;

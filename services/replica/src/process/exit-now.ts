@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 
 /**
- * Time allowed for the exit before the process is killed. Exiting waits for RocksDB's threads, which sleep for one second after a failed
- * flush.
+ * Time allowed for the process to exit before it is killed. An exiting process waits for RocksDB's threads, which sleep for one second
+ * after a failed flush.
  */
 const hangMs = 1_500;
 

@@ -21,7 +21,10 @@ function partOf(limit: number, divisor: number, min: number, max: number): numbe
   return Math.floor(Math.min(max, Math.max(min, limit / divisor)));
 }
 
-/** Counts accepted connections against their share of the open-file limit. The gRPC and ZooKeeper ports both use the client share. */
+/**
+ * Counts accepted connections against the share of the open-file limit that is assigned to their listener. The gRPC and ZooKeeper ports
+ * both use the client share.
+ */
 export class OpenFiles {
   readonly shares: Shares;
   /**
@@ -64,7 +67,7 @@ export class OpenFiles {
   }
 }
 
-/** Returns the process's open-file limit, or Infinity if it is unavailable, as on systems other than Linux. */
+/** Returns the process's open-file limit, or Infinity if the limit cannot be read, as on systems other than Linux. */
 function openFileLimit(): number {
   try {
     return Number(/^Max open files +(\d+)/m.exec(readFileSync('/proc/self/limits', 'latin1'))?.[1] ?? Infinity);

@@ -1,7 +1,8 @@
 /**
  * Returns a warning if writes are not fully durable on this platform, or null otherwise.
- * On macOS, RocksDB uses `fsync`, which leaves data in the drive's cache. An extra full sync from Node.js would not help: RocksDB deletes a
- * write-ahead log right after syncing the tables built from it, and offers no hook between the two steps.
+ * On macOS, RocksDB uses `fsync`, which leaves data in the drive's cache. An extra full sync from Node.js would not help, because it would
+ * come too late: RocksDB syncs the tables built from a write-ahead log and then immediately deletes that log, with no hook between the two
+ * steps.
  */
 export function platformWarning(platform: NodeJS.Platform): string | null {
   if (platform !== 'darwin') return null;

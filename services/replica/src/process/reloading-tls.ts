@@ -7,8 +7,8 @@ import { validateTls, unreadableFileError, type Tls, type TlsOrigin } from '../c
 import { chainExpiryMs, timeText, whyNotValid } from './certificate-expiry';
 
 /**
- * Interval at which rejected certificate files are validated again, because a certificate that is not yet valid becomes valid later.
- * Validation takes about 10 ms.
+ * Interval at which rejected certificate files are validated again. Validation is repeated because a certificate that is not yet valid
+ * becomes valid later. Each validation takes about 10 ms.
  */
 const revalidateMs = 60_000;
 
@@ -54,7 +54,7 @@ export class ReloadingTls implements Tls {
     return this.current.ca;
   }
 
-  /** Polls the files. Returns true if they have just changed and should be polled again soon. */
+  /** Polls the certificate files. Returns true if they have just changed and should be polled again soon. */
   async poll(nowMs: number): Promise<boolean> {
     const { origin } = this.current;
     if (origin === undefined) return false;
@@ -112,7 +112,7 @@ export class ReloadingTls implements Tls {
 }
 
 /**
- * Reads the certificate, key and CA files. Returns null if any of them is not a regular file, such as a pipe from `<(command)` that can be
+ * Reads the certificate, key and CA files. Returns null if any of them is not a regular file. For example, a pipe from `<(command)` can be
  * read only once.
  */
 async function contentsOf({ name, files }: TlsOrigin): Promise<Contents | ConfigurationError | null> {

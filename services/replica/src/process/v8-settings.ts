@@ -10,8 +10,8 @@ const HEAP_GROWTH_PERCENT = 300;
 
 /**
  * Bytes of bytecode that a function executes before V8 considers optimizing it (default 67,584). With the default, functions that run once
- * per message stay unoptimized for minutes. V8 12 (Node.js 22) and later count calls instead, and lowering that threshold had no net
- * benefit. See DESIGN.md, "Compilation".
+ * per message stay unoptimized for minutes. V8 12 (Node.js 22) and later count calls instead of bytes. Grove leaves their call threshold
+ * unchanged, because lowering it had no net benefit. See DESIGN.md, "Compilation".
  */
 const INTERRUPT_BUDGET_BYTES = 8_192;
 const countsCalls = Number.parseInt(process.versions.v8, 10) >= 12;
@@ -24,7 +24,7 @@ const NEW_SPACE_GROWTH_FACTOR = 1;
 
 /**
  * V8's inlining limits in bytes of bytecode, per function and in total (defaults 460 and 920). Applying a write calls about fifty small
- * functions, most of which would otherwise not be inlined. See DESIGN.md, "Compilation".
+ * functions, most of which are not inlined with the default limits. See DESIGN.md, "Compilation".
  */
 const INLINED_BYTES_MAX = 1_000;
 const INLINED_TOGETHER_BYTES_MAX = 3_000;
@@ -39,7 +39,10 @@ export function setUpV8(): void {
   if (!countsCalls) setFlagsFromString(`--interrupt-budget=${INTERRUPT_BUDGET_BYTES}`);
 }
 
-/** Raises the inlining limits. Call after the replica is ready, because longer compilations would slow startup. */
+/**
+ * Raises V8's inlining limits. Call this function after the replica is ready, because the higher limits make compilation take longer, which
+ * would slow startup.
+ */
 export function inlineMore(): void {
   setFlagsFromString(`--max-inlined-bytecode-size=${INLINED_BYTES_MAX}`);
   setFlagsFromString(`--max-inlined-bytecode-size-cumulative=${INLINED_TOGETHER_BYTES_MAX}`);

@@ -2,7 +2,7 @@
 export interface RecoveryArguments {
   /** The data directory or backup file to recover from, or null to use the replica's own data directory. */
   readonly from: string | null;
-  /** Proceed even if another member is running and has data. */
+  /** If true, recovery proceeds even if another member is running and has data. */
   readonly isForced: boolean;
   readonly wantsHelp: boolean;
   /** The remaining arguments, which are replica settings. */

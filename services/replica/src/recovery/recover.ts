@@ -161,7 +161,7 @@ async function readBackup({ engine }: Configuration, file: string, output: Recov
   };
 }
 
-/** Opens the stores in a data directory, runs `work`, and closes them. */
+/** Opens the stores in a data directory, runs `work`, and closes the stores. */
 async function withStores<T>(
   directory: string,
   output: RecoveryOutput,

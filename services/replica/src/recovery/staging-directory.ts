@@ -17,8 +17,8 @@ export function listStores(directory: string): readonly string[] {
 }
 
 /**
- * A staging directory for recovered data. Once the data is complete, it replaces the current stores. The staging directory is inside the
- * data directory, because the data directory may be a mount point whose parent is not writable.
+ * A staging directory for recovered data. Once the recovered data is complete, it replaces the current stores. The staging directory is
+ * inside the data directory, because the data directory may be a mount point whose parent is not writable.
  */
 export class StagingDirectory {
   readonly folder: string;

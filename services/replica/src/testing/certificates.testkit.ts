@@ -6,7 +6,8 @@ import { join } from 'node:path';
 import type { Tls } from '../configuration/tls';
 
 /**
- * Encodes a DER element. Tests generate their certificates (RFC 5280) at run time, so they need no external tools or fixtures that expire.
+ * Encodes a DER element. Tests generate their certificates (RFC 5280) at run time, so they need no external tools and no stored
+ * certificates, which would expire.
  */
 
 function der(tag: number, ...content: readonly Buffer[]): Buffer {
@@ -33,7 +34,10 @@ const newYear = (offset: number): Date => new Date(Date.UTC(new Date().getUTCFul
 const ecdsaWithSha256 = sequence(oid('2a8648ce3d040302'));
 const attributes: Readonly<Record<string, string>> = { CN: '550403', C: '550406', O: '55040a', OU: '55040b' };
 
-/** Encodes a subject such as `C=DE,O=Example,CN=alice`, given in certificate order, which is the reverse of RFC 2253 order. */
+/**
+ * Encodes a subject such as `C=DE,O=Example,CN=alice`. The attributes are given in the order in which they appear in the certificate, which
+ * is the reverse of the RFC 2253 order.
+ */
 function name(subject: string): Buffer {
   return sequence(
     ...subject.split(',').map((part) => {

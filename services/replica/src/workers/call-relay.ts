@@ -4,8 +4,8 @@ import { decodeFailure, encodeOpening } from './relay-codec';
 import { RecordKind, RelayReader, RelayWriter } from './relay-records';
 
 /**
- * A worker delays bookkeeping records, such as acknowledgments, so that it can send them to the replica together with the next request. It
- * sends them without a request after LAZY_MS, or once they acknowledge LAZY_BYTES bytes.
+ * A worker delays bookkeeping records, such as acknowledgments, so that it can send them to the replica together with the next request. If
+ * no request arrives, the worker sends the records after LAZY_MS, or as soon as the acknowledged data reaches LAZY_BYTES.
  */
 const LAZY_MS = 2;
 const LAZY_BYTES = 256 * 1024;
@@ -75,7 +75,8 @@ export class CallRelay {
   private writeCounted(number: number, open: OpenCall, message: Buffer): void {
     const { length } = message;
     open.unwritten += 1;
-    // Copy the message if it will be queued behind others for a slow client, so that it does not keep the entire input chunk in memory.
+    // Copy the message if it will be queued behind other messages for a slow client. Otherwise the queued message would keep the entire
+    // input chunk in memory.
     open.call.write(open.unwritten > 1 ? new Uint8Array(message) : message, () => {
       open.unwritten -= 1;
       this.sendLazily(RecordKind.written, number, length);

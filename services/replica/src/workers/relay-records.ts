@@ -26,8 +26,8 @@ export class RelayWriter {
   private end = 0;
 
   /**
-   * @param write Sends a batch of records. It returns true if it no longer references this batch or any earlier batch, in which case the
-   * buffer is reused.
+   * @param write Sends a batch of records. It returns true if it no longer references this batch or any earlier batch. The writer then
+   * reuses its buffer.
    */
   constructor(private readonly write: (bytes: Uint8Array) => boolean) {}
 

@@ -14,7 +14,8 @@ import { WorkerProcess } from './worker-process';
 const LATE_MS = 500;
 
 /**
- * Serves the client port with `--client-workers`. Each connection goes to the worker with the fewest connections (DESIGN.md, "Workers").
+ * Serves the client port through worker processes if `--client-workers` is set. Each connection goes to the worker with the fewest
+ * connections (DESIGN.md, "Workers").
  */
 export class WorkerPool implements ClientPort {
   private readonly listener = createServer({ pauseOnConnect: true }, (socket) => this.take(socket));

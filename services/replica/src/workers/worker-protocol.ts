@@ -1,7 +1,7 @@
 import type { Tls } from '../configuration/tls';
 import type { ClientPortSettings } from '../grpc/client-port';
 
-/** The first command-line argument that starts the replica's program as a worker. */
+/** If this is the first command-line argument, the replica executable runs as a worker. */
 export const WORKER_ARGUMENT = 'client-worker';
 
 /** File descriptors of the relay pipes in a worker. */
@@ -9,8 +9,8 @@ export const FROM_REPLICA = 4;
 export const TO_REPLICA = 5;
 
 /**
- * Interval of the heartbeats between the replica and a worker. If either process misses `SILENT_BEATS_MAX` heartbeats from the other, it
- * terminates the worker so that the worker's clients reconnect.
+ * Interval between the heartbeats that the replica and a worker exchange. If either process misses `SILENT_BEATS_MAX` heartbeats from the
+ * other, the worker is terminated so that its clients reconnect.
  */
 export const HEARTBEAT_MS = 1_000;
 export const SILENT_BEATS_MAX = 10;

@@ -5,7 +5,8 @@ export class AddressCounts {
   private readonly counts = new Map<string, number>();
 
   /**
-   * Counts a connection until it closes. Returns false if the client's address already has `max` connections. A `max` of 0 means no limit.
+   * Counts a connection against its client address until the connection closes. Returns false if the address already has `max` connections.
+   * A `max` of 0 means no limit.
    */
   take(socket: Socket, max: number): boolean {
     const address = socket.remoteAddress;

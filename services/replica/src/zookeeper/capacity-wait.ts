@@ -20,9 +20,9 @@ export class CapacityWait {
   }
 
   /**
-   * Schedules a retry. Call this after each failed capacity check. The total wait is limited to a third of the session timeout, so that it
-   * ends before the client gives up. A client reconnects after two thirds of the timeout without a response, and one third may already have
-   * passed when the wait starts.
+   * Schedules a retry. Call this method after each failed capacity check. The total wait is limited to a third of the session timeout, so
+   * that the wait ends before the client gives up. A client reconnects after two thirds of the timeout without a response, and one third
+   * may already have passed when the wait starts.
    */
   wait(nowMs: number, timeoutMs: number): void {
     if (this.timer !== null) return;

@@ -25,11 +25,11 @@ export function parseMembers(data: Uint8Array): Members | null {
 /**
  * Formats /zookeeper/config for ZooKeeper clients: one line per member, `server.N=host:port:port:role;host:port`, followed by the version
  * (the zxid of the last change) in hexadecimal.
- * The second port is ZooKeeper's election port. Grove has none, and ZooKeeper's parser rejects a repeated port, so the adjacent port is
- * shown.
- * The last address is for ZooKeeper clients. Curator replaces its connect string with these addresses, so they are included only if
- * reconfig is enabled. Grove stores only gRPC addresses, so each member's ZooKeeper port is assumed to be its gRPC port plus `distance`. If
- * `distance` is null, client addresses are omitted.
+ * The second port is ZooKeeper's election port. Grove has no election port, and ZooKeeper's parser rejects a repeated port, so the port
+ * number next to the peer port is shown.
+ * The last address on each line is for ZooKeeper clients. Curator replaces its connect string with these addresses, so they are included
+ * only if reconfig is enabled. Grove stores only gRPC addresses, so each member's ZooKeeper port is assumed to be its gRPC port plus
+ * `distance`. If `distance` is null, client addresses are omitted.
  */
 export function zooKeeperConfig(members: Members, version: number, distance: number | null): string {
   const lines = members.map(({ id, peerAddress, clientAddress, voter }) => {

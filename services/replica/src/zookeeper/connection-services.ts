@@ -10,7 +10,7 @@ export interface ConnectionServices {
   /** Time allowed for a new connection to send its connect request. */
   readonly startMs: number;
   readonly unwritten: TotalBacklog;
-  /** Total size of partially received packets across all connections. `heldBytesMax` is its limit. */
+  /** Total size of partially received packets across all connections. `heldBytesMax` is the limit on this total. */
   readonly held: TotalBacklog;
   readonly heldBytesMax: number;
   nowMs(): number;
@@ -25,7 +25,7 @@ export interface ConnectionServices {
   readonly knowsClientBuffer: boolean;
   /** Whether writes that exceed a hard quota are rejected. */
   readonly enforcesQuota: boolean;
-  /** A function that returns the offset from each member's gRPC port to its ZooKeeper port, or null if reconfig is disabled. */
+  /** A function that returns the offset from each member's gRPC port to its ZooKeeper port. The field is null if reconfig is disabled. */
   readonly reconfigDistance: (() => number) | null;
   /** Returns the response to a four-letter-word command, or null if the command is unknown. */
   runFourLetterWord(word: string): string | Promise<string> | null;

@@ -554,8 +554,8 @@ test('with --zookeeper-buffer-max-bytes, oversized data is rejected and an overs
   await server.close(0);
   await serve('--zookeeper-buffer-max-bytes', '1048575');
   const { client, stream } = await connectWithSession();
-  // The largest data that a Java client can read: it accepts responses of up to 1,048,575 bytes, and the response adds 88 bytes to the
-  // data.
+  // This is the largest znode data that a Java client can read. The client accepts responses of up to 1,048,575 bytes, and a response is 88
+  // bytes larger than its data.
   const largest = new Uint8Array(1_048_487);
   const refused = { type: 'setData', path: '/a', data: new Uint8Array(1_048_488), version: -1 } as const;
   expect(await client.request(refused)).toMatchObject({ error: ErrorCode.MARSHALLINGERROR });

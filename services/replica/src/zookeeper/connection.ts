@@ -35,13 +35,13 @@ const END_GRACE_MS = 5_000;
 const SESSION_START_MS = 5_000;
 /** Interval for checking that there is still a leader while a session starts. */
 const LEADER_POLL_MS = 200;
-/** Limit on outstanding requests, above which the socket is not read (ZooKeeper's globalOutstandingLimit). */
+/** Limit on the number of outstanding requests (like ZooKeeper's globalOutstandingLimit). Above the limit, the socket is not read. */
 export const OUTSTANDING_MAX = 1_000;
 /** Limit on the size of outstanding requests. One request is always admitted, whatever its size. */
 const OUTSTANDING_BYTES_MAX = 4 * 1024 * 1024;
 /**
- * Limit on the size of unsent responses, above which the socket is not read. A separate limit is needed because the engine's limits do not
- * cover the responses that this front end generates itself.
+ * Limit on the total size of unsent responses. Above the limit, the socket is not read. The engine's own limits are not enough, because
+ * they do not cover the responses that this front end generates itself.
  */
 const UNREAD_BYTES_MAX = 1024 * 1024;
 /**
@@ -230,7 +230,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     this.isBehind = full;
     this.statistics.received(count, nowMs);
     if (pings > 0) {
-      // Combine the client's pings into a single ping to the engine, and use the number of client pings as its ID.
+      // Combine the client's pings into a single ping to the engine. The ID of the combined ping is the number of client pings.
       const bytes = pingFrame(pings);
       if (writer === null) this.stream?.receive(bytes);
       else writer.append(bytes);
@@ -266,15 +266,15 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
       if (this.isOver) return;
       const number = host.engine.status().replica;
       if (result.ok && !result.value.members.some(({ replica }) => replica === number)) {
-        // The change removed this replica, so this replica will never apply it to its own /zookeeper/config. Build the reply from the
-        // result of the change instead.
+        // The membership change removed this replica, so this replica's /zookeeper/config will never reflect the change. Build the reply
+        // from the result of the change instead.
         const { version } = result.value;
         this.lastZxid = Math.max(this.lastZxid, version);
         writeChange(this.writer, pending.headXid(), result.value, host.reconfigDistance?.() ?? 0);
         pending.pop();
         this.sendLocalReplies();
       } else if (result.ok) {
-        // Read the new configuration through the session's queue, so that watch events for it precede the reply (P6).
+        // Read the new configuration through the session's queue, so that watch events for the configuration change precede the reply (P6).
         pending.handToEngine(CONFIG_NOTE);
         this.stream?.receive(readConfigFrame(pending.headId()));
       } else {
@@ -377,7 +377,8 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     this.packets.abort();
     this.hold(0);
     this.socket.end();
-    // Discard further input. Closing a socket with unread input resets the connection, which would lose responses in flight.
+    // Keep reading the socket and discard the input. Closing a socket that has unread input resets the connection, which would lose
+    // responses in flight.
     if (this.isPaused) this.socket.resume();
     // A client that does not read would keep the socket open forever, so destroy it after a grace period.
     this.timer = setTimeout(() => this.socket.destroy(), END_GRACE_MS);
@@ -386,7 +387,8 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
 
   onStarted(session: StartedSession): void {
     if (this.lastZxidSeen > session.zxid) {
-      // The client has seen a newer zxid, from another cluster or from lost data. Disconnect it, as ZooKeeper does, and close the session.
+      // The client has seen a zxid that is newer than this replica's, either in another cluster or in data that has since been lost.
+      // Disconnect the client, as ZooKeeper does, and close the session.
       const { stream } = this;
       this.stream = null;
       this.destroy();
@@ -448,8 +450,8 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     if (type === OpCode.auth) writeBareReply(this.writer, xid, 0, response.code);
     else if (type === OpCode.sasl) this.writeSaslReply(xid, response.code, this.admission.sasl?.confirmation ?? null);
     else if (!this.replies.reply(xid, type, response, note, this.host.knowsClientBuffer)) {
-      // The reply is too large for the client, so disconnect. With ZooKeeper, a response that exceeds the client's buffer also ends the
-      // connection.
+      // The reply is too large for the client, so disconnect. This matches ZooKeeper, where a response that exceeds the client's buffer
+      // also ends the connection.
       this.disconnectDeferred();
       return;
     }
@@ -503,7 +505,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     writer.endPacket(at);
   }
 
-  /** Closes the connection after the pending output. The engine is notified later, because it may be on the call stack. */
+  /** Closes the connection after the pending output has been sent. The engine is notified later, because it may be on the call stack. */
   private disconnectDeferred(): void {
     const { stream } = this;
     this.end();
@@ -515,7 +517,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     this.disconnect();
   }
 
-  /** Detaches from the engine and closes the connection after the pending output. */
+  /** Detaches from the engine, and closes the connection after the pending output has been sent. */
   private disconnect(): void {
     this.detach();
     this.end();
@@ -562,7 +564,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     return this.backlogBytes() >= UNREAD_BYTES_MAX;
   }
 
-  /** Destroys the connection immediately. Used only before any response has been sent. */
+  /** Destroys the connection immediately. Used only if no response has been sent yet. */
   private destroy(): void {
     this.detach();
     this.phase = 'ended';

@@ -6,7 +6,10 @@ const RESPONSE_BYTES_MAX = 4_096;
 const FIRST_USE = '00000001';
 const DIRECTIVE = /\s*([\w-]+)\s*=\s*(?:"((?:[^"\\]|\\.)*)"|([^\s",]+))\s*(?:,|$)/gy;
 
-/** The server side of one DIGEST-MD5 exchange (RFC 2831). As in ZooKeeper, it provides authentication only. */
+/**
+ * The server side of one DIGEST-MD5 exchange (RFC 2831). As in ZooKeeper, it provides only authentication, without integrity protection or
+ * encryption.
+ */
 export class DigestMd5 {
   /** The `rspauth` value that authenticates the server to the client. Null until a response has been accepted. */
   confirmation: Uint8Array | null = null;
@@ -35,7 +38,8 @@ export class DigestMd5 {
     if (directives === null || user === undefined || cnonce === undefined) return null;
     const secret = secretOf(user);
     const actsFor = directives.get('authzid');
-    // Use the server's own nonce, count, qop and URI, so that a response with other values does not match.
+    // Compute the expected digest from the server's own nonce, count, qop and URI, so that a response computed from other values does not
+    // match.
     const key = md5(Buffer.from(secret ?? '', 'hex'), `:${this.nonce}:${cnonce}${actsFor === undefined ? '' : `:${actsFor}`}`);
     const digestFor = (method: string): string => md5(`${key}:${this.nonce}:${FIRST_USE}:${cnonce}:auth:${md5(`${method}:${this.uri}`)}`);
     const expected = Buffer.from(digestFor('AUTHENTICATE'));

@@ -17,16 +17,18 @@ const SERVER = /^server\.([0-9]{1,9})\s*=\s*(HOST):([0-9]+):[0-9]+(?::([a-z]+))?
 const server = new RegExp(SERVER.source.replaceAll('HOST', '\\[[0-9a-fA-F:.]+\\]|[^\\s:;|=\\[\\]]+'));
 /**
  * A placeholder for changes that ZooKeeper supports but Grove does not: a complete member list that creates observers, or a member with
- * several addresses. The placeholder removes a nonexistent replica, so the engine rejects it with BADARGUMENTS, but only after checking
- * permissions. This preserves ZooKeeper's order of checks.
+ * several addresses. The placeholder asks to remove a nonexistent replica, so the engine first checks permissions and then rejects the
+ * change with BADARGUMENTS. This preserves ZooKeeper's order of checks.
  */
 export const UNSUPPORTED_CHANGE: MembershipChange = { version: null, joining: [], leaving: [999_999_999], members: null };
 const ANY_HOST: ReadonlySet<string> = new Set(['0.0.0.0', '[::]', '[0:0:0:0:0:0:0:0]']);
 
 /**
- * Converts a reconfig to a membership change. Returns an error message if ZooKeeper would also reject it as malformed.
- * Each member's gRPC port is its ZooKeeper port minus `distance`, as in /zookeeper/config. Election ports are ignored. A complete member
- * list may mark a current non-voter (see `present`) as an observer, because that is how /zookeeper/config shows it.
+ * Converts a reconfig request to a membership change. Returns an error message if the request is malformed and ZooKeeper would reject it
+ * too.
+ * Each member's gRPC port is its ZooKeeper port minus `distance`, as in /zookeeper/config. Election ports are ignored. `present` lists the
+ * current members. A complete member list may mark a current non-voter as an observer, because /zookeeper/config shows non-voters as
+ * observers.
  */
 export function membershipChangeOf(reconfig: Reconfig, distance: number, present: Members): MembershipChange | string {
   const { configId } = reconfig;
@@ -62,7 +64,8 @@ export function membershipChangeOf(reconfig: Reconfig, distance: number, present
 }
 
 /**
- * Writes the reply to a reconfig from the resulting membership. Used if this replica's own /zookeeper/config will not reflect the change.
+ * Writes the reply to a reconfig request, using the membership that resulted from the request. Used if this replica's own /zookeeper/config
+ * will not reflect the change.
  */
 export function writeChange(writer: JuteWriter, xid: number, { members, version }: Membership, distance: number): void {
   const present = members.map(({ replica, ...member }) => ({ id: replica, ...member }));

@@ -167,9 +167,10 @@ export class ReplyTranslation {
   }
 
   /**
-   * Writes the complete reply to a request. `note` is the data saved with the request. Call it only from `onAnswer`, because the result is
-   * in the current frame.
-   * If the reply is too long and `reportsTooLong` is false, it writes nothing and returns false.
+   * Writes the complete reply to a request. `note` is the data saved with the request. Call this method only from `onAnswer`, because it
+   * reads the result from the current frame.
+   * If the reply is too long and `reportsTooLong` is false, the method writes nothing and returns false. An oversized multi or multiRead
+   * reply is an exception: it is always replaced with an error reply.
    */
   reply(xid: number, type: number, response: AnswerHead, note: Uint8Array | null, reportsTooLong = true): boolean {
     const { writer } = this;
@@ -180,14 +181,14 @@ export class ReplyTranslation {
       return true;
     }
     const at = writer.beginPacket();
-    // A failed multi reports errors per operation, so its header has no error.
+    // A failed multi reports errors per operation, so the reply header has no error code.
     writeReplyHeader(writer, xid, response.zxid, 0);
     const reader = this.reader.reset(this.reader.buffer, response.resultStart, response.resultEnd);
     this.results.write(reader, type, response.code !== 0, note);
     writer.endPacket(at);
     if (writer.position - at - PACKET_LENGTH_BYTES <= this.responseBytesMax && !this.results.isIncomplete) return true;
-    // The reply is too large or incomplete, so discard it: a client that receives an oversized packet disconnects and retries. If the
-    // request was a multi, its writes may still have been applied.
+    // Discard the reply, because it is too large or incomplete. A client that received an oversized packet would disconnect and retry. If
+    // the request was a multi, its writes may still have been applied.
     writer.position = at;
     if (!isMulti && !reportsTooLong) return false;
     // Report CONNECTIONLOSS for a multi, because clients that batch their reads react to that error by retrying with smaller batches.
@@ -215,7 +216,7 @@ function started(reader: ByteReader): StartedSession {
   return { sessionId, secret, timeoutMs, zxid, readOnly };
 }
 
-/** Returns true if the code means that the requested session no longer exists. */
+/** Returns true if the error code means that the requested session no longer exists. */
 export function isSessionGone(code: number): boolean {
   return code === ErrorCode.SESSIONEXPIRED;
 }

@@ -49,8 +49,9 @@ export class RequestAdmission {
   }
 
   /**
-   * Writes the current request to the engine's frame, or queues a local reply. Returns false if the connection must be closed.
-   * `isReadOnly` is true if the replica is in read-only mode. `hasSession` is false if the client is served in that mode without a session.
+   * Writes the current request into the frame for the engine, or queues a local reply. Returns false if the connection must be closed.
+   * `isReadOnly` is true if the replica is in read-only mode. `hasSession` is false if the client is served in read-only mode without a
+   * session.
    */
   admit(writer: ByteWriter, size: number, nowMs: number, isReadOnly: boolean, hasSession: boolean): boolean {
     const { requests, pending } = this;
@@ -85,8 +86,8 @@ export class RequestAdmission {
   }
 
   /**
-   * Queues a membership change. It starts after all earlier requests are answered, and later requests are not read until it completes. This
-   * preserves FIFO order (P2), although reconfig is not a session operation.
+   * Queues a membership change. The change starts after all earlier requests are answered, and later requests are not read until it
+   * completes. This preserves FIFO order (P2), although reconfig is not a session operation.
    */
   private reconfig(distance: number, size: number, nowMs: number, isReadOnly: boolean): void {
     const { requests, pending } = this;
@@ -102,8 +103,8 @@ export class RequestAdmission {
   }
 
   /**
-   * Handles a SASL packet. An empty first token identifies DIGEST-MD5. The response to the challenge is passed to the engine as a session
-   * credential.
+   * Handles a SASL packet. If the client's first token is empty, the mechanism is DIGEST-MD5. The client's response to the challenge is
+   * passed to the engine as a session credential.
    */
   private saslStep(writer: ByteWriter, size: number, nowMs: number): void {
     const { requests, pending } = this;

@@ -47,8 +47,8 @@ export const CONFIG_NOTE = new Uint8Array(0);
 export const CONFIG_PART = 255;
 
 /**
- * Translates a ZooKeeper packet directly into an encoded Request of a grove.v1.SessionRequest, without intermediate objects. Validation is
- * left to the tree, which returns the same error codes as ZooKeeper.
+ * Translates a ZooKeeper packet directly into an encoded Request inside a grove.v1.SessionRequest, without creating intermediate objects.
+ * Validation is left to the znode tree, which returns the same error codes as ZooKeeper.
  */
 export class RequestTranslation {
   readonly view = new RequestView();
@@ -113,8 +113,8 @@ export class RequestTranslation {
   }
 
   /**
-   * Appends the request to a SessionRequest with the given ID. Returns 0 or an error code. After an error, the caller must truncate the
-   * partial output.
+   * Appends the request to a SessionRequest, with `id` as the request's ID. Returns 0 or an error code. After an error, the caller must
+   * truncate the partial output.
    */
   write(writer: ByteWriter, id: number): number {
     const { view } = this;
@@ -261,8 +261,8 @@ export class RequestTranslation {
     const isEphemeral = flags === CreateFlag.ephemeral || flags === CreateFlag.ephemeralSequential;
     const isSequential =
       flags === CreateFlag.persistentSequential || flags === CreateFlag.ephemeralSequential || flags === CreateFlag.ttlSequential;
-    // Encode an invalid create mode or TTL as a TTL znode with no TTL value, which the tree rejects. Leaving the rejection to the tree
-    // preserves ZooKeeper's error order relative to other checks and to other operations of a multi.
+    // Encode an invalid create mode or TTL as a TTL znode with no TTL value, which the tree rejects. Because the tree does the rejecting,
+    // this error comes in the same order as in ZooKeeper, relative to other checks and to other operations of a multi.
     const isInvalid = flags < CreateFlag.persistent || flags > CreateFlag.ttlSequential || (!isTtl && view.ttlMs >= 0);
     const operation = writer.beginMessage(field);
     this.range(writer, CreateField.path, view.path);
@@ -286,9 +286,9 @@ export class RequestTranslation {
 
   /**
    * Writes the ACL of a create or setACL request.
-   * An empty ACL causes INVALIDACL in ZooKeeper but means open access in Grove. It is therefore encoded as an invalid entry, which the tree
-   * rejects at the same point in its checks as ZooKeeper would. A fully open ACL on create is omitted, so that the tree does not have to
-   * parse it. Undefined permission bits are dropped; ZooKeeper stores them, but they grant nothing.
+   * An empty ACL causes INVALIDACL in ZooKeeper but means open access in Grove. An empty ACL is therefore encoded as an invalid entry,
+   * which the tree rejects at the same point in its checks as ZooKeeper would. A create request's fully open ACL is omitted, so that the
+   * tree does not have to parse it. Undefined permission bits are dropped; ZooKeeper stores them, but they grant nothing.
    */
   private acls(writer: ByteWriter, field: number): void {
     const { view, acl } = this;
@@ -317,7 +317,7 @@ export class RequestTranslation {
   }
 
   /**
-   * Returns true if ACL entries without permissions should be dropped. This is the case if the cluster's feature level does not support
+   * Returns true if ACL entries without permissions should be dropped. They are dropped if the cluster's feature level does not support
    * them yet and the ACL has other entries. Dropping them does not change the access that the ACL grants.
    */
   private shouldDropEmptyEntries(): boolean {

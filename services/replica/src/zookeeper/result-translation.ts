@@ -19,7 +19,7 @@ const NOTHING = new Uint8Array(0);
 
 /** Translates an encoded grove.v1 result directly into the body of a ZooKeeper reply. */
 export class ResultTranslation {
-  /** True if the most recently written multiRead reply has a result that did not fit into the response. */
+  /** True if the most recently written multiRead reply lacks a result because that result did not fit into the engine's response. */
   isIncomplete = false;
   private readonly stat = newStat();
 
@@ -108,7 +108,7 @@ export class ResultTranslation {
       else reader.skip();
     }
     const { writer, stat } = this;
-    // /zookeeper/config is returned in ZooKeeper's format instead of as stored.
+    // Return the data of /zookeeper/config in ZooKeeper's format instead of the stored format.
     const other = isConfig ? this.configOf(stat.mzxid, reader.buffer.subarray(start, end)) : null;
     if (noData) writer.null();
     else if (other === null) writer.range(reader.buffer, start, end);

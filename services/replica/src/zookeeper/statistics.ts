@@ -104,7 +104,7 @@ export class ConnectionStatistics {
     this.all.packetsSent += packets;
   }
 
-  /** ZooKeeper's name of the last operation. */
+  /** The name that ZooKeeper uses for the connection's last operation. */
   get lastOperation(): string {
     return this.lastType === 0 ? 'NA' : (opCodeName(this.lastType)?.toUpperCase().slice(0, 4) ?? 'NA');
   }

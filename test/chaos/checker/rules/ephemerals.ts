@@ -4,8 +4,9 @@ import type { ReplayResult } from '../replay';
 import type { Report } from '../report';
 
 /**
- * Rule "ephemerals": a session does not expire if the leader received a request from it within its timeout. Separately, `replay` checks
- * that all of a session's ephemerals are deleted at one zxid and that none of its writes is applied later.
+ * Rule "ephemerals": a session does not expire until at least its timeout has passed since the leader last received a request from it.
+ * Separately, `replay` checks that all of a session's ephemeral znodes are deleted at one zxid, and that none of the session's writes is
+ * applied after that zxid.
  */
 export function checkExpiries(history: History, replayed: ReplayResult, report: Report): void {
   for (const { client, session, timeoutMs, calls } of history.clients.values()) {

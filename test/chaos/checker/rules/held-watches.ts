@@ -4,8 +4,8 @@ import type { Report } from '../report';
 import { matchesWatch, watcherOf } from '../watchers';
 
 /**
- * Rule "held watches": `checkWatches` and `removeWatches` find exactly the watches that are active at the position of their response in the
- * session's stream. A removed watch delivers no further events.
+ * Rule "held watches": `checkWatches` and `removeWatches` find exactly the watches that are active at the point in the session's stream
+ * where the call's response appears. A removed watch delivers no further events.
  */
 export function checkHeldWatches(history: History, report: Report): void {
   for (const client of history.clients.values()) {

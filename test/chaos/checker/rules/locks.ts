@@ -14,8 +14,9 @@ interface Hold {
 const STOPS: ReadonlySet<string> = new Set(['SUSPENDED', 'CONNECTED_READ_ONLY', 'EXPIRED', 'CLOSED', 'AUTH_FAILED']);
 
 /**
- * Rule "locks": no two clients believe that they hold the same lock at the same time. A client holds a lock from the response to its create
- * until it sends the delete or the client library reports that the session may have expired.
+ * Rule "locks": no two clients believe that they hold the same lock at the same time. A client holds a lock from the moment it receives the
+ * response to its create. It stops holding the lock when it sends the delete, or when the client library reports that the session may have
+ * expired.
  */
 export function checkLocks(history: History, report: Report): void {
   const holds = [...history.clients.values()].flatMap(holdsOf).sort((a, b) => a.from - b.from);

@@ -4,7 +4,7 @@ import { namesOf } from '../page';
 import type { ReplayResult } from '../replay';
 import type { Report } from '../report';
 
-/** The zxid range from one creation of a child to its deletion. */
+/** The zxid range in which a child exists, from its creation to its deletion. A child that is recreated has several such ranges. */
 interface ChildLifetime {
   readonly name: string;
   readonly from: number;
@@ -12,7 +12,8 @@ interface ChildLifetime {
 }
 
 /**
- * Rule "pages": in a paginated listing, no child appears twice, and every child that exists from the first page to the last appears once.
+ * Rule "pages": in a paginated listing, no child appears twice, and every child that exists for the whole duration of the listing appears
+ * once.
  */
 export function checkPages(history: History, replayed: ReplayResult, report: Report): void {
   for (const pages of listingsOf(history)) {

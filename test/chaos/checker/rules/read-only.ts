@@ -6,8 +6,8 @@ import type { Report } from '../report';
 const READ_ONLY = 'CONNECTED_READ_ONLY';
 
 /**
- * Rule "read-only": a replica without a leader serves neither writes nor reads that need a leader, and only read-only sessions get
- * NOTREADONLY. Other rules check that reads match their zxid and never go back in time.
+ * Rule "read-only": a replica without a leader serves no writes, and no reads that need a leader. Only read-only sessions get NOTREADONLY.
+ * Other rules check that reads match their zxid and never go back in time.
  */
 export function checkReadOnly(history: History, report: Report): void {
   for (const client of history.clients.values()) {

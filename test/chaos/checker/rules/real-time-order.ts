@@ -3,10 +3,11 @@ import { writeStatusOf, isAnsweredRead } from '../outcome';
 import type { Report } from '../report';
 
 /**
- * Rules "real-time order" and "fresh reads": a write that completed before another was sent has the lower zxid. A linearizable read or a
- * sync reflects at least every write and state that any client had received before it was sent.
+ * Rules "real-time order" and "fresh reads": if a write completed before another write was sent, the first write has the lower zxid. A
+ * linearizable read or a sync reflects at least every write and every state that any client had seen before the read or sync was sent.
  *
- * This includes local reads: once a read has returned a write, no later write or linearizable read may be ordered before that write.
+ * States seen through local reads count too: once a local read has returned the effect of a write, no later write or linearizable read may
+ * be ordered before that write.
  */
 export function checkRealTimeOrder(history: History, report: Report): void {
   const steps: { readonly at: number; readonly call: Call; readonly isAnswer: boolean }[] = [];

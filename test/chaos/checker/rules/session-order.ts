@@ -6,9 +6,9 @@ import type { Report } from '../report';
  * Rule "session order": responses arrive in request order, and their zxids never decrease, even after a reconnect. A session's writes have
  * increasing zxids and are visible to its later reads.
  *
- * There is one exception. A write that is resent after a reconnect may already have been applied, yet its response arrives after the
- * responses to the reads that were resent before it. Such a write is therefore compared only with the responses received before it was
- * first sent.
+ * There is one exception. A write that is resent after a reconnect may already have been applied, at an older zxid. Its response still
+ * arrives after the responses to the reads that were resent before it. Such a write is therefore compared only with the responses received
+ * before it was first sent.
  */
 export function checkSessionOrder(history: History, report: Report): void {
   for (const { calls, states } of history.clients.values()) {

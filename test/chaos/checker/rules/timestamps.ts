@@ -2,15 +2,19 @@ import { type History, type Outcome } from '../history';
 import type { Report } from '../report';
 
 /**
- * Returns how many times timestamps are allowed to go backwards. From feature level 4, cluster time follows the clocks of a majority, so it
- * can go backwards after those clocks jump, and again after they are corrected. A clock jump on a minority must have no such effect.
+ * Returns how many times timestamps are allowed to go backwards. From feature level 4, cluster time follows the clocks of a majority of the
+ * replicas. It can therefore go backwards after those clocks jump, and again after they are corrected. A clock jump on only a minority of
+ * the replicas must not have this effect.
  */
 function allowedSteps({ lines }: History): number {
   const replicas = lines.find((line) => line.type === 'run')?.replicas ?? 1;
   return lines.filter((line) => line.type === 'note' && 2 * (line.text.match(/\d+ by -?\d+ min/g)?.length ?? 0) > replicas).length;
 }
 
-/** Rule "stamps": each zxid has one timestamp, and timestamps do not decrease in zxid order unless a majority's clocks jumped. */
+/**
+ * Rule "stamps": each zxid has one timestamp, and timestamps do not decrease in zxid order unless the clocks of a majority of the replicas
+ * jumped.
+ */
 export function checkTimestamps(history: History, report: Report): void {
   const times = new Map<number, number>();
   const note = (zxid: number, timeMs: number): void => {

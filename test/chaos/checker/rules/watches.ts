@@ -16,8 +16,8 @@ interface ExpectedEvent {
 
 /**
  * Rule "watches" (P6, P7): a one-shot watch set at zxid z reports the first change after z, once. A persistent watch reports every matching
- * change after z, once, in order and with the requested data, until it is removed. Every event has a cause, and arrives before any response
- * in its session that shows the change.
+ * change after z, once, in order and with the requested data, until the watch is removed. Every event is caused by a change, and arrives
+ * before any response in the same session that reflects that change.
  */
 export function checkWatches(history: History, replayed: ReplayResult, report: Report): void {
   for (const client of history.clients.values()) {
@@ -38,8 +38,8 @@ export function checkWatches(history: History, replayed: ReplayResult, report: R
 }
 
 /**
- * Returns the first call after position `after` whose response reflects the change at `zxid`, or null. A session receives no events for the
- * changes caused by its own close.
+ * Returns the first call whose response comes after position `after` and reflects the change at `zxid`, or null if there is none. Close
+ * calls are skipped, because a session receives no events for the changes caused by its own close.
  */
 function firstCallShowing(client: ClientHistory, after: number, zxid: number): Call | null {
   return (

@@ -20,8 +20,8 @@ const STOP_MS = 30_000;
 const SMALL_JVM = ['-Xmx384m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'];
 
 /**
- * Sends messages through two Kafka brokers that store their metadata in the given servers. If `cluster` is set, its leader is killed and
- * restarted three times during the run.
+ * Sends messages through two Kafka brokers that store their metadata in the given servers. If `cluster` is set, the leader of that Grove
+ * cluster is killed and restarted three times during the run.
  */
 export async function kafkaMessages(
   classPath: string,

@@ -49,7 +49,9 @@ async function remove(client, path) {
   await invoke(client, 'remove', path, -1);
 }
 
-/** Makes this session see writes that other sessions have completed. The client has no sync, so a write is used instead. */
+/**
+ * Makes this session see writes that other sessions have completed. The client library has no sync operation, so a write is used instead.
+ */
 async function current(client, path) {
   await invoke(client, 'setData', path, Buffer.alloc(0));
   return client;
