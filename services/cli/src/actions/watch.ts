@@ -15,7 +15,7 @@ const words = {
 } as const;
 
 /** At a terminal, values are truncated to this many bytes. */
-const SHOWN_CHARACTERS = 500;
+const SHOWN_BYTES = 500;
 
 export interface WatchCommandOptions {
   readonly recursive?: boolean;
@@ -95,6 +95,6 @@ function writtenValue(data: Uint8Array): string {
 
 /** Formats a value for a terminal: escapes binary bytes and truncates long data. */
 function shownValue(data: Uint8Array): string {
-  const text = textOfBytes(data.subarray(0, SHOWN_CHARACTERS));
-  return `"${escapeControlsInLine(text)}"${data.length > SHOWN_CHARACTERS ? ` … (${megabytes(data.length)})` : ''}`;
+  const text = textOfBytes(data.subarray(0, SHOWN_BYTES));
+  return `"${escapeControlsInLine(text)}"${data.length > SHOWN_BYTES ? ` … (${megabytes(data.length)})` : ''}`;
 }
