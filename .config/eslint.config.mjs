@@ -63,7 +63,10 @@ export default tseslint.config(
       ],
       'no-restricted-syntax': [
         'error',
-        { selector: 'AwaitExpression', message: 'Code that the simulator runs must be synchronous, so that the simulator controls the order of events.' },
+        {
+          selector: 'AwaitExpression',
+          message: 'Code that the simulator runs must be synchronous, so that the simulator controls the order of events.',
+        },
       ],
     },
   },

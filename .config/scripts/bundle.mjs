@@ -66,7 +66,9 @@ export function bundleOptions() {
  * are always compiled before bundling.
  */
 function newestInput() {
-  const directories = [...packages().map((name) => join(repositoryRoot, 'packages', name)), replica].map((directory) => join(directory, 'dist'));
+  const directories = [...packages().map((name) => join(repositoryRoot, 'packages', name)), replica].map((directory) =>
+    join(directory, 'dist'),
+  );
   const files = [join(repositoryRoot, 'package-lock.json'), fileURLToPath(import.meta.url)];
   for (const directory of directories) {
     for (const name of readdirSync(directory, { recursive: true })) if (name.endsWith('.js')) files.push(join(directory, name));

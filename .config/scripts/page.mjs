@@ -12,7 +12,9 @@ const built = join(repositoryRoot, 'packages', 'console', 'dist', 'page');
 /** Rebuilds the page if any source file is newer than the built page. */
 export async function ensurePageBuilt() {
   const main = join(built, 'main.js');
-  const inputs = [sources, diagnosis].flatMap((directory) => readdirSync(directory, { recursive: true }).map((name) => join(directory, name)));
+  const inputs = [sources, diagnosis].flatMap((directory) =>
+    readdirSync(directory, { recursive: true }).map((name) => join(directory, name)),
+  );
   inputs.push(join(repositoryRoot, 'package-lock.json'), fileURLToPath(import.meta.url));
   if (!existsSync(main) || inputs.some((file) => statSync(file).mtimeMs >= statSync(main).mtimeMs)) await buildPage(built);
 }

@@ -90,7 +90,9 @@ try {
       return !existsSync(file) || !readFileSync(file).equals(readFileSync(path.join(temporary, name)));
     });
     if (stale.length > 0) {
-      console.error(`These generated files are out of date with proto/: ${stale.map(committed).join(', ')}. To update them, run: node packages/wire/generate.cjs`);
+      console.error(
+        `These generated files are out of date with proto/: ${stale.map(committed).join(', ')}. To update them, run: node packages/wire/generate.cjs`,
+      );
       process.exitCode = 1;
     }
   } else {

@@ -48,7 +48,9 @@ test('tokens stay valid while a real issuer rotates its keys, and a session is n
       for (let round = 0; !isOver; round += 1) {
         const endpoint = (name === 'zookeeper' ? cluster.zooKeeperEndpoints() : endpoints)[round % 3] ?? '';
         const protocolClient = await open(endpoint, { scheme: 'bearer', credential: await newToken() });
-        results.push(...(await Promise.all(Array.from({ length: 20 }, (_, n) => protocolClient.do(n % 2 === 0 ? 'setData' : 'getData', '/load')))));
+        results.push(
+          ...(await Promise.all(Array.from({ length: 20 }, (_, n) => protocolClient.do(n % 2 === 0 ? 'setData' : 'getData', '/load')))),
+        );
         await Promise.all([protocolClient.close(), pause(100)]);
       }
     });

@@ -30,7 +30,11 @@ const callers: readonly { name: string; peerStatus: CallerKind; proof?: TestCred
   { name: 'a SPIFFE id', peerStatus: 'team', certificate: authority.issue('O=SPIRE', authority.cert, {}, ['spiffe://example.org/ed']) },
   { name: 'a digest in the policy', peerStatus: 'team', proof: { scheme: 'digest', credential: 'flo:of flo' } },
   { name: 'an administrator', peerStatus: 'admin', proof: bearer(oidc.token({ sub: 'boss' })) },
-  { name: "another issuer's service account", peerStatus: 'stranger', proof: bearer(oidc.token({ sub: 'system:serviceaccount:shop:cart' })) },
+  {
+    name: "another issuer's service account",
+    peerStatus: 'stranger',
+    proof: bearer(oidc.token({ sub: 'system:serviceaccount:shop:cart' })),
+  },
   { name: 'nobody', peerStatus: 'anonymous' },
   { name: 'any other digest', peerStatus: 'anonymous', proof: { scheme: 'digest', credential: 'flo:guess' } },
   { name: 'an expired token', peerStatus: 'refused', proof: bearer(oidc.token({ sub: 'bo', exp: Date.now() / 1000 - 1 })) },
@@ -113,7 +117,11 @@ describe.each(Object.entries(ways))('over %s', (protocol, open) => {
     try {
       for (const [row, [subcommand, exists, ...answers]] of table.entries()) {
         const got = await Promise.all(areas.map((area) => protocolClient.do(subcommand, pathOf(area, row))));
-        expect([subcommand, exists, ...got]).toEqual([subcommand, exists, ...expected(peerStatus, ['stream', 'zookeeper'].includes(protocol), answers)]);
+        expect([subcommand, exists, ...got]).toEqual([
+          subcommand,
+          exists,
+          ...expected(peerStatus, ['stream', 'zookeeper'].includes(protocol), answers),
+        ]);
       }
       if (peerStatus !== 'team') return;
       const [children, count] = await protocolClient.list('/m');

@@ -125,7 +125,9 @@ test('the audit log records denials and each acknowledged write once, even after
   );
   const lines = auditLines();
   const common = { identity: ['user:app'], address: '127.0.0.1', operation: 'create', result: 'OK' };
-  expect(lines.filter(({ path }) => String(path).includes('"n'))).toMatchObject(created.map(({ path, zxid }) => ({ ...common, path, zxid })));
+  expect(lines.filter(({ path }) => String(path).includes('"n'))).toMatchObject(
+    created.map(({ path, zxid }) => ({ ...common, path, zxid })),
+  );
   expect(lines).toContainEqual(expect.objectContaining({ ...common, operation: 'getData', result: 'NOAUTH', path: '/billing/keys/k' }));
   expect(lines).toContainEqual(expect.objectContaining({ identity: [], operation: 'login app', result: 'AUTHFAILED' }));
   const secrets = ['secret', 'pass word', 'guess', adminPassword, superuser.flags['superuser-digest']];

@@ -60,7 +60,8 @@ export const scaleSuite: Suite = {
     const generator = context.generator();
     const figures = new Figures('scale', context.log);
     const rounds = context.rounds ?? 1;
-    if (!PARTS.some(([part]) => part.includes(context.only))) throw new RangeError(`no part of the scale suite has a name that contains "${context.only}"`);
+    if (!PARTS.some(([part]) => part.includes(context.only)))
+      throw new RangeError(`no part of the scale suite has a name that contains "${context.only}"`);
     for (let round = 0; round < rounds; round++) {
       figures.round = round;
       // Run one target at a time, so that each has all of the machine's memory.
@@ -127,7 +128,12 @@ async function znodes(target: RunningTarget, figures: Figures, context: SuiteCon
 type RecordMetric = (metric: string, unit: string, value: number) => void;
 
 /** Writes until a snapshot has been taken under load. */
-async function writesAndSnapshot(target: RunningTarget, record: RecordMetric, context: SuiteContext, generator: GeneratorOptions): Promise<void> {
+async function writesAndSnapshot(
+  target: RunningTarget,
+  record: RecordMetric,
+  context: SuiteContext,
+  generator: GeneratorOptions,
+): Promise<void> {
   let gapMs = 0;
   let stallMs: number | null = null;
   for (let run = 1; run <= SNAPSHOT_RUNS_MAX; run++) {

@@ -159,7 +159,15 @@ export class RecordedClient implements WorkloadClient {
     const addWatchRequest = operation.type === 'addWatch' ? operation : null;
     const onEvent = (event: SessionWatchEvent): void => {
       const { type, path, zxid } = event;
-      recorder.add({ type: 'event', client, watch: id, event: type, path, zxid, ...(addWatchRequest !== null && dataOf(event, addWatchRequest)) });
+      recorder.add({
+        type: 'event',
+        client,
+        watch: id,
+        event: type,
+        path,
+        zxid,
+        ...(addWatchRequest !== null && dataOf(event, addWatchRequest)),
+      });
     };
     if (addWatchRequest !== null && code === 0) {
       const { types, withData, withPreviousData } = addWatchRequest;

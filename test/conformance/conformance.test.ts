@@ -13,7 +13,8 @@ const world = new ConformanceHarness();
 createFixtureTree(world);
 // Create the znodes that the successful cases modify: one set for stream requests (prefix `s`) and one for unary calls (prefix `u`).
 for (const prefix of ['s', 'u']) {
-  for (const path of [`/${prefix}delete`, `/${prefix}set`, `/${prefix}tree`, `/${prefix}tree/child`]) world.unary(encodeOperation(create(path)));
+  for (const path of [`/${prefix}delete`, `/${prefix}set`, `/${prefix}tree`, `/${prefix}tree/child`])
+    world.unary(encodeOperation(create(path)));
 }
 
 describe('every operation and error, as a stream request and a unary call', () => {

@@ -127,7 +127,9 @@ const unreachable: Partial<Record<Code, readonly (readonly [why: string, of: App
     ['a read has no sequence number', (operation) => !isWrite(operation)],
   ],
   THROTTLEDOP: [['unary reads are not queued behind writes', (operation, callType) => callType === 'unary' && !isWrite(operation)]],
-  AUTHFAILED: [['on a stream, only addAuth carries a credential', (operation, callType) => callType === 'stream' && operation !== 'addAuth']],
+  AUTHFAILED: [
+    ['on a stream, only addAuth carries a credential', (operation, callType) => callType === 'stream' && operation !== 'addAuth'],
+  ],
   MARSHALLINGERROR: [
     ['sync ignores its path', oneOf('sync')],
     ['the request has no fields', oneOf('close')],
@@ -155,7 +157,8 @@ const unreachable: Partial<Record<Code, readonly (readonly [why: string, of: App
     ['reads, addAuth and close carry no znode data', (operation) => !isWrite(operation) || ofSession.includes(operation)],
     [
       'the operation carries no znode data, and a frame over the size limit ends the stream',
-      (operation, callType) => callType === 'stream' && isWrite(operation) && !['create', 'setData', 'multi', ...ofSession].includes(operation),
+      (operation, callType) =>
+        callType === 'stream' && isWrite(operation) && !['create', 'setData', 'multi', ...ofSession].includes(operation),
     ],
   ],
   INVALIDACL: [['the operation carries no ACL', (operation) => !['create', 'setAcl', 'multi'].includes(operation)]],

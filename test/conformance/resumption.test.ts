@@ -100,7 +100,9 @@ describe('COMPACTED', () => {
 
   test('stream: one-shot watches fire from the current state, without history', () => {
     const session = caughtUp(3);
-    const response = session.do(setWatches(zxidBefore, { dataPaths: ['/gone', '/c'], childPaths: ['/c'], existsPaths: ['/c/7', '/never'] }));
+    const response = session.do(
+      setWatches(zxidBefore, { dataPaths: ['/gone', '/c'], childPaths: ['/c'], existsPaths: ['/c/7', '/never'] }),
+    );
     expect(response.code).toBe('OK');
     const events = session.events.map(({ type, path }) => `${type} ${path}`);
     expect(events.sort()).toEqual(['childrenChanged /c', 'created /c/7', 'dataChanged /c', 'deleted /gone']);

@@ -27,7 +27,10 @@ interface Result {
 }
 
 /** Waits for the response to a session call. */
-function responseOf(world: ConformanceHarness, start: (done: (result: Result) => void) => void): { code: ResponseCode; retryAfterMs: number } {
+function responseOf(
+  world: ConformanceHarness,
+  start: (done: (result: Result) => void) => void,
+): { code: ResponseCode; retryAfterMs: number } {
   const received: { result: Result | null } = { result: null };
   start((result) => {
     received.result = result;

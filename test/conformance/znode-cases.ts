@@ -84,7 +84,11 @@ export const znodeCases: readonly Case[] = [
   line({ type: 'sync', path: '/none' }, 'OK', 'the path is ignored'),
 
   line(multi(), 'OK', 'no sub-operations'),
-  line(multi(create('/$multi'), check('/$multi', 0), setData('/$multi', 0), remove('/$multi', 1)), 'OK', 'sub-operations see the effects of earlier sub-operations'),
+  line(
+    multi(create('/$multi'), check('/$multi', 0), setData('/$multi', 0), remove('/$multi', 1)),
+    'OK',
+    'sub-operations see the effects of earlier sub-operations',
+  ),
   line(multi(check('/p', 1)), 'OK', 'a single check'),
   line(multi(check('/p', 0)), 'BADVERSION', 'check with a wrong version'),
   line(multi(check('/none', 0)), 'NONODE', 'check on a missing znode', { before: ['BADVERSION'] }),
@@ -96,6 +100,10 @@ export const znodeCases: readonly Case[] = [
   line(multi(setData('/p', 0)), 'BADVERSION', 'setData with a wrong version'),
   line(multi(setData('/p', 1, TOO_LARGE)), 'DATATOOLARGE', 'setData with oversized data'),
   line(multi(create('/$multi-e', { kind: 'ephemeral' })), 'OK', 'an ephemeral znode without a session', { unary: 'BADARGUMENTS' }),
-  line(multi(check('/p', 0), create('/leaf')), 'BADVERSION', 'the first failing sub-operation determines the error', { before: ['NODEEXISTS'] }),
-  line(multi(create('/leaf'), check('/p', 0)), 'NODEEXISTS', 'the first failing sub-operation determines the error', { before: ['BADVERSION'] }),
+  line(multi(check('/p', 0), create('/leaf')), 'BADVERSION', 'the first failing sub-operation determines the error', {
+    before: ['NODEEXISTS'],
+  }),
+  line(multi(create('/leaf'), check('/p', 0)), 'NODEEXISTS', 'the first failing sub-operation determines the error', {
+    before: ['BADVERSION'],
+  }),
 ];

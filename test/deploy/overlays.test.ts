@@ -59,8 +59,11 @@ const hasKubectl = spawnSync('kubectl', ['kustomize', '--help']).status === 0;
       };
     };
     expect(tlsOf(set)).toEqual(tlsOf(commented));
-    const secretNames = ofKind<{ readonly spec: { readonly secretName: string } }>(objects, 'Certificate').map(({ spec }) => spec.secretName);
-    for (const { secret } of set?.spec?.template.spec?.volumes ?? []) if (secret !== undefined) expect(secretNames).toContain(secret.secretName);
+    const secretNames = ofKind<{ readonly spec: { readonly secretName: string } }>(objects, 'Certificate').map(
+      ({ spec }) => spec.secretName,
+    );
+    for (const { secret } of set?.spec?.template.spec?.volumes ?? [])
+      if (secret !== undefined) expect(secretNames).toContain(secret.secretName);
   });
 });
 

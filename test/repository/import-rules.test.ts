@@ -100,7 +100,10 @@ function importRulesBrokenBy(files: Readonly<Record<string, string>>): readonly 
       '{ "name": "@grpc/grpc-js", "version": "1.0.0", "main": "index.js" }',
     );
     writeFileSync(join(directory, 'node_modules/@grpc/grpc-js/index.js'), '');
-    writeFileSync(join(directory, 'package.json'), '{ "name": "planted", "version": "1.0.0", "dependencies": { "@grpc/grpc-js": "1.0.0" } }');
+    writeFileSync(
+      join(directory, 'package.json'),
+      '{ "name": "planted", "version": "1.0.0", "dependencies": { "@grpc/grpc-js": "1.0.0" } }',
+    );
     const { stdout } = spawnSync(
       process.execPath,
       [

@@ -171,7 +171,17 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
         featureLevel: this.upgrades.levelAtStart(id),
         initialMembers: options.initialMembers.map((member) => ({ ...member, peerAddress: allReplicas[member.id - 1]?.peerAddress ?? '' })),
       });
-      const created = new SimulatedReplica(id, disk, this.queue, network, random.fork(), clock, optionsNow, engineFactory(plan.planted), this);
+      const created = new SimulatedReplica(
+        id,
+        disk,
+        this.queue,
+        network,
+        random.fork(),
+        clock,
+        optionsNow,
+        engineFactory(plan.planted),
+        this,
+      );
       allReplicas.push(created);
       return created;
     };

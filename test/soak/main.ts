@@ -86,7 +86,9 @@ async function overload(sessions: number): Promise<void> {
   const findings = await runOverload({ sessions, log: printLine });
   const broken = findings.filter(({ seen, most }) => seen > most);
   const descriptions = broken.map(({ what, seen, most, unit }) => `${what}: ${number(seen)} ${unit}, at most ${most}`);
-  process.stdout.write(`overload with ${sessions} sessions: ${descriptions.length === 0 ? `${findings.length} checks passed` : descriptions.join('; ')}\n`);
+  process.stdout.write(
+    `overload with ${sessions} sessions: ${descriptions.length === 0 ? `${findings.length} checks passed` : descriptions.join('; ')}\n`,
+  );
   if (descriptions.length > 0) process.exitCode = EXIT_GROWS;
 }
 

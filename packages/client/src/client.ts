@@ -29,7 +29,15 @@ import { TIMER_MS_MAX, nodeClock, nodeRandom } from './node-clock';
 import { addWatchTypes, checkPart, checkReadOptions, checkReadParts, checkVersionedOptions } from './option-types';
 import { connectTypes, createTypes, quotaTypes, removeWatchesTypes } from './option-types';
 import { GroveError, SessionCore, defaultSessionOptions } from './session';
-import type { ResponseHandler, PersistentListener, RequestCallback, SessionPorts, SessionState, StateListener, WatchListener } from './session';
+import type {
+  ResponseHandler,
+  PersistentListener,
+  RequestCallback,
+  SessionPorts,
+  SessionState,
+  StateListener,
+  WatchListener,
+} from './session';
 import { PromisedRequest } from './promised-request';
 import type { ResultMapper } from './promised-request';
 import { channelCredentials } from './tls';

@@ -20,7 +20,9 @@ const types: Readonly<Record<string, string>> = {
 
 /** Returns the page's files by URL path, or null if the page is not built. */
 export function readPage(): ReadonlyMap<string, PageFile> | null {
-  const directory = pageDirectories.map((candidate) => join(__dirname, candidate)).find((candidate) => existsSync(join(candidate, 'main.js')));
+  const directory = pageDirectories
+    .map((candidate) => join(__dirname, candidate))
+    .find((candidate) => existsSync(join(candidate, 'main.js')));
   if (directory === undefined) return null;
   const files = Object.entries(types).map(([name, type]): [string, PageFile] => [
     name === 'index.html' ? '/' : `/${name}`,

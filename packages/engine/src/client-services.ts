@@ -188,7 +188,9 @@ export class ClientServices implements ConnectionHost, UnaryServices {
       ...watchDeps,
       nowMs: () => clock.nowMs(),
       onHistoryLost: () => {
-        this.sessions.endAll('watch events were lost because the change history was compacted: reattach the session and set its watches again');
+        this.sessions.endAll(
+          'watch events were lost because the change history was compacted: reattach the session and set its watches again',
+        );
       },
     });
     this.unary = new UnaryCalls(this);

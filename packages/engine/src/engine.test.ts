@@ -304,7 +304,9 @@ describe('a cluster of engines', () => {
   test('a malformed frame ends only its own stream, with MARSHALLINGERROR', () => {
     const testCluster = cluster();
     const sent: Uint8Array[] = [];
-    const stream = testCluster.replica(1).engine?.openStream({ send: (frame) => sent.push(frame), backlogBytes: () => 0, end: () => undefined });
+    const stream = testCluster
+      .replica(1)
+      .engine?.openStream({ send: (frame) => sent.push(frame), backlogBytes: () => 0, end: () => undefined });
     stream?.receive(Uint8Array.from([0xff, 0xff, 0xff, 0xff, 0xff]));
     expect(sent.length).toBe(1);
     expect(new TestClient(testCluster).open(1).do(create('/fine')).code).toBe(0);
@@ -459,9 +461,9 @@ describe('a cluster of engines', () => {
       closed = result.ok;
     });
     testCluster.clock.until(() => closed);
-    expect(new TestClient(testCluster).open(1).do({ type: 'getChildren', path: '/u', watch: false }, { linearizable: true }).result).toMatchObject(
-      { children: [] },
-    );
+    expect(
+      new TestClient(testCluster).open(1).do({ type: 'getChildren', path: '/u', watch: false }, { linearizable: true }).result,
+    ).toMatchObject({ children: [] });
   });
 
   test('P7: a Watch stream delivers every change once and in order, even when resumed from a cursor on another replica', () => {

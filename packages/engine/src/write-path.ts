@@ -90,7 +90,9 @@ export class WritePath implements LogEvents, ApplyEvents {
       tree: () => this.tree,
       stampIntervalMs: options.reapIntervalMs,
       onCorrected: (stepMs) => {
-        host.log('warn', "adjusted cluster time to match the voters' clocks; the remaining lifetime of TTL znodes is unchanged", { stepMs });
+        host.log('warn', "adjusted cluster time to match the voters' clocks; the remaining lifetime of TTL znodes is unchanged", {
+          stepMs,
+        });
       },
     });
     this.proposer = new Proposer(

@@ -52,7 +52,8 @@ export function validateAppend(append: Append): string | null {
     if (block.term < term || block.term > append.term) {
       return `the block at index ${block.firstIndex} has term ${block.term}, which is not between the previous block's term ${term} and the append's term ${append.term}`;
     }
-    if (block.type === 'config' && block.config === undefined) return `the configuration block at index ${block.firstIndex} contains no configuration`;
+    if (block.type === 'config' && block.config === undefined)
+      return `the configuration block at index ${block.firstIndex} contains no configuration`;
     index = block.lastIndex;
     term = block.term;
   }
@@ -108,7 +109,9 @@ function store(core: Core, from: ReplicaId, blocks: readonly Block[]): void {
     if (block === undefined || block.firstIndex > log.lastIndex) break;
     const own =
       log.blockEndFrom(block.firstIndex) ??
-      fail(`expected a local log block to start at index ${block.firstIndex}, because the log matches the leader's up to that point, but found none`);
+      fail(
+        `expected a local log block to start at index ${block.firstIndex}, because the log matches the leader's up to that point, but found none`,
+      );
     if (own.term === block.term && own.index === block.lastIndex && own.chain === block.chain) continue;
     if (own.term === block.term) {
       core.note(

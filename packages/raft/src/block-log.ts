@@ -100,7 +100,10 @@ export class BlockLog {
     if (block.firstIndex !== last.index + 1 || block.lastIndex < block.firstIndex) {
       fail(`block ${block.firstIndex}..${block.lastIndex} does not follow index ${last.index}`);
     }
-    if (block.term < last.term) fail(`terms must not decrease, but the block at index ${block.firstIndex} has term ${block.term} and follows a block of term ${last.term}`);
+    if (block.term < last.term)
+      fail(
+        `terms must not decrease, but the block at index ${block.firstIndex} has term ${block.term} and follows a block of term ${last.term}`,
+      );
     this.held.push({
       type: block.type,
       term: block.term,
@@ -128,7 +131,8 @@ export class BlockLog {
   /** Removes the block that starts at `firstIndex` and all later blocks. */
   truncateFrom(firstIndex: number): void {
     const slot = this.slotOf(firstIndex);
-    if (this.held[slot]?.firstIndex !== firstIndex) fail(`cannot truncate the log at index ${firstIndex}: it is not the first index of a log block`);
+    if (this.held[slot]?.firstIndex !== firstIndex)
+      fail(`cannot truncate the log at index ${firstIndex}: it is not the first index of a log block`);
     for (let at = Math.max(slot, this.cachedFrom); at < this.held.length; at++) this.cachedBytes -= this.held[at]?.byteLength ?? 0;
     this.held.length = slot;
     this.cachedFrom = Math.min(this.cachedFrom, slot);
@@ -166,7 +170,8 @@ export class BlockLog {
     const blocks: Block[] = [];
     if (firstIndex > this.lastIndex) return blocks;
     let slot = this.slotOf(firstIndex);
-    if (this.held[slot]?.firstIndex !== firstIndex) fail(`cannot read the log at index ${firstIndex}: it is not the first index of a log block`);
+    if (this.held[slot]?.firstIndex !== firstIndex)
+      fail(`cannot read the log at index ${firstIndex}: it is not the first index of a log block`);
     let bytes = 0;
     for (; slot < this.held.length; slot++) {
       const held = this.held[slot];

@@ -14,7 +14,8 @@ export function advanceCommit(core: Core): void {
     return leading.peers.get(voter)?.match ?? 0;
   });
   if (index <= core.commitIndex) return;
-  const at = core.log.positionAt(index) ?? fail(`a quorum has reached index ${index}, but that index is not the end of a block in the leader's log`);
+  const at =
+    core.log.positionAt(index) ?? fail(`a quorum has reached index ${index}, but that index is not the end of a block in the leader's log`);
   if (at.term === core.term) core.commitIndex = index;
 }
 
@@ -25,7 +26,8 @@ export function followCommit(core: Core): void {
   if (index <= core.commitIndex) return;
   // A block must end at `index`, because both the leader's commit index and `matched` are block boundaries in the leader's log, and this
   // replica's log is identical to the leader's up to `matched`.
-  if (core.log.positionAt(index) === null) fail(`the leader committed index ${index}, but that index is not the end of a block in the local log`);
+  if (core.log.positionAt(index) === null)
+    fail(`the leader committed index ${index}, but that index is not the end of a block in the local log`);
   core.commitIndex = index;
 }
 

@@ -168,7 +168,8 @@ export class Core {
       this.moved.update(this.config, block.lastIndex <= (start.committed ?? 0), nowMs);
     }
     if (this.log.last.term > this.term) fail(`the log ends in term ${this.log.last.term}, but the hard state has term ${this.term}`);
-    if (this.log.lastIndex < snapshotIndex) fail(`the log ends at index ${this.log.lastIndex}, before its snapshot at index ${snapshotIndex}`);
+    if (this.log.lastIndex < snapshotIndex)
+      fail(`the log ends at index ${this.log.lastIndex}, before its snapshot at index ${snapshotIndex}`);
     this.reportedCommit = Math.max(snapshotIndex, start.logStart.index);
     this.configReportedCommit = this.reportedCommit;
     this.commitIndex = Math.max(this.reportedCommit, start.committed ?? 0);
@@ -481,7 +482,8 @@ export class Core {
 
   /** Resets the log and the commit state to an installed snapshot. */
   restartAtSnapshot(meta: SnapshotMeta, chunks: number): void {
-    if (meta.index < this.commitIndex) fail(`the installed snapshot at index ${meta.index} is older than the commit index ${this.commitIndex}`);
+    if (meta.index < this.commitIndex)
+      fail(`the installed snapshot at index ${meta.index} is older than the commit index ${this.commitIndex}`);
     if (meta.index <= this.following.matched) {
       fail(
         `the installed snapshot at index ${meta.index} is older than index ${this.following.matched}, up to which the log is known to match that of leader ${this.leader} (term ${this.term})`,

@@ -340,8 +340,10 @@ export class Raft {
 
   private snapshotTaken(meta: SnapshotMeta, chunks: number, compactTo: LogPosition): void {
     const { core } = this;
-    if (meta.index > core.reportedCommit) fail(`the snapshot at index ${meta.index} is beyond the reported commit index ${core.reportedCommit}`);
-    if (compactTo.index > meta.index) fail(`cannot compact the log to index ${compactTo.index}, which is beyond the snapshot at index ${meta.index}`);
+    if (meta.index > core.reportedCommit)
+      fail(`the snapshot at index ${meta.index} is beyond the reported commit index ${core.reportedCommit}`);
+    if (compactTo.index > meta.index)
+      fail(`cannot compact the log to index ${compactTo.index}, which is beyond the snapshot at index ${meta.index}`);
     // Record this snapshot only if no newer snapshot was installed while it was being written.
     if (core.snapshot === null || meta.index >= core.snapshot.meta.index) core.snapshot = { meta, chunks };
     core.log.compactTo(compactTo);

@@ -52,7 +52,9 @@ function sendAppend(core: Core, id: ReplicaId, progress: Progress): void {
     core.effects.push({ type: 'loadBlocks', peer: id, fromIndex: progress.next, maxBytes: core.options.appendMessageBytesMax });
     return;
   }
-  const prev = core.log.positionAt(prevIndex) ?? fail(`cannot send replica ${id} an append after index ${prevIndex}: that index is not the end of a log block`);
+  const prev =
+    core.log.positionAt(prevIndex) ??
+    fail(`cannot send replica ${id} an append after index ${prevIndex}: that index is not the end of a log block`);
   sendBlocks(core, id, progress, prev, blocks);
 }
 

@@ -127,7 +127,8 @@ export function openBlock(bytes: Uint8Array, prev: LogPosition | null): OpenedBl
   if (!countFits(type, count, bodyLength)) return invalidBlock(`${count} entries do not fit in a block body of ${bodyLength} bytes`);
   if (prev !== null) {
     if (firstIndex !== prev.index + 1) return invalidBlock(`first index ${firstIndex} does not follow index ${prev.index}`);
-    if (view.getUint32(32, true) !== prev.chain) return invalidBlock(`checksum chain broken at index ${firstIndex}: the block does not link to the previous block's checksum`);
+    if (view.getUint32(32, true) !== prev.chain)
+      return invalidBlock(`checksum chain broken at index ${firstIndex}: the block does not link to the previous block's checksum`);
     if (term < prev.term) return invalidBlock(`term ${term} is lower than the previous term ${prev.term}`);
   }
   const block: Block = { type, term, firstIndex, lastIndex, chain, bytes };

@@ -39,7 +39,10 @@ export function encodeConfig(config: ClusterConfig): Uint8Array {
   for (const { texts } of members) {
     length += 2;
     for (const text of texts) {
-      if (text.length > 0xffff) throw new RangeError(`a member's address or incarnation (data directory ID) is too long: ${text.length} bytes (the maximum is 65535)`);
+      if (text.length > 0xffff)
+        throw new RangeError(
+          `a member's address or incarnation (data directory ID) is too long: ${text.length} bytes (the maximum is 65535)`,
+        );
       length += 2 + text.length;
     }
   }

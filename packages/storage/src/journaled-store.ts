@@ -317,7 +317,8 @@ function inspectJournal(content: Uint8Array, stored: Uint8Array | null, bootId: 
   const fresh = records.filter(({ sequence }) => sequence > mark.sequence);
   // If a record's boot ID differs from the store's boot ID, a Grove version without journal support wrote to the store after that record
   // was written.
-  if (fresh.some((record) => record.bootId !== bootId)) return { ...stale, lost: 'the log was modified without its journal, probably by an older version of Grove' };
+  if (fresh.some((record) => record.bootId !== bootId))
+    return { ...stale, lost: 'the log was modified without its journal, probably by an older version of Grove' };
   return {
     bootId,
     state: { kind: isBroken ? 'stale' : 'active', generation },

@@ -63,7 +63,9 @@ test('writes queued during an fsync share the next one and complete in order', (
   const blocks = blocksAfter(LOG_ORIGIN, 1, 10);
   const acknowledged: number[] = [];
   const before = machine.kv.syncs;
-  blocks.forEach((block, n) => machine.store.persist(n === 4 ? { term: 2, votedFor: null } : null, null, [block], () => acknowledged.push(n)));
+  blocks.forEach((block, n) =>
+    machine.store.persist(n === 4 ? { term: 2, votedFor: null } : null, null, [block], () => acknowledged.push(n)),
+  );
   machine.queue.runAll();
   expect(machine.kv.syncs - before).toBe(2);
   expect(acknowledged).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8, 9]);

@@ -40,7 +40,12 @@ export function makeMachine(random = (): number => 0.5, journaled = false): Mach
 }
 
 /** Simulates a power loss. The arguments select which unsynced writes survive; the default is random. */
-export function crash(machine: Machine, keep?: number | 'all' | 'none', tailMarkerKeep?: 'all' | 'none', journalKeep?: 'all' | 'none'): void {
+export function crash(
+  machine: Machine,
+  keep?: number | 'all' | 'none',
+  tailMarkerKeep?: 'all' | 'none',
+  journalKeep?: 'all' | 'none',
+): void {
   machine.kv.crash(keep);
   machine.witness.crash(tailMarkerKeep);
   machine.journal?.crash(journalKeep);

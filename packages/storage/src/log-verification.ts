@@ -142,7 +142,10 @@ function verifyEmpty(
     });
   }
   if (tailMarker?.replaced === true)
-    return done(null, { kind: 'termLost', reason: 'the data directory lost its Raft term and vote, and an attempt to reformat it was interrupted' });
+    return done(null, {
+      kind: 'termLost',
+      reason: 'the data directory lost its Raft term and vote, and an attempt to reformat it was interrupted',
+    });
   kv.scan({ gte: BLOCKS_START, lt: BLOCKS_END, limit: 1 }, (error, rows) => {
     if (error !== null) return done(error, null);
     done(null, rows.length > 0 ? { kind: 'termLost', reason: 'the log has blocks but no identity record' } : { kind: 'empty' });
@@ -274,7 +277,8 @@ function committedIn(blocks: readonly Block[], record: LogBase | null): number {
  * none are missing. A tail marker with a lower truncation count than the log predates the last truncation and is ignored.
  */
 function missingTail(tailMarker: TailMarker, base: LogBase, blocks: readonly Block[]): string | null {
-  if (tailMarker.cuts > base.cuts) return `the log is missing recent writes: it records ${base.cuts} truncations, but the tail marker file records ${tailMarker.cuts}`;
+  if (tailMarker.cuts > base.cuts)
+    return `the log is missing recent writes: it records ${base.cuts} truncations, but the tail marker file records ${tailMarker.cuts}`;
   if (tailMarker.cuts < base.cuts) return null;
   const last = blocks[blocks.length - 1];
   const end = last === undefined ? base.start : endOf(last);
@@ -284,5 +288,7 @@ function missingTail(tailMarker: TailMarker, base: LogBase, blocks: readonly Blo
   if (tailMarker.lastIndex < base.start.index) return null;
   const chain =
     tailMarker.lastIndex === base.start.index ? base.start.chain : blocks.find((block) => block.lastIndex === tailMarker.lastIndex)?.chain;
-  return chain === tailMarker.lastChain ? null : `the log's checksum at index ${tailMarker.lastIndex} does not match the checksum recorded in the tail marker file`;
+  return chain === tailMarker.lastChain
+    ? null
+    : `the log's checksum at index ${tailMarker.lastIndex} does not match the checksum recorded in the tail marker file`;
 }

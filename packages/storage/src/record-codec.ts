@@ -59,7 +59,8 @@ const FORMAT_VERSION_MIN = 1;
 export function encodeIdentity(identity: DataDirectoryIdentity): Uint8Array {
   const incarnation = encodeUtf8(identity.incarnation);
   const clusterName = encodeUtf8(identity.clusterName);
-  if (incarnation.length > 0xff) throw new RangeError(`the incarnation (data directory ID) is too long: ${incarnation.length} bytes (the maximum is 255)`);
+  if (incarnation.length > 0xff)
+    throw new RangeError(`the incarnation (data directory ID) is too long: ${incarnation.length} bytes (the maximum is 255)`);
   const bytes = new Uint8Array(6 + incarnation.length + clusterName.length);
   viewOf(bytes).setUint32(0, identity.level, true);
   bytes[4] = identity.replaced ? 1 : 0;

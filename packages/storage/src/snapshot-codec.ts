@@ -42,7 +42,8 @@ export class ChunkSealer {
     payloadBytes: number,
   ) {
     this.digest = encodeUtf8(digest);
-    if (this.digest.length > 0xff) throw new RangeError(`the snapshot's state digest is too long: ${this.digest.length} bytes (the maximum is 255)`);
+    if (this.digest.length > 0xff)
+      throw new RangeError(`the snapshot's state digest is too long: ${this.digest.length} bytes (the maximum is 255)`);
     this.bytes = new Uint8Array(CHUNK_HEAD_BYTES + this.digest.length + payloadBytes + CHECKSUM_BYTES);
   }
 
@@ -99,7 +100,9 @@ export function openChunk(stored: Uint8Array, lastIndex: number, chunk: number):
   }
   const end = CHUNK_HEAD_BYTES + (record[12] ?? 0);
   const digest = end <= record.length ? decodeUtf8(record.subarray(CHUNK_HEAD_BYTES, end)) : null;
-  return digest === null ? { ok: false, reason: `snapshot chunk ${chunk} does not contain a valid state digest` } : { ok: true, payload: record.subarray(end), digest };
+  return digest === null
+    ? { ok: false, reason: `snapshot chunk ${chunk} does not contain a valid state digest` }
+    : { ok: true, payload: record.subarray(end), digest };
 }
 
 /**

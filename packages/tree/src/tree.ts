@@ -401,7 +401,12 @@ export class Tree implements TreeApi {
         if (outcome.repeated && outcome.code === ErrorCode.OK && this.callers.readsHidden(entry)) {
           // The policy no longer lets the caller see the stored response of this retried write. Return OUTCOMEUNKNOWN, because NOAUTH would
           // wrongly imply that the write was not applied.
-          this.reject(zxid, ErrorCode.OUTCOMEUNKNOWN, outcome, 'the write was applied, but its response contains data that the caller may no longer read');
+          this.reject(
+            zxid,
+            ErrorCode.OUTCOMEUNKNOWN,
+            outcome,
+            'the write was applied, but its response contains data that the caller may no longer read',
+          );
         }
         return;
       case EntryKind.sessionOpen:

@@ -448,7 +448,10 @@ export interface WatchTableApi<W> {
     emit: (watcher: W, type: EventTypeNumber, path: string, requestedValues: number) => void,
     shouldYield?: () => boolean,
   ): boolean;
-  resumeDelivery(emit: (watcher: W, type: EventTypeNumber, path: string, requestedValues: number) => void, shouldYield?: () => boolean): boolean;
+  resumeDelivery(
+    emit: (watcher: W, type: EventTypeNumber, path: string, requestedValues: number) => void,
+    shouldYield?: () => boolean,
+  ): boolean;
   /** Discards the undelivered events of the current change. */
   cancelDelivery(): void;
 }

@@ -479,7 +479,9 @@ describe('log payloads', () => {
     );
     for (const superuser of ['digest:root:hash', '']) {
       const withSuperuser = { ...attaching, superuser };
-      expect(plain(wire.decodeSessionAttached(reencode(log.SessionAttached, wire.encodeSessionAttached(withSuperuser))))).toEqual(plain(withSuperuser));
+      expect(plain(wire.decodeSessionAttached(reencode(log.SessionAttached, wire.encodeSessionAttached(withSuperuser))))).toEqual(
+        plain(withSuperuser),
+      );
     }
     const authenticated = wire.encodeSessionAuthenticated({ identities });
     expect(wire.decodeSessionAuthenticated(reencode(log.SessionAuthenticated, authenticated))).toEqual({ identities });

@@ -302,6 +302,8 @@ describe('import and export', () => {
   test('the error names the unreachable ZooKeeper servers and a remedy', async () => {
     const ran = await grove(['--timeout', '0.1', 'import', '--once', '--from', 'zookeeper://127.0.0.1:9,127.0.0.1:10/a']);
     expect(ran).toMatchObject({ code: 1, out: '' });
-    expect(ran.err).toMatch(/^grove: could not connect to ZooKeeper within 0.1 s \(.*127.0.0.1:9: .*\)\. Check that ZooKeeper is running.*\n$/);
+    expect(ran.err).toMatch(
+      /^grove: could not connect to ZooKeeper within 0.1 s \(.*127.0.0.1:9: .*\)\. Check that ZooKeeper is running.*\n$/,
+    );
   });
 });

@@ -48,7 +48,8 @@ function nodeGyp() {
 function sourceCount(directory) {
   let count = 1;
   for (const name of fs.existsSync(path.join(directory, 'deps')) ? fs.readdirSync(path.join(directory, 'deps'), { recursive: true }) : []) {
-    if (/\.gypi?$/.test(name)) count += (fs.readFileSync(path.join(directory, 'deps', name), 'utf8').match(/\.(cc|cpp|c)['"]/g) || []).length;
+    if (/\.gypi?$/.test(name))
+      count += (fs.readFileSync(path.join(directory, 'deps', name), 'utf8').match(/\.(cc|cpp|c)['"]/g) || []).length;
   }
   return count;
 }

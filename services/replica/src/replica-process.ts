@@ -81,7 +81,10 @@ function stopOnSignals(replica: Replica, timeoutMs: number, logger: Logger, fail
     }
     stopping = true;
     logger.log('info', `${why} received`);
-    setTimeout(() => fail('failed to shut down gracefully', new Error(`graceful shutdown timed out after ${timeoutMs} ms`)), timeoutMs).unref();
+    setTimeout(
+      () => fail('failed to shut down gracefully', new Error(`graceful shutdown timed out after ${timeoutMs} ms`)),
+      timeoutMs,
+    ).unref();
     replica.stop().then(
       () => {
         logger.flush();

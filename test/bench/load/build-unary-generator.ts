@@ -10,7 +10,8 @@ const PROGRAM = join(repositoryRoot, '.grove', 'bench', 'unary-generator');
  * Builds the Go load generator. If the build fails, logs the reason and returns null, and the caller uses the Node load generator instead.
  */
 export function buildUnaryGenerator(log: (line: string) => void): string | null {
-  if (spawnSync('go', ['version']).status !== 0) return leftOut(log, 'go was not found in PATH (install it with apt-get install golang-go)');
+  if (spawnSync('go', ['version']).status !== 0)
+    return leftOut(log, 'go was not found in PATH (install it with apt-get install golang-go)');
   log('unary generator: building with go build (the first build takes about a minute)');
   mkdirSync(join(PROGRAM, '..'), { recursive: true });
   const { status, stderr } = spawnSync('go', ['build', '-buildvcs=false', '-o', PROGRAM, '.'], { cwd: SOURCE, encoding: 'utf8' });

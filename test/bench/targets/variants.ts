@@ -10,7 +10,8 @@ export function withFiveServers(name: TargetName, target: Target): Target {
 export function withTls(name: TargetName, target: Target): Target {
   return {
     name,
-    missing: () => (spawnSync('openssl', ['version']).status === 0 ? target.missing() : 'openssl was not found in PATH: run apt-get install openssl'),
+    missing: () =>
+      spawnSync('openssl', ['version']).status === 0 ? target.missing() : 'openssl was not found in PATH: run apt-get install openssl',
     async start(options) {
       const { folder } = options;
       const tls = { cert: join(folder, 'cert.pem'), key: join(folder, 'key.pem'), both: join(folder, 'both.pem') };

@@ -88,7 +88,9 @@ export const zookeeper: Target = {
       // The upper 32 bits of a zxid are the leader's epoch. Use the maximum over all servers, because a follower reports only the last zxid
       // that it saw.
       term: async () =>
-        Math.max(...(await responses()).map((response) => Math.floor(Number(/Zxid: (0x[0-9a-f]+)/.exec(response)?.[1] ?? 0) / ZXIDS_PER_EPOCH))),
+        Math.max(
+          ...(await responses()).map((response) => Math.floor(Number(/Zxid: (0x[0-9a-f]+)/.exec(response)?.[1] ?? 0) / ZXIDS_PER_EPOCH)),
+        ),
       serves,
       snapshots: () =>
         Promise.resolve(

@@ -49,7 +49,10 @@ export const defects: readonly Defect[] = [
     'a failed write is reported as successful',
     'total order',
     (lines) =>
-      edit(lines, middle(answers(lines, (_, response) => response.code === ErrorCode.NODEEXISTS)), 'answer', (line) => ({ ...line, code: 0 })),
+      edit(lines, middle(answers(lines, (_, response) => response.code === ErrorCode.NODEEXISTS)), 'answer', (line) => ({
+        ...line,
+        code: 0,
+      })),
   ],
   [
     'a write is ordered before a write that completed before it was sent',
@@ -225,7 +228,8 @@ export const defects: readonly Defect[] = [
       const at = middle(
         answers(
           lines,
-          (operation, response) => operation.type === 'close' && lines.some((line) => line.type === 'change' && line.zxid === response.zxid),
+          (operation, response) =>
+            operation.type === 'close' && lines.some((line) => line.type === 'change' && line.zxid === response.zxid),
         ),
       );
       const closeResponse = lines[at] as AnswerLine;
@@ -238,8 +242,14 @@ export const defects: readonly Defect[] = [
     'locks',
     (lines) => {
       // Edit the history so that another client acquires the lock although the holder never released it.
-      const got = answers(lines, (operation, response) => operation.type === 'create' && operation.path === '/lock/one' && isGood(response));
-      const releases = answers(lines, (operation, response) => operation.type === 'delete' && operation.path === '/lock/one' && isGood(response));
+      const got = answers(
+        lines,
+        (operation, response) => operation.type === 'create' && operation.path === '/lock/one' && isGood(response),
+      );
+      const releases = answers(
+        lines,
+        (operation, response) => operation.type === 'delete' && operation.path === '/lock/one' && isGood(response),
+      );
       const at = releases.find((n) => {
         const { client } = lines[n] as AnswerLine;
         const next = lines[got.find((m) => m > n) ?? -1];
@@ -254,7 +264,10 @@ export const defects: readonly Defect[] = [
     'two sequential znodes have the same number',
     'sequentials',
     (lines) => {
-      const creates = answers(lines, (operation, response) => operation.type === 'create' && operation.path === '/seq/n-' && isGood(response));
+      const creates = answers(
+        lines,
+        (operation, response) => operation.type === 'create' && operation.path === '/seq/n-' && isGood(response),
+      );
       const path = (lines[creates[0] ?? 0] as AnswerLine).outcome.path ?? '';
       edit(lines, creates[1] ?? 0, 'answer', (line) => ({ ...line, outcome: { ...line.outcome, path } }));
     },

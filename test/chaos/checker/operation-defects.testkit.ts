@@ -148,7 +148,10 @@ export const operationDefects: readonly Defect[] = [
         lines.flatMap((line) => (line.type === 'state' && line.state === 'CONNECTED_READ_ONLY' ? [line.client] : [])),
       );
       const at = middle(
-        answers(lines, (operation, response, call) => operation.type === 'getData' && call.unary !== true && !readOnly.has(response.client)),
+        answers(
+          lines,
+          (operation, response, call) => operation.type === 'getData' && call.unary !== true && !readOnly.has(response.client),
+        ),
       );
       edit(lines, at, 'answer', (line) => ({ ...line, code: ErrorCode.NOTREADONLY, outcome: {} }));
     },
@@ -180,10 +183,15 @@ export const operationDefects: readonly Defect[] = [
     'checkWatches does not find an active watch',
     'held watches',
     (lines) =>
-      edit(lines, middle(answers(lines, (operation, response) => operation.type === 'checkWatches' && isGood(response))), 'answer', (line) => ({
-        ...line,
-        code: ErrorCode.NOWATCHER,
-      })),
+      edit(
+        lines,
+        middle(answers(lines, (operation, response) => operation.type === 'checkWatches' && isGood(response))),
+        'answer',
+        (line) => ({
+          ...line,
+          code: ErrorCode.NOWATCHER,
+        }),
+      ),
   ],
   [
     'a watch fires after it was removed',

@@ -65,7 +65,8 @@ function differenceOf(key: string, expectedValue: unknown, value: unknown): stri
     return null;
   }
   if (typeof value === 'object' && value !== null) {
-    if (typeof expectedValue !== 'object' || expectedValue === null) return `${key}: got ${JSON.stringify(value)}, expected ${JSON.stringify(expectedValue)}`;
+    if (typeof expectedValue !== 'object' || expectedValue === null)
+      return `${key}: got ${JSON.stringify(value)}, expected ${JSON.stringify(expectedValue)}`;
     for (const [inner, each] of Object.entries(value)) {
       const problem = differenceOf(`${key}.${inner}`, (expectedValue as Readonly<Record<string, unknown>>)[inner], each);
       if (problem !== null) return problem;

@@ -155,7 +155,9 @@ run('instances of a service and their leader', () => {
       linesByInstance.delete('a');
       await untilAllPrint('instances', ['instances', ...linesByInstance.keys()].join(' '));
       const [next = ''] = [...linesByInstance.values()].map((lines) => lines.get('leader') ?? '');
-      await until('another leader', 30_000, () => [...linesByInstance.values()].every((lines) => (lines.get('leader') ?? 'leader a') !== 'leader a'));
+      await until('another leader', 30_000, () =>
+        [...linesByInstance.values()].every((lines) => (lines.get('leader') ?? 'leader a') !== 'leader a'),
+      );
       expect(next).not.toBe('');
       expect(faults).toEqual([]);
     });

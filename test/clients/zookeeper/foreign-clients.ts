@@ -102,7 +102,9 @@ function kafka(isSecured: boolean): ReturnType<ForeignClient['prepare']> {
 
 /** Compiles a Java program and returns its class directory. */
 function compiled(name: string, source: string, classPath: string): ReturnType<typeof cachedBuild> {
-  const classes = cachedBuild(name, [source], (directory) => runBuildCommand('javac', ['-nowarn', '-d', directory, '-cp', classPath, source]));
+  const classes = cachedBuild(name, [source], (directory) =>
+    runBuildCommand('javac', ['-nowarn', '-d', directory, '-cp', classPath, source]),
+  );
   return 'missing' in classes ? { missing: `${classes.missing} (apt-get install default-jdk-headless)` } : classes;
 }
 
@@ -123,7 +125,9 @@ function nodeClient(): ReturnType<ForeignClient['prepare']> {
 function goClient(): ReturnType<ForeignClient['prepare']> {
   const source = join(HERE, 'go');
   const files = readdirSync(source).map((file) => join(source, file));
-  const kept = cachedBuild('go-client', files, (directory) => runBuildCommand('go', ['build', '-o', join(directory, 'recipes'), '.'], source));
+  const kept = cachedBuild('go-client', files, (directory) =>
+    runBuildCommand('go', ['build', '-o', join(directory, 'recipes'), '.'], source),
+  );
   if ('missing' in kept) return { missing: `${kept.missing} (apt-get install golang)` };
   return runs((endpoints) => ({ file: join(kept.folder, 'recipes'), args: [endpoints.join(',')] }));
 }

@@ -87,6 +87,7 @@ export async function shellSession(classPath: string, endpoint: string): Promise
       from = found + 1;
     }
   }
-  if (JSON.stringify(events) !== JSON.stringify(EVENTS.map(named))) throw new Error(`events: ${events.join(', ')}; full output:\n${output}`);
+  if (JSON.stringify(events) !== JSON.stringify(EVENTS.map(named)))
+    throw new Error(`events: ${events.join(', ')}; full output:\n${output}`);
   return [`ok ${COMMANDS.length} commands, ${EVENTS.length} events`];
 }

@@ -34,7 +34,8 @@ export class Comparator {
     const report = (label: string, difference: string | null): void => {
       if (difference !== null) found.push(`${label}: ${difference}`);
     };
-    if (left.kind === 'event' && right.kind === 'event' && left !== right) report('zxid of an event', this.zxids.same(left.zxid, right.zxid));
+    if (left.kind === 'event' && right.kind === 'event' && left !== right)
+      report('zxid of an event', this.zxids.same(left.zxid, right.zxid));
     if (left.kind !== 'answer' || right.kind !== 'answer') return found;
     const wrote = WRITES.has(left.to) && left.error === 0 && (left.body.parts ?? []).every(({ error }) => error === 0);
     if (wrote && (left.to !== 'multi' || (left.body.parts ?? []).length > 0))

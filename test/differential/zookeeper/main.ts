@@ -53,7 +53,11 @@ async function main(): Promise<number> {
     console.log(HELP);
     return 0;
   }
-  const [seeds, from, steps] = [parseInteger('seeds', values.seeds), parseInteger('from', values.from), parseInteger('steps', values.steps)];
+  const [seeds, from, steps] = [
+    parseInteger('seeds', values.seeds),
+    parseInteger('from', values.from),
+    parseInteger('steps', values.steps),
+  ];
   const withScripts = !values['no-scripts'];
   const found = fetchedZooKeeper();
   if ('missing' in found) throw new Error(found.missing);

@@ -151,7 +151,8 @@ export class RawSession {
       const frame = this.frames.shift();
       if (frame !== undefined) return frame;
       if (this.ended) return null;
-      if (performance.now() > deadline) throw new Error(`${this.endpoint}: timed out after ${RESPONSE_TIMEOUT_MS} ms waiting for ${description}`);
+      if (performance.now() > deadline)
+        throw new Error(`${this.endpoint}: timed out after ${RESPONSE_TIMEOUT_MS} ms waiting for ${description}`);
       await this.woken(deadline - performance.now());
     }
   }

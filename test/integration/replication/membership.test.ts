@@ -93,7 +93,12 @@ test('writes on an unaffected replica never fail while a fourth replica is added
 }, 90_000);
 
 test('writes on the remaining original replica never fail while one command replaces two of three voters, including the leader', async () => {
-  const options = { name: 'replacement', replicas: INITIAL_MEMBERS + 2, founders: INITIAL_MEMBERS, flags: { 'superuser-digest': SUPERUSER } };
+  const options = {
+    name: 'replacement',
+    replicas: INITIAL_MEMBERS + 2,
+    founders: INITIAL_MEMBERS,
+    flags: { 'superuser-digest': SUPERUSER },
+  };
   await withCluster(options, async (cluster) => {
     const leader = await cluster.leader();
     const [stays = 0, other = 0] = [1, 2, 3].filter((id) => id !== leader);

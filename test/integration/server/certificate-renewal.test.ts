@@ -242,7 +242,8 @@ describe('certificate renewal', () => {
     const write = (until: Date): Promise<unknown> =>
       Promise.all(ids.map((id) => directories.write(id, 'peer', authority.issue('CN=peer', undefined, { until }), [authority])));
     await write(inDays(30));
-    const onlyPeers = (id: number) => Object.fromEntries(Object.entries(directories.environment(id)).filter(([name]) => name.includes('PEER')));
+    const onlyPeers = (id: number) =>
+      Object.fromEntries(Object.entries(directories.environment(id)).filter(([name]) => name.includes('PEER')));
     await withCluster({ name: 'certificate-expiry', envOf: (_dataDir, id) => onlyPeers(id) }, async (cluster) => {
       const endsAt = new Date(Math.ceil(Date.now() / 1_000) * 1_000 + 10_000);
       await write(endsAt);

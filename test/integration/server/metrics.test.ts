@@ -18,7 +18,11 @@ describe('monitoring endpoints', () => {
         for (const id of cluster.ids) {
           const input = await (await fetch(cluster.httpUrl(id, '/metrics'))).text();
           const check = spawnSync('promtool', ['check', 'metrics'], { input, encoding: 'utf8' });
-          expect({ replica: id, output: check.stdout + check.stderr, status: check.status }).toEqual({ replica: id, output: '', status: 0 });
+          expect({ replica: id, output: check.stdout + check.stderr, status: check.status }).toEqual({
+            replica: id,
+            output: '',
+            status: 0,
+          });
         }
       });
     },

@@ -128,7 +128,9 @@ async function change(client: GroveClient, writer: number, count: number, perfor
 
 /** Like `toEqual` on the two lists, but faster, and reports the first difference. */
 function expectSame(observed: readonly Change[], performed: readonly Change[]): void {
-  const at = performed.findIndex(({ type, path, zxid }, n) => observed[n]?.type !== type || observed[n].path !== path || observed[n].zxid !== zxid);
+  const at = performed.findIndex(
+    ({ type, path, zxid }, n) => observed[n]?.type !== type || observed[n].path !== path || observed[n].zxid !== zxid,
+  );
   if (at >= 0)
     expect({ at, events: observed.slice(Math.max(0, at - 2), at + 3).map(show) }).toEqual({
       at,

@@ -164,7 +164,8 @@ export class SimulatedClient implements EventOwner {
   }
 
   private sendSeveral(clientSession: ClientSession): void {
-    for (let n = this.random.below(4); n >= 0; n--) this.sendRequest(clientSession, n % 2 === 0 ? this.workload.ephemeral() : this.workload.next());
+    for (let n = this.random.below(4); n >= 0; n--)
+      this.sendRequest(clientSession, n % 2 === 0 ? this.workload.ephemeral() : this.workload.next());
   }
 
   private begin(): void {
@@ -268,7 +269,10 @@ export class SimulatedClient implements EventOwner {
     // Skip this check if the connection has no session, because the replica then does not know the client's last zxid. The zxids of the
     // responses are still checked elsewhere.
     if (sessionId !== 0 && zxid < clientSession.core.lastZxidSeen) {
-      this.report('single system image', `session ${record.id} had seen zxid ${clientSession.core.lastZxidSeen} but was resumed at zxid ${zxid}`);
+      this.report(
+        'single system image',
+        `session ${record.id} had seen zxid ${clientSession.core.lastZxidSeen} but was resumed at zxid ${zxid}`,
+      );
     }
     clientSession.isReadOnly = readOnly;
     record.entries.push({ type: 'started', replica, generation, zxid });
@@ -309,7 +313,12 @@ export class SimulatedClient implements EventOwner {
     });
   }
 
-  private sendRequest(clientSession: ClientSession, operation: Operation, previousPage: RequestRecord | null = null, succeeded?: () => void): void {
+  private sendRequest(
+    clientSession: ClientSession,
+    operation: Operation,
+    previousPage: RequestRecord | null = null,
+    succeeded?: () => void,
+  ): void {
     const write = isWrite(operation.type);
     const fresh = this.random.next();
     const mayBeFresh = !write && !operation.type.endsWith('Watch') && !operation.type.endsWith('Watches') && operation.type !== 'sync';

@@ -28,7 +28,10 @@ export function digestOf(user: string): string {
 }
 
 const world = (permissions: number): Acl => ({ rights: permissions, identity: { scheme: 'world', id: 'anyone' } });
-const user = (permissions: number, name: string): Acl => ({ rights: permissions, identity: { scheme: 'digest', id: digestOf(name).slice(7) } });
+const user = (permissions: number, name: string): Acl => ({
+  rights: permissions,
+  identity: { scheme: 'digest', id: digestOf(name).slice(7) },
+});
 const address = (permissions: number, block: string): Acl => ({ rights: permissions, identity: { scheme: 'ip', id: block } });
 const whoever: Acl = { rights: 31, identity: { scheme: 'auth', id: '' } };
 

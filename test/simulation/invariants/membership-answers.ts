@@ -35,7 +35,8 @@ export function checkMembershipAnswers(
       if (version > 0 && (found === undefined || !isSame(found.config, members))) {
         report(INVARIANT, `${text}: the log has ${JSON.stringify(found?.config ?? null)} for that version`);
       }
-      if (version < request.reportedVersion) report(INVARIANT, `${text}: the newer version ${request.reportedVersion} had already been returned`);
+      if (version < request.reportedVersion)
+        report(INVARIANT, `${text}: the newer version ${request.reportedVersion} had already been returned`);
       if (change !== null && !reflectsChange(members, change))
         report(INVARIANT, `${text}: the members do not reflect the requested change`);
       if (change !== null && change.version !== null && change.version !== version) {

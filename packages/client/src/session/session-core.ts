@@ -391,7 +391,9 @@ export class SessionCore implements SessionResponseVisitor {
     // If the replica has no leader, check that it is not behind the state that the client has already seen (P4). The client must check this
     // itself, because the request that opens a session does not include `lastZxid`.
     if (started.readOnly && started.zxid < this.lastZxid) {
-      this.onLost(`${attempt.endpoint} has no leader and is at zxid ${started.zxid}, but the client has already seen zxid ${this.lastZxid}`);
+      this.onLost(
+        `${attempt.endpoint} has no leader and is at zxid ${started.zxid}, but the client has already seen zxid ${this.lastZxid}`,
+      );
       return;
     }
     attempt.isStarted = true;

@@ -97,7 +97,9 @@ function missedSince(probed: readonly ProbedReplica[], atMs: number, before: Clu
     if (before === null) return null;
     return before.missedSinceMs.has(replica) ? (before.missedSinceMs.get(replica) ?? null) : atMs;
   };
-  return new Map(probed.flatMap(({ replica, status }) => (replica === null || status !== null ? [] : [[replica, since(replica)] as const])));
+  return new Map(
+    probed.flatMap(({ replica, status }) => (replica === null || status !== null ? [] : [[replica, since(replica)] as const])),
+  );
 }
 
 async function examineAll(): Promise<readonly ProbedReplica[]> {

@@ -45,7 +45,9 @@ export class KnownLeader {
   /** Re-evaluates whether there is a leader, and starts or ends read-only service accordingly. */
   evaluate(nowMs: number, sessions: SessionManager): void {
     const { id, lastContactMs, electionTimeoutMsMax } = this;
-    if (id === this.replica ? this.isReadyLeader : id !== null && nowMs - lastContactMs <= SILENT_ELECTION_TIMEOUTS * electionTimeoutMsMax) {
+    if (
+      id === this.replica ? this.isReadyLeader : id !== null && nowMs - lastContactMs <= SILENT_ELECTION_TIMEOUTS * electionTimeoutMsMax
+    ) {
       this.leaderlessSinceMs = null;
       sessions.endReadOnly();
       return;

@@ -36,7 +36,11 @@ export class ReadExecutor {
     const { host, watcher } = this;
     let work = 1;
     if (field === OperationField.sync || isWatchOperation(field)) {
-      this.respondToWatchRequest(id, field, field === OperationField.sync ? 0 : changeWatches(field, frame.subarray(start, end), this.watching()));
+      this.respondToWatchRequest(
+        id,
+        field,
+        field === OperationField.sync ? 0 : changeWatches(field, frame.subarray(start, end), this.watching()),
+      );
     } else {
       host.tree().read(frame, start, end, outcome, watcher.reader);
       work = readWork(outcome.rows, outcome.answer.length);

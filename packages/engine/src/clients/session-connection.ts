@@ -426,7 +426,9 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
       return;
     }
     if (this.queue.length === 0 || this.queue.headKind() !== QueuedKind.write) {
-      throw new Error(`session ${this.sessionId}: expected a write at the head of the queue for the response to request ${requestId}, but found none`);
+      throw new Error(
+        `session ${this.sessionId}: expected a write at the head of the queue for the response to request ${requestId}, but found none`,
+      );
     }
     if (this.queue.headField() === OperationField.addAuth) this.login.onIdentities();
     // A write that was rejected at admission has no payload.

@@ -158,7 +158,13 @@ export class SessionReads implements WaitingReader {
         }
         this.queue.pop();
         this.waitingReads -= 1;
-        this.builder.failure(id, tree.appliedZxid, ErrorCode.BADARGUMENTS, `the cluster has not reached zxid ${detail}, the minimum zxid of this read`, 0);
+        this.builder.failure(
+          id,
+          tree.appliedZxid,
+          ErrorCode.BADARGUMENTS,
+          `the cluster has not reached zxid ${detail}, the minimum zxid of this read`,
+          0,
+        );
         this.host.markDirty(this.connection);
         continue;
       }

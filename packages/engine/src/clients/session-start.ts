@@ -88,7 +88,10 @@ export class SessionStart {
         if (!this.connection.isStarting) return;
         const reason = refusal();
         if (lastZxidSeen > this.host.tree().appliedZxid) {
-          this.connection.end(ErrorCode.BADARGUMENTS, `the cluster has not reached zxid ${lastZxidSeen}, which the client reports having seen`);
+          this.connection.end(
+            ErrorCode.BADARGUMENTS,
+            `the cluster has not reached zxid ${lastZxidSeen}, which the client reports having seen`,
+          );
         } else if (reason !== null) {
           this.host.logins.record('login', { sessionId, identities }, ErrorCode.AUTHFAILED);
           this.connection.end(ErrorCode.AUTHFAILED, reason);

@@ -337,7 +337,9 @@ describe('session lifecycle', () => {
     const call = { sessionId: 0, sessionSecret: new Uint8Array(0), linearizable: false, minZxid: 1_000_000 };
     testCluster
       .replica(host)
-      .engine?.call({ ...call, operation: encodeOperation({ type: 'exists', path: '/c', watch: false }) }, (response) => unary.push(response));
+      .engine?.call({ ...call, operation: encodeOperation({ type: 'exists', path: '/c', watch: false }) }, (response) =>
+        unary.push(response),
+      );
     testCluster.clock.until(() => unary.length === 1, 1000);
   });
 });

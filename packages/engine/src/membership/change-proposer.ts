@@ -117,7 +117,11 @@ export class ChangeProposer {
   }
 
   /** Encodes the result of a dry run: the membership that the change would produce, and each member's replication lag. */
-  private encodeDryRun(requested: ClusterConfig, rejection: ConfigRejection | null, featureLevel = this.host.tree().featureLevel): Uint8Array {
+  private encodeDryRun(
+    requested: ClusterConfig,
+    rejection: ConfigRejection | null,
+    featureLevel = this.host.tree().featureLevel,
+  ): Uint8Array {
     const { host } = this;
     const raft = host.raft();
     const members = clusterMembers(completed(requested));

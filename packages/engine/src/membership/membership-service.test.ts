@@ -46,9 +46,9 @@ test.each(['leader', 'follower'] as const)('a replica added through a %s joins a
 test('only an authenticated superuser, or its session, can change the membership', () => {
   const { testCluster, follower } = cluster();
   expect(codeOf(testCluster, requestChange(follower, { leaving: [1] }, ordinaryCaller))).toBe(ErrorCode.NOAUTH);
-  expect(codeOf(testCluster, requestChange(follower, { leaving: [1] }, { ...superuser, sessionId: 5, sessionSecret: new Uint8Array(16) }))).toBe(
-    ErrorCode.SESSIONEXPIRED,
-  );
+  expect(
+    codeOf(testCluster, requestChange(follower, { leaving: [1] }, { ...superuser, sessionId: 5, sessionSecret: new Uint8Array(16) })),
+  ).toBe(ErrorCode.SESSIONEXPIRED);
   expect(list(testCluster, follower).version).toBe(0);
   // Here the identity comes from the session, not from the call.
   const client = new TestClient(testCluster);
@@ -628,7 +628,9 @@ test('a leader asked to move itself transfers leadership first', () => {
   const client = new TestClient(testCluster).open(follower.id);
   const pending = requestChange(leader, { joining: [address(leader.id, 'elsewhere')] });
   testCluster.clock.until(() => testCluster.leader !== undefined && testCluster.leader !== leader);
-  expect(awaitSuccess(testCluster, pending).members.find(({ replica }) => replica === leader.id)).toMatchObject({ peerAddress: 'elsewhere:7420' });
+  expect(awaitSuccess(testCluster, pending).members.find(({ replica }) => replica === leader.id)).toMatchObject({
+    peerAddress: 'elsewhere:7420',
+  });
   expect(client.do(create('/on')).code).toBe(0);
   testCluster.assertHealthy();
 });

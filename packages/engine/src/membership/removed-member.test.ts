@@ -26,5 +26,7 @@ test('membership calls that a replica makes itself do not require a superuser', 
   const { testCluster, follower, other } = cluster();
   const leaving = { leaving: [other.id] };
   expect(() => awaitSuccess(testCluster, requestChange(follower, leaving, ordinaryCaller))).toThrow('superuser');
-  expect(membersOf(awaitSuccess(testCluster, requestChange(follower, leaving, { ...ordinaryCaller, isOwn: true })))).not.toContain(other.id);
+  expect(membersOf(awaitSuccess(testCluster, requestChange(follower, leaving, { ...ordinaryCaller, isOwn: true })))).not.toContain(
+    other.id,
+  );
 });

@@ -21,7 +21,14 @@ test('S21 replaces all three voters at once, and none leaves before the new ones
   const { testCluster, leader, follower } = cluster();
   const client = new TestClient(testCluster).open(follower.id);
   const pending = requestChange(leader, { joining: [4, 5, 6].map((id) => address(id)), replacing: [1, 2, 3] });
-  expect(awaitSuccess(testCluster, pending).members.map(({ replaced }) => replaced === true)).toEqual([true, true, true, false, false, false]);
+  expect(awaitSuccess(testCluster, pending).members.map(({ replaced }) => replaced === true)).toEqual([
+    true,
+    true,
+    true,
+    false,
+    false,
+    false,
+  ]);
   const [four, five] = come(testCluster, 2);
   testCluster.clock.run(3_000);
   expect(seenBy(follower).map(Math.abs)).toEqual([1, 2, 3, 4, 5, 6]);

@@ -115,7 +115,8 @@ test('S64 a paused follower or leader does not serve its stale state on resuming
     const leader = leaderOf(testCluster);
     const still = leads ? leader : (leader % 3) + 1;
     testCluster.replica(still).pause();
-    if (leads) testCluster.clock.until(() => testCluster.replicas.some(({ id, engine }) => id !== still && engine?.status().role === 'leader'));
+    if (leads)
+      testCluster.clock.until(() => testCluster.replicas.some(({ id, engine }) => id !== still && engine?.status().role === 'leader'));
     const other = testCluster.replicas.find(({ id, engine }) => id !== still && engine?.status().role === 'leader')?.id ?? leader;
     const client = new TestClient(testCluster).open(other);
     client.do(create('/a'));

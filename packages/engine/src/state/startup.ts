@@ -275,7 +275,8 @@ class DataDirOpener {
 
   /** Rejoins the cluster with the same identity, term and vote. The configuration and state come from the cluster, as for a new member. */
   private rejoin({ store, incarnation, boots, hardState }: FormattedLog): void {
-    const message = 'the log is damaged (its store was lost or moved away as corrupted); this replica will not vote until it is repaired from its peers';
+    const message =
+      'the log is damaged (its store was lost or moved away as corrupted); this replica will not vote until it is repaired from its peers';
     this.ports.host.log('warn', message, { term: hardState.term, votedFor: hardState.votedFor ?? 0 });
     this.snapshots.discardAll((error) => {
       if (error !== null) this.fail(error);

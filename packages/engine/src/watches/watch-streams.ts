@@ -150,7 +150,8 @@ export class WatchStreams {
     const knowsSession = sessionId === 0 || this.host.tree().session(sessionId) !== undefined;
     const cursor = call.startCursor.length === 0 ? null : decodeCursor(call.startCursor);
     if (!this.host.tree().isValidPath(call.path)) this.fail(stream, ErrorCode.BADARGUMENTS, `${call.path} is not a valid path`);
-    else if (call.startCursor.length > 0 && cursor === null) this.fail(stream, ErrorCode.BADARGUMENTS, 'the start cursor of the watch is not valid');
+    else if (call.startCursor.length > 0 && cursor === null)
+      this.fail(stream, ErrorCode.BADARGUMENTS, 'the start cursor of the watch is not valid');
     else {
       const requiredZxid = requiredZxidOf(call);
       // If the call has a session but no zxid or cursor, catch up first: the session may have seen newer state on another replica (P4).
@@ -190,7 +191,11 @@ export class WatchStreams {
   private start(stream: Stream, nowMs: number): void {
     const tree = this.host.tree();
     if (requiredZxidOf(stream.call) > tree.appliedZxid) {
-      this.fail(stream, ErrorCode.BADARGUMENTS, `the cluster has not reached zxid ${requiredZxidOf(stream.call)}, from which this watch must start`);
+      this.fail(
+        stream,
+        ErrorCode.BADARGUMENTS,
+        `the cluster has not reached zxid ${requiredZxidOf(stream.call)}, from which this watch must start`,
+      );
       return;
     }
     const { sessionId = 0, sessionSecret = new Uint8Array(0) } = stream.call;
@@ -311,7 +316,11 @@ export class WatchStreams {
   private advance(stream: Stream, tree: TreeApi, recordAt: (position: number) => ChangeRecord, nowMs: number, records: number): void {
     const history = tree.history;
     if (stream.position < history.oldestPosition) {
-      this.fail(stream, ErrorCode.COMPACTED, `the watch fell too far behind: the change history begins at zxid ${history.firstZxid}, but this stream was at zxid ${stream.zxid}`);
+      this.fail(
+        stream,
+        ErrorCode.COMPACTED,
+        `the watch fell too far behind: the change history begins at zxid ${history.firstZxid}, but this stream was at zxid ${stream.zxid}`,
+      );
       return;
     }
     const until = Math.min(history.nextPosition, stream.position + records);

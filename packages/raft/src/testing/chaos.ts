@@ -450,7 +450,10 @@ export class Chaos implements TestHost {
       return;
     }
     const last = this.committed[this.committed.length - 1]?.lastIndex ?? 0;
-    if (block.firstIndex !== last + 1) throw new Error(`replica ${replica.id} committed index ${block.firstIndex}, which does not directly follow the last committed index ${last}`);
+    if (block.firstIndex !== last + 1)
+      throw new Error(
+        `replica ${replica.id} committed index ${block.firstIndex}, which does not directly follow the last committed index ${last}`,
+      );
     this.committed.push(block);
     this.committedInTerm.push(replica.raft.term);
     this.committedEnd.set(block.lastIndex, block);
@@ -469,7 +472,8 @@ export class Chaos implements TestHost {
       if (read === undefined) throw new Error(`the read with token ${effect.token} received two responses`);
       if (effect.index === null) return;
       this.counts.reads += 1;
-      if (effect.index < read.floor) throw new Error(`stale read at replica ${replica.id}: got read index ${effect.index}, expected at least ${read.floor}`);
+      if (effect.index < read.floor)
+        throw new Error(`stale read at replica ${replica.id}: got read index ${effect.index}, expected at least ${read.floor}`);
     }
   }
 
@@ -508,7 +512,8 @@ export class Chaos implements TestHost {
   private checkConverged(): void {
     const states = [...this.replicas.values()].map((replica) => `${replica.id}: ${replica.appliedIndex} ${replica.appliedChain}`);
     const leaders = [...this.replicas.values()].filter((replica) => replica.raft.ready);
-    if (leaders.length !== 1) throw new Error(`expected one leader after the faults ended, but found ${leaders.length}: ${this.describe()}`);
+    if (leaders.length !== 1)
+      throw new Error(`expected one leader after the faults ended, but found ${leaders.length}: ${this.describe()}`);
     const last = this.committed[this.committed.length - 1];
     for (const replica of this.replicas.values()) {
       const behind = (last?.lastIndex ?? 0) - replica.appliedIndex;

@@ -232,7 +232,9 @@ export class TestReplica {
     for (const block of this.memory.slice(first)) {
       if (block.lastIndex > index) break;
       if (block.firstIndex !== this.appliedIndex + 1)
-        throw new Error(`replica ${this.id} applied the block at index ${block.firstIndex}, which does not directly follow its applied index ${this.appliedIndex}`);
+        throw new Error(
+          `replica ${this.id} applied the block at index ${block.firstIndex}, which does not directly follow its applied index ${this.appliedIndex}`,
+        );
       let position = this.disk.blocks.length - 1;
       while ((this.disk.blocks[position]?.lastIndex ?? 0) > block.lastIndex) position -= 1;
       if (this.disk.blocks[position]?.chain !== block.chain) {

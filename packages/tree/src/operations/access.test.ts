@@ -458,7 +458,12 @@ describe('session identities', () => {
     expect(driver.authenticate(sessionId, BOB, BOB).code).toBe(0);
     const session: ReadCaller = { sessionId, identities: [] };
     expect(whoAmI(driver, session)).toEqual(['ip:10.0.0.1', CERTIFICATE, 'digest:bob']);
-    expect(whoAmI(driver, { sessionId, identities: [EVE, 'ip:10.0.0.1'] })).toEqual(['ip:10.0.0.1', CERTIFICATE, 'digest:bob', 'digest:eve']);
+    expect(whoAmI(driver, { sessionId, identities: [EVE, 'ip:10.0.0.1'] })).toEqual([
+      'ip:10.0.0.1',
+      CERTIFICATE,
+      'digest:bob',
+      'digest:eve',
+    ]);
     driver.attach(sessionId, 1, ['ip:10.0.0.2']);
     expect(whoAmI(driver, session)).toEqual(['ip:10.0.0.2', 'digest:bob']);
     expect(whoAmI(driver, as())).toEqual([]);

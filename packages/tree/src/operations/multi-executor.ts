@@ -28,7 +28,13 @@ export class MultiExecutor {
    * Executes the multi and leaves the response in the encoder. `storesResponse` is true if the response is stored until the session
    * acknowledges it.
    */
-  execute(zxid: number, buffer: Uint8Array, { parts, partCount }: OperationDecoder, session: Session | null, storesResponse: boolean): number {
+  execute(
+    zxid: number,
+    buffer: Uint8Array,
+    { parts, partCount }: OperationDecoder,
+    session: Session | null,
+    storesResponse: boolean,
+  ): number {
     const { encoder, commands, undo, results, state } = this;
     if (partCount > state.options.maxMultiParts) {
       encoder.begin(zxid, ErrorCode.BADARGUMENTS, 'the multi contains too many operations');

@@ -5,8 +5,14 @@
  * Each entry pairs a fragment of a current message with the corresponding text in version 0.1.0.
  */
 const RELEASED_WORDING: readonly (readonly [current: string | RegExp, released: string])[] = [
-  ['the ACL of the access policy znode can be set only when the znode is created', 'the list of the access policy is set when it is created'],
-  ['ACL permissions must be a sum of 1 (read), 2 (write), 4 (create), 8 (delete) and 16 (admin)', 'rights must be a sum of 1, 2, 4, 8 and 16'],
+  [
+    'the ACL of the access policy znode can be set only when the znode is created',
+    'the list of the access policy is set when it is created',
+  ],
+  [
+    'ACL permissions must be a sum of 1 (read), 2 (write), 4 (create), 8 (delete) and 16 (admin)',
+    'rights must be a sum of 1, 2, 4, 8 and 16',
+  ],
   ['an ACL entry has no identity', 'an entry names nobody'],
   ['an ACL with the auth scheme requires an authenticated caller', 'auth without an identity'],
   ['the identity has an unknown scheme, or an ID that is invalid for its scheme', 'unknown scheme, or an id that is not of its form'],
@@ -15,7 +21,10 @@ const RELEASED_WORDING: readonly (readonly [current: string | RegExp, released: 
   ['a read inside a multi cannot set a watch or use pagination', 'a read within another operation has no watch and no pages'],
   ['getChildren inside a multi returns only names; do not set with_data or with_stat', 'a read within another operation gives names alone'],
   ['the multi contains too many operations', 'too many parts'],
-  ['each quota limit must be -1 (unlimited) or at least 0, and at least one limit must be set', 'a limit is -1, 0 or more, and one is not -1'],
+  [
+    'each quota limit must be -1 (unlimited) or at least 0, and at least one limit must be set',
+    'a limit is -1, 0 or more, and one is not -1',
+  ],
   ['a quota cannot be set on /zookeeper or its descendants', 'no quota is on /zookeeper'],
   ['cannot remove the quota: its zookeeper_limits znode has children', 'something is below the limits'],
   ['quotas cannot be nested: an ancestor or descendant already has a quota', 'a quota stands above or below'],
@@ -28,7 +37,10 @@ const RELEASED_WORDING: readonly (readonly [current: string | RegExp, released: 
   ['only a TTL znode can have a TTL', 'a time to live is for TTL znodes'],
   ['a container znode cannot be sequential', 'a container is not sequential'],
   ['znodes would be deleted, but the limit per request is', 'znodes are to be deleted, of at most'],
-  ['the write was applied, but its response contains data that the caller may no longer read', 'it was done, but its answer holds what the caller may no longer read'],
+  [
+    'the write was applied, but its response contains data that the caller may no longer read',
+    'it was done, but its answer holds what the caller may no longer read',
+  ],
   [/a request ID must be (\d+) bytes long/, 'a request id has $1 bytes'],
   ['cannot have members with the world, auth or ip scheme', 'takes no members of world, auth or ip'],
   ['a role cannot be a member of another role', 'a role cannot be a member'],

@@ -160,7 +160,9 @@ export class ZnodeCreation {
       return ErrorCode.NOAUTH;
     }
     const isPlain = operation.kind <= RowKind.persistent && !operation.sequential;
-    const policy = isPlain ? this.commands.parsePolicyData(buffer, operation) : 'the access policy znode must be persistent and not sequential';
+    const policy = isPlain
+      ? this.commands.parsePolicyData(buffer, operation)
+      : 'the access policy znode must be persistent and not sequential';
     return typeof policy === 'string' ? this.commands.badArguments(policy) : policy;
   }
 

@@ -90,8 +90,11 @@ export class Policy {
 function validatePolicy({ users, roles, rules }: AccessPolicy): string | null {
   const known = new Set([...users.flatMap(({ name }) => [`user:${name}`, `sasl:${name}`]), ...roles.map(({ name }) => `role:${name}`)]);
   const validateSubject = (subject: string): string | null => {
-    if (subject !== AUTHENTICATED && parseAnyIdentity(subject) === null) return 'the identity has an unknown scheme, or an ID that is invalid for its scheme';
-    return /^(user|sasl|role):/.test(subject) && !known.has(subject) ? `there is no such ${subject.startsWith('role:') ? 'role' : 'user'}` : null;
+    if (subject !== AUTHENTICATED && parseAnyIdentity(subject) === null)
+      return 'the identity has an unknown scheme, or an ID that is invalid for its scheme';
+    return /^(user|sasl|role):/.test(subject) && !known.has(subject)
+      ? `there is no such ${subject.startsWith('role:') ? 'role' : 'user'}`
+      : null;
   };
   for (const [at, { members }] of roles.entries()) {
     for (const [index, member] of members.entries()) {
@@ -107,7 +110,9 @@ function validatePolicy({ users, roles, rules }: AccessPolicy): string | null {
   }
   const admins = roles.find(({ name }) => name === ADMIN_ROLE)?.members ?? [];
   if (admins.length === 0) return `the role ${ADMIN_ROLE} needs a member`;
-  return admins.some((subject) => /^(world|auth|ip):/.test(subject)) ? `the role ${ADMIN_ROLE} cannot have members with the world, auth or ip scheme` : null;
+  return admins.some((subject) => /^(world|auth|ip):/.test(subject))
+    ? `the role ${ADMIN_ROLE} cannot have members with the world, auth or ip scheme`
+    : null;
 }
 
 function bitsOf(names: readonly RightName[] = []): number {

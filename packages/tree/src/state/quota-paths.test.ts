@@ -16,7 +16,9 @@ test('hasAboveOrBelow agrees with a linear search of all paths', () => {
       paths.remove(path);
       known.delete(path);
     }
-    const expected = all.map((queried) => [...known].some((other) => other !== queried && (isWithin(other, queried) || isWithin(queried, other))));
+    const expected = all.map((queried) =>
+      [...known].some((other) => other !== queried && (isWithin(other, queried) || isWithin(queried, other))),
+    );
     expect(all.map((queried) => paths.hasAboveOrBelow(queried))).toEqual(expected);
     above += expected.filter((is) => is).length;
   }

@@ -116,7 +116,8 @@ export class ByteWriter {
     const buffer = this.buffer;
     let position = this.position;
     let rest = value;
-    if (!(rest >= 0 && rest <= Number.MAX_SAFE_INTEGER)) throw new RangeError(`cannot encode ${value} as a varint: it is not an unsigned safe integer`);
+    if (!(rest >= 0 && rest <= Number.MAX_SAFE_INTEGER))
+      throw new RangeError(`cannot encode ${value} as a varint: it is not an unsigned safe integer`);
     while (rest >= TWO_POW_31) {
       buffer[position++] = (rest % TWO_POW_7) | 0x80;
       rest = Math.floor(rest / TWO_POW_7);

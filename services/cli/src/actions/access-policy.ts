@@ -86,7 +86,9 @@ export async function applyPolicy(context: Context, file: string): Promise<void>
     return { ...parsed, users };
   });
   if (absent.length > 0)
-    context.terminal.note(`"users" in the file is ignored, and some of the users that it lists do not exist; add these users with \`grove access user add\`: ${absent.join(', ')}`);
+    context.terminal.note(
+      `"users" in the file is ignored, and some of the users that it lists do not exist; add these users with \`grove access user add\`: ${absent.join(', ')}`,
+    );
 }
 
 /**

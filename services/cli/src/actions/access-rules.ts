@@ -45,7 +45,9 @@ export function withoutRights(
     if (rule.path !== path || rule.who !== identity) return [rule];
     const allow = (rule.allow ?? []).filter((right) => !allowed.includes(right));
     const deny = (rule.deny ?? []).filter((right) => !denied.includes(right));
-    return allow.length + deny.length === 0 ? [] : [{ path, who: identity, ...(allow.length > 0 && { allow }), ...(deny.length > 0 && { deny }) }];
+    return allow.length + deny.length === 0
+      ? []
+      : [{ path, who: identity, ...(allow.length > 0 && { allow }), ...(deny.length > 0 && { deny }) }];
   });
 }
 
@@ -72,7 +74,8 @@ export function removeFromRole(context: Context, name: string, members: readonly
 }
 
 function checkIdentity(identity: string): void {
-  if (!identity.includes(':')) throw usageError(`"${identity}" needs a scheme, for example user:${identity} or role:${identity}; see grove access --help`);
+  if (!identity.includes(':'))
+    throw usageError(`"${identity}" needs a scheme, for example user:${identity} or role:${identity}; see grove access --help`);
 }
 
 function parsePermissions(text: string): RightName[] {

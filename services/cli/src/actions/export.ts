@@ -96,7 +96,9 @@ async function plan(client: GroveClient, path: string, layout: ExportLayout): Pr
     else if (kind === 'both') files.push({ znode, file: `${location}/${DATA_FILE}` });
   });
   if (files.some(({ file }) => file === ''))
-    throw new CliError(`${path} is a single file (a znode without children) and cannot be exported as a directory; use \`grove get ${path} > FILE\` instead`);
+    throw new CliError(
+      `${path} is a single file (a znode without children) and cannot be exported as a directory; use \`grove get ${path} > FILE\` instead`,
+    );
   directories.sort();
   return { folders: directories, files };
 }

@@ -105,7 +105,9 @@ function notCopied({ occupied }: CopyState): string {
 /** Returns notes for the user about znodes that were not copied, or that were kept in the destination. */
 function remarks(tally: CopyState): string[] {
   return [
-    ...(tally.ephemerals > 0 ? [`skipped ${tally.ephemerals} ephemeral znodes; the clients that own them must recreate them after migrating`] : []),
+    ...(tally.ephemerals > 0
+      ? [`skipped ${tally.ephemerals} ephemeral znodes; the clients that own them must recreate them after migrating`]
+      : []),
     ...(tally.leftAlone > 0
       ? [`kept ${tally.leftAlone} znodes (and their subtrees) that exist only in the target; use --delete to remove them`]
       : []),

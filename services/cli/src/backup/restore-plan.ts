@@ -124,7 +124,16 @@ export async function planRestore(client: GroveClient, restoration: RestoreReque
   for (const above of await missingAbove(client, restoration)) planZnode(above, false);
   for (const each of state.walk(path)) planZnode(each, present.has(targetOf(restoration, each.path)));
   const different = mode === 'force' ? await differences(client, restoration, same) : [];
-  return { missing, missingBytes, different, kept: same.length - different.length, ephemerals, occupied, parents, countersGivenUp: countersSkipped };
+  return {
+    missing,
+    missingBytes,
+    different,
+    kept: same.length - different.length,
+    ephemerals,
+    occupied,
+    parents,
+    countersGivenUp: countersSkipped,
+  };
 }
 
 async function presentBelow(client: GroveClient, target: string): Promise<ReadonlyMap<string, Stat['kind']>> {

@@ -77,7 +77,12 @@ export function addAccessCommands(parent: Command, toAction: ToAction): void {
     deny,
   ).addHelpText('after', identityHelp);
   add(access, 'revoke <path> <identity> [permissions]', 'remove granted or denied permissions (default: all) at a path', revoke);
-  add(access, 'close', 'restrict access to what the rules grant: reject anonymous clients and revoke the grant to world:anyone on /', closeAccess);
+  add(
+    access,
+    'close',
+    'restrict access to what the rules grant: reject anonymous clients and revoke the grant to world:anyone on /',
+    closeAccess,
+  );
   add(access, 'anonymous', 'allow (on) or reject (off) unauthenticated clients', setAnonymous).addArgument(
     new Argument('<state>').choices(['on', 'off']),
   );
@@ -104,5 +109,10 @@ export function addAccessCommands(parent: Command, toAction: ToAction): void {
 
   const role = access.command('role').description('manage roles (named sets of identities)');
   add(role, 'add <name> [identity...]', 'create a role or add members to it', addToRole).addHelpText('after', identityHelp);
-  add(role, 'remove <name> [identity...]', 'remove members from a role; if no members are given, delete the role and its rules', removeFromRole);
+  add(
+    role,
+    'remove <name> [identity...]',
+    'remove members from a role; if no members are given, delete the role and its rules',
+    removeFromRole,
+  );
 }

@@ -85,7 +85,7 @@ export function addSnapshotCommands(parent: Command, toAction: ToAction): void {
     .action(toAction(inspectBackup));
   snapshot
     .command('verify <file>')
-    .description("verify the checksums of a backup and of the znodes in it; exits with code 1 if the backup is corrupted")
+    .description('verify the checksums of a backup and of the znodes in it; exits with code 1 if the backup is corrupted')
     .action(toAction(verifyBackup));
   snapshot
     .command('restore <file> [path] [target]')

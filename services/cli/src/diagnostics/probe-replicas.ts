@@ -69,7 +69,10 @@ export async function probeAllReplicas(context: Context): Promise<readonly Probe
   const others = new Map(
     members.filter(({ replica }) => !isReached(replica)).map(({ clientAddress, replica }) => [clientAddress, replica]),
   );
-  await Promise.all([...first, ...[...others].filter(([at]) => !endpoints.includes(at)).map(([at, replica]) => probeEndpoint(at, replica))]);
+  await Promise.all([
+    ...first,
+    ...[...others].filter(([at]) => !endpoints.includes(at)).map(([at, replica]) => probeEndpoint(at, replica)),
+  ]);
   return deduplicate(results.map((each) => (each.replica === null ? { ...each, replica: others.get(each.endpoint) ?? null } : each)));
 }
 

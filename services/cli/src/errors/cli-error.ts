@@ -24,7 +24,10 @@ const hints: ReadonlyMap<number, string> = new Map([
     'permission denied; check your identity with `grove whoami` and the permissions with `grove getAcl` and `grove access show`, or authenticate with --auth',
   ],
   [ErrorCode.AUTHFAILED, 'authenticate with --auth password:USER:PASSWORD, --auth-file, --token-file or --auth digest:USER:PASSWORD'],
-  [ErrorCode.INVALIDACL, 'an ACL needs at least one SCHEME:ID:RIGHTS entry with a scheme that the server supports; to use the auth scheme, authenticate with --auth'],
+  [
+    ErrorCode.INVALIDACL,
+    'an ACL needs at least one SCHEME:ID:RIGHTS entry with a scheme that the server supports; to use the auth scheme, authenticate with --auth',
+  ],
   [ErrorCode.QUOTAEXCEEDED, 'a quota on this subtree is exhausted; see `grove quota list`'],
   [ErrorCode.NOTREADONLY, 'the replica currently has no leader and serves only reads'],
   [ErrorCode.NOTEMPTY, 'the znode has children; use `grove deleteall` to delete the subtree'],

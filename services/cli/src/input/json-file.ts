@@ -11,7 +11,9 @@ export function parseJsonFile(bytes: Uint8Array, label: string): unknown {
   try {
     value = JSON.parse(text);
   } catch (error) {
-    throw usageError(`${label} is not valid JSON: ${syntaxErrorPosition(text) ?? (error instanceof Error ? error.message : String(error))}`);
+    throw usageError(
+      `${label} is not valid JSON: ${syntaxErrorPosition(text) ?? (error instanceof Error ? error.message : String(error))}`,
+    );
   }
   refuseDuplicateKeys(parse(text).body, text, label);
   return value;

@@ -52,7 +52,9 @@ export async function follow(options: FollowOptions): Promise<{ readonly zxid: s
     } catch (error) {
       if (error instanceof Interrupted || (end.isRequested && error instanceof SessionLostError)) {
         if (zxid === null) throw new Interrupted();
-        throw new CliError(`stopped before the final catch-up with the source: the target was in sync at zxid ${zxid}, and later changes may be missing`);
+        throw new CliError(
+          `stopped before the final catch-up with the source: the target was in sync at zxid ${zxid}, and later changes may be missing`,
+        );
       }
       if (!(error instanceof SessionLostError)) throw error;
       if (++losses > LOSSES_MAX) {

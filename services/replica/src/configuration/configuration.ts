@@ -319,7 +319,8 @@ function validateNames(values: SettingValues): void {
 
 function validatePorts(values: SettingValues): void {
   const ports = [values['client-port'], values['peer-port'], values['http-port']].filter((port) => port !== 0);
-  if (new Set(ports).size !== ports.length) throw new ConfigurationError('--client-port, --peer-port and --http-port must differ from each other.');
+  if (new Set(ports).size !== ports.length)
+    throw new ConfigurationError('--client-port, --peer-port and --http-port must differ from each other.');
   if (values.zookeeper && ports.includes(values['zookeeper-port']))
     throw new ConfigurationError('--zookeeper-port must differ from the other ports.');
 }

@@ -94,7 +94,8 @@ export class FileJournal implements JournalFile {
   read(done: (error: Error | null, content: Uint8Array) => void): void {
     const { content } = this;
     this.content = null;
-    const error = this.failure ?? (content === null ? new Error('the journal has already been read; its content can be read only once') : null);
+    const error =
+      this.failure ?? (content === null ? new Error('the journal has already been read; its content can be read only once') : null);
     process.nextTick(done, error, content ?? new Uint8Array(0));
   }
 

@@ -97,8 +97,12 @@ describe('reflection', () => {
       // Tools need the status detail types and their dependencies to decode errors.
       const details = await sendRequest(stream, question(Question.fileContainingSymbol, 'google.rpc.ErrorInfo'));
       for (const name of ['google/rpc/error_details.proto', 'RetryInfo', 'google/protobuf/duration.proto']) expect(details).toContain(name);
-      expect(await sendRequest(stream, question(Question.fileByFilename, 'google/rpc/status.proto'))).toContain('google/protobuf/any.proto');
-      expect(await sendRequest(stream, question(Question.fileContainingSymbol, 'no.such.Thing'))).toContain('Symbol not found: no.such.Thing');
+      expect(await sendRequest(stream, question(Question.fileByFilename, 'google/rpc/status.proto'))).toContain(
+        'google/protobuf/any.proto',
+      );
+      expect(await sendRequest(stream, question(Question.fileContainingSymbol, 'no.such.Thing'))).toContain(
+        'Symbol not found: no.such.Thing',
+      );
       const status = ended(stream);
       stream.resume();
       stream.end();

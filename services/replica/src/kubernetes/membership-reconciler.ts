@@ -177,7 +177,12 @@ export class MembershipReconciler {
     const members = membership.members.map((member) => this.observed(member));
     if (isReconciled({ wanted: desiredCount, members })) return false;
     const pods = podsAsMembers(statefulSet, desiredCount).filter(({ id }) => !members.some(({ replica }) => replica === id));
-    const observed: ObservedState = { wanted: desiredCount, members, answering: await this.reachableReplicas(membership, pods), leaving: null };
+    const observed: ObservedState = {
+      wanted: desiredCount,
+      members,
+      answering: await this.reachableReplicas(membership, pods),
+      leaving: null,
+    };
     const step = nextStep(observed);
     if (step === null) return false;
     const { version } = membership;

@@ -75,7 +75,8 @@ export class ReplicaCounter {
       return unknown('the StatefulSet sets ordinals.start, which is not supported; change membership manually with `grove member`');
     }
     const { uid, generation, deletionTimestamp } = metadata;
-    if (typeof uid !== 'string' || typeof generation !== 'number') return unknown('the StatefulSet returned by the Kubernetes API has no metadata.uid or metadata.generation');
+    if (typeof uid !== 'string' || typeof generation !== 'number')
+      return unknown('the StatefulSet returned by the Kubernetes API has no metadata.uid or metadata.generation');
     if (this.newest?.uid === uid && generation < this.newest.generation)
       return unknown('the Kubernetes API returned an outdated version of the StatefulSet');
     this.newest = { uid, generation };

@@ -60,10 +60,14 @@ export class OpenFiles {
   private warn(share: keyof Shares): void {
     if (performance.now() - this.warnedAtMs < WARNING_INTERVAL_MS) return;
     this.warnedAtMs = performance.now();
-    this.logger?.log('warn', `refusing ${share} connections because of the open-file limit; raise the limit (ulimit -n, or LimitNOFILE in systemd)`, {
-      openFileLimit: this.limit,
-      allowed: this.shares[share],
-    });
+    this.logger?.log(
+      'warn',
+      `refusing ${share} connections because of the open-file limit; raise the limit (ulimit -n, or LimitNOFILE in systemd)`,
+      {
+        openFileLimit: this.limit,
+        allowed: this.shares[share],
+      },
+    );
   }
 }
 

@@ -163,7 +163,8 @@ describe('requests', () => {
     ).toMatchObject({
       error: ErrorCode.NOAUTH,
     });
-    const reconfig = (of: object) => client.request({ type: 'reconfig', joining: null, leaving: null, members: null, configId: -1n, ...of });
+    const reconfig = (of: object) =>
+      client.request({ type: 'reconfig', joining: null, leaving: null, members: null, configId: -1n, ...of });
     expect(await reconfig({ leaving: '2' })).toMatchObject({ error: ErrorCode.NOAUTH });
     engine.membership = { ok: false, code: ErrorCode.OUTCOMEUNKNOWN, message: '' };
     expect(await reconfig({ leaving: '2' })).toMatchObject({ error: ErrorCode.CONNECTIONLOSS });
@@ -187,11 +188,9 @@ describe('requests', () => {
       builder.event(1, '/b', 61);
     });
     await client.until((packet) => packet.what === 'event' && packet.path === '/b');
-    expect(client.received.slice(1).map((packet) => (packet.what === 'event' ? [packet.type, packet.path, packet.zxid] : packet.what))).toEqual([
-      [2, '/a', 60],
-      'reply',
-      [1, '/b', 61],
-    ]);
+    expect(
+      client.received.slice(1).map((packet) => (packet.what === 'event' ? [packet.type, packet.path, packet.zxid] : packet.what)),
+    ).toEqual([[2, '/a', 60], 'reply', [1, '/b', 61]]);
   });
 
   test('requests above the outstanding request limit are not read until earlier ones are answered', async () => {

@@ -424,7 +424,8 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
   onAnswer(response: AnswerHead): void {
     if (this.isOver) return;
     const { pending } = this;
-    if (pending.length === 0 || pending.headId() !== response.id) throw new Error(`received a response to request ${response.id} out of order; expected a response to the oldest pending request`);
+    if (pending.length === 0 || pending.headId() !== response.id)
+      throw new Error(`received a response to request ${response.id} out of order; expected a response to the oldest pending request`);
     this.lastZxid = response.zxid;
     const xid = pending.headXid();
     const type = pending.headType();

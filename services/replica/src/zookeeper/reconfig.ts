@@ -98,7 +98,8 @@ function membersOf(
   for (const text of specifications) {
     if (text.includes('|')) return null;
     const [, number = '', host = '', peerPort = '', role = 'participant', clientHost = host, clientPort = ''] = server.exec(text) ?? [];
-    if (number === '') return `invalid server specification '${text.slice(0, 300)}'; expected server.N=host:port:port[:role];[host:]port, with one peer address and one client address`;
+    if (number === '')
+      return `invalid server specification '${text.slice(0, 300)}'; expected server.N=host:port:port[:role];[host:]port, with one peer address and one client address`;
     if (role !== 'participant' && role !== 'observer') return `server.${number}: '${role}' is not a valid role`;
     if (role === 'observer' && observers?.has(Number(number)) === false) return null;
     members.push({

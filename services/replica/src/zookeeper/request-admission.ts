@@ -92,7 +92,8 @@ export class RequestAdmission {
   private reconfig(distance: number, size: number, nowMs: number, isReadOnly: boolean): void {
     const { requests, pending } = this;
     const reconfigRequest = requests.reconfig();
-    const change = reconfigRequest === null ? null : membershipChangeOf(reconfigRequest, distance, this.host.engine.status().config.members);
+    const change =
+      reconfigRequest === null ? null : membershipChangeOf(reconfigRequest, distance, this.host.engine.status().config.members);
     if (change === null || typeof change === 'string' || isReadOnly) {
       const error = reconfigRequest === null ? ErrorCode.MARSHALLINGERROR : isReadOnly ? ErrorCode.NOTREADONLY : ErrorCode.BADARGUMENTS;
       pending.push(requests.view.xid, OpCode.reconfig, ReplySource.here, error, size, nowMs, null);

@@ -257,7 +257,12 @@ describe('requests', () => {
 
   test('an empty ACL becomes an invalid ACL, not an open one', () => {
     const operation = translated({ ...create, path: '/a', flags: 0, acl: [] });
-    expect(operation).toEqual({ ...expectedCreate, path: '/a', kind: 'persistent', acl: [{ rights: 0, identity: { scheme: '', id: '' } }] });
+    expect(operation).toEqual({
+      ...expectedCreate,
+      path: '/a',
+      kind: 'persistent',
+      acl: [{ rights: 0, identity: { scheme: '', id: '' } }],
+    });
   });
 
   test.each([

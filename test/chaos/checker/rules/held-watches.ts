@@ -38,6 +38,8 @@ function inOrder({ calls, events, lost }: ClientHistory, byId: ReadonlyMap<numbe
       const call = byId.get(watch);
       return call === undefined ? [] : [{ position, call, what: kind }];
     });
-  const responseSteps = calls.flatMap((call): Step[] => (call.answer === null ? [] : [{ position: call.answer.position, call, what: 'answer' }]));
+  const responseSteps = calls.flatMap((call): Step[] =>
+    call.answer === null ? [] : [{ position: call.answer.position, call, what: 'answer' }],
+  );
   return [...responseSteps, ...ofWatches(events, 'event'), ...ofWatches(lost, 'lost')].sort((a, b) => a.position - b.position);
 }
