@@ -38,7 +38,7 @@ export const ReleasedFile = {
   configuration: 'configuration.js',
 } as const;
 
-/** Returns the path of a recorded file of the release built from `commit`. */
+/** Returns the path of a test fixture that was recorded with the release `commit`. */
 export function recordedFile(commit: string, name: string): string {
   return join(repositoryRoot, 'test', 'compat', commit, name);
 }

@@ -28,8 +28,8 @@ export function settingsPage(load) {
   ];
   return page(
     'Settings',
-    'These are the settings of `grove-replica`. Each is a flag and an environment variable; the flag takes precedence. A flag without a value ' +
-      'is set to `true` or `false` when given as a variable. Numbers are integers, in the unit at the end of the name (`-ms`, `-bytes`, `-entries`).',
+    'These are the settings of `grove-replica`. Each setting can be given as a flag or as an environment variable; the flag takes precedence. ' +
+      'For a Boolean flag, set the variable to `true` or `false`. Numbers are integers, in the unit at the end of the name (`-ms`, `-bytes`, `-entries`).',
     Object.entries(settingGroups).map(
       ([title, settings]) => `## ${title}\n\n${table(['Setting', 'Default', 'Values', 'Description'], Object.entries(settings).map(row))}`,
     ),

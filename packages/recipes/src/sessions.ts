@@ -118,5 +118,5 @@ async function waitForZxid(client: GroveClient, zxid: number): Promise<void> {
 }
 
 function closedError(): GroveError {
-  return new GroveError(ErrorCode.SESSIONEXPIRED, '', 'the recipes were closed');
+  return new GroveError(ErrorCode.SESSIONEXPIRED, '', 'close() has been called on this client');
 }

@@ -108,7 +108,7 @@ const waits: [string, Wait, string][] = [
       await grove.client.close();
       return () => Promise.all([grove.counter(path).value(), grove.close()]);
     },
-    'the recipes were closed',
+    'close() has been called on this client',
   ],
 ];
 
@@ -151,7 +151,7 @@ describe('with the cluster up', () => {
     const open = jest.fn(() => Promise.reject(new api.GroveError(api.ErrorCode.CONNECTIONLOSS, '')));
     const closing: Recipes = new Recipes(new Sessions(await api.connect(replica), { open, sleep: () => closing.close() }));
     await closing.client.close();
-    await expect(closing.counter('/count').value()).rejects.toThrow('the recipes were closed');
+    await expect(closing.counter('/count').value()).rejects.toThrow('close() has been called on this client');
     await new Promise(setImmediate);
     expect(open).toHaveBeenCalledTimes(1);
   });

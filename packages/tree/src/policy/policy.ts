@@ -28,7 +28,7 @@ export class Policy {
   private readonly hidesPolicy = { pathIndex: this.paths.add(POLICY_PATH), allow: 0, deny: Right.all };
   /** A built-in rule that hides the quota znodes, because they reveal names and sizes from the entire tree. */
   private readonly hidesQuotas = { pathIndex: this.paths.add(QUOTA_ROOT), allow: 0, deny: Right.all };
-  /** The grants for a caller to whom the policy denies all access. */
+  /** An empty set of grants, for callers that have no access. */
   readonly noGrants: Grants;
 
   private constructor(

@@ -347,7 +347,7 @@ export const settingGroups = {
     'token-kubernetes': {
       kind: 'switch',
       initial: false,
-      help: 'Accept projected service account tokens from this Kubernetes cluster.',
+      help: 'Accept projected service account tokens from the Kubernetes cluster in which the replica runs.',
     },
     'token-audience': text('grove', 'NAME', 'Audience (`aud` claim) that bearer tokens must have.'),
     'token-name-claim': text('sub', 'CLAIM', 'OpenID Connect token claim whose value becomes the identity oidc:NAME.'),
