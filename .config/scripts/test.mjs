@@ -12,6 +12,7 @@ import { spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
 import { unexpectedSkips } from '../expected-skips.cjs';
 import { ensureAll, repositoryRoot, SetupError } from './setup.mjs';
 import { tool } from './tools.mjs';
@@ -74,12 +75,19 @@ function runJest(args, resultFile) {
   });
 }
 
+/** Returns the start of a test's first failure message on one line, or '' if the test did not fail. */
+function causeOf({ failureMessages: [message] }) {
+  if (message === undefined) return '';
+  const [withoutStack] = stripVTControlCharacters(message).split(/\n\s+at /);
+  return ` (${withoutStack.replace(/\s+/g, ' ').slice(0, 200)})`;
+}
+
 /** Returns a `FILE: NAME` line for each test with this status. */
 function testsWithStatus(results, status) {
   return results.testResults.flatMap((file) =>
     file.assertionResults
       .filter((test) => test.status === status)
-      .map((test) => `  ${relative(repositoryRoot, file.name)}: ${test.fullName}`),
+      .map((test) => `  ${relative(repositoryRoot, file.name)}: ${test.fullName}${causeOf(test)}`),
   );
 }
 
