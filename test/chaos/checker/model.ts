@@ -65,7 +65,7 @@ export class Model {
       acknowledgedSequence: 0,
       operation: asBytes(operation),
       caller: [`ip:${this.address}`, ...identities],
-      ...(operation.type === 'addAuth' && { proved: [`digest:${digestOf(operation.credential.credential)}`] }),
+      ...(operation.type === 'addAuth' && { authenticated: [`digest:${digestOf(operation.credential.credential)}`] }),
     });
     this.follow();
     return toModelResponse(response);
