@@ -32,8 +32,8 @@ const auditLines = (): Record<string, unknown>[] =>
     .map((line) => JSON.parse(line) as Record<string, unknown>);
 
 function fileOf(name: string, content: Buffer | string): string {
-  writeFileSync(join(cluster.folder, name), content);
-  return join(cluster.folder, name);
+  writeFileSync(join(cluster.directory, name), content);
+  return join(cluster.directory, name);
 }
 
 beforeAll(async () => {
@@ -144,7 +144,7 @@ test('changing a password invalidates the old one immediately, and removing a us
 });
 
 test('an administrator can save a backup and remove the policy', async () => {
-  await admin('snapshot', 'save', join(cluster.folder, 'backup'));
+  await admin('snapshot', 'save', join(cluster.directory, 'backup'));
   await admin('access', 'remove', '--force');
   expect(await call('GetData', { path: '/billing/keys/k' })).toMatchObject({ data: btoa('secret data') });
 });

@@ -41,7 +41,7 @@ export interface ClustersOptions {
   readonly targets: readonly TargetName[];
   readonly log: (line: string) => void;
   readonly signal: AbortSignal;
-  readonly start?: Omit<TargetOptions, 'folder'>;
+  readonly start?: Omit<TargetOptions, 'directory'>;
 }
 
 /** Runs `work` with a cluster per target, then always stops the servers and removes their data. */
@@ -55,7 +55,7 @@ export async function withClusters<T>(options: ClustersOptions, work: (running: 
       log(`${name}: starting its servers`);
       const own = join(directory, name);
       mkdirSync(own);
-      running.push(await TARGETS[name].start({ ...options.start, folder: own }));
+      running.push(await TARGETS[name].start({ ...options.start, directory: own }));
     }
     if (running.length === 0) throw new Error('no target is installed');
     return await work(running);

@@ -170,7 +170,7 @@ async function run(options: Options): Promise<number> {
     );
     if (result.violations.length > 0) {
       for (const violation of result.violations) console.log(`  ${violation}`);
-      console.log(`  history and logs: ${result.folder}\n  to repeat: ${repeatCommand(roundOptions)}`);
+      console.log(`  history and logs: ${result.directory}\n  to repeat: ${repeatCommand(roundOptions)}`);
     }
   }
   summary.print(doneSeconds / 60);

@@ -27,7 +27,7 @@ test('the checker detects faults planted in real replicas', async () => {
     stopped: new AbortController().signal,
     preloadsOf: (id) => (id === 1 ? [planted('lose-writes'), planted('drop-watch-events')] : [planted('lose-writes')]),
   });
-  rmSync(result.folder, { recursive: true, force: true });
+  rmSync(result.directory, { recursive: true, force: true });
   const rules = new Set(result.violations.map((violation) => violation.slice(0, violation.indexOf(':'))));
   expect([...rules]).toEqual(expect.arrayContaining(['exactly once', 'reads', 'total order', 'watches']));
   expect([...rules]).not.toContain('run aborted');
@@ -49,6 +49,6 @@ test('a lock round detects a renewal that ignores a deleted lock node', async ()
     stopped: new AbortController().signal,
     preloadsOf: () => [planted('renew-deleted-lock')],
   });
-  rmSync(result.folder, { recursive: true, force: true });
+  rmSync(result.directory, { recursive: true, force: true });
   expect(result.violations).toContainEqual(expect.stringMatching(/^mutual exclusion: .* got HELD after/));
 }, 240_000);

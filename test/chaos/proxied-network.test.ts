@@ -38,7 +38,7 @@ class Pair {
     this.socket.on('close', () => (this.isClosed = true));
   }
 
-  say(text: string): void {
+  send(text: string): void {
     this.socket?.write(text);
   }
 
@@ -71,10 +71,10 @@ test.each([
 ] as const)('cutting a link (%s) holds data back without closing the connection, and healing delivers it', async (_, [from, to]) => {
   const pair = await newPair();
   pair.dial();
-  pair.say('a');
+  pair.send('a');
   await pair.receives('a');
   pair.network.cut(from, to);
-  pair.say('b');
+  pair.send('b');
   await pause(50);
   expect(pair.received).toBe('a');
   expect(pair.isClosed).toBe(false);
@@ -86,11 +86,11 @@ test('no connection is established while one direction is cut', async () => {
   const pair = await newPair();
   expect(() => pair.network.cut(2, 1)).toThrow('no replica has connected through the proxies');
   pair.dial();
-  pair.say('a');
+  pair.send('a');
   await pair.receives('a');
   pair.network.cut(2, 1);
   pair.dial();
-  pair.say('b');
+  pair.send('b');
   await pause(50);
   expect(pair.received).toBe('a');
   pair.network.heal();
@@ -100,12 +100,12 @@ test('no connection is established while one direction is cut', async () => {
 test('throttling delays the data that a replica sends', async () => {
   const pair = await newPair();
   pair.dial();
-  pair.say('a');
+  pair.send('a');
   await pair.receives('a');
   pair.network.slow(1, 400);
   const text = 'x'.repeat(10_000);
   const startMs = performance.now();
-  pair.say(text);
+  pair.send(text);
   await pair.receives(`a${text}`);
   // The payload is 80 kbit, which takes 200 ms at 400 kbit/s.
   expect(performance.now() - startMs).toBeGreaterThan(190);

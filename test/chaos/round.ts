@@ -75,7 +75,7 @@ export interface RoundResult {
   /** For each nemesis, how often it ran and its total duration in milliseconds, including recovery. */
   readonly faults: ReadonlyMap<string, { readonly times: number; readonly ms: number }>;
   readonly missing: ReadonlyMap<string, string>;
-  readonly folder: string;
+  readonly directory: string;
 }
 
 /** Runs one round: starts a cluster, applies load and faults, and checks the history. */
@@ -92,7 +92,7 @@ export async function runRound(options: RoundOptions): Promise<RoundResult> {
   const clock = buildClockShim();
   const cluster = await GroveCluster.make({
     name: 'chaos',
-    folder: directory,
+    directory,
     replicas,
     flags: { ...FLAGS, 'client-workers': options.seed % 3 === 0 && options.preloadsOf === undefined ? 1 : 0 },
     ...(network instanceof ReplicaNetwork && { hostOf: network.hostOf }),
@@ -189,7 +189,7 @@ export async function runRound(options: RoundOptions): Promise<RoundResult> {
     violations,
     faults,
     missing,
-    folder: directory,
+    directory,
   };
 }
 

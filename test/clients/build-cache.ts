@@ -13,18 +13,18 @@ export function cachedBuild(
   name: string,
   from: readonly string[],
   fill: (directory: string) => string | null,
-): { readonly folder: string } | { readonly missing: string } {
+): { readonly directory: string } | { readonly missing: string } {
   const hash = createHash('sha256');
   for (const file of from) hash.update(readFileSync(file));
   const directory = join(repositoryRoot, '.grove', `${name.toLowerCase()}-${hash.digest('hex').slice(0, 12)}`);
   const complete = join(directory, 'complete');
-  if (existsSync(complete)) return { folder: directory };
+  if (existsSync(complete)) return { directory };
   rmSync(directory, { recursive: true, force: true });
   mkdirSync(directory, { recursive: true });
   const failure = fill(directory);
   if (failure !== null) return { missing: failure };
   writeFileSync(complete, '');
-  return { folder: directory };
+  return { directory };
 }
 
 /** Runs a command. Returns null on success, or an error message with its output. */

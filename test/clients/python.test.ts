@@ -19,7 +19,7 @@ describe('a Python client generated from proto/', () => {
     'Python: operations, typed errors, session, ephemeral, stream, access, pages, watch, health, reflection',
     async () => {
       await withCluster({ name: 'python' }, async (cluster) => {
-        const stubs = join(cluster.folder, 'stubs');
+        const stubs = join(cluster.directory, 'stubs');
         mkdirSync(stubs);
         const generated = spawnSync(
           python,

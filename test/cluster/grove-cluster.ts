@@ -64,7 +64,7 @@ export interface GroveClusterOptions {
   /** Whether every replica also serves the ZooKeeper protocol, on a separate port. */
   readonly zooKeeper?: boolean;
   /** An existing directory to use. It is not removed when the cluster closes. */
-  readonly folder?: string;
+  readonly directory?: string;
 }
 
 interface Member {
@@ -81,7 +81,7 @@ export class GroveCluster {
   private readonly closing = new AbortController();
 
   private constructor(
-    readonly folder: string,
+    readonly directory: string,
     private readonly members: readonly Member[],
     private readonly options: GroveClusterOptions,
   ) {}
@@ -98,7 +98,7 @@ export class GroveCluster {
       zooKeeperPort: ports[4 * n + 3] ?? 0,
       process: null,
     }));
-    return new GroveCluster(options.folder ?? newDataDirectory(options.name), members, options);
+    return new GroveCluster(options.directory ?? newDataDirectory(options.name), members, options);
   }
 
   /** Starts a cluster and waits until all replicas are ready. */
@@ -143,11 +143,11 @@ export class GroveCluster {
   }
 
   dataDirectory(id: number): string {
-    return join(this.folder, `replica-${id}`);
+    return join(this.directory, `replica-${id}`);
   }
 
   logFile(id: number): string {
-    return join(this.folder, `replica-${id}.log`);
+    return join(this.directory, `replica-${id}.log`);
   }
 
   isRunning(id: number): boolean {
@@ -287,8 +287,8 @@ export class GroveCluster {
     if (this.closed.aborted) return;
     this.closing.abort();
     await this.killAll();
-    if (keepData) process.stderr.write(`data and logs are kept in ${this.folder}\n`);
-    else if (this.options.folder === undefined) rmSync(this.folder, { recursive: true, force: true });
+    if (keepData) process.stderr.write(`data and logs are kept in ${this.directory}\n`);
+    else if (this.options.directory === undefined) rmSync(this.directory, { recursive: true, force: true });
   }
 
   private isInitialMember(id: number): boolean {

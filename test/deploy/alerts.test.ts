@@ -18,7 +18,7 @@ const MINUTE = 60;
 
 /** `firing` maps a time in the recording, in seconds, to the alerts that must be firing at that time. */
 function expectAlerts(cluster: GroveCluster, recorded: RecordedSeries, firing: ReadonlyMap<number, readonly string[]>): void {
-  const file = recorded.writeTest(join(cluster.folder, 'alerts'), firing, HOST_DEPENDENT_ALERTS);
+  const file = recorded.writeTest(join(cluster.directory, 'alerts'), firing, HOST_DEPENDENT_ALERTS);
   const { status, stdout, stderr } = spawnSync('promtool', ['test', 'rules', file], { encoding: 'utf8' });
   expect({ status, output: `${stdout}${stderr}` }).toEqual({ status: 0, output: expect.stringContaining('SUCCESS') as string });
 }

@@ -57,7 +57,7 @@ withPrometheus(
   async () => {
     await withCluster({ name: 'dashboard' }, async (cluster) => {
       const targets = cluster.ids.map((id) => new URL(cluster.httpUrl(id, '/')).host);
-      const prometheus = await PrometheusServer.start(join(cluster.folder, 'prometheus'), targets);
+      const prometheus = await PrometheusServer.start(join(cluster.directory, 'prometheus'), targets);
       try {
         const unary = new UnaryClient(cluster.endpoint(1));
         await unary.create('/load');

@@ -21,7 +21,9 @@ function restrictedCluster() {
     {
       takesTokens: true,
       password: (password, hash, _address, done) =>
-        done(hashOf(decodeUtf8(password) ?? '') === hash ? { type: 'valid', verified: null } : { type: 'refused', reason: 'wrong password' }),
+        done(
+          hashOf(decodeUtf8(password) ?? '') === hash ? { type: 'valid', verified: null } : { type: 'refused', reason: 'wrong password' },
+        ),
       token: (token, _address, done) =>
         done({ type: 'valid', verified: { identities: ['oidc:ann'], expiresAtMs: 1_700_000_000_000 + Number(decodeUtf8(token)) } }),
     },

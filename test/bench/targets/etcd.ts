@@ -37,7 +37,7 @@ export const etcd: Target = {
     const ports = await freePorts(2 * all.length);
     const urlOf = (server: number, which: 0 | 1): string =>
       `${tls === undefined ? 'http' : 'https'}://${hostOf(options, server).address}:${ports[2 * server + which]}`;
-    const homeOf = (server: number): string => join(options.folder, String(server + 1));
+    const homeOf = (server: number): string => join(options.directory, String(server + 1));
     const members = all.map((server) => `m${server}=${urlOf(server, 1)}`).join(',');
     const snapshots = options.snapshotEvery === undefined ? [] : ['--snapshot-count', String(options.snapshotEvery)];
     const commands = all.map((server) => {

@@ -40,15 +40,15 @@ function groveBy(name: TargetName, program = REPLICA_PROGRAM): Target {
     missing: whyNotRunnable,
 
     async start(options) {
-      const { folder, profileDirectory, shim, snapshotEvery, tls, servers = SERVERS.length } = options;
+      const { directory, profileDirectory, shim, snapshotEvery, tls, servers = SERVERS.length } = options;
       const flags = { ...options.flags, ...(tls === undefined ? {} : tlsFlags(tls)) };
       const ports = protocol === 'grove' ? [] : await freePorts(SERVERS.length);
       const portOf = (id: number): Record<string, string> =>
         protocol === 'grove' ? {} : { GROVE_ZOOKEEPER: 'true', GROVE_ZOOKEEPER_PORT: String(ports[id - 1]) };
-      const turns = join(folder, 'turns');
+      const turns = join(directory, 'turns');
       const cluster = await GroveCluster.start({
         name: 'bench',
-        folder,
+        directory,
         program,
         replicas: servers,
         nodeArgs: [

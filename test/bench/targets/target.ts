@@ -55,7 +55,7 @@ export interface TlsFiles {
 
 export interface TargetOptions {
   /** An empty directory for the servers' data and logs. */
-  readonly folder: string;
+  readonly directory: string;
   /** Output directory for the servers' V8 profiles (Grove only). */
   readonly profileDirectory?: string | undefined;
   /** The host of each server. By default, all servers listen on the loopback address. */

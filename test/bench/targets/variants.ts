@@ -13,8 +13,8 @@ export function withTls(name: TargetName, target: Target): Target {
     missing: () =>
       spawnSync('openssl', ['version']).status === 0 ? target.missing() : 'openssl was not found in PATH: run apt-get install openssl',
     async start(options) {
-      const { folder } = options;
-      const tls = { cert: join(folder, 'cert.pem'), key: join(folder, 'key.pem'), both: join(folder, 'both.pem') };
+      const { directory } = options;
+      const tls = { cert: join(directory, 'cert.pem'), key: join(directory, 'key.pem'), both: join(directory, 'both.pem') };
       const request = 'req -x509 -newkey rsa:2048 -nodes -days 90 -subj /CN=bench -addext subjectAltName=IP:127.0.0.1,DNS:localhost';
       execFileSync('openssl', [...request.split(' '), '-keyout', tls.key, '-out', tls.cert], { stdio: 'pipe' });
       const ca = readFileSync(tls.cert, 'utf8');

@@ -30,7 +30,7 @@ export const zookeeper: Target = {
     const all = Array.from({ length: options.servers ?? SERVERS.length }, (_, server) => server);
     const ports = await freePorts(4 * all.length);
     const portOf = (server: number, which: 0 | 1 | 2 | 3): string => String(ports[4 * server + which]);
-    const homeOf = (server: number): string => join(options.folder, String(server + 1));
+    const homeOf = (server: number): string => join(options.directory, String(server + 1));
     const addressOf = (server: number): string => hostOf(options, server).address;
     const ensemble = all.map((server) => `server.${server + 1}=${addressOf(server)}:${portOf(server, 1)}:${portOf(server, 2)}`);
     const commands = all.map((server) => {

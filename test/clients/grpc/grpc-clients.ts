@@ -53,9 +53,9 @@ function h2spec(): Prepared {
   return {
     run: async () => {
       const cluster = await GroveCluster.start({ name: 'h2spec', replicas: 1 });
-      const report = join(cluster.folder, 'h2spec.xml');
+      const report = join(cluster.directory, 'h2spec.xml');
       const [host = '', port = ''] = cluster.endpoint(1).split(':');
-      const { output } = await runProgram({ file: join(kept.folder, 'h2spec'), args: ['-h', host, '-p', port, '-j', report] });
+      const { output } = await runProgram({ file: join(kept.directory, 'h2spec'), args: ['-h', host, '-p', port, '-j', report] });
       const results = resultsOf(readFileSync(report, 'utf8'));
       await cluster.close();
       const failed = results.filter(({ hasFailed }) => hasFailed).map(({ title }) => title);
@@ -91,7 +91,7 @@ function goProgram(name: string): ReturnType<typeof cachedBuild> {
 function interopGo(): Prepared {
   const kept = goProgram('interop');
   if ('missing' in kept) return kept;
-  return { run: () => interop((port) => [{ file: join(kept.folder, 'interop'), args: [`127.0.0.1:${port}`, ...cases] }]) };
+  return { run: () => interop((port) => [{ file: join(kept.directory, 'interop'), args: [`127.0.0.1:${port}`, ...cases] }]) };
 }
 
 function interopJava(): Prepared {
@@ -99,7 +99,7 @@ function interopJava(): Prepared {
   const fetch = ['-q', '-B', '-f', pom, 'dependency:copy-dependencies', '-DincludeScope=runtime'];
   const kept = cachedBuild('grpc-java-interop', [pom], (directory) => runBuildCommand('mvn', [...fetch, `-DoutputDirectory=${directory}`]));
   if ('missing' in kept) return { missing: `${kept.missing} (apt-get install maven)` };
-  const client = ['-XX:TieredStopAtLevel=1', '-cp', join(kept.folder, '*'), 'io.grpc.testing.integration.TestServiceClient'];
+  const client = ['-XX:TieredStopAtLevel=1', '-cp', join(kept.directory, '*'), 'io.grpc.testing.integration.TestServiceClient'];
   // Only the Java client can send a gzip-compressed request.
   const all = [...cases, 'client_compressed_unary_noprobe'];
   const args = (port: number, name: string): string[] => [
@@ -127,7 +127,7 @@ async function interop(programs: (port: number) => readonly Program[]): Promise<
 
 function restartsGo(): Prepared {
   const kept = goProgram('restarts');
-  return 'missing' in kept ? kept : { run: () => restarts(join(kept.folder, 'restarts'), []) };
+  return 'missing' in kept ? kept : { run: () => restarts(join(kept.directory, 'restarts'), []) };
 }
 
 function restartsPython(): Prepared {

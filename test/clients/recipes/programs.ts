@@ -39,7 +39,7 @@ function pythonPrograms(): Programs | { readonly missing: string } {
   const program = (name: string): Runnable => ({
     file: found.python,
     args: [join(HERE, 'python', name)],
-    env: { PYTHONPATH: kept.folder, PYTHONDONTWRITEBYTECODE: '1' },
+    env: { PYTHONPATH: kept.directory, PYTHONDONTWRITEBYTECODE: '1' },
   });
   return { lockWorker: program('lock_worker.py'), service: program('service.py'), config: program('config.py') };
 }
@@ -72,7 +72,7 @@ export function curatorWorker(): Runnable | { readonly missing: string } {
     runBuildCommand('javac', ['-nowarn', '-d', directory, '-cp', found.classPath, source]),
   );
   if ('missing' in classes) return classes;
-  const classPath = `${classes.folder}:${found.classPath}`;
+  const classPath = `${classes.directory}:${found.classPath}`;
   return { file: 'java', args: ['-XX:TieredStopAtLevel=1', '-cp', classPath, 'CuratorWorker'], env: {} };
 }
 
@@ -96,7 +96,7 @@ function goPrograms(): Programs | { readonly missing: string } {
     );
   });
   if ('missing' in kept) return kept;
-  const program = (name: string): Runnable => ({ file: join(kept.folder, name), args: [], env: {} });
+  const program = (name: string): Runnable => ({ file: join(kept.directory, name), args: [], env: {} });
   return { lockWorker: program('lockworker'), service: program('service'), config: program('config') };
 }
 

@@ -87,7 +87,7 @@ function javaProgram(name: string, mainClass: string): ReturnType<ForeignClient[
   if ('missing' in classes) return classes;
   return runs((endpoints) => ({
     file: 'java',
-    args: [SHORT_LIVED, '-cp', `${classes.folder}:${found.classPath}`, mainClass, endpoints.join(',')],
+    args: [SHORT_LIVED, '-cp', `${classes.directory}:${found.classPath}`, mainClass, endpoints.join(',')],
   }));
 }
 
@@ -96,8 +96,8 @@ function kafka(isSecured: boolean): ReturnType<ForeignClient['prepare']> {
   if ('missing' in found) return found;
   const classes = compiled('kafka-messages', join(KAFKA_DIRECTORY, 'kafka-messages.java'), found.classPath);
   if ('missing' in classes) return classes;
-  if (isSecured) return { run: () => securedKafkaMessages(`${classes.folder}:${found.classPath}`) };
-  return { run: (endpoints, cluster) => kafkaMessages(`${classes.folder}:${found.classPath}`, endpoints, cluster ?? null) };
+  if (isSecured) return { run: () => securedKafkaMessages(`${classes.directory}:${found.classPath}`) };
+  return { run: (endpoints, cluster) => kafkaMessages(`${classes.directory}:${found.classPath}`, endpoints, cluster ?? null) };
 }
 
 /** Compiles a Java program and returns its class directory. */
@@ -118,7 +118,7 @@ function nodeClient(): ReturnType<ForeignClient['prepare']> {
   return runs((endpoints) => ({
     file: process.execPath,
     args: [join(HERE, 'node', 'recipes.cjs'), endpoints.join(',')],
-    env: { NODE_PATH: join(kept.folder, 'node_modules') },
+    env: { NODE_PATH: join(kept.directory, 'node_modules') },
   }));
 }
 
@@ -129,7 +129,7 @@ function goClient(): ReturnType<ForeignClient['prepare']> {
     runBuildCommand('go', ['build', '-o', join(directory, 'recipes'), '.'], source),
   );
   if ('missing' in kept) return { missing: `${kept.missing} (apt-get install golang)` };
-  return runs((endpoints) => ({ file: join(kept.folder, 'recipes'), args: [endpoints.join(',')] }));
+  return runs((endpoints) => ({ file: join(kept.directory, 'recipes'), args: [endpoints.join(',')] }));
 }
 
 function runs(program: (endpoints: readonly string[]) => Program): ReturnType<ForeignClient['prepare']> {

@@ -1,7 +1,7 @@
 import { runProgram } from './run-program';
 
 /** ZooKeeper CLI commands and the deterministic parts of their expected output. */
-const COMMANDS: readonly (readonly [command: string, ...says: readonly RegExp[]])[] = [
+const COMMANDS: readonly (readonly [command: string, ...patterns: readonly RegExp[]])[] = [
   ['create ROOT', /^Created ROOT$/],
   ['create ROOT/n one', /^Created ROOT\/n$/],
   ['create -s -e ROOT/n/s- two', /^Created ROOT\/n\/s-0000000000$/],
@@ -79,8 +79,8 @@ export async function shellSession(classPath: string, endpoint: string): Promise
   const events = [...output.matchAll(/type:(Node\w+) path:(\S+)/g)].map(([, type, path]) => `${type} ${path}`);
   const lines = output.split('\n').map((line) => line.trim());
   let from = 0;
-  for (const [command, ...says] of COMMANDS) {
-    for (const pattern of says) {
+  for (const [command, ...patterns] of COMMANDS) {
+    for (const pattern of patterns) {
       const expectedPattern = new RegExp(named(pattern.source));
       const found = lines.findIndex((line, at) => at >= from && expectedPattern.test(line));
       if (found < 0) throw new Error(`'${named(command)}' did not print ${expectedPattern}; full output:\n${output}`);

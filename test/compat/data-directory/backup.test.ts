@@ -21,7 +21,7 @@ function restorable({ znodes }: Listing, root: string): unknown {
 describe('a backup written by release 1326590', () => {
   test('can be inspected, and its subtrees restored into a new cluster', async () => {
     const { cluster, state } = await openRecording('1326590', 'backup.br', 1);
-    const file = join(cluster.folder, BACKUP_FILE);
+    const file = join(cluster.directory, BACKUP_FILE);
     await start(cluster);
     const run = (...args: readonly string[]): ReturnType<typeof grove> => grove(cluster.endpoints(), ...AS_SUPERUSER, ...args);
 
@@ -38,7 +38,7 @@ describe('a backup written by release 1326590', () => {
 
   test('recovers a cluster with its znodes, quotas and access policy', async () => {
     const { cluster, state } = await openRecording('1326590', 'backup.br', 1);
-    expect(await recover(cluster, 1, '--from', join(cluster.folder, BACKUP_FILE))).toMatchObject({ code: 0 });
+    expect(await recover(cluster, 1, '--from', join(cluster.directory, BACKUP_FILE))).toMatchObject({ code: 0 });
     await start(cluster);
     const recovered = await listAll(await connectAs(cluster, SUPERUSER_AUTH));
     expect(persistentContents(recovered)).toEqual(persistentContents(state.listing));

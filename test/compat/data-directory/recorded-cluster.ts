@@ -48,7 +48,7 @@ export async function openRecording(
     }),
   });
   opened.push(cluster);
-  writeDirectory(files, cluster.folder);
+  writeDirectory(files, cluster.directory);
   return { cluster, state };
 }
 

@@ -25,7 +25,7 @@ const CHANGES = 330;
 async function saveBackup(commit: string, cluster: GroveCluster): Promise<Uint8Array> {
   // eslint-disable-next-line @typescript-eslint/no-require-imports -- a program of its own, unpacked when it is needed
   const { run } = require(releasedProgram(commit, ReleasedFile.command)) as typeof CommandPackage;
-  const file = join(cluster.folder, BACKUP_FILE);
+  const file = join(cluster.directory, BACKUP_FILE);
   const code = await run(
     ['snapshot', 'save', file],
     { GROVE_ENDPOINTS: cluster.endpoints().join(','), GROVE_AUTH: `digest:${SUPERUSER.user}:${SUPERUSER.password}` },

@@ -31,7 +31,7 @@ const STATUS_MS = 2_000;
 export interface ClusterOptions {
   readonly family: Family;
   readonly namespace: string;
-  readonly folder: string;
+  readonly directory: string;
   /** DNS cache lifetime. Many clusters configure CoreDNS to cache for 30 s. */
   readonly namesKeptMs: number;
 }
@@ -138,14 +138,14 @@ export class FakeKubernetes {
 
   /** Returns sandbox options for a client pod in the same namespace. */
   sandboxOf(hostname: string): SandboxOptions {
-    const { namespace, folder } = this.options;
+    const { namespace, directory } = this.options;
     return {
       hostname,
       fullName: hostname,
       namespace,
       mounts: [],
       emptied: [],
-      folder: join(folder, 'files', hostname),
+      directory: join(directory, 'files', hostname),
     };
   }
 
@@ -193,7 +193,7 @@ export class FakeKubernetes {
     while (taken.has(`node-${number}`) || this.cordoned.has(`node-${number}`)) number++;
     if (container === undefined) return;
     const [{ hostname, dnsName, env } = { hostname: '', dnsName: '', env: {} }] = podsOf(statefulSet, ordinal + 1).slice(-1);
-    const { namespace, folder } = this.options;
+    const { namespace, directory } = this.options;
     const volumes = (spec?.volumeClaimTemplates ?? []).map(({ metadata }) => {
       const claim = metadata?.name ?? '';
       const from = join(this.volumesOf(hostname), claim);
@@ -214,7 +214,7 @@ export class FakeKubernetes {
       graceMs: (template?.terminationGracePeriodSeconds ?? 30) * 1_000,
       revision: this.revision,
       node: `node-${number}`,
-      logFile: join(folder, 'logs', `${hostname}.log`),
+      logFile: join(directory, 'logs', `${hostname}.log`),
     });
     this.pods.set(ordinal, pod);
     void pod.gone.then(() => {
@@ -227,7 +227,7 @@ export class FakeKubernetes {
   }
 
   private volumesOf(hostname: string): string {
-    return join(this.options.folder, 'volumes', hostname);
+    return join(this.options.directory, 'volumes', hostname);
   }
 
   private mayEvict(pod: Pod): boolean {

@@ -19,7 +19,7 @@ export interface SandboxOptions {
   /** Directories to cover with an empty tmpfs before mounting. */
   readonly emptied: readonly string[];
   /** Directory for the files that the kubelet generates. */
-  readonly folder: string;
+  readonly directory: string;
 }
 
 /** Emulates the pause container: prints a line after setup, then runs until standard input closes. */
@@ -51,12 +51,12 @@ export class Sandbox {
     readonly address: string,
   ) {}
 
-  static async make(bridge: Bridge, { hostname, fullName, namespace, mounts, emptied, folder }: SandboxOptions): Promise<Sandbox> {
+  static async make(bridge: Bridge, { hostname, fullName, namespace, mounts, emptied, directory }: SandboxOptions): Promise<Sandbox> {
     const address = bridge.newAddress();
-    mkdirSync(folder, { recursive: true });
+    mkdirSync(directory, { recursive: true });
     const file = (name: string, text: string): Mount => {
-      writeFileSync(join(folder, name), text);
-      return { from: join(folder, name), to: `/etc/${name}` };
+      writeFileSync(join(directory, name), text);
+      return { from: join(directory, name), to: `/etc/${name}` };
     };
     const domain = 'svc.cluster.local';
     const files = [

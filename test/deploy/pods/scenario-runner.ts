@@ -53,7 +53,7 @@ export function testScenarios(
 
     beforeAll(async () => {
       await buildPrograms(directory);
-      const plan: Plan = { family: 'IPv4', namespace: 'default', namesKeptMs: 0, ...circumstances, folder: directory, scenarios: names };
+      const plan: Plan = { family: 'IPv4', namespace: 'default', namesKeptMs: 0, ...circumstances, directory, scenarios: names };
       program = fork(join(directory, 'main.js'), [JSON.stringify(plan)], {
         execPath: 'unshare',
         execArgv: ['--net', process.execPath],

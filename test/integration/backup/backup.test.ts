@@ -23,7 +23,7 @@ interface Ran {
 test('restores a deleted subtree from a backup saved under load', async () => {
   await withCluster({ name: 'backup', flags: { 'superuser-digest': SUPERUSER } }, async (cluster) => {
     const endpoints = cluster.endpoints();
-    const file = join(cluster.folder, 'saved.backup');
+    const file = join(cluster.directory, 'saved.backup');
     const snapshot = (...args: readonly string[]): Promise<Ran> =>
       grove(['snapshot', ...args], { GROVE_ENDPOINTS: endpoints.join(','), GROVE_AUTH: `digest:${PASSWORD}` });
     const client = await connect({ endpoints, auth: [{ scheme: 'digest', credential: PASSWORD }] });
@@ -62,7 +62,7 @@ test('restores a deleted subtree from a backup saved under load', async () => {
       code: 1,
       err: expect.stringContaining('NOAUTH') as string,
     });
-    expect(readdirSync(cluster.folder).filter((name) => name.startsWith('saved'))).toEqual(['saved.backup']);
+    expect(readdirSync(cluster.directory).filter((name) => name.startsWith('saved'))).toEqual(['saved.backup']);
     await Promise.all([client.close(), worker.close()]);
   });
 }, 90_000);

@@ -142,7 +142,7 @@ test('a backup bootstraps a new cluster without affecting the old cluster, which
     const client = await connect({ endpoints: old.endpoints() });
     await client.create('/kept', 'data');
     await client.create('/mine', 'x', { ephemeral: true });
-    const backup = join(old.folder, 'saved.backup');
+    const backup = join(old.directory, 'saved.backup');
     await grove(['snapshot', 'save', backup, '--endpoints', old.endpoints().join(','), '--auth', 'digest:super:secret']);
     const { stat } = await client.create('/later', 'data');
 

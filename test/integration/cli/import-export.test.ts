@@ -12,7 +12,7 @@ const FILES_PER_DIRECTORY = 10;
 describe('grove import and grove export', () => {
   test('a directory tree round-trips byte for byte while a replica and the leader are killed', async () => {
     await withCluster({ name: 'import-export' }, async (cluster) => {
-      const source = join(cluster.folder, 'source');
+      const source = join(cluster.directory, 'source');
       makeTree(source);
       const before = (await cluster.status(1)).znodes;
       const leader = await cluster.leader();
@@ -30,7 +30,7 @@ describe('grove import and grove export', () => {
       expect(await importing).toEqual({ code: 0, errors: '' });
       await cluster.waitSameDigest();
 
-      const out = join(cluster.folder, 'out');
+      const out = join(cluster.directory, 'out');
       expect(await grove(['--endpoints', cluster.endpoint(2), 'export', '/tree', out])).toEqual({ code: 0, errors: '' });
       const exported = contentsOf(out);
       expect(exported.size).toBe(contentsOf(source).size);

@@ -46,7 +46,7 @@ const linesOf = (file: string): string[] => (existsSync(file) ? readFileSync(fil
 
 test('grove lock serializes commands, gives them increasing fencing tokens, and exits with their exit code', async () => {
   await withCluster({ name: 'lock-commands', replicas: 1 }, async (cluster) => {
-    const log = join(cluster.folder, 'log');
+    const log = join(cluster.directory, 'log');
     const script = `echo "in $GROVE_LOCK_TOKEN" >> ${log}; sleep 0.1; echo "out $GROVE_LOCK_TOKEN" >> ${log}`;
     const all = await Promise.all([1, 2, 3, 4].map(() => grove(cluster, 'lock', '/locks/a', '--', 'sh', '-c', script).ended));
     expect(all.map(({ code }) => code)).toEqual([0, 0, 0, 0]);
@@ -70,7 +70,7 @@ test('grove lock serializes commands, gives them increasing fencing tokens, and 
 
 test('a failed lock attempt names the holder, and Ctrl-C releases the lock to the next waiter immediately', async () => {
   await withCluster({ name: 'lock-waits', replicas: 1 }, async (cluster) => {
-    const log = join(cluster.folder, 'log');
+    const log = join(cluster.directory, 'log');
     const holder = grove(cluster, 'lock', '/locks/a', '--name', 'first', '--', 'sh', '-c', `echo in >> ${log}; exec sleep 60`);
     await until('the first command holds the lock', WAIT_MS, () => linesOf(log).includes('in'));
     const refused = await grove(cluster, 'lock', '/locks/a', '--wait', '0', '--', 'true').ended;
@@ -104,7 +104,7 @@ test('a command is terminated if the session that holds its lock is lost, and gr
       flags: { 'session-timeout-min-ms': 1_000, 'session-timeout-default-ms': 2_000, 'session-timeout-max-ms': 2_000 },
     },
     async (cluster) => {
-      const log = join(cluster.folder, 'log');
+      const log = join(cluster.directory, 'log');
       const script = (name: string): string[] => ['sh', '-c', `echo ${name} $$ >> ${log}; sleep 60; echo never >> ${log}`];
       const runsOf = (name: string): number => linesOf(log).filter((line) => line.startsWith(`${name} `)).length;
       const leader = grove(cluster, 'elect', '/leader', '--', ...script('leader'));

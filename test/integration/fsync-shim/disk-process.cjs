@@ -12,7 +12,7 @@ const fs = require('node:fs');
 const path = require('node:path');
 const rocksdb = require('rocksdb');
 
-const [folder, only] = process.argv.slice(2);
+const [directory, only] = process.argv.slice(2);
 const print = (text) => fs.writeSync(1, `${text}\n`);
 const fail = (error) => {
   print(`error ${error.message}`);
@@ -22,7 +22,7 @@ const fail = (error) => {
 /** The size of each record, which equals the maximum size of a replica's journal record, and the number of record slots in the file. */
 const SLOT_BYTES = 16384;
 const SLOTS = 4;
-const pages = fs.openSync(path.join(folder, 'pages'), fs.constants.O_RDWR | fs.constants.O_CREAT | fs.constants.O_DSYNC);
+const pages = fs.openSync(path.join(directory, 'pages'), fs.constants.O_RDWR | fs.constants.O_CREAT | fs.constants.O_DSYNC);
 
 /**
  * Writes record `n` to its slot. The record's number is at both ends of the slot, so that the test can detect a partially restored record.
@@ -45,10 +45,10 @@ if (only === 'pages') {
   return next(1);
 }
 
-const db = rocksdb(path.join(folder, 'db'));
+const db = rocksdb(path.join(directory, 'db'));
 db.open({}, (openError) => {
   if (openError) return fail(openError);
-  fs.open(path.join(folder, 'slots'), 'w+', (slotError, slots) => {
+  fs.open(path.join(directory, 'slots'), 'w+', (slotError, slots) => {
     if (slotError) return fail(slotError);
     fs.ftruncateSync(slots, 4096);
     fs.fsyncSync(slots);

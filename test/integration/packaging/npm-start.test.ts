@@ -16,7 +16,7 @@ class LocalCluster {
 
   private constructor(
     readonly basePort: number,
-    readonly folder: string,
+    readonly directory: string,
     readonly replicas: number,
   ) {}
 
@@ -34,7 +34,7 @@ class LocalCluster {
       '--replicas',
       String(this.replicas),
       '--data',
-      this.folder,
+      this.directory,
       '--base-port',
       String(this.basePort),
       '--console-port',
@@ -80,7 +80,7 @@ class LocalCluster {
 
   async close(): Promise<void> {
     if (this.child !== null && this.child.exitCode === null && this.child.signalCode === null) await this.stop();
-    rmSync(this.folder, { recursive: true, force: true });
+    rmSync(this.directory, { recursive: true, force: true });
   }
 }
 
@@ -148,13 +148,13 @@ describe('npm start', () => {
     cluster.start();
     await cluster.ready();
     await cluster.stop();
-    const { folder, basePort } = cluster;
-    const other = spawnSync(process.execPath, [program, '--no-setup', '--data', folder, '--base-port', String(basePort + 100)], {
+    const { directory, basePort } = cluster;
+    const other = spawnSync(process.execPath, [program, '--no-setup', '--data', directory, '--base-port', String(basePort + 100)], {
       encoding: 'utf8',
     });
     expect({ status: other.status, error: other.stderr }).toEqual({
       status: 1,
-      error: `grove: ${folder} contains a 1-replica cluster with base port ${basePort}: use --replicas 1 --base-port ${basePort}, a different --data directory, or --fresh.\n`,
+      error: `grove: ${directory} contains a 1-replica cluster with base port ${basePort}: use --replicas 1 --base-port ${basePort}, a different --data directory, or --fresh.\n`,
     });
     const wrong = spawnSync(process.execPath, [program, '--replicas', 'many'], { encoding: 'utf8' });
     expect({ status: wrong.status, error: wrong.stderr }).toEqual({
@@ -170,7 +170,7 @@ describe('npm start', () => {
     const client = cluster.client(1);
     await client.create('/gone');
     client.close();
-    const foreign = join(cluster.folder, 'notes.txt');
+    const foreign = join(cluster.directory, 'notes.txt');
     spawnSync('touch', [foreign]);
     await cluster.stop();
     cluster.start('--fresh');

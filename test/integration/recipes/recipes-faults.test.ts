@@ -62,7 +62,7 @@ test(
       const endpoints = cluster.endpoints();
       const grove = await connectRecipes({ endpoints });
       for (const key of KEYS) await grove.client.create(`/f/config/${key}`, '0', { parents: true });
-      const logs = NAMES.map((name) => join(cluster.folder, `worker-${name}.log`));
+      const logs = NAMES.map((name) => join(cluster.directory, `worker-${name}.log`));
       const workers = NAMES.map(
         (name, at) =>
           new ServerProcess({

@@ -18,7 +18,7 @@ test(
     await withCluster({ name: 'recipes-holder', replicas: 1, flags: { 'session-timeout-min-ms': 200 } }, async (cluster) => {
       const endpoints = cluster.endpoints();
       const next = await connectRecipes({ endpoints });
-      const logFile = join(cluster.folder, 'holder.log');
+      const logFile = join(cluster.directory, 'holder.log');
       const holder = new ServerProcess({
         name: 'the holder',
         file: process.execPath,

@@ -8,13 +8,13 @@ import { withCluster } from '../../cluster/with-cluster';
 test('S66: a lock holder suspended beyond its session timeout never works concurrently with the next holder', async () => {
   await withCluster({ name: 'stopped-client', replicas: 1 }, async (cluster) => {
     const endpoints = cluster.endpoints();
-    const file = join(cluster.folder, 'states');
+    const file = join(cluster.directory, 'states');
     const states = (): string[] => (existsSync(file) ? readFileSync(file, 'utf8').trimEnd().split('\n') : []);
     const holder = new ServerProcess({
       name: 'the lock holder',
       file: process.execPath,
       args: [join(__dirname, 'lock-holder.cjs'), endpoints.join(','), file],
-      logFile: join(cluster.folder, 'lock-holder.log'),
+      logFile: join(cluster.directory, 'lock-holder.log'),
     });
     const next = await connect({ endpoints });
     try {

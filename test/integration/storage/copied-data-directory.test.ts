@@ -10,10 +10,10 @@ const WAIT_MS = 30_000;
 
 /** Simulates an operator testing a file-level backup: copies the data directories of running replicas into a cluster on other ports. */
 async function copyOf(cluster: GroveCluster, ids: readonly number[]): Promise<GroveCluster> {
-  const directory = join(cluster.folder, `copy-${ids.join('')}`);
+  const directory = join(cluster.directory, `copy-${ids.join('')}`);
   mkdirSync(directory);
   for (const id of ids) cpSync(cluster.dataDirectory(id), join(directory, `replica-${id}`), { recursive: true });
-  return GroveCluster.make({ name: 'copy', folder: directory });
+  return GroveCluster.make({ name: 'copy', directory });
 }
 
 test('S61: replicas started from copies of live data directories log the cause and exit, and the cluster keeps serving, even with one replica down', async () => {
@@ -67,7 +67,7 @@ test('S61: a voter restored from an older copy of its data directory detects the
   await withCluster({ name: 'older-folder' }, async (cluster) => {
     const leader = await cluster.leader();
     const voter = await cluster.follower();
-    const backup = join(cluster.folder, 'backup');
+    const backup = join(cluster.directory, 'backup');
     const client = new UnaryClient(cluster.endpoint(leader));
     await client.create('/first');
     cpSync(cluster.dataDirectory(voter), backup, { recursive: true });

@@ -14,7 +14,7 @@ where(
   async () => {
     if (!('classPath' in found)) return;
     await withCluster({ name: 'zookeeper-counters', replicas: 1 }, async (cluster) => {
-      const server = await ZooKeeperServer.start(join(cluster.folder, 'zookeeper'), found.classPath);
+      const server = await ZooKeeperServer.start(join(cluster.directory, 'zookeeper'), found.classPath);
       const client = await connect({ endpoints: cluster.endpoints() });
       try {
         await client.create('/queue', '');

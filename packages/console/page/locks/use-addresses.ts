@@ -22,9 +22,9 @@ export function useAddresses(path: string, queue: Queue | null): ReadonlyMap<num
       if (ids.length === 0 || (!isDue && ids.every((id) => lastQuery.current.ids.has(id)))) return;
       lastQuery.current = { ids: new Set(ids), atMs: Date.now() };
       try {
-        await readSessions({ owningBelow: path }, signal, ({ sessions, isComplete, hasResponse: isTold }) => {
+        await readSessions({ owningBelow: path }, signal, ({ sessions, isComplete, hasResponse: hasResponded }) => {
           const found = [...sessions.values()].map(({ sessionId, address }) => [sessionId, address] as const);
-          if (isTold) setAddresses((before) => new Map([...(isComplete ? [] : before), ...found]));
+          if (hasResponded) setAddresses((before) => new Map([...(isComplete ? [] : before), ...found]));
         });
       } catch {
         // Ignore the error. The client addresses are optional, and the page still shows the lock holders without them.

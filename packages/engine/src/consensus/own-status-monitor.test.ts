@@ -15,7 +15,7 @@ function createMonitor(address: string | null = 'r1:7420') {
       fatal.push(reason);
     },
   });
-  return { own, fatal, said: warnings, clock };
+  return { own, fatal, warnings, clock };
 }
 
 test("S61 a copy of a running replica exits and names the original's address, unless a peer has accepted the copy", () => {
@@ -41,7 +41,7 @@ test('a replica with data from before a recovery exits, unless the reporting pee
   serving.clock.nowMs = 4_000;
   serving.own.onPeerReport(2, 'superseded');
   expect(serving.fatal).toEqual([]);
-  expect(serving.said).toEqual([expect.stringContaining('stop that peer and restart it with an empty data directory')]);
+  expect(serving.warnings).toEqual([expect.stringContaining('stop that peer and restart it with an empty data directory')]);
 });
 
 test('a replica with a rolled-back data directory exits on the first report and explains how to rejoin', () => {
@@ -52,16 +52,16 @@ test('a replica with a rolled-back data directory exits on the first report and 
 });
 
 test('a replica that stays unreachable logs one warning', () => {
-  const { own, said, fatal, clock } = createMonitor();
+  const { own, warnings, fatal, clock } = createMonitor();
   for (; clock.nowMs < 10_000; clock.nowMs += 1_000) own.onPeerReport(2, 'unreached');
-  expect([said.length, fatal.length]).toEqual([1, 0]);
-  expect(said[0]).toContain('grove member move');
+  expect([warnings.length, fatal.length]).toEqual([1, 0]);
+  expect(warnings[0]).toContain('grove member move');
 });
 
 test('a replica that has not joined a cluster logs no warning', () => {
-  const { own, said, fatal, clock } = createMonitor(null);
+  const { own, warnings, fatal, clock } = createMonitor(null);
   for (; clock.nowMs < 10_000; clock.nowMs += 1_000) own.onPeerReport(2, 'other');
-  expect([said, fatal]).toEqual([[], []]);
+  expect([warnings, fatal]).toEqual([[], []]);
   // The replica still exits if a peer reports that it is running on a copied data directory.
   own.onPeerReport(2, 'copy');
   expect(fatal).toHaveLength(1);

@@ -10,7 +10,7 @@ const CRASH_SIGNALS: readonly string[] = ['SIGABRT', 'SIGSEGV', 'SIGBUS', 'SIGIL
 const STDERR_CHARS_MAX = 500;
 
 interface Database {
-  readonly folder: string;
+  readonly directory: string;
   readonly settings: Readonly<Record<string, unknown>>;
 }
 
@@ -29,7 +29,7 @@ const { binding, databases } = JSON.parse(process.argv[1]);
 const opened = [];
 function probe(at) {
   if (at === databases.length) return end();
-  const database = (opened[at] = require(binding)(databases[at].folder));
+  const database = (opened[at] = require(binding)(databases[at].directory));
   database.open(databases[at].settings, (openError) => {
     if (openError) return at === 0 ? end() : probe(at + 1);
     const rows = database.iterator({ values: false, fillCache: false });
@@ -50,14 +50,14 @@ export async function probeForCrash(directory: string, use: StoreUse): Promise<s
   const settings = rocksDbSettings(directory, use);
   // As during startup, only the newest log segment is opened for writing.
   const segments = (use === 'log' ? listSegmentDatabases(directory) : []).map((segment, at, all) => ({
-    folder: segment,
+    directory: segment,
     settings: at === all.length - 1 ? settings : { ...settings, readOnly: true, createIfMissing: false },
   }));
-  const databases = [{ folder: directory, settings }, ...segments];
+  const databases = [{ directory, settings }, ...segments];
   if ((await crashInChild(databases)) === null) return null;
 
   const empty = join(directory, 'probe');
-  const crashWithoutData = await crashInChild([{ folder: empty, settings }]);
+  const crashWithoutData = await crashInChild([{ directory: empty, settings }]);
   rmSync(empty, { recursive: true, force: true });
   return crashWithoutData === null ? crashInChild(databases) : null;
 }

@@ -120,12 +120,12 @@ test('a new journal and its directory are synced before it is returned', async (
   const path = newPath();
   const sync = fs.fsync;
   jest.spyOn(fs, 'fsync').mockImplementation((fd: number, done: (error: Error | null) => void) => {
-    order.push(fs.fstatSync(fd).isDirectory() ? 'folder' : 'file');
+    order.push(fs.fstatSync(fd).isDirectory() ? 'directory' : 'file');
     synced.push(statSync(path).size);
     sync(fd, done);
   });
   const file = await open(path);
-  expect(order).toEqual(['file', 'folder']);
+  expect(order).toEqual(['file', 'directory']);
   expect(synced).toEqual([BYTES, BYTES]);
   await close(file);
 });

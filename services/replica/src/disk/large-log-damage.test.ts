@@ -167,7 +167,7 @@ async function restarted(volume: string, at: string): Promise<Verdict> {
     try {
       stores = await openStores(dataDir, () => undefined);
     } catch (error) {
-      expect({ at, said: String(error) }).toEqual({ at, said: expect.stringMatching(/\w{5}/) as string });
+      expect({ at, message: String(error) }).toEqual({ at, message: expect.stringMatching(/\w{5}/) as string });
       continue;
     }
     try {

@@ -63,7 +63,7 @@ export async function recoverCluster(
   const volume = new StagingDirectory(target);
   let zxid: number;
   try {
-    zxid = await withStores(volume.folder, output, (ports, done) => beginRecoveredCluster(configuration.engine, ports, state, done));
+    zxid = await withStores(volume.directory, output, (ports, done) => beginRecoveredCluster(configuration.engine, ports, state, done));
   } catch (error) {
     volume.discard();
     throw error;

@@ -21,24 +21,24 @@ export function listStores(directory: string): readonly string[] {
  * inside the data directory, because the data directory may be a mount point whose parent is not writable.
  */
 export class StagingDirectory {
-  readonly folder: string;
+  readonly directory: string;
 
   constructor(private readonly dataDir: string) {
-    this.folder = join(dataDir, 'recovering');
+    this.directory = join(dataDir, 'recovering');
     mkdirSync(dataDir, { recursive: true, mode: 0o700 });
     this.discard();
   }
 
   discard(): void {
-    rmSync(this.folder, { recursive: true, force: true });
+    rmSync(this.directory, { recursive: true, force: true });
   }
 
   /** Moves the staged stores into place. Returns the directory that now holds the previous stores, or null if there were none. */
   async install(): Promise<string | null> {
-    const { dataDir, folder } = this;
+    const { dataDir, directory } = this;
     const { uid, gid } = statSync(dataDir);
     // If running as root, give the files to the data directory's owner so that the replica can open them.
-    if (process.getuid?.() === 0) chownAll(folder, uid, gid);
+    if (process.getuid?.() === 0) chownAll(directory, uid, gid);
     const before = listStores(dataDir);
     const kept = join(dataDir, `before-recovery-${new Date().toISOString().replaceAll(/[:.]/g, '-')}`);
     if (before.length > 0) {
@@ -46,7 +46,7 @@ export class StagingDirectory {
       if (process.getuid?.() === 0) chownSync(kept, uid, gid);
     }
     for (const name of before) renameSync(join(dataDir, name), join(kept, name));
-    for (const name of [...listStores(folder)].reverse()) renameSync(join(folder, name), join(dataDir, name));
+    for (const name of [...listStores(directory)].reverse()) renameSync(join(directory, name), join(dataDir, name));
     this.discard();
     await new Promise<void>((done, fail) => {
       syncDirectory(dataDir, (error) => {
