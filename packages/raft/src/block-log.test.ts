@@ -102,6 +102,6 @@ describe('PersistQueue', () => {
   });
 
   it('rejects a confirmation for a token that was never issued', () => {
-    expect(() => new PersistQueue(0).confirm(0, 1)).toThrow(/token 1/);
+    expect(() => new PersistQueue(0).confirm(0, 1)).toThrow(/disk write 1 was confirmed/);
   });
 });

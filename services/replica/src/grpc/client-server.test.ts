@@ -489,6 +489,7 @@ describe('client server', () => {
       unknown.cancel();
     });
 
+    // The reflection thread runs at a low priority, so it needs several seconds to load while other tests use every core.
     test('reflection lists the services', async () => {
       const definition = loadSync(require.resolve('@grpc/reflection/build/proto/grpc/reflection/v1/reflection.proto'), { keepCase: true });
       const loaded = loadPackageDefinition(definition) as unknown as {
@@ -518,6 +519,6 @@ describe('client server', () => {
       expect(names).toEqual(
         expect.arrayContaining(['grove.v1.CoordinationService', 'grove.v1.MaintenanceService', 'grpc.health.v1.Health']),
       );
-    });
+    }, 30_000);
   });
 });
