@@ -45,7 +45,10 @@ export class Recipes implements AsyncDisposable {
     return this.sessions.onEvent(listener);
   }
 
-  /** Closes the session, which releases all locks, permits and leaderships and removes all service registrations. */
+  /**
+   * Closes the session, which releases all locks, permits and leaderships and removes all service registrations. If the cluster is
+   * unreachable, resolves after 5 s; the cluster then releases everything when the session expires.
+   */
   close(): Promise<void> {
     return this.sessions.close();
   }

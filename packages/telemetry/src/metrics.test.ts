@@ -70,6 +70,16 @@ describe('metrics', () => {
     expect(text).toContain('grove_fsync_seconds_bucket{le="0.001"} 1\n');
   });
 
+  test.each(['grove_disk_free_bytes', 'grove_disk_reserve_bytes', 'grove_memory_max_bytes'])(
+    '%s is NaN during startup, because 0 has a meaning',
+    async (name) => {
+      const metrics = createMetrics(() => null);
+      const text = await metrics.registry.metrics();
+      metrics.stop();
+      expect(text).toMatch(new RegExp(`^${name} NaN$`, 'im'));
+    },
+  );
+
   test('gauges are read on each scrape and are 0 until the replica has a state', async () => {
     let state: ReplicaGauges | null = null;
     const metrics = createMetrics(() => state);

@@ -227,14 +227,14 @@ function peerCounter(name: string, help: string, registers: Registry[]): TallyCo
 
 /** Registers the gauges of the replica's state. They are computed only during a scrape. */
 function declareGauges(read: () => ReplicaGauges | null, registers: Registry[]): void {
-  const declare = (name: string, help: string, value: (gauges: ReplicaGauges) => number): void => {
+  const declare = (name: string, help: string, value: (gauges: ReplicaGauges) => number, whileStarting = 0): void => {
     const gauge: Gauge = new Gauge({
       name,
       help,
       registers,
       collect: () => {
         const gauges = read();
-        gauge.set(gauges === null ? 0 : value(gauges));
+        gauge.set(gauges === null ? whileStarting : value(gauges));
       },
     });
   };
@@ -260,11 +260,13 @@ function declareGauges(read: () => ReplicaGauges | null, registers: Registry[]):
     'grove_disk_free_bytes',
     'Free space on the file system that holds the log, in bytes. NaN if unknown.',
     (g) => g.diskFreeBytes ?? NaN,
+    NaN,
   );
   declare(
     'grove_disk_reserve_bytes',
-    'Free disk space threshold, in bytes, below which this replica reports that it is low on disk space. 0 if disk space is not monitored.',
+    'Free disk space threshold, in bytes, below which this replica reports that it is low on disk space. 0 if disk space is not monitored; NaN during startup.',
     (g) => g.diskReserveBytes,
+    NaN,
   );
   declare(
     'grove_disk_low',
@@ -274,8 +276,9 @@ function declareGauges(read: () => ReplicaGauges | null, registers: Registry[]):
   declare('grove_memory_bytes', 'Estimated memory used by data, caches, watches and pending requests, in bytes.', (g) => g.memoryBytes);
   declare(
     'grove_memory_max_bytes',
-    'Memory limit, in bytes. When estimated memory use reaches this limit, writes that increase the data size are refused. 0 means no limit.',
+    'Memory limit, in bytes. When estimated memory use reaches this limit, writes that increase the data size are refused. 0 means no limit; NaN during startup.',
     (g) => g.memoryMaxBytes,
+    NaN,
   );
   declare(
     'grove_watch_limit_reached',

@@ -252,6 +252,10 @@ describe('lifecycle', () => {
     expect(await status).toBe(0);
   });
 
+  test('the first log line reports the memory limit', () => {
+    expect(logger.lines[0]).toMatchObject({ message: 'starting', fields: { memoryMaxBytes: configuration().engine.memoryMaxBytes } });
+  });
+
   test('shutdown stops the engine and then closes all listeners', async () => {
     await replica.stop();
     expect(engine.current.stopped).toBe(true);

@@ -142,7 +142,8 @@ export class Replica {
   async start(): Promise<BoundPorts> {
     const { configuration, logger } = this;
     const { clusterName: cluster } = configuration.engine;
-    logger.log('info', 'starting', { version, pid: process.pid, cluster, dataDir: configuration.dataDir });
+    const { memoryMaxBytes } = configuration.engine;
+    logger.log('info', 'starting', { version, pid: process.pid, cluster, dataDir: configuration.dataDir, memoryMaxBytes });
     const limit = platformWarning(process.platform);
     if (limit !== null) logger.log('warn', limit);
     onContainedFault(({ message: reason, stack }, suppressed) =>

@@ -45,7 +45,7 @@ const hints: ReadonlyMap<number, string> = new Map([
   [ErrorCode.SESSIONEXPIRED, 'the cluster received no heartbeat within the session timeout; try again'],
   [ErrorCode.DATATOOLARGE, "the data exceeds the server's size limit, which is 1 MiB by default"],
   [ErrorCode.LISTTOOLONG, 'the znode has too many children for one response'],
-  [ErrorCode.THROTTLEDOP, 'the server is overloaded; try again shortly'],
+  [ErrorCode.THROTTLEDOP, 'try again when the server has capacity'],
   [ErrorCode.COMPACTED, 'the server no longer has the requested change history; read the current state again'],
 ]);
 
