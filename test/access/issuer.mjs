@@ -32,4 +32,6 @@ const server = createServer((request, response) => {
   rotate();
   process.send(`http://127.0.0.1:${server.address().port}`);
 });
+// Never close idle connections: a client that reuses one at that moment would get ECONNRESET.
+server.keepAliveTimeout = 0;
 process.once('disconnect', () => process.exit());

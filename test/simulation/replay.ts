@@ -108,7 +108,7 @@ export function replay(blocks: readonly DurableBlock[], reads: readonly RequestR
       acknowledgedSequence: entry.acknowledgedSequence,
       operation,
       refusalCode: entry.kind === EntryKind.noop ? entry.refusalCode : 0,
-      ...(authenticated !== undefined && { verified: authenticated }),
+      ...(authenticated !== undefined && { authenticated }),
       requestId,
       caller: entry.caller,
     });

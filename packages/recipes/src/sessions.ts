@@ -118,5 +118,5 @@ async function waitForZxid(client: GroveClient, zxid: number): Promise<void> {
 }
 
 function closedError(): GroveError {
-  return new GroveError(ErrorCode.SESSIONEXPIRED, '', 'close() has been called on this client');
+  return new GroveError(ErrorCode.SESSIONEXPIRED, '', 'this client has been closed');
 }

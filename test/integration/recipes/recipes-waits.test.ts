@@ -108,7 +108,7 @@ const waits: [string, Wait, string][] = [
       await grove.client.close();
       return () => Promise.all([grove.counter(path).value(), grove.close()]);
     },
-    'close() has been called on this client',
+    'this client has been closed',
   ],
 ];
 
@@ -151,7 +151,7 @@ describe('with the cluster up', () => {
     const open = jest.fn(() => Promise.reject(new api.GroveError(api.ErrorCode.CONNECTIONLOSS, '')));
     const closing: Recipes = new Recipes(new Sessions(await api.connect(replica), { open, sleep: () => closing.close() }));
     await closing.client.close();
-    await expect(closing.counter('/count').value()).rejects.toThrow('close() has been called on this client');
+    await expect(closing.counter('/count').value()).rejects.toThrow('this client has been closed');
     await new Promise(setImmediate);
     expect(open).toHaveBeenCalledTimes(1);
   });

@@ -52,7 +52,7 @@ export async function exportDirectory(
     return { files: progress.done, folders: folders.length, bytes };
   });
   terminal.progress('');
-  if (context.output === 'json') terminal.out(json({ path, directory, ...counts }));
+  if (context.output === 'json') terminal.out(json({ path, folder: directory, ...counts }));
   else terminal.out(`exported ${counts.files} files and ${counts.folders} directories (${counts.bytes} bytes) to ${directory}\n`);
 }
 
