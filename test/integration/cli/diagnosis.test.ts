@@ -146,8 +146,8 @@ test('during an upgrade, grove check lists the replicas that are too old for hea
       err: expect.stringContaining('could not list sessions from any replica') as string,
     });
     for (const [id, left] of [
-      [1, ['not-examined 2', 'not-examined 3']],
-      [2, ['not-examined 3']],
+      [1, ['versions-mixed', 'not-examined 2', 'not-examined 3']],
+      [2, ['versions-mixed', 'not-examined 3']],
       [3, ['level-not-raised']],
     ] as const) {
       await cluster.stopReplica(id);
