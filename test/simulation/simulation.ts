@@ -326,7 +326,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
     this.await(
       'P11',
       DIVERGENCE_MS_MAX,
-      () => divergence.hasExited,
+      () => divergence.isResolved,
       () => `replica ${replica.id} has diverged but is still serving: ${this.describeReplicas()}`,
     );
     this.await(

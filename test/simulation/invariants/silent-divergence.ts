@@ -18,6 +18,7 @@ export class SilentDivergence {
    * flight.
    */
   process: ReplicaProcess | null = null;
+  private isTreeReplaced = (): boolean => false;
 
   constructor(
     private readonly report: Report,
@@ -28,13 +29,20 @@ export class SilentDivergence {
     const live = process.engine === null ? null : (process.engine as EngineApi & Partial<EngineState>).live;
     if (live === null || live === undefined)
       throw new Error('cannot corrupt the state: the engine has no private field `live`; update this invariant');
-    live.tree().state.featureLevel += 1;
+    const tree = live.tree();
+    tree.state.featureLevel += 1;
+    this.isTreeReplaced = () => live.tree() !== tree;
     this.process = process;
   }
 
   /** Whether the corrupted process has exited. */
   get hasExited(): boolean {
     return this.process !== null && !this.process.alive;
+  }
+
+  /** Whether the corrupted state is gone, because the process exited or replaced its tree with a snapshot from the leader. */
+  get isResolved(): boolean {
+    return this.hasExited || this.isTreeReplaced();
   }
 
   /** Called when a process sends a message that exposes its state. */
