@@ -8,6 +8,9 @@ import { ReflectionThread } from '../reflection-thread';
 import { GrpcServer } from './grpc-server';
 import { ReflectionService } from './reflection';
 
+// The reflection thread runs at a low priority, so it needs several seconds to load while other tests use every core.
+jest.setTimeout(30_000);
+
 const identity = (bytes: Buffer): Buffer => bytes;
 const versions = ['grpc.reflection.v1.ServerReflection', 'grpc.reflection.v1alpha.ServerReflection'];
 const v1 = versions[0] ?? '';
