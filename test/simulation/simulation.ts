@@ -322,11 +322,14 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
     if (this.violation !== null || replica.process === null) return;
     if (this.trace.enabled) this.trace.add(`r${replica.id}`, 'in-memory state corrupted');
     divergence.corrupt(replica.process);
+    // If the cluster is raised to the false feature level, the raise overwrites the corruption and leaves nothing to detect.
+    const isOverwritten = (): boolean =>
+      this.replicas.every(({ process }) => (process?.engine?.status().featureLevel ?? 0) >= divergence.corruptedLevel);
     this.sessionExpiry.onDisturbed(replica.id, this.queue.nowMs + DIVERGENCE_MS_MAX);
     this.await(
       'P11',
       DIVERGENCE_MS_MAX,
-      () => divergence.isResolved,
+      () => divergence.isResolved || isOverwritten(),
       () => `replica ${replica.id} has diverged but is still serving: ${this.describeReplicas()}`,
     );
     this.await(

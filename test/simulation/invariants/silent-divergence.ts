@@ -18,6 +18,8 @@ export class SilentDivergence {
    * flight.
    */
   process: ReplicaProcess | null = null;
+  /** The false feature level that was written into the corrupted state. */
+  corruptedLevel = Infinity;
   private isTreeReplaced = (): boolean => false;
 
   constructor(
@@ -31,6 +33,7 @@ export class SilentDivergence {
       throw new Error('cannot corrupt the state: the engine has no private field `live`; update this invariant');
     const tree = live.tree();
     tree.state.featureLevel += 1;
+    this.corruptedLevel = tree.state.featureLevel;
     this.isTreeReplaced = () => live.tree() !== tree;
     this.process = process;
   }
