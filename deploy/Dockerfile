@@ -2,19 +2,27 @@
 #
 # docker build --file deploy/Dockerfile --tag grove:0.2.0 .
 
-# The image installs the output of `npm pack`. No native code is compiled: the RocksDB binding is prebuilt for amd64 and arm64.
-FROM node:24-bookworm-slim AS build
+# Extract the files that `npm ci` reads, so that its layer stays cached until a dependency changes.
+FROM node:24-bookworm-slim AS manifests
 WORKDIR /grove
 COPY . .
-RUN --mount=type=cache,target=/root/.npm npm ci --ignore-scripts \
-  && npm run prepare \
-  && npm pack --ignore-scripts --pack-destination /tmp \
-  && npm install --global --ignore-scripts --prefix /image /tmp/grovekeeper-*.tgz
+RUN mkdir /manifests && cp --parents .npmrc package.json package-lock.json packages/*/package.json services/*/package.json /manifests
+
+# The image contains the npm package, with the dependency versions in package-lock.json. No native code is compiled: the RocksDB binding is
+# prebuilt for amd64 and arm64.
+FROM node:24-bookworm-slim AS build
+WORKDIR /grove
+COPY --from=manifests /manifests .
+RUN --mount=type=cache,target=/root/.npm npm ci --ignore-scripts --prefer-offline
+COPY . .
+RUN npm run prepare && node .config/scripts/install-package.mjs /image
 
 FROM node:24-bookworm-slim
 RUN apt-get update && apt-get install --yes --no-install-recommends tini && rm -rf /var/lib/apt/lists/*
 # Limit malloc to two arenas: each retains its own memory, and the RocksDB and libuv threads rarely allocate concurrently.
 ENV NODE_ENV=production MALLOC_ARENA_MAX=2
+# The default for `grove` commands that run inside the container.
+ENV GROVE_ENDPOINTS=localhost:7410
 COPY --from=build /image /usr/local
 # Check that the RocksDB binding works in this image, and cache the result so that startup can skip the check.
 RUN node /usr/local/lib/node_modules/grovekeeper/dist/grove/replica/check-native.cjs \

@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ensurePageBuilt } from './page.mjs';
 import { repositoryRoot } from './setup.mjs';
+import { packages, sourceAliases } from './workspace-sources.mjs';
 
 const replica = join(repositoryRoot, 'services', 'replica');
 const bundle = join(replica, 'dist', 'replica.js');
@@ -56,7 +57,7 @@ export function bundleOptions() {
     target: 'node20',
     absWorkingDir: repositoryRoot,
     // Bundle packages from source, so that calls between modules are direct and do not go through an exports object.
-    alias: Object.fromEntries(packages().map((name) => [`@grove/${name}`, join(repositoryRoot, 'packages', name, 'src', 'index.ts')])),
+    alias: sourceAliases(),
     logLevel: 'warning',
   };
 }
@@ -74,10 +75,6 @@ function newestInput() {
     for (const name of readdirSync(directory, { recursive: true })) if (name.endsWith('.js')) files.push(join(directory, name));
   }
   return Math.max(...files.filter((file) => file !== bundle).map((file) => statSync(file).mtimeMs));
-}
-
-function packages() {
-  return readdirSync(join(repositoryRoot, 'packages')).filter((name) => existsSync(join(repositoryRoot, 'packages', name, 'package.json')));
 }
 
 if (process.argv[1] !== undefined && realpathSync(process.argv[1]) === fileURLToPath(import.meta.url)) {

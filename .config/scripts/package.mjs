@@ -12,6 +12,7 @@ import { bundleOptions, restoreConstants } from './bundle.mjs';
 import { buildPage } from './page.mjs';
 import { ensureCompiled, ensureInstalled, repositoryRoot as root } from './setup.mjs';
 import { writeNotices } from './notices.mjs';
+import { assertOnlySources } from './workspace-sources.mjs';
 
 const rootPackage = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
 const target = join(root, 'dist', 'grove');
@@ -52,6 +53,7 @@ async function main() {
   await bundle(join(target, 'replica', 'rocksdb', 'index.js'), from('node_modules', 'rocksdb', 'leveldown.js'));
 
   for (const path of Object.keys((await buildPage(join(target, 'console'))).inputs)) inputs.add(path);
+  assertOnlySources(inputs);
 
   copyPrograms();
   copyBinding();

@@ -3,6 +3,7 @@ import { copyFileSync, existsSync, mkdirSync, readdirSync, statSync } from 'node
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { repositoryRoot } from './setup.mjs';
+import { sourceAliases } from './workspace-sources.mjs';
 
 const sources = join(repositoryRoot, 'packages', 'console', 'page');
 /** Code that the page shares with the CLI. */
@@ -26,6 +27,7 @@ export async function buildPage(outputDir) {
     entryPoints: [join(sources, 'main.tsx'), join(sources, 'style.css')],
     outdir: outputDir,
     absWorkingDir: repositoryRoot,
+    alias: sourceAliases(),
     bundle: true,
     minify: true,
     format: 'esm',

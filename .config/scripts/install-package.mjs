@@ -1,0 +1,69 @@
+/**
+ * Installs the built package into a directory, with the dependency versions in package-lock.json. The container image and the archives use
+ * this instead of `npm install`, which ignores the lockfile of a package that it installs.
+ *
+ * Run `node .config/scripts/install-package.mjs PREFIX` after `npm run prepare`. The layout is that of `npm install --global --prefix PREFIX`.
+ */
+import { chmodSync, cpSync, mkdirSync, readFileSync, realpathSync, symlinkSync } from 'node:fs';
+import { basename, join, posix } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { repositoryRoot } from './setup.mjs';
+
+const readJson = (/** @type {string} */ name) => JSON.parse(readFileSync(join(repositoryRoot, name), 'utf8'));
+
+/** @type {{ name: string, version: string, files: string[], bin: Record<string, string> }} */
+export const rootPackage = readJson('package.json');
+
+/**
+ * Copies the files that `npm pack` would pack, and the runtime dependencies that `npm ci` installed.
+ * @param {string} directory
+ */
+export function copyPackage(directory) {
+  for (const path of ['package.json', 'README.md', 'LICENSE', ...rootPackage.files]) {
+    cpSync(join(repositoryRoot, path), join(directory, path), { recursive: true, filter: (source) => basename(source) !== '.cache' });
+  }
+  for (const path of runtimeDependencies()) {
+    const from = join(repositoryRoot, path);
+    cpSync(from, join(directory, path), { recursive: true, filter: (source) => source !== join(from, 'node_modules') });
+  }
+}
+
+/**
+ * Returns the directories of the root package's direct and transitive dependencies, relative to the repository root.
+ * @returns {string[]}
+ */
+export function runtimeDependencies() {
+  /** @type {Record<string, { dependencies?: Record<string, string> }>} */
+  const locked = readJson('package-lock.json').packages;
+  /** @type {(name: string, from: string) => string} */
+  const resolve = (name, from) => {
+    const path = posix.join(from, 'node_modules', name);
+    if (path in locked) return path;
+    if (from === '' || from === '.') throw new Error(`${name} is missing from package-lock.json. Run \`npm install\`.`);
+    return resolve(name, posix.dirname(from));
+  };
+  const found = new Set(['']);
+  for (const path of found) for (const name of Object.keys(locked[path].dependencies ?? {})) found.add(resolve(name, path));
+  found.delete('');
+  return [...found].sort();
+}
+
+/** @param {string} prefix */
+function installGlobally(prefix) {
+  const directory = join('lib', 'node_modules', rootPackage.name);
+  copyPackage(join(prefix, directory));
+  mkdirSync(join(prefix, 'bin'), { recursive: true });
+  for (const [command, script] of Object.entries(rootPackage.bin)) {
+    chmodSync(join(prefix, directory, script), 0o755);
+    symlinkSync(join('..', directory, script), join(prefix, 'bin', command));
+  }
+}
+
+if (process.argv[1] !== undefined && realpathSync(process.argv[1]) === fileURLToPath(import.meta.url)) {
+  if (process.argv.length === 3) {
+    installGlobally(process.argv[2]);
+  } else {
+    console.error('Usage: node .config/scripts/install-package.mjs PREFIX');
+    process.exitCode = 2;
+  }
+}
