@@ -2208,6 +2208,132 @@ export namespace grove {
          */
         public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.peer.v1.SnapshotResponse;
       }
+
+      /** Properties of a RelayRequest. */
+      interface IRelayRequest {
+        /** RelayRequest cluster */
+        cluster?: string | null;
+
+        /** RelayRequest senderIncarnation */
+        senderIncarnation?: string | null;
+
+        /** RelayRequest recipientIncarnation */
+        recipientIncarnation?: string | null;
+
+        /** RelayRequest request */
+        request?: Uint8Array | null;
+
+        /** RelayRequest identities */
+        identities?: string[] | null;
+
+        /** RelayRequest address */
+        address?: string | null;
+
+        /** RelayRequest authorizationScheme */
+        authorizationScheme?: string | null;
+
+        /** RelayRequest authorization */
+        authorization?: Uint8Array | null;
+      }
+
+      /** Represents a RelayRequest. */
+      class RelayRequest implements IRelayRequest {
+        /**
+         * Constructs a new RelayRequest.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: grove.peer.v1.IRelayRequest);
+
+        /** RelayRequest cluster. */
+        public cluster: string;
+
+        /** RelayRequest senderIncarnation. */
+        public senderIncarnation: string;
+
+        /** RelayRequest recipientIncarnation. */
+        public recipientIncarnation: string;
+
+        /** RelayRequest request. */
+        public request: Uint8Array;
+
+        /** RelayRequest identities. */
+        public identities: string[];
+
+        /** RelayRequest address. */
+        public address: string;
+
+        /** RelayRequest authorizationScheme. */
+        public authorizationScheme: string;
+
+        /** RelayRequest authorization. */
+        public authorization: Uint8Array;
+
+        /**
+         * Encodes the specified RelayRequest message. Does not implicitly {@link grove.peer.v1.RelayRequest.verify|verify} messages.
+         * @param message RelayRequest message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: grove.peer.v1.IRelayRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a RelayRequest message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns RelayRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.peer.v1.RelayRequest;
+      }
+
+      /** Properties of a RelayResponse. */
+      interface IRelayResponse {
+        /** RelayResponse code */
+        code?: number | null;
+
+        /** RelayResponse message */
+        message?: string | null;
+
+        /** RelayResponse response */
+        response?: Uint8Array | null;
+      }
+
+      /** Represents a RelayResponse. */
+      class RelayResponse implements IRelayResponse {
+        /**
+         * Constructs a new RelayResponse.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: grove.peer.v1.IRelayResponse);
+
+        /** RelayResponse code. */
+        public code: number;
+
+        /** RelayResponse message. */
+        public message: string;
+
+        /** RelayResponse response. */
+        public response: Uint8Array;
+
+        /**
+         * Encodes the specified RelayResponse message. Does not implicitly {@link grove.peer.v1.RelayResponse.verify|verify} messages.
+         * @param message RelayResponse message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: grove.peer.v1.IRelayResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a RelayResponse message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns RelayResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.peer.v1.RelayResponse;
+      }
     }
   }
 
@@ -7348,6 +7474,194 @@ export namespace grove {
       SEVERITY_NOTE = 1,
       SEVERITY_WARNING = 2,
       SEVERITY_PROBLEM = 3,
+    }
+
+    /** Properties of a RelayRequest. */
+    interface IRelayRequest {
+      /** RelayRequest replica */
+      replica?: number | null;
+
+      /** RelayRequest status */
+      status?: grove.v1.IStatusRequest | null;
+
+      /** RelayRequest examine */
+      examine?: grove.v1.IExamineRequest | null;
+
+      /** RelayRequest listSessions */
+      listSessions?: grove.v1.IListSessionsRequest | null;
+
+      /** RelayRequest listTraffic */
+      listTraffic?: grove.v1.IListTrafficRequest | null;
+
+      /** RelayRequest transferLeadership */
+      transferLeadership?: grove.v1.ITransferLeadershipRequest | null;
+    }
+
+    /** Represents a RelayRequest. */
+    class RelayRequest implements IRelayRequest {
+      /**
+       * Constructs a new RelayRequest.
+       * @param [properties] Properties to set
+       */
+      constructor(properties?: grove.v1.IRelayRequest);
+
+      /** RelayRequest replica. */
+      public replica: number;
+
+      /** RelayRequest status. */
+      public status?: grove.v1.IStatusRequest | null;
+
+      /** RelayRequest examine. */
+      public examine?: grove.v1.IExamineRequest | null;
+
+      /** RelayRequest listSessions. */
+      public listSessions?: grove.v1.IListSessionsRequest | null;
+
+      /** RelayRequest listTraffic. */
+      public listTraffic?: grove.v1.IListTrafficRequest | null;
+
+      /** RelayRequest transferLeadership. */
+      public transferLeadership?: grove.v1.ITransferLeadershipRequest | null;
+
+      /** RelayRequest request. */
+      public request?: 'status' | 'examine' | 'listSessions' | 'listTraffic' | 'transferLeadership';
+
+      /**
+       * Encodes the specified RelayRequest message. Does not implicitly {@link grove.v1.RelayRequest.verify|verify} messages.
+       * @param message RelayRequest message or plain object to encode
+       * @param [writer] Writer to encode to
+       * @returns Writer
+       */
+      public static encode(message: grove.v1.IRelayRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+      /**
+       * Decodes a RelayRequest message from the specified reader or buffer.
+       * @param reader Reader or buffer to decode from
+       * @param [length] Message length if known beforehand
+       * @returns RelayRequest
+       * @throws {Error} If the payload is not a reader or valid buffer
+       * @throws {$protobuf.util.ProtocolError} If required fields are missing
+       */
+      public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.RelayRequest;
+    }
+
+    /** Properties of a RelayResponse. */
+    interface IRelayResponse {
+      /** RelayResponse failure */
+      failure?: grove.v1.IRelayFailure | null;
+
+      /** RelayResponse status */
+      status?: grove.v1.IStatusResponse | null;
+
+      /** RelayResponse examine */
+      examine?: grove.v1.IExamineResponse | null;
+
+      /** RelayResponse listSessions */
+      listSessions?: grove.v1.IListSessionsResponse | null;
+
+      /** RelayResponse listTraffic */
+      listTraffic?: grove.v1.IListTrafficResponse | null;
+
+      /** RelayResponse transferLeadership */
+      transferLeadership?: grove.v1.ITransferLeadershipResponse | null;
+    }
+
+    /** Represents a RelayResponse. */
+    class RelayResponse implements IRelayResponse {
+      /**
+       * Constructs a new RelayResponse.
+       * @param [properties] Properties to set
+       */
+      constructor(properties?: grove.v1.IRelayResponse);
+
+      /** RelayResponse failure. */
+      public failure?: grove.v1.IRelayFailure | null;
+
+      /** RelayResponse status. */
+      public status?: grove.v1.IStatusResponse | null;
+
+      /** RelayResponse examine. */
+      public examine?: grove.v1.IExamineResponse | null;
+
+      /** RelayResponse listSessions. */
+      public listSessions?: grove.v1.IListSessionsResponse | null;
+
+      /** RelayResponse listTraffic. */
+      public listTraffic?: grove.v1.IListTrafficResponse | null;
+
+      /** RelayResponse transferLeadership. */
+      public transferLeadership?: grove.v1.ITransferLeadershipResponse | null;
+
+      /** RelayResponse response. */
+      public response?: 'failure' | 'status' | 'examine' | 'listSessions' | 'listTraffic' | 'transferLeadership';
+
+      /**
+       * Encodes the specified RelayResponse message. Does not implicitly {@link grove.v1.RelayResponse.verify|verify} messages.
+       * @param message RelayResponse message or plain object to encode
+       * @param [writer] Writer to encode to
+       * @returns Writer
+       */
+      public static encode(message: grove.v1.IRelayResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+      /**
+       * Decodes a RelayResponse message from the specified reader or buffer.
+       * @param reader Reader or buffer to decode from
+       * @param [length] Message length if known beforehand
+       * @returns RelayResponse
+       * @throws {Error} If the payload is not a reader or valid buffer
+       * @throws {$protobuf.util.ProtocolError} If required fields are missing
+       */
+      public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.RelayResponse;
+    }
+
+    /** Properties of a RelayFailure. */
+    interface IRelayFailure {
+      /** RelayFailure kind */
+      kind?: grove.v1.RelayFailureKind | null;
+
+      /** RelayFailure reason */
+      reason?: string | null;
+    }
+
+    /** Represents a RelayFailure. */
+    class RelayFailure implements IRelayFailure {
+      /**
+       * Constructs a new RelayFailure.
+       * @param [properties] Properties to set
+       */
+      constructor(properties?: grove.v1.IRelayFailure);
+
+      /** RelayFailure kind. */
+      public kind: grove.v1.RelayFailureKind;
+
+      /** RelayFailure reason. */
+      public reason: string;
+
+      /**
+       * Encodes the specified RelayFailure message. Does not implicitly {@link grove.v1.RelayFailure.verify|verify} messages.
+       * @param message RelayFailure message or plain object to encode
+       * @param [writer] Writer to encode to
+       * @returns Writer
+       */
+      public static encode(message: grove.v1.IRelayFailure, writer?: $protobuf.Writer): $protobuf.Writer;
+
+      /**
+       * Decodes a RelayFailure message from the specified reader or buffer.
+       * @param reader Reader or buffer to decode from
+       * @param [length] Message length if known beforehand
+       * @returns RelayFailure
+       * @throws {Error} If the payload is not a reader or valid buffer
+       * @throws {$protobuf.util.ProtocolError} If required fields are missing
+       */
+      public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.RelayFailure;
+    }
+
+    /** RelayFailureKind enum. */
+    enum RelayFailureKind {
+      RELAY_FAILURE_KIND_UNSPECIFIED = 0,
+      RELAY_FAILURE_KIND_UNREACHABLE = 1,
+      RELAY_FAILURE_KIND_TIMEOUT = 2,
+      RELAY_FAILURE_KIND_UNSUPPORTED = 3,
     }
 
     /** Role enum. */

@@ -3081,6 +3081,173 @@ $root.grove = (function () {
         return SnapshotResponse;
       })();
 
+      v1.RelayRequest = (function () {
+        function RelayRequest(properties) {
+          this.identities = [];
+          if (properties)
+            for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+              if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
+        }
+
+        RelayRequest.prototype.cluster = '';
+        RelayRequest.prototype.senderIncarnation = '';
+        RelayRequest.prototype.recipientIncarnation = '';
+        RelayRequest.prototype.request = $util.newBuffer([]);
+        RelayRequest.prototype.identities = $util.emptyArray;
+        RelayRequest.prototype.address = '';
+        RelayRequest.prototype.authorizationScheme = '';
+        RelayRequest.prototype.authorization = $util.newBuffer([]);
+
+        RelayRequest.encode = function encode(message, writer, q) {
+          if (!writer) writer = $Writer.create();
+          if (q === undefined) q = 0;
+          if (q > $util.recursionLimit) throw Error('max depth exceeded');
+          if (message.cluster != null && Object.hasOwnProperty.call(message, 'cluster')) writer.uint32(10).string(message.cluster);
+          if (message.senderIncarnation != null && Object.hasOwnProperty.call(message, 'senderIncarnation'))
+            writer.uint32(18).string(message.senderIncarnation);
+          if (message.recipientIncarnation != null && Object.hasOwnProperty.call(message, 'recipientIncarnation'))
+            writer.uint32(26).string(message.recipientIncarnation);
+          if (message.request != null && Object.hasOwnProperty.call(message, 'request')) writer.uint32(34).bytes(message.request);
+          if (message.identities != null && message.identities.length)
+            for (var i = 0; i < message.identities.length; ++i) writer.uint32(42).string(message.identities[i]);
+          if (message.address != null && Object.hasOwnProperty.call(message, 'address')) writer.uint32(50).string(message.address);
+          if (message.authorizationScheme != null && Object.hasOwnProperty.call(message, 'authorizationScheme'))
+            writer.uint32(58).string(message.authorizationScheme);
+          if (message.authorization != null && Object.hasOwnProperty.call(message, 'authorization'))
+            writer.uint32(66).bytes(message.authorization);
+          return writer;
+        };
+
+        RelayRequest.decode = function decode(reader, length, error, long) {
+          if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
+          if (long === undefined) long = 0;
+          if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
+          var end, message;
+          if (length === undefined) end = reader.len;
+          else {
+            end = reader.pos + length;
+            if (end > reader.len) throw RangeError('index out of range');
+            length = reader.len;
+            reader.len = end;
+          }
+          message = new $root.grove.peer.v1.RelayRequest();
+          while (reader.pos < end) {
+            var tag = reader.uint32();
+            if (tag === error) break;
+            switch (tag >>> 3) {
+              case 1: {
+                message.cluster = reader.string();
+                break;
+              }
+              case 2: {
+                message.senderIncarnation = reader.string();
+                break;
+              }
+              case 3: {
+                message.recipientIncarnation = reader.string();
+                break;
+              }
+              case 4: {
+                message.request = reader.bytes();
+                break;
+              }
+              case 5: {
+                if (!(message.identities && message.identities.length)) message.identities = [];
+                message.identities.push(reader.string());
+                break;
+              }
+              case 6: {
+                message.address = reader.string();
+                break;
+              }
+              case 7: {
+                message.authorizationScheme = reader.string();
+                break;
+              }
+              case 8: {
+                message.authorization = reader.bytes();
+                break;
+              }
+              default:
+                reader.skipType(tag & 7, long);
+                break;
+            }
+          }
+          if (length !== undefined) {
+            if (reader.pos !== end) throw RangeError('index out of range');
+            reader.len = length;
+          }
+          return message;
+        };
+
+        return RelayRequest;
+      })();
+
+      v1.RelayResponse = (function () {
+        function RelayResponse(properties) {
+          if (properties)
+            for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+              if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
+        }
+
+        RelayResponse.prototype.code = 0;
+        RelayResponse.prototype.message = '';
+        RelayResponse.prototype.response = $util.newBuffer([]);
+
+        RelayResponse.encode = function encode(message, writer, q) {
+          if (!writer) writer = $Writer.create();
+          if (q === undefined) q = 0;
+          if (q > $util.recursionLimit) throw Error('max depth exceeded');
+          if (message.code != null && Object.hasOwnProperty.call(message, 'code')) writer.uint32(8).sint32(message.code);
+          if (message.message != null && Object.hasOwnProperty.call(message, 'message')) writer.uint32(18).string(message.message);
+          if (message.response != null && Object.hasOwnProperty.call(message, 'response')) writer.uint32(26).bytes(message.response);
+          return writer;
+        };
+
+        RelayResponse.decode = function decode(reader, length, error, long) {
+          if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
+          if (long === undefined) long = 0;
+          if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
+          var end, message;
+          if (length === undefined) end = reader.len;
+          else {
+            end = reader.pos + length;
+            if (end > reader.len) throw RangeError('index out of range');
+            length = reader.len;
+            reader.len = end;
+          }
+          message = new $root.grove.peer.v1.RelayResponse();
+          while (reader.pos < end) {
+            var tag = reader.uint32();
+            if (tag === error) break;
+            switch (tag >>> 3) {
+              case 1: {
+                message.code = reader.sint32();
+                break;
+              }
+              case 2: {
+                message.message = reader.string();
+                break;
+              }
+              case 3: {
+                message.response = reader.bytes();
+                break;
+              }
+              default:
+                reader.skipType(tag & 7, long);
+                break;
+            }
+          }
+          if (length !== undefined) {
+            if (reader.pos !== end) throw RangeError('index out of range');
+            reader.len = length;
+          }
+          return message;
+        };
+
+        return RelayResponse;
+      })();
+
       return v1;
     })();
 
@@ -10242,6 +10409,266 @@ $root.grove = (function () {
       values[(valuesById[1] = 'SEVERITY_NOTE')] = 1;
       values[(valuesById[2] = 'SEVERITY_WARNING')] = 2;
       values[(valuesById[3] = 'SEVERITY_PROBLEM')] = 3;
+      return values;
+    })();
+
+    v1.RelayRequest = (function () {
+      function RelayRequest(properties) {
+        if (properties)
+          for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+            if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
+      }
+
+      RelayRequest.prototype.replica = 0;
+      RelayRequest.prototype.status = null;
+      RelayRequest.prototype.examine = null;
+      RelayRequest.prototype.listSessions = null;
+      RelayRequest.prototype.listTraffic = null;
+      RelayRequest.prototype.transferLeadership = null;
+
+      var $oneOfFields;
+
+      Object.defineProperty(RelayRequest.prototype, 'request', {
+        get: $util.oneOfGetter(($oneOfFields = ['status', 'examine', 'listSessions', 'listTraffic', 'transferLeadership'])),
+        set: $util.oneOfSetter($oneOfFields),
+      });
+
+      RelayRequest.encode = function encode(message, writer, q) {
+        if (!writer) writer = $Writer.create();
+        if (q === undefined) q = 0;
+        if (q > $util.recursionLimit) throw Error('max depth exceeded');
+        if (message.replica != null && Object.hasOwnProperty.call(message, 'replica')) writer.uint32(8).int32(message.replica);
+        if (message.status != null && Object.hasOwnProperty.call(message, 'status'))
+          $root.grove.v1.StatusRequest.encode(message.status, writer.uint32(18).fork(), q + 1).ldelim();
+        if (message.examine != null && Object.hasOwnProperty.call(message, 'examine'))
+          $root.grove.v1.ExamineRequest.encode(message.examine, writer.uint32(26).fork(), q + 1).ldelim();
+        if (message.listSessions != null && Object.hasOwnProperty.call(message, 'listSessions'))
+          $root.grove.v1.ListSessionsRequest.encode(message.listSessions, writer.uint32(34).fork(), q + 1).ldelim();
+        if (message.listTraffic != null && Object.hasOwnProperty.call(message, 'listTraffic'))
+          $root.grove.v1.ListTrafficRequest.encode(message.listTraffic, writer.uint32(42).fork(), q + 1).ldelim();
+        if (message.transferLeadership != null && Object.hasOwnProperty.call(message, 'transferLeadership'))
+          $root.grove.v1.TransferLeadershipRequest.encode(message.transferLeadership, writer.uint32(50).fork(), q + 1).ldelim();
+        return writer;
+      };
+
+      RelayRequest.decode = function decode(reader, length, error, long) {
+        if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
+        if (long === undefined) long = 0;
+        if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
+        var end, message;
+        if (length === undefined) end = reader.len;
+        else {
+          end = reader.pos + length;
+          if (end > reader.len) throw RangeError('index out of range');
+          length = reader.len;
+          reader.len = end;
+        }
+        message = new $root.grove.v1.RelayRequest();
+        while (reader.pos < end) {
+          var tag = reader.uint32();
+          if (tag === error) break;
+          switch (tag >>> 3) {
+            case 1: {
+              message.replica = reader.int32();
+              break;
+            }
+            case 2: {
+              message.status = $root.grove.v1.StatusRequest.decode(reader, reader.uint32(), undefined, long + 1);
+              break;
+            }
+            case 3: {
+              message.examine = $root.grove.v1.ExamineRequest.decode(reader, reader.uint32(), undefined, long + 1);
+              break;
+            }
+            case 4: {
+              message.listSessions = $root.grove.v1.ListSessionsRequest.decode(reader, reader.uint32(), undefined, long + 1);
+              break;
+            }
+            case 5: {
+              message.listTraffic = $root.grove.v1.ListTrafficRequest.decode(reader, reader.uint32(), undefined, long + 1);
+              break;
+            }
+            case 6: {
+              message.transferLeadership = $root.grove.v1.TransferLeadershipRequest.decode(reader, reader.uint32(), undefined, long + 1);
+              break;
+            }
+            default:
+              reader.skipType(tag & 7, long);
+              break;
+          }
+        }
+        if (length !== undefined) {
+          if (reader.pos !== end) throw RangeError('index out of range');
+          reader.len = length;
+        }
+        return message;
+      };
+
+      return RelayRequest;
+    })();
+
+    v1.RelayResponse = (function () {
+      function RelayResponse(properties) {
+        if (properties)
+          for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+            if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
+      }
+
+      RelayResponse.prototype.failure = null;
+      RelayResponse.prototype.status = null;
+      RelayResponse.prototype.examine = null;
+      RelayResponse.prototype.listSessions = null;
+      RelayResponse.prototype.listTraffic = null;
+      RelayResponse.prototype.transferLeadership = null;
+
+      var $oneOfFields;
+
+      Object.defineProperty(RelayResponse.prototype, 'response', {
+        get: $util.oneOfGetter(($oneOfFields = ['failure', 'status', 'examine', 'listSessions', 'listTraffic', 'transferLeadership'])),
+        set: $util.oneOfSetter($oneOfFields),
+      });
+
+      RelayResponse.encode = function encode(message, writer, q) {
+        if (!writer) writer = $Writer.create();
+        if (q === undefined) q = 0;
+        if (q > $util.recursionLimit) throw Error('max depth exceeded');
+        if (message.failure != null && Object.hasOwnProperty.call(message, 'failure'))
+          $root.grove.v1.RelayFailure.encode(message.failure, writer.uint32(10).fork(), q + 1).ldelim();
+        if (message.status != null && Object.hasOwnProperty.call(message, 'status'))
+          $root.grove.v1.StatusResponse.encode(message.status, writer.uint32(18).fork(), q + 1).ldelim();
+        if (message.examine != null && Object.hasOwnProperty.call(message, 'examine'))
+          $root.grove.v1.ExamineResponse.encode(message.examine, writer.uint32(26).fork(), q + 1).ldelim();
+        if (message.listSessions != null && Object.hasOwnProperty.call(message, 'listSessions'))
+          $root.grove.v1.ListSessionsResponse.encode(message.listSessions, writer.uint32(34).fork(), q + 1).ldelim();
+        if (message.listTraffic != null && Object.hasOwnProperty.call(message, 'listTraffic'))
+          $root.grove.v1.ListTrafficResponse.encode(message.listTraffic, writer.uint32(42).fork(), q + 1).ldelim();
+        if (message.transferLeadership != null && Object.hasOwnProperty.call(message, 'transferLeadership'))
+          $root.grove.v1.TransferLeadershipResponse.encode(message.transferLeadership, writer.uint32(50).fork(), q + 1).ldelim();
+        return writer;
+      };
+
+      RelayResponse.decode = function decode(reader, length, error, long) {
+        if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
+        if (long === undefined) long = 0;
+        if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
+        var end, message;
+        if (length === undefined) end = reader.len;
+        else {
+          end = reader.pos + length;
+          if (end > reader.len) throw RangeError('index out of range');
+          length = reader.len;
+          reader.len = end;
+        }
+        message = new $root.grove.v1.RelayResponse();
+        while (reader.pos < end) {
+          var tag = reader.uint32();
+          if (tag === error) break;
+          switch (tag >>> 3) {
+            case 1: {
+              message.failure = $root.grove.v1.RelayFailure.decode(reader, reader.uint32(), undefined, long + 1);
+              break;
+            }
+            case 2: {
+              message.status = $root.grove.v1.StatusResponse.decode(reader, reader.uint32(), undefined, long + 1);
+              break;
+            }
+            case 3: {
+              message.examine = $root.grove.v1.ExamineResponse.decode(reader, reader.uint32(), undefined, long + 1);
+              break;
+            }
+            case 4: {
+              message.listSessions = $root.grove.v1.ListSessionsResponse.decode(reader, reader.uint32(), undefined, long + 1);
+              break;
+            }
+            case 5: {
+              message.listTraffic = $root.grove.v1.ListTrafficResponse.decode(reader, reader.uint32(), undefined, long + 1);
+              break;
+            }
+            case 6: {
+              message.transferLeadership = $root.grove.v1.TransferLeadershipResponse.decode(reader, reader.uint32(), undefined, long + 1);
+              break;
+            }
+            default:
+              reader.skipType(tag & 7, long);
+              break;
+          }
+        }
+        if (length !== undefined) {
+          if (reader.pos !== end) throw RangeError('index out of range');
+          reader.len = length;
+        }
+        return message;
+      };
+
+      return RelayResponse;
+    })();
+
+    v1.RelayFailure = (function () {
+      function RelayFailure(properties) {
+        if (properties)
+          for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+            if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
+      }
+
+      RelayFailure.prototype.kind = 0;
+      RelayFailure.prototype.reason = '';
+
+      RelayFailure.encode = function encode(message, writer, q) {
+        if (!writer) writer = $Writer.create();
+        if (q === undefined) q = 0;
+        if (q > $util.recursionLimit) throw Error('max depth exceeded');
+        if (message.kind != null && Object.hasOwnProperty.call(message, 'kind')) writer.uint32(8).int32(message.kind);
+        if (message.reason != null && Object.hasOwnProperty.call(message, 'reason')) writer.uint32(18).string(message.reason);
+        return writer;
+      };
+
+      RelayFailure.decode = function decode(reader, length, error, long) {
+        if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
+        if (long === undefined) long = 0;
+        if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
+        var end, message;
+        if (length === undefined) end = reader.len;
+        else {
+          end = reader.pos + length;
+          if (end > reader.len) throw RangeError('index out of range');
+          length = reader.len;
+          reader.len = end;
+        }
+        message = new $root.grove.v1.RelayFailure();
+        while (reader.pos < end) {
+          var tag = reader.uint32();
+          if (tag === error) break;
+          switch (tag >>> 3) {
+            case 1: {
+              message.kind = reader.int32();
+              break;
+            }
+            case 2: {
+              message.reason = reader.string();
+              break;
+            }
+            default:
+              reader.skipType(tag & 7, long);
+              break;
+          }
+        }
+        if (length !== undefined) {
+          if (reader.pos !== end) throw RangeError('index out of range');
+          reader.len = length;
+        }
+        return message;
+      };
+
+      return RelayFailure;
+    })();
+
+    v1.RelayFailureKind = (function () {
+      var valuesById = {},
+        values = Object.create(valuesById);
+      values[(valuesById[0] = 'RELAY_FAILURE_KIND_UNSPECIFIED')] = 0;
+      values[(valuesById[1] = 'RELAY_FAILURE_KIND_UNREACHABLE')] = 1;
+      values[(valuesById[2] = 'RELAY_FAILURE_KIND_TIMEOUT')] = 2;
+      values[(valuesById[3] = 'RELAY_FAILURE_KIND_UNSUPPORTED')] = 3;
       return values;
     })();
 

@@ -7,6 +7,8 @@ import type { ClusterMember } from './membership';
 import { readCallOptions, writeCallOptions } from '../client/unary';
 import type { CallOptions } from '../client/unary';
 
+export * from './relay';
+
 /** Codecs for ListSessions and Examine of proto/grove/v1/diagnostics.proto. */
 
 export interface SessionsQuery {

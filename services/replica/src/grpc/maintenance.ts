@@ -19,8 +19,10 @@ import { statusReport } from '../process/status-report';
 import type { UnaryHandler, UnaryReply } from './unary-method';
 import { whenPermitted } from './when-permitted';
 
+type MaintenanceMethod = 'Status' | 'ListMembers' | 'ChangeMembers' | 'TransferLeadership' | 'TerminateSession' | 'SaveSnapshot';
+
 /** Returns the handlers of grove.v1.MaintenanceService, keyed by method name. */
-export function maintenanceCalls(engine: EngineApi): Readonly<Record<string, UnaryHandler>> {
+export function maintenanceCalls(engine: EngineApi): Readonly<Record<MaintenanceMethod, UnaryHandler>> {
   return {
     Status: (bytes, reply) => {
       if (isEmptyRequest(bytes)) reply.ok(encodeStatusResponse(statusReport(engine)));

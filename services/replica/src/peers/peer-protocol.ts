@@ -16,6 +16,9 @@ export const pathOfChannel: { readonly [Channel in PeerChannel]: string } = {
 /** The method that returns the identity of the listening process. */
 export const identifyPath = '/grove.peer.v1.PeerService/Identify';
 
+/** The method that answers a client's request on behalf of another member. */
+export const relayPath = '/grove.peer.v1.PeerService/Relay';
+
 /**
  * Names of a stream's response headers. The first header holds the ID of the listening process. The second holds the reason why that
  * process does not recognize the dialer as a member.

@@ -17,6 +17,7 @@ import {
   identifyPath,
   notCountedField,
   processField,
+  relayPath,
   type PeerHello,
 } from './peer-protocol';
 
@@ -41,6 +42,9 @@ const responseHeaders = [
   { name: 'content-type', value: 'application/grpc' },
 ] as const;
 
+/** Handles a Relay request. It must call either `respond` or `reject`, once. */
+export type RelayHandler = (request: Buffer, respond: (response: Uint8Array) => void, reject: (reason: string) => void) => void;
+
 /** Accepts streams from other replicas and passes their messages to the engine without decoding them. */
 export class PeerServer {
   private readonly acceptor: ConnectionAcceptor;
@@ -50,6 +54,7 @@ export class PeerServer {
    * same replica ID replaces existing streams only after the engine has recognized that process as the member.
    */
   private readonly current = new Map<string, PeerStream>();
+  private relay: RelayHandler | null = null;
 
   constructor(
     private readonly events: PeerEvents,
@@ -74,6 +79,10 @@ export class PeerServer {
     return this.acceptor.listen(host, port);
   }
 
+  serveRelay(handler: RelayHandler): void {
+    this.relay = handler;
+  }
+
   close(): void {
     this.current.clear();
     this.acceptor.close(() => undefined);
@@ -91,6 +100,7 @@ export class PeerServer {
   private onCall(call: ByteCall, headers: Headers, address: string): CallEvents {
     const path = headers.get(':path') ?? '';
     if (path === identifyPath) return this.handleIdentify(call);
+    if (path === relayPath && this.relay !== null) return handleRelay(call, this.relay);
     const channel = channelOfPath.get(path);
     const stream = new PeerStream(call, channel ?? 'control', address, this);
     if (channel === undefined) stream.refuse(GrpcStatus.UNIMPLEMENTED, `unknown method ${path.slice(0, DETAILS_LETTERS_MAX)}`);
@@ -254,6 +264,35 @@ class PeerStream implements CallEvents {
     this.isOver = true;
     if (this.timer !== null) clearTimeout(this.timer);
   }
+}
+
+/** Passes the first message of a Relay call to `handler`, and ignores any others. */
+function handleRelay(call: ByteCall, handler: RelayHandler): CallEvents {
+  let hasRequest = false;
+  let isLost = false;
+  const respond = (response: Uint8Array): void => {
+    if (isLost) return;
+    call.sendHeaders(responseHeaders);
+    call.sendMessage(response);
+    call.end([{ name: 'grpc-status', value: String(GrpcStatus.OK) }]);
+  };
+  const reject = (reason: string): void => {
+    if (!isLost) call.end([...responseHeaders, ...failure(GrpcStatus.FAILED_PRECONDITION, reason)]);
+  };
+  return {
+    onMessage: (message) => {
+      if (hasRequest) return;
+      hasRequest = true;
+      // The handler keeps the request while it verifies credentials, so it gets its own copy.
+      handler(Buffer.from(message), respond, reject);
+    },
+    onEnd: () => {
+      if (!hasRequest) reject('the call has no request');
+    },
+    onLost: () => {
+      isLost = true;
+    },
+  };
 }
 
 function failure(code: number, details: string): HeaderField[] {

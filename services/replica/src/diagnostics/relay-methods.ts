@@ -1,0 +1,43 @@
+import type { Clock, EngineApi } from '@grove/engine';
+import type { Metrics } from '@grove/telemetry';
+import type { Configuration } from '../configuration/configuration';
+import type { Method } from '../grpc/grpc-call';
+import { maintenanceCalls } from '../grpc/maintenance';
+import { unaryMethod } from '../grpc/unary-method';
+import type { PeerServer } from '../peers/peer-server';
+import { callRelay } from '../peers/relay-call';
+import type { DiagnosticsCollector } from './diagnostics-collector';
+import { examineHandler } from './examine';
+import { listSessionsHandler } from './list-sessions';
+import { listTrafficHandler } from './list-traffic';
+import { REQUEST_BYTES_MAX, Relay } from './relay';
+
+/** Serves relayed requests on `peerServer`, and returns the Relay method of grove.v1.DiagnosticsService. */
+export function relayMethods(
+  engine: EngineApi,
+  configuration: Configuration,
+  collector: DiagnosticsCollector,
+  peerServer: PeerServer,
+  clock: Clock,
+  metrics: Metrics,
+): Readonly<Record<string, Method>> {
+  const { Status, TransferLeadership } = maintenanceCalls(engine);
+  const relay = new Relay({
+    replica: configuration.engine.replica,
+    cluster: configuration.engine.clusterName,
+    hasClientTls: configuration.client.tls !== null,
+    hasPeerTls: configuration.peer.tls !== null,
+    handlers: {
+      Status,
+      TransferLeadership,
+      Examine: examineHandler(engine.diagnosis, collector),
+      ListSessions: listSessionsHandler(engine.diagnosis),
+      ListTraffic: listTrafficHandler(engine.diagnosis),
+    },
+    incarnation: () => engine.incarnation,
+    members: () => engine.status().config.members,
+    callPeer: (address, request, timeoutMs, done) => callRelay(address, request, timeoutMs, configuration.peer, clock, done),
+  });
+  peerServer.serveRelay(relay.fromPeer);
+  return { Relay: unaryMethod('Relay', relay.fromClient, REQUEST_BYTES_MAX, clock, metrics) };
+}

@@ -1,0 +1,52 @@
+import type { Clock } from '@grove/engine';
+import { Connection } from '@grove/http2';
+import { GrpcStatus, type RelayFailure } from '@grove/wire';
+import type { PeerSettings } from '../configuration/configuration';
+import { dialPeer } from './peer-connection';
+import { connectionOptions, relayPath } from './peer-protocol';
+
+/** The largest message that Grove's client accepts. */
+const RESPONSE_BYTES_MAX = 16 * 1024 * 1024;
+
+/**
+ * Calls the Relay RPC at a peer address, and passes the encoded response or the failure to `done`. Each call has its own connection, so
+ * that a large response never delays a vote or a heartbeat.
+ */
+export function callRelay(
+  address: string,
+  request: Uint8Array,
+  timeoutMs: number,
+  settings: PeerSettings,
+  clock: Clock,
+  done: (result: Uint8Array | RelayFailure) => void,
+): void {
+  let isDone = false;
+  let cause = 'the connection was closed';
+  const finish = (result: Uint8Array | RelayFailure): void => {
+    if (isDone) return;
+    isDone = true;
+    clock.clearTimer(timer);
+    connection.destroy();
+    done(result);
+  };
+  const fail = (kind: RelayFailure['kind'], reason: string): void => finish({ kind, reason: `peer address ${address}: ${reason}` });
+  const socket = dialPeer(address, settings.tls);
+  socket.once('error', (error: NodeJS.ErrnoException) => (cause = error.message || (error.code ?? cause)));
+  const connection = new Connection(socket, 'client', connectionOptions(settings, RESPONSE_BYTES_MAX, 0), {
+    onCall: () => ({ onMessage: () => undefined, onEnd: () => undefined, onLost: () => undefined }),
+    onClosed: () => fail('unreachable', cause),
+  });
+  const timer = clock.setTimer(timeoutMs, () => fail('timeout', `no response within ${timeoutMs / 1_000} s`));
+  const call = connection.call(relayPath, address, settings.tls === null ? 'http' : 'https', {
+    onHeaders: (headers) => {
+      const status = Number(headers.get('grpc-status') ?? GrpcStatus.OK);
+      if (status === GrpcStatus.UNIMPLEMENTED) fail('unsupported', 'the replica runs an older version that accepts no relayed requests');
+      else if (status !== GrpcStatus.OK) fail('unreachable', 'a different replica, or a replica of another cluster, listens there');
+    },
+    onMessage: (message) => finish(Buffer.from(message)),
+    onEnd: () => fail('unreachable', cause),
+    onLost: () => fail('unreachable', cause),
+  });
+  call.sendMessage(request);
+  call.end();
+}
