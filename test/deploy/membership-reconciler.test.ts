@@ -1,5 +1,6 @@
 import type { EngineApi, EngineStatus, SessionResult } from '@grove/engine';
 import { apiServerAddress } from '@grove/replica/dist/configuration/stateful-set';
+import { ClientAddresses } from '@grove/replica/dist/kubernetes/client-address';
 import { MembershipReconciler } from '@grove/replica/dist/kubernetes/membership-reconciler';
 import { PodVolume } from '@grove/replica/dist/kubernetes/pod-volume';
 import type { Membership, MembershipChange } from '@grove/wire';
@@ -34,18 +35,20 @@ describe('the membership reconciler on a leader', () => {
     engine = new FakeEngine();
     engine.lineage = { clusterId: '', earlierClusterIds: [] };
     there.clear();
+    const statefulSet = {
+      name: 'grove',
+      ordinal: 0,
+      service: 'grove-peers',
+      forms: true,
+      peerPort: 7420,
+      clientPort: 7410,
+      api: apiServerAddress(api.environment),
+      accountDir: api.accountDir,
+      intervalMs: 5,
+    };
     keeper = new MembershipReconciler({
-      statefulSet: {
-        name: 'grove',
-        ordinal: 0,
-        service: 'grove-peers',
-        forms: true,
-        peerPort: 7420,
-        clientPort: 7410,
-        api: apiServerAddress(api.environment),
-        accountDir: api.accountDir,
-        intervalMs: 5,
-      },
+      statefulSet,
+      clientAddresses: new ClientAddresses(statefulSet, 'default', null),
       volume: new PodVolume(api.accountDir),
       logger: { log: () => undefined, failure: () => undefined, writeLines: () => true, flush: () => undefined },
       isReachable: (replica) => Promise.resolve(there.has(replica)),
@@ -74,7 +77,7 @@ describe('the membership reconciler on a leader', () => {
     for (const replica of [1, 2, 3, 5]) there.add(replica);
     expect(await firstChange([member(1), member(2), member(3), member(4, 'elsewhere'), member(8, 'machine8')])).toEqual({
       version: 7,
-      joining: [{ replica: 5, peerAddress: 'grove-4.grove-peers:7420', clientAddress: 'grove-4.grove-peers:7410' }],
+      joining: [{ replica: 5, peerAddress: 'grove-4.grove-peers:7420', clientAddress: 'grove-4.grove-peers.default.svc:7410' }],
       leaving: [],
       members: null,
     });

@@ -55,7 +55,11 @@ describe.each(hasIpv6 ? ['127.0.0.1', '::1'] : ['127.0.0.1'])('the replica count
     'is unknown if the API server behavior is "%s"',
     async (behavior, words) => {
       api.behavior = behavior;
-      expect(await counter.fetch()).toEqual({ type: 'unknown', problem: expect.stringContaining(words) as string });
+      expect(await counter.fetch()).toEqual({
+        type: 'unknown',
+        problem: expect.stringContaining(words) as string,
+        ...(behavior === 'forbids' && { isDenied: true }),
+      });
       api.behavior = 'answers';
       expect(await counter.fetch()).toEqual({ type: 'wanted', replicas: 3 });
     },

@@ -15,8 +15,12 @@ import { withFatalExceptions, withScopedCallbacks } from './engine-boundary';
 import { engineObserver } from './engine-observer';
 import { ClientServer } from './grpc/client-server';
 import { ConnectFrontEnd } from './json/connect-front-end';
+import { readNamespace } from './kubernetes/api-request';
+import { ClientAddresses } from './kubernetes/client-address';
 import { MembershipReconciler } from './kubernetes/membership-reconciler';
+import { PodResolver } from './kubernetes/pod-resolver';
 import { PodVolume } from './kubernetes/pod-volume';
+import type { Availability } from './peers/availability';
 import { identify } from './peers/identify';
 import type { PeerHello } from './peers/peer-protocol';
 import { PeerServer } from './peers/peer-server';
@@ -32,6 +36,8 @@ import { slowRequestFields } from './process/slow-request-fields';
 import { gauges, statusReport } from './process/status-report';
 import { TraceExporter } from './process/trace-export';
 import { recipeMethods } from './recipes/recipe-methods';
+import { QuorumGuard } from './shutdown/quorum-guard';
+import { ShutdownDeadline } from './shutdown/shutdown-deadline';
 import { version } from './version';
 import { WorkerPool } from './workers/worker-pool';
 import { ZooKeeperServer } from './zookeeper/server';
@@ -82,7 +88,8 @@ type Stage = 'starting' | 'running' | 'stopping' | 'stopped';
  * Runs one replica from startup to graceful shutdown.
  * Startup order: the HTTP endpoints (live but not ready), the stores, the engine, and then the peer and client listeners. Client
  * connections are accepted but not served until the replica is ready.
- * Shutdown order: report not ready, drain clients while the engine transfers leadership, stop the engine, and close the listeners.
+ * Shutdown order: wait until the quorum can spare this replica, report not ready, drain clients while the engine transfers leadership, stop
+ * the engine, and close the listeners.
  */
 export class Replica {
   private readonly clock = new SystemClock();
@@ -105,6 +112,9 @@ export class Replica {
   private zooKeeperServer: ZooKeeperServer | null = null;
   /** Keeps the cluster membership in line with the Kubernetes StatefulSet. Null if membership is not managed by a StatefulSet. */
   private readonly reconciler: MembershipReconciler | null;
+  /** Null until the replica is running. */
+  private quorumGuard: QuorumGuard | null = null;
+  private isStopRequested = false;
   private stage: Stage = 'starting';
   private readinessTimer: NodeJS.Timeout | null = null;
   private served = false;
@@ -116,13 +126,14 @@ export class Replica {
     private readonly deps: ReplicaDeps,
     private readonly logger: Logger,
   ) {
-    const { client, peer } = configuration;
+    const { client, peer, statefulSet } = configuration;
+    const resolver = statefulSet === null ? {} : { resolver: new PodResolver(statefulSet, () => this.clock.nowMs()) };
     this.certificates = new CertificateManager(client.tls, peer.tls, logger);
     // Replace the static certificates with ones that reload from disk, so that every new connection uses the current certificates.
     this.configuration = {
       ...configuration,
       client: { ...client, tls: this.certificates.client },
-      peer: { ...peer, tls: this.certificates.peer },
+      peer: { ...peer, ...resolver, tls: this.certificates.peer },
     };
     this.metrics = createMetrics(() =>
       this.engine === null || this.stage === 'starting' ? null : gauges(this.engine, configuration.engine.diskReserveBytes),
@@ -201,8 +212,12 @@ export class Replica {
     });
     stores.markStarted?.();
 
+    const self = (): PeerHello & { availability: Availability } => ({
+      ...this.hello(),
+      availability: this.quorumGuard?.availability ?? 'unready',
+    });
     const peerDialled = (peer: number): void => transport.peerDialled(peer);
-    this.peerServer = new PeerServer(events, () => this.hello(), configuration.peer, messageBytesMax, logger, this.metrics, peerDialled);
+    this.peerServer = new PeerServer(events, self, configuration.peer, messageBytesMax, logger, this.metrics, peerDialled);
     const peerPort = await this.peerServer.listen(listenHost, configuration.peerPort);
     const workers =
       configuration.client.workers === 0
@@ -232,6 +247,7 @@ export class Replica {
     }
 
     this.stage = 'running';
+    this.quorumGuard = this.createQuorumGuard(engine);
     this.reconciler?.start(engine);
     this.pollReadinessEvery(openingEveryMs);
     this.releaseHeldConnections(this.whyNotReady() === null, 0);
@@ -240,21 +256,24 @@ export class Replica {
     return { clientPort, peerPort, httpPort, zooKeeperPort };
   }
 
-  /** Performs a graceful shutdown. Resolves after everything is closed. */
-  async stop(): Promise<void> {
-    if (this.stage === 'stopping' || this.stage === 'stopped') return;
+  /** Performs a graceful shutdown. Resolves after everything is closed. Calls `onTimeout` if the shutdown exceeds its time limit. */
+  async stop(onTimeout: () => void = () => undefined): Promise<void> {
+    if (this.isStopRequested) return;
+    this.isStopRequested = true;
+    const { shutdownPauseMs, shutdownTimeoutMs } = this.configuration;
+    const deadline = new ShutdownDeadline(shutdownTimeoutMs, () => this.clock.nowMs(), onTimeout);
+    const waitUntilSpare = (): Promise<void> => deadline.suspendDuring(this.quorumGuard?.waitUntilSpare() ?? Promise.resolve());
+    await waitUntilSpare();
     this.stage = 'stopping';
     this.logger.log('info', 'stopping');
-    const { shutdownPauseMs, shutdownTimeoutMs } = this.configuration;
-    const endMs = this.clock.nowMs() + shutdownTimeoutMs;
     if (this.readinessTimer !== null) clearInterval(this.readinessTimer);
-    this.certificates.stop();
-    this.diagnostics?.stop();
-    this.traces?.stop();
     this.clientServer?.setServing(false);
     this.clientServer?.disableKeepAlive();
     // Give load balancers time to notice that this replica is not ready.
     if (this.served) await pause(shutdownPauseMs);
+    await waitUntilSpare();
+    this.diagnostics?.stop();
+    this.traces?.stop();
     // Stop accepting ZooKeeper connections now, because ZooKeeper clients use no health check that would steer them away from this replica.
     this.zooKeeperServer?.stopListening();
     const drained = this.clientServer?.drain(Math.min(drainMsMax, (shutdownTimeoutMs - shutdownPauseMs) / 2));
@@ -262,11 +281,13 @@ export class Replica {
     if (engine !== null) {
       await new Promise<void>((resolve) => engine.retire(resolve));
       await drained;
-      await this.reconciler?.leave(endMs - closeMs);
+      await waitUntilSpare();
+      await this.reconciler?.leave(deadline.endMs - closeMs);
       this.reconciler?.stop();
       await new Promise<void>((resolve) => engine.stop(resolve));
     }
     await Promise.all([this.clientServer?.close(callGraceMs), this.zooKeeperServer?.close(callGraceMs)]);
+    this.certificates.stop();
     this.tokens?.stop();
     await this.audit?.close();
     this.connectFrontEnd?.close();
@@ -275,7 +296,33 @@ export class Replica {
     this.http.close();
     this.metrics.stop();
     this.stage = 'stopped';
+    deadline.clear();
     this.logger.log('info', 'stopped');
+  }
+
+  /** Lets a postponed shutdown continue. Returns false if the shutdown is not waiting for other voters. */
+  endQuorumWait(): boolean {
+    return this.quorumGuard?.cancel() ?? false;
+  }
+
+  private createQuorumGuard(engine: EngineApi): QuorumGuard {
+    const { configuration, logger, clock } = this;
+    return new QuorumGuard({
+      waitMs: configuration.shutdownQuorumWaitMs,
+      statefulSet: configuration.statefulSet,
+      logger,
+      status: () => engine.status(),
+      isReady: () => readinessChecks(engine.status()).every(({ problem }) => problem === null),
+      availabilityOf: (replica, address) => this.availabilityOf(replica, address),
+      nowMs: () => clock.nowMs(),
+    });
+  }
+
+  /** Returns what the replica at the address reports, or null if it does not respond. */
+  private availabilityOf(replica: number, address: string): Promise<Availability | null> {
+    return new Promise((resolve) =>
+      identify(replica, address, this.hello(), this.configuration.peer, this.clock, (_identity, availability) => resolve(availability)),
+    );
   }
 
   private async openAccess(): Promise<Pick<EnginePorts, 'verifier' | 'audit'>> {
@@ -291,14 +338,14 @@ export class Replica {
 
   private createReconciler(): MembershipReconciler | null {
     const { configuration, logger, clock } = this;
-    const { statefulSet, dataDir, peer } = configuration;
+    const { statefulSet, dataDir, client } = configuration;
     if (statefulSet === null) return null;
     return new MembershipReconciler({
       statefulSet,
       volume: new PodVolume(dataDir),
       logger,
-      isReachable: (replica, address) =>
-        new Promise((resolve) => identify(replica, address, this.hello(), peer, clock, (there) => resolve(there !== null))),
+      clientAddresses: new ClientAddresses(statefulSet, readNamespace(statefulSet), client.tls),
+      isReachable: async (replica, address) => (await this.availabilityOf(replica, address)) !== null,
       restart: () => process.kill(process.pid, 'SIGTERM'),
       nowMs: () => clock.nowMs(),
     });

@@ -74,6 +74,10 @@ function onReady(): void {
 function stopOnSignals(replica: Replica, timeoutMs: number, logger: Logger, fail: (message: string, error: unknown) => void): void {
   let stopping = false;
   const stop = (why: string): void => {
+    if (stopping && replica.endQuorumWait()) {
+      logger.log('info', `${why} received; no longer waiting for other voters`);
+      return;
+    }
     if (stopping) {
       logger.log('warn', `${why} received during shutdown; exiting immediately`);
       logger.flush();
@@ -81,11 +85,8 @@ function stopOnSignals(replica: Replica, timeoutMs: number, logger: Logger, fail
     }
     stopping = true;
     logger.log('info', `${why} received`);
-    setTimeout(
-      () => fail('failed to shut down gracefully', new Error(`graceful shutdown timed out after ${timeoutMs} ms`)),
-      timeoutMs,
-    ).unref();
-    replica.stop().then(
+    const onTimeout = (): void => fail('failed to shut down gracefully', new Error(`graceful shutdown timed out after ${timeoutMs} ms`));
+    replica.stop(onTimeout).then(
       () => {
         logger.flush();
         process.exit(0);

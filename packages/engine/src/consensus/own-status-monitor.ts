@@ -3,6 +3,8 @@ import type { Host, PeerStatus } from '../ports';
 
 export interface OwnStatusDeps extends Pick<Host, 'log' | 'fatal'> {
   readonly replica: ReplicaId;
+  /** True in a StatefulSet, where a replica's address is its pod's name and never needs to be changed. */
+  readonly isPod?: boolean;
   /** Returns this replica's address in the membership, or null if it is not a member. */
   address(): string | null;
   nowMs(): number;
@@ -10,6 +12,9 @@ export interface OwnStatusDeps extends Pick<Host, 'log' | 'fatal'> {
 
 /** Grace period for DNS updates and for a peer's listener to start. */
 const WARN_AFTER_MS = 3_000;
+
+const UNREACHED_POD =
+  "a peer is ignoring this replica because it cannot reach this pod yet, usually because DNS still returns the pod's previous IP address; if this lasts longer than the DNS cache, check the headless Service and the network policies";
 
 const warnings: { readonly [Status in PeerStatus]?: string } = {
   other:
@@ -67,7 +72,7 @@ export class OwnStatusMonitor {
       report.isLogged = true;
       this.host.log(
         'warn',
-        warnings[status] ??
+        (status === 'unreached' && this.host.isPod === true ? UNREACHED_POD : warnings[status]) ??
           'a peer is ignoring this process because it has already accepted another process that uses a copy of this data directory',
         {
           peer,

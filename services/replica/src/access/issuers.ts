@@ -3,6 +3,7 @@ import type { RequestOptions } from 'node:https';
 import { join } from 'node:path';
 import { urlToHttpOptions } from 'node:url';
 import { isSafeSource, parseKeySet, type TokenSettings } from '../configuration/access';
+import { apiServerIdentity } from '../connections/api-server-identity';
 import { httpGet } from '../connections/http-get';
 import { claimAt, hasMalformedParent, isClaimOmitted, isEmailVerified } from './claims';
 import { proxyFor, tunnelOptions, type Environment } from './https-proxy';
@@ -82,7 +83,8 @@ function kubernetesIssuer({ url, accountDir }: NonNullable<TokenSettings['kubern
     refreshMs: REFRESH_MS.server,
     async load() {
       const token = await readFile(join(accountDir, 'token'), 'utf8');
-      const options = { ca: await readFile(join(accountDir, 'ca.crt')), headers: { authorization: `Bearer ${token.trim()}` } };
+      const identity = apiServerIdentity(urlToHttpOptions(new URL(url)).hostname ?? '');
+      const options = { ...identity, ca: await readFile(join(accountDir, 'ca.crt')), headers: { authorization: `Bearer ${token.trim()}` } };
       const getAsPod: Get = (address) => get(address, options);
       return { name: (await discover(url, getAsPod)).issuer, keys: parseKeySet(await getAsPod(`${url}/openid/v1/jwks`)) };
     },

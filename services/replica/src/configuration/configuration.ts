@@ -37,6 +37,8 @@ export interface Configuration {
    */
   readonly shutdownPauseMs: number;
   readonly shutdownTimeoutMs: number;
+  /** How long a shutdown may be postponed while the quorum depends on this replica. It does not count toward `shutdownTimeoutMs`. */
+  readonly shutdownQuorumWaitMs: number;
 }
 
 export interface PeerSettings {
@@ -46,6 +48,16 @@ export interface PeerSettings {
   readonly backlogBytesMax: number;
   /** Mutual TLS settings for connections between replicas, or null if they are plaintext. */
   readonly tls: Tls | null;
+  /** Resolves the hostnames of peers before DNS is tried. */
+  readonly resolver?: PeerResolver;
+}
+
+export interface PeerResolver {
+  /**
+   * Returns the host's IP addresses, which are none if the host is known to be down, or null to use DNS. Never rejects. Calls `onOutdated`
+   * if a better answer arrives later.
+   */
+  resolve(host: string, onOutdated: () => void): Promise<readonly string[] | null>;
 }
 
 export interface ClientSettings {
@@ -277,6 +289,7 @@ function buildConfiguration(
     statefulSet,
     shutdownPauseMs: values['shutdown-pause-ms'],
     shutdownTimeoutMs: values['shutdown-timeout-ms'],
+    shutdownQuorumWaitMs: values['shutdown-quorum-wait-ms'],
   };
 }
 

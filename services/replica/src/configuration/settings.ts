@@ -133,7 +133,7 @@ export const settingGroups = {
     'kubernetes-service': text(
       '',
       'NAME',
-      "Name of the StatefulSet's headless Service. Replaces --members and --replica: membership follows the StatefulSet's replica count. The pod needs an RBAC Role that allows it to read that count (see deploy/kubernetes/access.yaml). If unset, membership must be changed manually.",
+      "Name of the StatefulSet's headless Service. Replaces --members and --replica: membership follows the StatefulSet's replica count. The pod needs an RBAC Role that allows it to read that count (see deploy/kubernetes/access.yaml). If the Role also allows reading the pods, peers find a restarted pod without waiting for DNS. If unset, membership must be changed manually.",
     ),
     'kubernetes-interval-ms': number(3_000, 100, day, "Interval between checks of the StatefulSet's replica count, in milliseconds."),
     'kubernetes-account-dir': text(
@@ -429,6 +429,12 @@ export const settingGroups = {
     ),
   },
   Shutdown: {
+    'shutdown-quorum-wait-ms': number(
+      0,
+      0,
+      day,
+      'Maximum time to keep voting and serving after SIGTERM while the cluster would lose its quorum without this replica, because another voter is down, catching up or shutting down, in milliseconds. A second signal ends the wait. The wait does not count toward --shutdown-timeout-ms, so allow the sum of both before SIGKILL. 0 means no wait.',
+    ),
     'shutdown-pause-ms': number(
       0,
       0,

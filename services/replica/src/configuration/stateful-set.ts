@@ -21,6 +21,8 @@ export interface StatefulSet {
   readonly intervalMs: number;
 }
 
+/** The in-cluster name of the Kubernetes API server. */
+export const API_SERVER_NAME = 'kubernetes.default.svc';
 /** Maximum number of cluster members. Additional pods stay idle. */
 export const PODS_MAX = 9;
 /** Minimum number of pods that a joining replica contacts. If a cluster already exists, at least one of these pods is a member. */
@@ -35,15 +37,25 @@ export function parsePodName(hostname: string): Pick<StatefulSet, 'name' | 'ordi
 /** Returns the API server's address from the environment variables that the kubelet sets. */
 export function apiServerAddress(environment: Readonly<Record<string, string | undefined>>): StatefulSet['api'] {
   const port = Number(environment['KUBERNETES_SERVICE_PORT']);
-  return { host: environment['KUBERNETES_SERVICE_HOST'] || 'kubernetes.default.svc', port: port > 0 && port <= 65_535 ? port : 443 };
+  return { host: environment['KUBERNETES_SERVICE_HOST'] || API_SERVER_NAME, port: port > 0 && port <= 65_535 ? port : 443 };
 }
 
-/**
- * Returns the member addresses of the first `count` pods. The DNS names are not fully qualified, so they work in any Kubernetes namespace.
- */
-export function podsAsMembers({ name, service, peerPort, clientPort }: StatefulSet, count: number): MemberAddresses {
+/** Returns a pod's DNS name, relative to its namespace. */
+export function podHost({ name, service }: StatefulSet, ordinal: number): string {
+  return `${name}-${ordinal}.${service}`;
+}
+
+/** Returns true if a member is a pod of the StatefulSet. A manually added member can have a pod's replica ID but a different address. */
+export function isPodAddress(statefulSet: StatefulSet, replica: number, peerAddress: string): boolean {
+  const host = podHost(statefulSet, replica - 1);
+  return peerAddress.startsWith(`${host}:`) || peerAddress.startsWith(`${host}.`);
+}
+
+/** Returns the member addresses of the first `count` pods, relative to their namespace. */
+export function podsAsMembers(statefulSet: StatefulSet, count: number): MemberAddresses {
+  const { peerPort, clientPort } = statefulSet;
   return Array.from({ length: Math.min(count, PODS_MAX) }, (_, ordinal) => {
-    const host = `${name}-${ordinal}.${service}`;
+    const host = podHost(statefulSet, ordinal);
     return { id: ordinal + 1, peerAddress: `${host}:${peerPort}`, clientAddress: `${host}:${clientPort}` };
   });
 }

@@ -2,7 +2,8 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { EngineApi, EngineOptions, SessionResult } from '@grove/engine';
 import type { Logger } from '@grove/telemetry';
 import type { Membership, MembershipChange } from '@grove/wire';
-import { podsAsMembers, type StatefulSet } from '../configuration/stateful-set';
+import { isPodAddress, podsAsMembers, type StatefulSet } from '../configuration/stateful-set';
+import type { ClientAddresses } from './client-address';
 import { isReconciled, nextStep, type ObservedState, type ObservedMember } from './next-step';
 import type { PodVolume } from './pod-volume';
 import { ReplicaCounter } from './replica-count';
@@ -10,6 +11,7 @@ import { ReplicaCounter } from './replica-count';
 export interface ReconcilerDeps {
   readonly statefulSet: StatefulSet;
   readonly volume: PodVolume;
+  readonly clientAddresses: ClientAddresses;
   readonly logger: Logger;
   /** Returns true if the given replica responds at the address. */
   isReachable(replica: number, peerAddress: string): Promise<boolean>;
@@ -64,7 +66,8 @@ export class MembershipReconciler {
   }
 
   /** Returns this pod's engine options. The first pod bootstraps the cluster with the StatefulSet's current replica count. */
-  async bootstrapOptions(options: EngineOptions): Promise<EngineOptions> {
+  async bootstrapOptions(configured: EngineOptions): Promise<EngineOptions> {
+    const options = { ...configured, isPod: true, initialMembers: this.advertised(configured.initialMembers) };
     const { statefulSet, volume, nowMs } = this.deps;
     if (!statefulSet.forms) return options;
     const untilMs = nowMs() + BOOTSTRAP_LOOKUP_MS;
@@ -73,7 +76,12 @@ export class MembershipReconciler {
       if (volume.initialMemberCount === 0) await pause(BOOTSTRAP_RETRY_MS);
     }
     const initialCount = volume.initialMemberCount ?? 0;
-    return initialCount === 0 ? options : { ...options, initialMembers: podsAsMembers(statefulSet, initialCount), joinsOnly: false };
+    if (initialCount === 0) return options;
+    return { ...options, initialMembers: this.advertised(podsAsMembers(statefulSet, initialCount)), joinsOnly: false };
+  }
+
+  private advertised(pods: EngineOptions['initialMembers']): EngineOptions['initialMembers'] {
+    return pods.map((pod) => ({ ...pod, clientAddress: this.deps.clientAddresses.of(pod.id) }));
   }
 
   start(engine: EngineApi): void {
@@ -148,6 +156,7 @@ export class MembershipReconciler {
         this.leaderlessChecks = leader === 0 ? this.leaderlessChecks + 1 : 0;
         if (role === 'leader') while (await this.reconcileAsLeader(engine));
         else if (this.leaderlessChecks === LEADERLESS_CHECKS) await this.logMissingQuorum(engine);
+        await this.updateClientAddress(engine);
       }
     } catch (error) {
       this.deps.logger.failure(
@@ -186,7 +195,10 @@ export class MembershipReconciler {
     const step = nextStep(observed);
     if (step === null) return false;
     const { version } = membership;
-    const joining = pods.filter(({ id }) => id === step.replica).map(({ id, ...addresses }) => ({ replica: id, ...addresses }));
+    const joining = this.advertised(pods.filter(({ id }) => id === step.replica)).map(({ id, ...addresses }) => ({
+      replica: id,
+      ...addresses,
+    }));
     const change = step.type === 'add' ? { ...NO_CHANGE, version, joining } : { ...NO_CHANGE, version, leaving: [step.replica] };
     const result = await this.change(engine, change);
     const fields = { member: step.replica, replicas: desiredCount };
@@ -198,6 +210,27 @@ export class MembershipReconciler {
       logger.log('warn', `cannot reconcile membership with the StatefulSet yet: ${result.message}`, fields);
     }
     return result.ok;
+  }
+
+  /**
+   * Updates this pod's stored client address. Only the pod itself does so, because only it knows its certificate, and because leaders with
+   * different certificates would undo each other's changes. A rejected change is tried again at the next check.
+   */
+  private async updateClientAddress(engine: EngineApi): Promise<void> {
+    const { replica } = this;
+    const { clientAddresses, statefulSet, logger } = this.deps;
+    const { ready, config } = engine.status();
+    const own = config.members.find(({ id }) => id === replica);
+    if (!ready || own === undefined || !isPodAddress(statefulSet, replica, own.peerAddress)) return;
+    const clientAddress = clientAddresses.replacementOf(replica, own.clientAddress);
+    if (clientAddress === null) return;
+    // The version makes the change conditional on this entry, so it can neither undo a move nor add a removed member again.
+    const membership = await this.members(engine);
+    const listed = membership?.members.find((member) => member.replica === replica);
+    if (membership === null || listed?.peerAddress !== own.peerAddress || listed.clientAddress !== own.clientAddress) return;
+    const joining = [{ replica, peerAddress: own.peerAddress, clientAddress }];
+    const { ok } = await this.change(engine, { ...NO_CHANGE, version: membership.version, joining });
+    if (ok) logger.log('info', "updated this replica's client address", { from: own.clientAddress, to: clientAddress });
   }
 
   /**
@@ -252,14 +285,8 @@ export class MembershipReconciler {
     return null;
   }
 
-  /**
-   * Converts a cluster member to an ObservedMember. The member's address determines whether it is a pod of the StatefulSet, because a
-   * manually added member can have a pod's replica ID but a different address.
-   */
   private observed({ replica, voter, peerAddress }: Membership['members'][number]): ObservedMember {
-    const { name, service } = this.deps.statefulSet;
-    const host = `${name}-${replica - 1}.${service}`;
-    return { replica, votes: voter, isPod: peerAddress.startsWith(`${host}:`) || peerAddress.startsWith(`${host}.`) };
+    return { replica, votes: voter, isPod: isPodAddress(this.deps.statefulSet, replica, peerAddress) };
   }
 
   private async reachableReplicas(membership: Membership | null, pods: EngineOptions['initialMembers']): Promise<ReadonlySet<number>> {

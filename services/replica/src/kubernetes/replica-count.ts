@@ -1,7 +1,5 @@
-import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import type { StatefulSet } from '../configuration/stateful-set';
-import { httpGet, type Reply } from '../connections/http-get';
+import { fieldsOf, getObject, isDenied, isNotFound, type Fields } from './api-request';
 
 /** The result of reading the StatefulSet from the Kubernetes API. */
 export type ReplicaCount =
@@ -9,11 +7,9 @@ export type ReplicaCount =
   /** The StatefulSet was deleted or is being deleted. */
   | { readonly type: 'deleted' }
   /** The replica count could not be determined reliably. `problem` gives the cause and the remedy. */
-  | { readonly type: 'unknown'; readonly problem: string };
+  | { readonly type: 'unknown'; readonly problem: string; readonly isDenied?: true };
 
 const TIMEOUT_MS = 5_000;
-/** Maximum size of the API response. A StatefulSet is typically tens of KiB, mostly `managedFields`. */
-const BODY_BYTES_MAX = 4 * 1024 * 1024;
 
 /** Reads the StatefulSet's desired replica count from the API server. */
 export class ReplicaCounter {
@@ -23,45 +19,25 @@ export class ReplicaCounter {
    */
   private newest: { readonly uid: string; readonly generation: number } | null = null;
 
-  constructor(private readonly statefulSet: StatefulSet) {}
+  constructor(
+    private readonly statefulSet: StatefulSet,
+    private readonly timeoutMs = TIMEOUT_MS,
+  ) {}
 
   /** Fetches the replica count. Never rejects. */
   async fetch(): Promise<ReplicaCount> {
-    const { accountDir } = this.statefulSet;
-    let account: readonly [string, string, string];
-    try {
-      // Read the files every time, because the kubelet rotates the token hourly.
-      const [token, ca, namespace] = await Promise.all(
-        ['token', 'ca.crt', 'namespace'].map((file) => readFile(join(accountDir, file), 'utf8')),
-      );
-      account = [token?.trim() ?? '', ca ?? '', namespace?.trim() ?? ''];
-    } catch (error) {
-      return unknown(`cannot read the pod's service account (${textOf(error)}); enable automountServiceAccountToken`);
-    }
-    const [token, ca, namespace] = account;
-    try {
-      return this.parseResponse(await this.get(token, ca, namespace), namespace);
-    } catch (error) {
-      const { host, port } = this.statefulSet.api;
-      return unknown(`the Kubernetes API at ${host}:${port} is unreachable (${textOf(error)})`);
-    }
+    const result = await getObject(this.statefulSet, 'statefulsets', this.statefulSet.name, this.timeoutMs);
+    return result.type === 'failure' ? unknown(result.problem) : this.parseResponse(result.code, result.body, result.namespace);
   }
 
-  private get(token: string, ca: string, namespace: string): Promise<Reply> {
-    const { api, name } = this.statefulSet;
-    const path = `/apis/apps/v1/namespaces/${encodeURIComponent(namespace)}/statefulsets/${encodeURIComponent(name)}`;
-    const headers = { authorization: `Bearer ${token}`, accept: 'application/json' };
-    return httpGet({ ...api, path, ca, headers }, TIMEOUT_MS, BODY_BYTES_MAX);
-  }
-
-  private parseResponse({ code, body }: Reply, namespace: string): ReplicaCount {
+  private parseResponse(code: number, responseBody: Fields, namespace: string): ReplicaCount {
     const { name } = this.statefulSet;
-    const responseBody = fieldsOf(parsed(body.toString()));
-    const { kind, reason, message } = responseBody;
-    if (code === 401 || code === 403) {
-      return unknown(`the pod is not permitted to read its StatefulSet (HTTP status ${code}); apply deploy/kubernetes/access.yaml`);
+    const { kind, message } = responseBody;
+    if (isDenied(code)) {
+      const problem = `the pod is not permitted to read its StatefulSet (HTTP status ${code}); apply deploy/kubernetes/access.yaml`;
+      return { type: 'unknown', problem, isDenied: true };
     }
-    if (code === 404 && kind === 'Status' && reason === 'NotFound') return { type: 'deleted' };
+    if (isNotFound(code, responseBody)) return { type: 'deleted' };
     if (code !== 200)
       return unknown(`the Kubernetes API returned HTTP status ${code}${typeof message === 'string' ? `: ${message.slice(0, 200)}` : ''}`);
     const metadata = fieldsOf(responseBody['metadata']);
@@ -86,20 +62,4 @@ export class ReplicaCounter {
 
 function unknown(problem: string): ReplicaCount {
   return { type: 'unknown', problem };
-}
-
-function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return null;
-  }
-}
-
-function fieldsOf(value: unknown): Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null ? (value as Readonly<Record<string, unknown>>) : {};
-}
-
-function textOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

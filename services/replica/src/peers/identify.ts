@@ -2,7 +2,8 @@ import type { Clock, PeerIdentity } from '@grove/engine';
 import { Connection } from '@grove/http2';
 import { GrpcStatus } from '@grove/wire';
 import type { PeerSettings } from '../configuration/configuration';
-import { dialPeer } from './peer-connection';
+import { availabilityField, parseAvailability, type Availability } from './availability';
+import { dialPeer } from './dial-peer';
 import { connectionOptions, decodeHello, encodeHello, identifyPath, identityOf, type PeerHello } from './peer-protocol';
 
 /**
@@ -20,7 +21,7 @@ const RESPONSE_BYTES_MAX = 4_096;
 /** Placeholder identity for a peer that runs an older version without the Identify RPC. */
 const unknownIdentity: PeerIdentity = { incarnation: '', process: '', volumeAge: null };
 
-type IdentifyResult = PeerIdentity | 'nobody' | 'refused';
+type IdentifyResult = { readonly identity: PeerIdentity; readonly availability: Availability } | 'nobody' | 'refused';
 
 /**
  * Calls the Identify RPC to find out which process is listening at the address of replica `peer`. Passes null to `done` if no process
@@ -32,14 +33,15 @@ export function identify(
   hello: PeerHello,
   settings: PeerSettings,
   clock: Clock,
-  done: (identity: PeerIdentity | null) => void,
+  done: (identity: PeerIdentity | null, availability: Availability | null) => void,
 ): void {
   const deadlineMs = clock.nowMs() + TIMEOUT_MS;
   const attempt = (number: number): void => {
     callIdentify(peer, address, hello, settings, clock, deadlineMs, (result) => {
       const waitMs = retryDelaysMs[number];
       if (result === 'refused' && waitMs !== undefined) clock.setTimer(waitMs, () => attempt(number + 1));
-      else done(typeof result === 'string' ? null : result);
+      else if (typeof result === 'string') done(null, null);
+      else done(result.identity, result.availability);
     });
   };
   attempt(0);
@@ -55,6 +57,7 @@ function callIdentify(
   done: (result: IdentifyResult) => void,
 ): void {
   let isDone = false;
+  let availability: Availability = 'ready';
   const finish = (result: IdentifyResult): void => {
     if (isDone) return;
     isDone = true;
@@ -62,20 +65,22 @@ function callIdentify(
     connection.destroy();
     done(result);
   };
-  const connection = new Connection(dialPeer(address, settings.tls), 'client', connectionOptions(settings, RESPONSE_BYTES_MAX, 0), {
+  const connection = new Connection(dialPeer(address, settings), 'client', connectionOptions(settings, RESPONSE_BYTES_MAX, 0), {
     onCall: () => ({ onMessage: () => undefined, onEnd: () => undefined, onLost: () => undefined }),
     onClosed: () => finish('refused'),
   });
   const timer = clock.setTimer(Math.max(0, deadlineMs - clock.nowMs()), () => finish('nobody'));
   const call = connection.call(identifyPath, address, settings.tls === null ? 'http' : 'https', {
     onHeaders: (headers) => {
+      availability = parseAvailability(headers.get(availabilityField));
       const status = headers.get('grpc-status');
-      if (status !== undefined && status !== '0') finish(Number(status) === GrpcStatus.UNIMPLEMENTED ? unknownIdentity : 'nobody');
+      if (status !== undefined && status !== '0')
+        finish(Number(status) === GrpcStatus.UNIMPLEMENTED ? { identity: unknownIdentity, availability } : 'nobody');
     },
     onMessage: (message) => {
       const identity = decodeHello(message);
       if (identity?.replica !== peer) finish('nobody');
-      else finish(identityOf(identity));
+      else finish({ identity: identityOf(identity), availability });
     },
     onEnd: () => finish('nobody'),
     onLost: () => finish('refused'),

@@ -1,10 +1,10 @@
-import { connect, isIP, type Socket } from 'node:net';
-import { connect as connectTls, TLSSocket } from 'node:tls';
+import type { Socket } from 'node:net';
+import { TLSSocket } from 'node:tls';
 import type { Clock, PeerChannel, PeerStatus, Random, TimerHandle } from '@grove/engine';
 import { Connection } from '@grove/http2';
 import type { PeerSettings } from '../configuration/configuration';
-import { secureOptions, type Tls } from '../configuration/tls';
 import { WriteBacklog } from '../connections/write-backlog';
+import { dialPeer } from './dial-peer';
 import { connectionOptions, notCountedField, pathOfChannel, processField, parsePeerStatus } from './peer-protocol';
 
 /** Connection state notifications. */
@@ -101,9 +101,17 @@ export class PeerConnection {
     this.dial();
   }
 
-  /** Resets the backoff and dials immediately, because the peer is known to be alive. */
+  /**
+   * Resets the backoff and dials immediately, because the peer is known to be alive. A dial that has no TCP connection yet is replaced,
+   * because it may be waiting for a response from the peer's previous IP address.
+   */
   resetBackoff(): void {
+    const state = this.state;
     this.failures = 0;
+    if (state.type === 'dialling' && state.socket.connecting) {
+      this.state = { type: 'held' };
+      this.discard(state.connection);
+    }
     this.redial();
   }
 
@@ -126,7 +134,7 @@ export class PeerConnection {
 
   private dial(): void {
     const { tls } = this.settings;
-    const socket = dialPeer(this.address, tls);
+    const socket = dialPeer(this.address, this.settings);
     const connection: Connection = new Connection(socket, 'client', connectionOptions(this.settings, this.messageBytesMax, 0), {
       onCall: () => ignoredCall,
       onClosed: () => this.lost(connection),
@@ -191,23 +199,4 @@ function certificateErrorOf(socket: Socket): string | null {
   // `authorizationError` is declared as an Error, but at run time it is a string.
   const error: unknown = socket instanceof TLSSocket ? socket.authorizationError : null;
   return typeof error === 'string' ? error : null;
-}
-
-/** Starts connecting to `host:port`. With TLS, the peer's certificate must match the host. */
-export function dialPeer(address: string, tls: Tls | null): Socket {
-  const colon = address.lastIndexOf(':');
-  const host = address.slice(0, colon).replace(/^\[(.*)\]$/, '$1');
-  const port = Number(address.slice(colon + 1));
-  const socket =
-    tls === null
-      ? connect({ host, port, noDelay: true })
-      : connectTls({
-          host,
-          port,
-          ...secureOptions(tls),
-          ALPNProtocols: ['h2'],
-          // SNI allows only hostnames, not IP addresses.
-          ...(isIP(host) === 0 ? { servername: host } : {}),
-        });
-  return socket.setNoDelay(true);
 }

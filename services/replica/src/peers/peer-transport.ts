@@ -66,7 +66,7 @@ export class GrpcPeerTransport implements PeerTransport {
   identify(peer: ReplicaId, done: (there: PeerIdentity | null) => void): void {
     const address = this.peers.get(peer)?.address;
     if (address === undefined) done(null);
-    else identify(peer, address, this.hello(), this.settings, this.clock, done);
+    else identify(peer, address, this.hello(), this.settings, this.clock, (there) => done(there));
   }
 
   leave(id: ReplicaId, process: string): void {

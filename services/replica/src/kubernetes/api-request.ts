@@ -1,0 +1,78 @@
+import { readFileSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { StatefulSet } from '../configuration/stateful-set';
+import { apiServerIdentity } from '../connections/api-server-identity';
+import { httpGet } from '../connections/http-get';
+
+export type Fields = Readonly<Record<string, unknown>>;
+
+export type ApiResult =
+  /** `body` is empty if the response is not a JSON object. */
+  | { readonly type: 'response'; readonly code: number; readonly body: Fields; readonly namespace: string }
+  /** `problem` gives the cause and the remedy. */
+  | { readonly type: 'failure'; readonly problem: string };
+
+/** Maximum size of the API response. A StatefulSet or a pod is typically tens of KiB, mostly `managedFields`. */
+const BODY_BYTES_MAX = 4 * 1024 * 1024;
+const GROUPS = { statefulsets: '/apis/apps/v1', pods: '/api/v1' } as const;
+
+/** Reads one object in the pod's namespace from the Kubernetes API, with the pod's service account. Never rejects. */
+export async function getObject(
+  { api, accountDir }: Pick<StatefulSet, 'api' | 'accountDir'>,
+  resource: keyof typeof GROUPS,
+  name: string,
+  timeoutMs: number,
+): Promise<ApiResult> {
+  let account: readonly string[];
+  try {
+    // Read the files every time, because the kubelet rotates the token hourly.
+    account = await Promise.all(['token', 'ca.crt', 'namespace'].map((file) => readFile(join(accountDir, file), 'utf8')));
+  } catch (error) {
+    return { type: 'failure', problem: `cannot read the pod's service account (${textOf(error)}); enable automountServiceAccountToken` };
+  }
+  const [token = '', ca = '', namespace = ''] = account.map((text) => text.trim());
+  const path = `${GROUPS[resource]}/namespaces/${encodeURIComponent(namespace)}/${resource}/${encodeURIComponent(name)}`;
+  const headers = { authorization: `Bearer ${token}`, accept: 'application/json' };
+  try {
+    const { code, body } = await httpGet({ ...api, ...apiServerIdentity(api.host), path, ca, headers }, timeoutMs, BODY_BYTES_MAX);
+    return { type: 'response', code, body: fieldsOf(parsed(body.toString())), namespace };
+  } catch (error) {
+    return { type: 'failure', problem: `the Kubernetes API at ${api.host}:${api.port} is unreachable (${textOf(error)})` };
+  }
+}
+
+/** Returns the pod's namespace, or null if no service account is mounted. */
+export function readNamespace({ accountDir }: Pick<StatefulSet, 'accountDir'>): string | null {
+  try {
+    const namespace = readFileSync(join(accountDir, 'namespace'), 'utf8').trim();
+    return /^[a-z0-9-]{1,63}$/.test(namespace) ? namespace : null;
+  } catch {
+    return null;
+  }
+}
+
+export function isDenied(code: number): boolean {
+  return code === 401 || code === 403;
+}
+
+/** Returns true if the API server itself, and not a proxy in front of it, reports that the object does not exist. */
+export function isNotFound(code: number, { kind, reason }: Fields): boolean {
+  return code === 404 && kind === 'Status' && reason === 'NotFound';
+}
+
+export function fieldsOf(value: unknown): Fields {
+  return typeof value === 'object' && value !== null ? (value as Fields) : {};
+}
+
+function parsed(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return null;
+  }
+}
+
+function textOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}
