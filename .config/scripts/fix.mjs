@@ -16,6 +16,7 @@ const steps = [
   node('.config/scripts/scenario-table.mjs'),
   node('.config/scripts/lock-file.mjs'),
   node('.config/scripts/reference/main.mjs'),
+  node('.config/scripts/manifests/main.mjs'),
   node(tool('eslint', 'bin/eslint.js'), '--config', '.config/eslint.config.mjs', '--fix', '.'),
   node(
     tool('prettier', 'bin/prettier.cjs'),

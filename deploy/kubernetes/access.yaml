@@ -1,10 +1,12 @@
-# Lets a replica read its own StatefulSet, to get the desired number of replicas. It has no other API access.
+# Generated from deploy/helm/grove by `npm run fix`. See docs/operations/kustomize.md.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
   name: grove
   labels:
     app.kubernetes.io/name: grove
+    app.kubernetes.io/instance: grove
+    app.kubernetes.io/part-of: grove
 automountServiceAccountToken: false
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -13,11 +15,33 @@ metadata:
   name: grove
   labels:
     app.kubernetes.io/name: grove
+    app.kubernetes.io/instance: grove
+    app.kubernetes.io/part-of: grove
 rules:
-  - apiGroups: [apps]
-    resources: [statefulsets]
-    resourceNames: [grove]
-    verbs: [get]
+  - apiGroups:
+      - apps
+    resources:
+      - statefulsets
+    resourceNames:
+      - grove
+    verbs:
+      - get
+  - apiGroups:
+      - ""
+    resources:
+      - pods
+    resourceNames:
+      - grove-0
+      - grove-1
+      - grove-2
+      - grove-3
+      - grove-4
+      - grove-5
+      - grove-6
+      - grove-7
+      - grove-8
+    verbs:
+      - get
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -25,11 +49,12 @@ metadata:
   name: grove
   labels:
     app.kubernetes.io/name: grove
+    app.kubernetes.io/instance: grove
+    app.kubernetes.io/part-of: grove
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
   name: grove
 subjects:
-  # Defaults to the RoleBinding's namespace.
   - kind: ServiceAccount
     name: grove

@@ -1,19 +1,30 @@
-# Nightly backup of the cluster to a separate volume. To enable it, uncomment its entry in kustomization.yaml.
-#
-# Backups require the superuser. Enable GROVE_SUPERUSER_DIGEST in stateful-set.yaml, and add the credential to its Secret:
-# kubectl create secret generic grove-superuser --from-literal=digest=USER:HASH --from-literal=credential=digest:USER:PASSWORD
-#
-# To run a backup now: kubectl create job --from=cronjob/grove-backup grove-backup-now
+# Generated from deploy/helm/grove by `npm run fix`. See docs/operations/kustomize.md.
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: grove-backup
+  labels:
+    app.kubernetes.io/name: grove
+    app.kubernetes.io/instance: grove
+    app.kubernetes.io/part-of: grove
+spec:
+  accessModes:
+    - ReadWriteOnce
+  resources:
+    requests:
+      storage: 20Gi
+---
 apiVersion: batch/v1
 kind: CronJob
 metadata:
   name: grove-backup
   labels:
-    app.kubernetes.io/name: grove-backup
+    app.kubernetes.io/name: grove
+    app.kubernetes.io/instance: grove
+    app.kubernetes.io/part-of: grove
 spec:
-  schedule: "17 3 * * *"
+  schedule: 17 3 * * *
   concurrencyPolicy: Forbid
-  # A missed run, for example because a node was down, can still start within this time.
   startingDeadlineSeconds: 7200
   successfulJobsHistoryLimit: 1
   failedJobsHistoryLimit: 3
@@ -25,27 +36,41 @@ spec:
         metadata:
           labels:
             app.kubernetes.io/name: grove-backup
+            app.kubernetes.io/instance: grove
         spec:
           restartPolicy: Never
           automountServiceAccountToken: false
           enableServiceLinks: false
           securityContext:
-            runAsNonRoot: true
-            runAsUser: 1000
-            runAsGroup: 1000
             fsGroup: 1000
             fsGroupChangePolicy: OnRootMismatch
+            runAsGroup: 1000
+            runAsNonRoot: true
+            runAsUser: 1000
             seccompProfile:
               type: RuntimeDefault
           containers:
             - name: save
-              image: grove
+              image: grove:0.2.0
               imagePullPolicy: IfNotPresent
-              command: [tini, --, grove]
-              # Keeps seven backups. The volume needs space for an eighth while it is being written.
-              args: [snapshot, save, --dir, /backup, --keep, "7"]
+              securityContext:
+                allowPrivilegeEscalation: false
+                readOnlyRootFilesystem: true
+                capabilities:
+                  drop:
+                    - ALL
+              command:
+                - tini
+                - --
+                - grove
+              args:
+                - snapshot
+                - save
+                - --dir
+                - /backup
+                - --keep
+                - "7"
               env:
-                # List the pods individually, so that the backup can be taken from a follower.
                 - name: GROVE_ENDPOINTS
                   value: grove-0.grove-peers:7410,grove-1.grove-peers:7410,grove-2.grove-peers:7410
                 - name: GROVE_AUTH
@@ -53,47 +78,17 @@ spec:
                     secretKeyRef:
                       name: grove-superuser
                       key: credential
-                # Uncomment if the client port uses TLS. For a client certificate, also set GROVE_TLS_CERT and GROVE_TLS_KEY.
-                # - name: GROVE_TLS_CA
-                #   value: /etc/grove/client-tls/ca.crt
+                      optional: true
               resources:
+                limits:
+                  memory: 512Mi
                 requests:
                   cpu: 100m
                   memory: 128Mi
-                limits:
-                  memory: 512Mi
-              securityContext:
-                allowPrivilegeEscalation: false
-                readOnlyRootFilesystem: true
-                capabilities:
-                  drop: [ALL]
               volumeMounts:
                 - name: backup
                   mountPath: /backup
-                # - name: client-tls
-                #   mountPath: /etc/grove/client-tls
-                #   readOnly: true
           volumes:
             - name: backup
               persistentVolumeClaim:
                 claimName: grove-backup
-            # Mount only the CA certificate, not the replicas' private key.
-            # - name: client-tls
-            #   secret:
-            #     secretName: grove-client-tls
-            #     items:
-            #       - key: ca.crt
-            #         path: ca.crt
----
-# Keep backups in a different failure domain from the replicas' volumes: set a suitable storageClassName, or copy the files elsewhere.
-apiVersion: v1
-kind: PersistentVolumeClaim
-metadata:
-  name: grove-backup
-  labels:
-    app.kubernetes.io/name: grove-backup
-spec:
-  accessModes: [ReadWriteOnce]
-  resources:
-    requests:
-      storage: 20Gi

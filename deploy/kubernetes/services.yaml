@@ -1,16 +1,18 @@
-# Headless Service that gives each pod a DNS name (grove-0.grove-peers). Replicas must find each other before they can
-# become ready, so addresses are published immediately.
+# Generated from deploy/helm/grove by `npm run fix`. See docs/operations/kustomize.md.
 apiVersion: v1
 kind: Service
 metadata:
   name: grove-peers
   labels:
     app.kubernetes.io/name: grove
+    app.kubernetes.io/instance: grove
+    app.kubernetes.io/part-of: grove
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
   selector:
     app.kubernetes.io/name: grove
+    app.kubernetes.io/instance: grove
   ports:
     - name: grpc
       port: 7410
@@ -21,26 +23,21 @@ spec:
     - name: http
       port: 7430
       targetPort: http
-    # - name: zookeeper
-    #   port: 2181
-    #   targetPort: zookeeper
 ---
-# Client Service: routes to any ready replica. To choose a specific replica, connect to its pod name instead.
 apiVersion: v1
 kind: Service
 metadata:
   name: grove
   labels:
     app.kubernetes.io/name: grove
+    app.kubernetes.io/instance: grove
+    app.kubernetes.io/part-of: grove
 spec:
   selector:
     app.kubernetes.io/name: grove
+    app.kubernetes.io/instance: grove
   ports:
     - name: grpc
       port: 7410
       targetPort: grpc
-      # Change this to https if the client port uses TLS.
       appProtocol: kubernetes.io/h2c
-    # - name: zookeeper
-    #   port: 2181
-    #   targetPort: zookeeper

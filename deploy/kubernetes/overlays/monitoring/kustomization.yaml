@@ -1,6 +1,5 @@
-# Scrape configuration and alerts for the Prometheus Operator.
+# Generated from deploy/helm/grove by `npm run fix`. See docs/operations/kustomize.md.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:
-  - service-monitor.yaml
-  - prometheus-rule.yaml
+  - resources.yaml

@@ -1,5 +1,5 @@
-# Allows ingress only from clients, other replicas and Prometheus.
+# Generated from deploy/helm/grove by `npm run fix`. See docs/operations/kustomize.md.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:
-  - network-policy.yaml
+  - resources.yaml

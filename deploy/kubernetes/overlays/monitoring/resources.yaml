@@ -1,11 +1,12 @@
-# The rules below are generated from deploy/prometheus/rules.yaml. After changing that file, run:
-# node deploy/kubernetes/overlays/monitoring/take-rules.mjs
+# Generated from deploy/helm/grove by `npm run fix`. See docs/operations/kustomize.md.
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
   name: grove
   labels:
     app.kubernetes.io/name: grove
+    app.kubernetes.io/instance: grove
+    app.kubernetes.io/part-of: grove
 spec:
   groups:
     - name: grove
@@ -16,11 +17,9 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: "Replica {{ $labels.instance }} is down."
+            summary: Replica {{ $labels.instance }} is down.
             description: The cluster stays available while a majority of replicas is up. Check the pod's last log lines; a replica that exits with code 1 logs the cause.
-
         - alert: GroveReplicaMissing
-          # Compare with the cluster's member count, because Prometheus has no target for a pod that does not exist.
           expr: count by (job) (up{job="grove"} == 1) < max by (job) (grove_members{job="grove"}) or absent(up{job="grove"} == 1)
           for: 5m
           labels:
@@ -28,7 +27,6 @@ spec:
           annotations:
             summary: Fewer replicas are up than the cluster has members.
             description: One more failure may cause a loss of quorum. Run `grove check` to identify the missing replica.
-
         - alert: GroveNoLeader
           expr: max by (job) (grove_has_leader{job="grove"}) == 0
           for: 15s
@@ -37,80 +35,68 @@ spec:
           annotations:
             summary: The cluster has no leader.
             description: Writes and session renewals are failing. Check whether a majority of replicas is running and can reach each other on port 7420.
-
         - alert: GroveNotReady
           expr: grove_ready{job="grove"} == 0
           for: 2m
           labels:
             severity: warning
           annotations:
-            summary: "Replica {{ $labels.instance }} is running but not ready."
+            summary: Replica {{ $labels.instance }} is running but not ready.
             description: The replica has no leader, is catching up, or is rebuilding its state. Check /readyz for the reason.
-
         - alert: GroveReplicasDiffer
           expr: increase(grove_digest_differences_total{job="grove"}[1h]) > 0
           labels:
             severity: critical
           annotations:
-            summary: "The state of {{ $labels.instance }} differs from that of a peer at the same zxid."
+            summary: The state of {{ $labels.instance }} differs from that of a peer at the same zxid.
             description: This indicates faulty memory or a bug in Grove. A replica that disagrees with a majority exits and is rebuilt when it restarts. Without a majority on either side, both replicas keep running. Save their logs.
-
         - alert: GroveLeaderUnstable
-          # A rolling restart causes up to three leader changes. `floor` removes the fraction that `increase` extrapolates.
           expr: max by (job) (floor(increase(grove_leader_changes_total{job="grove"}[15m]))) > 6
           labels:
             severity: warning
           annotations:
             summary: The leader changed more than six times in 15 minutes.
             description: Common causes are a slow disk (grove_fsync_seconds), CPU starvation (grove_event_loop_lag_p99_seconds) and packet loss.
-
         - alert: GroveSlowDisk
           expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(grove_fsync_seconds_bucket{job="grove"}[5m]))) > 0.1
           for: 5m
           labels:
             severity: warning
           annotations:
-            summary: "The p99 fsync latency on {{ $labels.instance }} is above 100 ms."
+            summary: The p99 fsync latency on {{ $labels.instance }} is above 100 ms.
             description: Every write waits for an fsync on a majority of replicas, so slow disks increase write latency.
-
         - alert: GroveDiskHangs
-          # A hung fsync never completes, so it does not appear in grove_fsync_seconds.
           expr: grove_disk_waiting_seconds{job="grove"} > 5
           for: 15s
           labels:
             severity: critical
           annotations:
-            summary: "The disk of {{ $labels.instance }} has not completed a write for {{ $value | humanizeDuration }}."
+            summary: The disk of {{ $labels.instance }} has not completed a write for {{ $value | humanizeDuration }}.
             description: The replica cannot acknowledge writes or remain leader, and exits if the disk returns an error. Check the volume and the node's kernel log.
-
         - alert: GroveDiskFilling
-          # The next snapshot needs about as much disk space as the data uses in memory.
           expr: grove_disk_free_bytes{job="grove"} < 2 * grove_disk_reserve_bytes{job="grove"} + grove_memory_bytes{job="grove"}
           for: 1m
           labels:
             severity: warning
           annotations:
-            summary: "The data volume of {{ $labels.instance }} has {{ $value | humanize1024 }}B left."
+            summary: The data volume of {{ $labels.instance }} has {{ $value | humanize1024 }}B left.
             description: The volume needs space for the next snapshot plus --disk-reserve-bytes. Expand the volume or delete unneeded data.
-
         - alert: GroveDiskLow
           expr: grove_disk_low{job="grove"} == 1
           for: 1m
           labels:
             severity: warning
           annotations:
-            summary: "The disk of {{ $labels.instance }} is nearly full."
+            summary: The disk of {{ $labels.instance }} is nearly full.
             description: The cluster keeps working while a majority of replicas has free space. At half of the disk reserve, this replica stops accepting log entries and serving clients until space is freed.
-
         - alert: GroveMemoryFilling
           expr: grove_memory_bytes{job="grove"} > 0.8 * grove_memory_max_bytes{job="grove"} and grove_memory_max_bytes{job="grove"} > 0
           for: 1m
           labels:
             severity: warning
           annotations:
-            summary: "Data uses {{ $value | humanize1024 }}B of memory on {{ $labels.instance }}, more than 80% of the limit."
+            summary: Data uses {{ $value | humanize1024 }}B of memory on {{ $labels.instance }}, more than 80% of the limit.
             description: At the limit, the entire cluster refuses writes that grow the data. Delete unneeded data or give all replicas more memory.
-
         - alert: GroveWritesRefused
           expr: max by (job) (grove_refused_for_memory{job="grove"}) == 1 or max by (job) (grove_refused_for_disk{job="grove"}) == 1
           labels:
@@ -118,7 +104,6 @@ spec:
           annotations:
             summary: The cluster refuses writes that grow its data.
             description: A replica has reached its memory limit, or too few replicas have free disk space. Check /readyz on any replica for the cause and the affected replicas. Deletes still work, and writes resume automatically once space is freed.
-
         - alert: GroveApplyBehind
           expr: grove_commit_index{job="grove"} - grove_applied_index{job="grove"} > 10000
           for: 1m
@@ -127,16 +112,14 @@ spec:
           annotations:
             summary: "{{ $labels.instance }} has not applied {{ $value }} committed entries."
             description: Local reads on this replica are stale by that many entries.
-
         - alert: GroveEventLoopLate
           expr: grove_event_loop_lag_p99_seconds{job="grove"} > 0.1
           for: 5m
           labels:
             severity: warning
           annotations:
-            summary: "The p99 event loop lag of {{ $labels.instance }} is {{ $value | humanizeDuration }}."
+            summary: The p99 event loop lag of {{ $labels.instance }} is {{ $value | humanizeDuration }}.
             description: Event loop lag delays heartbeats and can trigger a leader election. Check for CPU starvation or a heap that is too small.
-
         - alert: GroveSessionsExpiring
           expr: sum by (job) (floor(increase(grove_sessions_expired_total{job="grove"}[5m]))) > 10
           labels:
@@ -144,21 +127,43 @@ spec:
           annotations:
             summary: More than ten sessions expired within 5 minutes.
             description: Their ephemeral znodes were deleted and their locks released. The clients crashed or could not reach any replica.
-
         - alert: GroveCertificateExpires
           expr: grove_certificate_expiry_timestamp_seconds{job="grove"} - time() < 21 * 86400
           for: 10m
           labels:
             severity: warning
           annotations:
-            summary: "The {{ $labels.certificate }} certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}."
+            summary: The {{ $labels.certificate }} certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}.
             description: Renew the certificate files; the replica reloads them within seconds. If they are already renewed, check the replica's log for a reload error.
-
         - alert: GroveCertificateExpired
-          # Fires a day early, because new peer or client connections fail once the certificate expires.
           expr: grove_certificate_expiry_timestamp_seconds{job="grove"} - time() < 86400
           labels:
             severity: critical
           annotations:
-            summary: "The {{ $labels.certificate }} certificate of {{ $labels.instance }} has expired or expires within a day."
+            summary: The {{ $labels.certificate }} certificate of {{ $labels.instance }} has expired or expires within a day.
             description: After expiry, existing connections keep working but new ones fail. Renew the certificate files, which needs no restart. Do not restart a replica first, or it will be unable to reach the leader.
+---
+apiVersion: monitoring.coreos.com/v1
+kind: ServiceMonitor
+metadata:
+  name: grove
+  labels:
+    app.kubernetes.io/name: grove
+    app.kubernetes.io/instance: grove
+    app.kubernetes.io/part-of: grove
+spec:
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: grove
+      app.kubernetes.io/instance: grove
+  endpoints:
+    - port: http
+      interval: 15s
+      relabelings:
+        - action: replace
+          targetLabel: job
+          replacement: grove
+        - action: replace
+          sourceLabels:
+            - __meta_kubernetes_pod_name
+          targetLabel: instance

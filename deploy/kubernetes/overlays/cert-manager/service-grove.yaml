@@ -1,3 +1,4 @@
+# Generated from deploy/helm/grove by `npm run fix`. See docs/operations/kustomize.md.
 apiVersion: v1
 kind: Service
 metadata:

@@ -1,0 +1,60 @@
+/** Builds each Kustomize component from the difference that a chart value makes. */
+import { placeholderNamespace, render } from './render.mjs';
+import { patchBetween } from './strategic-merge.mjs';
+
+export const superuserSetting = 'superuser.existingSecret=grove-superuser';
+export const backupSettings = [superuserSetting, 'backup.enabled=true'];
+
+/** Components are compared with the backup enabled, so that they also patch its CronJob. */
+const components = {
+  zookeeper: { setting: 'zookeeper.enabled=true' },
+  superuser: { setting: superuserSetting, baseline: [] },
+  'service-account-tokens': { setting: 'serviceAccountTokens.enabled=true' },
+  tls: { setting: 'tls.mode=secrets' },
+  'cert-manager': { setting: 'tls.mode=cert-manager' },
+  monitoring: { setting: 'monitoring.enabled=true' },
+  'network-policy': { setting: 'networkPolicy.enabled=true' },
+};
+
+/**
+ * Returns the replacements that copy the namespace from the component's namespace.yaml into the certificates' DNS names.
+ * @param {readonly import('./render.mjs').KubernetesObject[]} objects
+ * @returns {object[]}
+ */
+function namespaceReplacements(objects) {
+  const targets = objects.flatMap(({ kind, metadata, spec }) =>
+    (spec?.dnsNames ?? []).flatMap((name, position) => {
+      const index = name.split('.').indexOf(placeholderNamespace);
+      const target = { select: { kind, name: metadata.name }, fieldPaths: [`spec.dnsNames.${position}`] };
+      return index < 0 ? [] : [{ ...target, options: { delimiter: '.', index } }];
+    }),
+  );
+  return targets.length === 0 ? [] : [{ source: { kind: 'ConfigMap', name: 'grove-namespace', fieldPath: 'data.namespace' }, targets }];
+}
+
+/** @returns {Generator<[path: string, documents: object[]]>} */
+export function* componentFiles() {
+  for (const [name, { setting, baseline = backupSettings }] of Object.entries(components)) {
+    const before = render(baseline).map(({ object }) => object);
+    const added = [];
+    const patches = [];
+    for (const { object } of render([...baseline, setting])) {
+      const { apiVersion, kind, metadata } = object;
+      const previous = before.find((each) => each.kind === kind && each.metadata.name === metadata.name);
+      const patch = patchBetween(previous, object);
+      if (previous === undefined) added.push(object);
+      else if (patch !== undefined) {
+        const path = `${kind.toLowerCase()}-${metadata.name}.yaml`;
+        // A patch with a target is ignored if the target does not exist, as with the optional CronJob.
+        patches.push({ path, target: { kind, name: metadata.name } });
+        yield [`overlays/${name}/${path}`, [{ apiVersion, kind, metadata: { name: metadata.name }, ...patch }]];
+      }
+    }
+    if (added.length > 0) yield [`overlays/${name}/resources.yaml`, added];
+    const replacements = namespaceReplacements(added);
+    const resources = [...(added.length > 0 ? ['resources.yaml'] : []), ...(replacements.length > 0 ? ['namespace.yaml'] : [])];
+    const lists = Object.entries({ resources, patches, replacements }).filter(([, list]) => list.length > 0);
+    const component = { apiVersion: 'kustomize.config.k8s.io/v1alpha1', kind: 'Component', ...Object.fromEntries(lists) };
+    yield [`overlays/${name}/kustomization.yaml`, [component]];
+  }
+}

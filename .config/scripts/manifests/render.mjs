@@ -1,0 +1,51 @@
+/** Renders the Helm chart as the source of the Kustomize manifests. */
+import { execFileSync } from 'node:child_process';
+import { join } from 'node:path';
+import { parseAllDocuments } from 'yaml';
+import { repositoryRoot } from '../setup.mjs';
+
+/**
+ * @typedef {{ apiVersion: string, kind: string, metadata: Record<string, any>, [field: string]: any }} KubernetesObject
+ * @typedef {{ template: string, object: KubernetesObject }} Rendered
+ */
+
+/** The namespace that appears in certificate names until a component replaces it. */
+export const placeholderNamespace = 'default';
+
+/** These values keep the immutable fields, the placement and the `job` label of the released manifests. */
+const manifestValues = {
+  manifestSelector: true,
+  podAntiAffinity: 'required',
+  resources: { requests: { cpu: '1', memory: '1Gi' }, limits: { memory: '2Gi' } },
+  monitoring: { job: 'grove' },
+};
+
+/**
+ * Removes the namespace, so that the manifests work in any namespace, and the metadata that only Helm uses.
+ * @param {KubernetesObject} object
+ * @returns {KubernetesObject}
+ */
+function withoutRelease(object) {
+  delete object.metadata.namespace;
+  delete object.metadata.annotations;
+  delete object.metadata.labels['app.kubernetes.io/managed-by'];
+  for (const subject of object.subjects ?? []) delete subject.namespace;
+  return object;
+}
+
+/**
+ * @param {readonly string[]} settings Values in the form of `--set`.
+ * @returns {Rendered[]}
+ */
+export function render(settings) {
+  const chart = join(repositoryRoot, 'deploy', 'helm', 'grove');
+  const options = ['--namespace', placeholderNamespace, '--skip-tests', '--values', '-', ...settings.flatMap((each) => ['--set', each])];
+  const text = execFileSync('helm', ['template', 'grove', chart, ...options], { input: JSON.stringify(manifestValues), encoding: 'utf8' });
+  return text
+    .split(/^---\n# Source: grove\/templates\//m)
+    .slice(1)
+    .flatMap((source) => {
+      const template = source.slice(0, source.indexOf('\n'));
+      return parseAllDocuments(source.slice(template.length)).map((document) => ({ template, object: withoutRelease(document.toJS()) }));
+    });
+}

@@ -1,0 +1,54 @@
+{{/* The replica's settings as environment variables. */}}
+{{- define "grove.settingsEnv" -}}
+{{- $name := include "grove.name" . -}}
+{{- /* The data directory is a subdirectory, because the mount point may contain lost+found. */ -}}
+{{- $fixed := dict
+  "kubernetes-service" (printf "%s-peers" $name)
+  "data-dir" "/var/lib/grove/data"
+  "client-port" 7410
+  "peer-port" 7420
+  "http-port" 7430
+  "shutdown-pause-ms" 5000
+  "shutdown-timeout-ms" 20000
+  "shutdown-quorum-wait-ms" (mul .Values.quorumWaitSeconds 1000) -}}
+{{- if .Values.zookeeper.enabled -}}
+{{- $_ := merge $fixed (dict "zookeeper" true "zookeeper-port" 2181) -}}
+{{- $_ := set $fixed "four-letter-words" (join "," .Values.zookeeper.fourLetterWords) -}}
+{{- end -}}
+{{- range $kind := list "client" "peer" -}}
+{{- if include (printf "grove.%sTlsSecret" $kind) $ -}}
+{{- range $setting, $file := dict "cert" "tls.crt" "key" "tls.key" "ca" "ca.crt" -}}
+{{- $_ := set $fixed (printf "%s-tls-%s" $kind $setting) (printf "/etc/grove/%s-tls/%s" $kind $file) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- if .Values.serviceAccountTokens.enabled -}}
+{{- $_ := merge $fixed (dict "token-kubernetes" true "token-audience" .Values.serviceAccountTokens.audience) -}}
+{{- end -}}
+{{- $settings := dict "cluster" $name "listen-host" "::" "log-level" "info" -}}
+{{- $known := .Files.Lines "files/settings.txt" -}}
+{{- range $setting, $value := .Values.settings -}}
+{{- if not (has $setting $known) -}}
+{{- fail (printf "settings.%s is not a replica setting. Use a flag name without the leading dashes, such as log-level." $setting) -}}
+{{- end -}}
+{{- if or (hasKey $fixed $setting) (has $setting (list "replica" "members" "zookeeper" "zookeeper-port" "superuser-digest")) -}}
+{{- fail (printf "settings.%s is managed by the chart. Remove it, and use the chart's own value if there is one (see values.yaml)." $setting) -}}
+{{- end -}}
+{{- /* Helm reads numbers as floats, and would print large ones with an exponent. */ -}}
+{{- $_ := set $settings $setting (ternary (int64 $value) $value (kindIs "float64" $value)) -}}
+{{- end -}}
+{{- range $setting, $value := $fixed -}}
+{{- $_ := set $settings $setting $value -}}
+{{- end -}}
+{{- range $setting, $value := $settings }}
+- name: GROVE_{{ $setting | upper | replace "-" "_" }}
+  value: {{ $value | toString | replace "$" "$$" | quote }}
+{{- end }}
+{{- with include "grove.superuserSecret" . }}
+- name: GROVE_SUPERUSER_DIGEST
+  valueFrom:
+    secretKeyRef:
+      name: {{ . | quote }}
+      key: digest
+{{- end }}
+{{- end -}}

@@ -1,0 +1,78 @@
+{{- if eq .Values.tls.mode "cert-manager" -}}
+{{- $name := include "grove.name" . -}}
+{{- $namespace := .Release.Namespace -}}
+apiVersion: cert-manager.io/v1
+kind: Issuer
+metadata:
+  {{- include "grove.metadata" (list . "-self-signed") | nindent 2 }}
+spec:
+  selfSigned: {}
+{{- range $kind, $subject := dict "client" "clients" "peer" "replicas" }}
+{{- with include (printf "grove.%sTlsSecret" $kind) $ }}
+---
+# Clients and peers have separate CAs, because any holder of a certificate from the peer CA can act as a replica.
+apiVersion: cert-manager.io/v1
+kind: Certificate
+metadata:
+  {{- include "grove.metadata" (list $ (printf "-%s-authority" $kind)) | nindent 2 }}
+spec:
+  isCA: true
+  commonName: {{ $name }} {{ $subject }}
+  secretName: {{ $name }}-{{ $kind }}-authority
+  # Ten years. A renewal keeps the key, so that the certificates that the CA has issued stay valid.
+  duration: 87600h
+  privateKey:
+    algorithm: ECDSA
+    size: 256
+    rotationPolicy: Never
+  issuerRef:
+    name: {{ $name }}-self-signed
+    kind: Issuer
+---
+apiVersion: cert-manager.io/v1
+kind: Issuer
+metadata:
+  {{- include "grove.metadata" (list $ (printf "-%ss" $kind)) | nindent 2 }}
+spec:
+  ca:
+    secretName: {{ $name }}-{{ $kind }}-authority
+---
+apiVersion: cert-manager.io/v1
+kind: Certificate
+metadata:
+  {{- include "grove.metadata" (list $ (printf "-%s-tls" $kind)) | nindent 2 }}
+spec:
+  secretName: {{ . | quote }}
+  dnsNames:
+    {{- if eq $kind "client" }}
+    - {{ $name | quote }}
+    - localhost
+    {{- range list $namespace (printf "%s.svc" $namespace) (printf "%s.svc.%s" $namespace $.Values.clusterDomain) }}
+    - "{{ $name }}.{{ . }}"
+    - "*.{{ $name }}-peers.{{ . }}"
+    {{- end }}
+    {{- range $.Values.tls.extraDnsNames }}
+    - {{ . | quote }}
+    {{- end }}
+    {{- end }}
+    # Listed individually, because clients reject a wildcard that is followed by only one label.
+    {{- range until 9 }}
+    - {{ $name }}-{{ . }}.{{ $name }}-peers
+    {{- end }}
+  {{- if eq $kind "client" }}
+  # For `kubectl port-forward`.
+  ipAddresses: [127.0.0.1, "::1"]
+  usages: [digital signature, key encipherment, server auth]
+  {{- else }}
+  usages: [digital signature, key encipherment, server auth, client auth]
+  {{- end }}
+  privateKey:
+    algorithm: ECDSA
+    size: 256
+    rotationPolicy: Always
+  issuerRef:
+    name: {{ $name }}-{{ $kind }}s
+    kind: Issuer
+{{- end }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,36 @@
+{{- if .Values.monitoring.enabled -}}
+{{- $job := include "grove.prometheusJob" . -}}
+apiVersion: monitoring.coreos.com/v1
+kind: ServiceMonitor
+metadata:
+  {{- include "grove.metadata" (list . "") | nindent 2 }}
+    {{- with .Values.monitoring.labels }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
+spec:
+  selector:
+    matchLabels:
+      {{- include "grove.selector" . | nindent 6 }}
+  endpoints:
+    # Only the headless Service has this port. It also lists pods that are not ready.
+    - port: http
+      interval: 15s
+      relabelings:
+        - action: replace
+          targetLabel: job
+          replacement: {{ $job | quote }}
+        # Label by pod name instead of address, so that a replica keeps its series when its pod is rescheduled.
+        - action: replace
+          sourceLabels: [__meta_kubernetes_pod_name]
+          targetLabel: instance
+---
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata:
+  {{- include "grove.metadata" (list . "") | nindent 2 }}
+    {{- with .Values.monitoring.labels }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
+spec:
+  {{- .Files.Get "files/rules.yaml" | replace "job=\"grove\"" (printf "job=%q" $job) | nindent 2 }}
+{{- end }}

@@ -1,0 +1,46 @@
+{{- if .Values.networkPolicy.enabled -}}
+{{- $name := include "grove.name" . -}}
+# Egress is unrestricted: replicas need DNS, each other and the Kubernetes API, whose address varies by cluster.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  {{- include "grove.metadata" (list . "") | nindent 2 }}
+spec:
+  podSelector:
+    matchLabels:
+      {{- include "grove.selector" . | nindent 6 }}
+  policyTypes: [Ingress]
+  ingress:
+    - from:
+        # This installation's own backup and test pods.
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/instance: {{ $name | quote }}
+            matchExpressions:
+              - key: app.kubernetes.io/name
+                operator: In
+                values: [grove, grove-backup, grove-test]
+        {{- with .Values.networkPolicy.clients }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+      ports:
+        - port: 7410
+        - port: 2181
+    - from:
+        - podSelector:
+            matchLabels:
+              {{- include "grove.selector" . | nindent 14 }}
+        # A recovery must be able to detect a replica that is still running.
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/name: grove-recover
+      ports:
+        - port: 7420
+    {{- /* A rule with an empty `from` would allow all sources. */}}
+    {{- with .Values.networkPolicy.scrapers }}
+    - from:
+        {{- toYaml . | nindent 8 }}
+      ports:
+        - port: 7430
+    {{- end }}
+{{- end }}

@@ -1,0 +1,129 @@
+# The defaults start on a one-node cluster such as kind or minikube. For production, add `--values values-production.yaml`.
+
+# Name of the StatefulSet and of the client Service, and prefix of the other resources. It cannot be changed after installation.
+# Default: RELEASE-CHART, or RELEASE if that already contains the chart's name or alias.
+fullnameOverride: ""
+
+# Number of replicas. Use 1, 3, 5, 7 or 9. Membership follows this value. 0 stops the cluster and keeps its data.
+replicaCount: 3
+
+image:
+  # No public image exists. Build deploy/Dockerfile, and push the image to your registry or load it into your nodes.
+  repository: grove
+  # Default: the chart's appVersion.
+  tag: ""
+  pullPolicy: IfNotPresent
+imagePullSecrets: []
+
+zookeeper:
+  # Serve ZooKeeper's protocol on port 2181.
+  enabled: false
+  # Four-letter-word commands, which need no authentication. Solr's status page calls ruok, mntr and conf.
+  fourLetterWords: [srvr, isro, ruok, mntr, conf]
+
+tls:
+  # disabled:     no encryption.
+  # cert-manager: cert-manager issues and renews the certificates, from two private CAs that the chart creates.
+  # secrets:      use the existing Secrets named below, each with tls.crt, tls.key and ca.crt.
+  mode: disabled
+  # Default: NAME-client-tls. The certificate must be valid for NAME, the client Service.
+  clientSecret: ""
+  # Default: NAME-peer-tls. The certificate must be valid for NAME-0.NAME-peers, NAME-1.NAME-peers and so on.
+  peerSecret: ""
+  # Also use mutual TLS between replicas. Stop the cluster before you enable or disable TLS between replicas.
+  peers: true
+  # Additional DNS names for the client certificate that cert-manager issues.
+  extraDnsNames: []
+
+superuser:
+  # Create the superuser `admin` with a random password, in the Secret NAME-superuser. The Secret is kept on uninstall.
+  enabled: false
+  # Use this Secret instead, with the keys `digest` (USER:HASH) and `credential` (digest:USER:PASSWORD). Implies `enabled`.
+  # Required with `helm template` and Argo CD, which would generate a new password on every run.
+  existingSecret: ""
+
+serviceAccountTokens:
+  # Let clients authenticate with projected service account tokens.
+  enabled: false
+  audience: grove
+
+backup:
+  # Save backups to a separate volume, which is kept on uninstall. Implies superuser.enabled.
+  enabled: false
+  schedule: "17 3 * * *"
+  # Number of backups to keep. The volume needs space for one more.
+  keep: 7
+  size: 20Gi
+  # Choose a class in a different failure domain from the replicas' volumes. Default: the cluster's default class.
+  storageClass: ""
+  resources:
+    requests: { cpu: 100m, memory: 128Mi }
+    limits: { memory: 512Mi }
+
+monitoring:
+  # Create a ServiceMonitor and alert rules for the Prometheus operator.
+  enabled: false
+  # Labels that your Prometheus resource selects, such as `release: prometheus`.
+  labels: {}
+  # Value of the `job` label. Default: NAMESPACE/NAME, so that alerts never combine two clusters.
+  job: ""
+
+networkPolicy:
+  # Allow ingress only from clients, other replicas and Prometheus. Requires a network plugin that enforces policies.
+  enabled: false
+  # NetworkPolicy peers that may connect to the client ports. Default: all pods in the namespace.
+  clients:
+    - podSelector: {}
+  # NetworkPolicy peers that may scrape metrics.
+  scrapers:
+    - namespaceSelector:
+        matchLabels:
+          kubernetes.io/metadata.name: monitoring
+
+# Each replica's data volume. Kubernetes does not allow changes to these values after installation.
+persistence:
+  size: 20Gi
+  # Default: the cluster's default class.
+  storageClass: ""
+
+# The data limit is derived from the memory limit. Set no CPU limit: throttling pauses a replica, which looks like a failed leader.
+resources:
+  requests: { cpu: 100m, memory: 256Mi }
+  limits: { memory: 1Gi }
+
+# preferred: place replicas on different nodes if possible. required: never place two replicas on one node.
+podAntiAffinity: preferred
+# Require an even spread across zones. Every node must then have the label topology.kubernetes.io/zone.
+spreadAcrossZones: false
+nodeSelector: {}
+tolerations: []
+priorityClassName: ""
+podAnnotations: {}
+podLabels: {}
+
+# How long a terminating pod keeps running if its exit would cost the cluster its quorum.
+quorumWaitSeconds: 600
+
+# Further replica settings, by flag name (docs/reference/settings.md). Example: { log-level: debug, sessions-max: 20000 }
+settings: {}
+# Further environment variables, volumes and mounts of the replica container, in Kubernetes' format.
+extraEnv: []
+extraVolumes: []
+extraVolumeMounts: []
+
+# On OpenShift, set runAsUser, runAsGroup and fsGroup to null.
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 1000
+  runAsGroup: 1000
+  fsGroup: 1000
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile:
+    type: RuntimeDefault
+
+# The cluster's DNS domain, for the names in certificates.
+clusterDomain: cluster.local
+
+# Select pods by app.kubernetes.io/name alone, as the StatefulSet in the Kustomize manifests does. A StatefulSet's selector is immutable,
+# so set this to take over an installation that was made from the manifests.
+manifestSelector: false

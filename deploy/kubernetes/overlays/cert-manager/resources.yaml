@@ -1,0 +1,153 @@
+# Generated from deploy/helm/grove by `npm run fix`. See docs/operations/kustomize.md.
+apiVersion: cert-manager.io/v1
+kind: Certificate
+metadata:
+  name: grove-client-authority
+  labels:
+    app.kubernetes.io/name: grove
+    app.kubernetes.io/instance: grove
+    app.kubernetes.io/part-of: grove
+spec:
+  isCA: true
+  commonName: grove clients
+  secretName: grove-client-authority
+  duration: 87600h
+  privateKey:
+    algorithm: ECDSA
+    size: 256
+    rotationPolicy: Never
+  issuerRef:
+    name: grove-self-signed
+    kind: Issuer
+---
+apiVersion: cert-manager.io/v1
+kind: Certificate
+metadata:
+  name: grove-client-tls
+  labels:
+    app.kubernetes.io/name: grove
+    app.kubernetes.io/instance: grove
+    app.kubernetes.io/part-of: grove
+spec:
+  secretName: grove-client-tls
+  dnsNames:
+    - grove
+    - localhost
+    - grove.default
+    - "*.grove-peers.default"
+    - grove.default.svc
+    - "*.grove-peers.default.svc"
+    - grove.default.svc.cluster.local
+    - "*.grove-peers.default.svc.cluster.local"
+    - grove-0.grove-peers
+    - grove-1.grove-peers
+    - grove-2.grove-peers
+    - grove-3.grove-peers
+    - grove-4.grove-peers
+    - grove-5.grove-peers
+    - grove-6.grove-peers
+    - grove-7.grove-peers
+    - grove-8.grove-peers
+  ipAddresses:
+    - 127.0.0.1
+    - ::1
+  usages:
+    - digital signature
+    - key encipherment
+    - server auth
+  privateKey:
+    algorithm: ECDSA
+    size: 256
+    rotationPolicy: Always
+  issuerRef:
+    name: grove-clients
+    kind: Issuer
+---
+apiVersion: cert-manager.io/v1
+kind: Certificate
+metadata:
+  name: grove-peer-authority
+  labels:
+    app.kubernetes.io/name: grove
+    app.kubernetes.io/instance: grove
+    app.kubernetes.io/part-of: grove
+spec:
+  isCA: true
+  commonName: grove replicas
+  secretName: grove-peer-authority
+  duration: 87600h
+  privateKey:
+    algorithm: ECDSA
+    size: 256
+    rotationPolicy: Never
+  issuerRef:
+    name: grove-self-signed
+    kind: Issuer
+---
+apiVersion: cert-manager.io/v1
+kind: Certificate
+metadata:
+  name: grove-peer-tls
+  labels:
+    app.kubernetes.io/name: grove
+    app.kubernetes.io/instance: grove
+    app.kubernetes.io/part-of: grove
+spec:
+  secretName: grove-peer-tls
+  dnsNames:
+    - grove-0.grove-peers
+    - grove-1.grove-peers
+    - grove-2.grove-peers
+    - grove-3.grove-peers
+    - grove-4.grove-peers
+    - grove-5.grove-peers
+    - grove-6.grove-peers
+    - grove-7.grove-peers
+    - grove-8.grove-peers
+  usages:
+    - digital signature
+    - key encipherment
+    - server auth
+    - client auth
+  privateKey:
+    algorithm: ECDSA
+    size: 256
+    rotationPolicy: Always
+  issuerRef:
+    name: grove-peers
+    kind: Issuer
+---
+apiVersion: cert-manager.io/v1
+kind: Issuer
+metadata:
+  name: grove-self-signed
+  labels:
+    app.kubernetes.io/name: grove
+    app.kubernetes.io/instance: grove
+    app.kubernetes.io/part-of: grove
+spec:
+  selfSigned: {}
+---
+apiVersion: cert-manager.io/v1
+kind: Issuer
+metadata:
+  name: grove-clients
+  labels:
+    app.kubernetes.io/name: grove
+    app.kubernetes.io/instance: grove
+    app.kubernetes.io/part-of: grove
+spec:
+  ca:
+    secretName: grove-client-authority
+---
+apiVersion: cert-manager.io/v1
+kind: Issuer
+metadata:
+  name: grove-peers
+  labels:
+    app.kubernetes.io/name: grove
+    app.kubernetes.io/instance: grove
+    app.kubernetes.io/part-of: grove
+spec:
+  ca:
+    secretName: grove-peer-authority

@@ -1,0 +1,22 @@
+# Generated from deploy/helm/grove by `npm run fix`. See docs/operations/kustomize.md.
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: grove
+spec:
+  template:
+    spec:
+      containers:
+        - name: replica
+          env:
+            - name: GROVE_SUPERUSER_DIGEST
+              valueFrom:
+                secretKeyRef:
+                  name: grove-superuser
+                  key: digest
+            - name: GROVE_AUTH
+              valueFrom:
+                secretKeyRef:
+                  name: grove-superuser
+                  key: credential
+                  optional: true

@@ -1,0 +1,16 @@
+# Generated from deploy/helm/grove by `npm run fix`. See docs/operations/kustomize.md.
+apiVersion: kustomize.config.k8s.io/v1alpha1
+kind: Component
+patches:
+  - path: service-grove.yaml
+    target:
+      kind: Service
+      name: grove
+  - path: statefulset-grove.yaml
+    target:
+      kind: StatefulSet
+      name: grove
+  - path: cronjob-grove-backup.yaml
+    target:
+      kind: CronJob
+      name: grove-backup
