@@ -3,11 +3,14 @@ import { ErrorCode, type ErrorName } from '@grove/wire';
 /** ZooKeeper's SYSTEMERROR code, which Grove's own operations never return. */
 export const SYSTEM_ERROR = -1;
 
+/** The errors that can reach a ZooKeeper client. WRONGCLUSTER cannot, because ZooKeeper's protocol does not carry a cluster ID. */
+type MappedError = Exclude<ErrorName, 'WRONGCLUSTER'>;
+
 /**
  * Maps Grove's error codes to codes that ZooKeeper clients understand. Older clients do not know all of ZooKeeper's codes. On an unknown
  * code, the Java client throws a NullPointerException and kazoo's connection thread exits permanently.
  */
-const zooKeeperCodes: Readonly<Record<ErrorName, number>> = {
+const zooKeeperCodes: Readonly<Record<MappedError, number>> = {
   OK: 0,
   RUNTIMEINCONSISTENCY: ErrorCode.RUNTIMEINCONSISTENCY,
   DATAINCONSISTENCY: ErrorCode.DATAINCONSISTENCY,
@@ -53,7 +56,7 @@ const zooKeeperCodes: Readonly<Record<ErrorName, number>> = {
 };
 
 const zooKeeperCodeByGroveCode: ReadonlyMap<number, number> = new Map(
-  (Object.keys(zooKeeperCodes) as ErrorName[]).map((name) => [ErrorCode[name], zooKeeperCodes[name]]),
+  (Object.keys(zooKeeperCodes) as MappedError[]).map((name) => [ErrorCode[name], zooKeeperCodes[name]]),
 );
 
 /**
