@@ -19,6 +19,9 @@ spec:
   isCA: true
   commonName: {{ $name }} {{ $subject }}
   secretName: {{ $name }}-{{ $kind }}-authority
+  secretTemplate:
+    labels:
+      {{- include "grove.selector" $ | nindent 6 }}
   # Ten years. A renewal keeps the key, so that the certificates that the CA has issued stay valid.
   duration: 87600h
   privateKey:
@@ -43,6 +46,9 @@ metadata:
   {{- include "grove.metadata" (list $ (printf "-%s-tls" $kind)) | nindent 2 }}
 spec:
   secretName: {{ . | quote }}
+  secretTemplate:
+    labels:
+      {{- include "grove.selector" $ | nindent 6 }}
   dnsNames:
     {{- if eq $kind "client" }}
     - {{ $name | quote }}
