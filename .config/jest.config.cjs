@@ -1,6 +1,7 @@
 /**
  * Jest projects. `unit` needs no replica process. `simulation` runs seeds in worker processes on all cores. `cluster` starts real replicas.
- * `load` asserts on timing, so it runs alone. `long` is run by `npm run test:long`. Imports of packages resolve to their sources.
+ * `load` asserts on timing, so it runs alone. `long` is run by `npm run test:long`, and `kubernetes` by
+ * `npm run test:kubernetes`, which starts its cluster. Imports of packages resolve to their sources.
  */
 const { join } = require('node:path');
 
@@ -37,6 +38,7 @@ const withoutCluster = ['simulation', 'repository', 'conformance', 'chaos/checke
   (directory) => `<rootDir>/test/${directory}`,
 );
 const seeds = '<rootDir>/test/simulation/simulation.test.ts';
+const kubernetes = '<rootDir>/test/kubernetes/';
 /** Tests that assert on latency or use every core. */
 const underLoad = ['integration/replication/leader-failure', 'integration/sessions/ephemerals-100000', 'chaos/chaos'].map(
   (file) => `<rootDir>/test/${file}.test.ts`,
@@ -51,8 +53,6 @@ const long = [
   'clients/python',
   'clients/recipes/configuration',
   'clients/recipes/recipes',
-  'deploy/pods/disruptions',
-  'deploy/pods/ipv6',
   'integration/storage/background-errors',
   'integration/server/certificate-renewal',
   'integration/cli/diagnosis',
@@ -89,9 +89,10 @@ module.exports = {
       // `long` projects and chaos runs leave it enabled.
       globals: { replicaNodeArgs: ['--no-opt'] },
       testMatch: ['<rootDir>/test/**/*.test.ts'],
-      testPathIgnorePatterns: ['/node_modules/', ...withoutCluster, ...underLoad, ...long],
+      testPathIgnorePatterns: ['/node_modules/', ...withoutCluster, ...underLoad, ...long, kubernetes],
     },
     { ...shared, displayName: 'load', testMatch: underLoad },
     { ...shared, displayName: 'long', globals: { isLongRun: true }, testMatch: [...long, ...partlyLong] },
+    { ...shared, displayName: 'kubernetes', testMatch: [`${kubernetes}**/*.test.ts`] },
   ],
 };

@@ -4,6 +4,8 @@
  * It runs four jest projects in sequence (see jest.config.cjs). Other arguments are passed to jest: `npm test -- vote`.
  *
  * `--long` runs the long tests instead (`npm run test:long`).
+ * `--kubernetes` runs the tests on a real Kubernetes cluster instead (`npm run test:kubernetes`). With `--keep`, it reuses a running
+ * cluster and its images, and leaves the cluster running.
  * `--sample` runs the unit tests and one cluster test, to check another Node version.
  * `--no-skips` counts a skipped test as a failure, unless expected-skips.cjs lists it.
  * `--summary FILE` writes `{ passed, failed, failures }` to FILE instead of printing the last line, for .ci/run.
@@ -14,7 +16,8 @@ import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { unexpectedSkips } from '../expected-skips.cjs';
-import { ensureAll, repositoryRoot, SetupError } from './setup.mjs';
+import { withKubernetes } from './kubernetes-cluster.mjs';
+import { ensureAll, ensureInstalled, ensureNodeVersion, repositoryRoot, SetupError } from './setup.mjs';
 import { tool } from './tools.mjs';
 
 /** How long jest may take to exit after writing its results. */
@@ -28,6 +31,15 @@ const runs = [
 ];
 
 const long = [{ title: 'long tests', args: ['--selectProjects', 'long', '--runInBand'] }];
+const kubernetes = [
+  {
+    title: 'Kubernetes tests',
+    args: [
+      ...['--selectProjects', 'kubernetes', '--runInBand', '--verbose'],
+      ...['--testSequencer', join(repositoryRoot, '.config', 'name-order-sequencer.cjs'), '--testTimeout', String(15 * 60_000)],
+    ],
+  },
+];
 const sample = [
   runs[0],
   {
@@ -37,7 +49,7 @@ const sample = [
 ];
 
 /** Runs jest. Resolves with jest's results (null if it wrote no result file) and a flag that is true if jest hung and was killed. */
-function runJest(args, resultFile) {
+function runJest(args, resultFile, signal) {
   return new Promise((resolve) => {
     const child = spawn(
       process.execPath,
@@ -53,7 +65,7 @@ function runJest(args, resultFile) {
         resultFile,
         ...args,
       ],
-      { cwd: repositoryRoot, stdio: ['ignore', 'ignore', 'inherit'] },
+      { cwd: repositoryRoot, stdio: ['ignore', 'ignore', 'inherit'], signal },
     );
     let hung = false;
     let writtenAt = null;
@@ -68,7 +80,7 @@ function runJest(args, resultFile) {
       resolve({ hung, results: existsSync(resultFile) ? JSON.parse(readFileSync(resultFile, 'utf8')) : null });
     };
     child.once('error', (error) => {
-      console.error(error.message);
+      if (error.name !== 'AbortError') console.error(error.message);
       finish();
     });
     child.once('exit', finish);
@@ -91,17 +103,30 @@ function testsWithStatus(results, status) {
   );
 }
 
+/** Removes a flag from the arguments. Returns true if it was present. */
+function takeFlag(args, flag) {
+  const index = args.indexOf(flag);
+  if (index >= 0) args.splice(index, 1);
+  return index >= 0;
+}
+
 async function main() {
   const args = process.argv.slice(2);
   const summaryAt = args.indexOf('--summary');
   const summaryFile = summaryAt < 0 ? null : args.splice(summaryAt, 2)[1];
-  const forbidsSkips = args.includes('--no-skips');
-  if (forbidsSkips) args.splice(args.indexOf('--no-skips'), 1);
-  const chosen = args.includes('--sample') ? sample : args.includes('--long') ? long : runs;
-  if (chosen !== runs) args.splice(args.indexOf(chosen === long ? '--long' : '--sample'), 1);
-  await ensureAll();
+  const forbidsSkips = takeFlag(args, '--no-skips');
+  const chosen = takeFlag(args, '--sample') ? sample : takeFlag(args, '--long') ? long : takeFlag(args, '--kubernetes') ? kubernetes : runs;
+  const keep = chosen === kubernetes && takeFlag(args, '--keep');
+  if (keep) {
+    // The tests run Grove from the images, which are not rebuilt either.
+    ensureNodeVersion();
+    await ensureInstalled();
+  } else {
+    await ensureAll();
+  }
 
   const tempDir = mkdtempSync(join(tmpdir(), 'grove-test-'));
+  process.once('exit', () => rmSync(tempDir, { recursive: true, force: true }));
   let passed = 0;
   let failed = 0;
   const failures = [];
@@ -109,7 +134,8 @@ async function main() {
   for (const [index, { title, args: ofRun }] of chosen.entries()) {
     console.error(`── ${title}`);
     const startedAt = performance.now();
-    const { hung, results } = await runJest([...ofRun, ...args], join(tempDir, `${index}.json`));
+    const run = (signal) => runJest([...ofRun, ...args], join(tempDir, `${index}.json`), signal);
+    const { hung, results } = await (chosen === kubernetes ? withKubernetes({ keep }, run) : run());
     console.error(`── ${title}: ${((performance.now() - startedAt) / 1000).toFixed(0)} s\n`);
     if (results === null) {
       failed += 1;
@@ -129,7 +155,6 @@ async function main() {
     }
     skipped.push(...testsWithStatus(results, 'pending'), ...testsWithStatus(results, 'todo'));
   }
-  rmSync(tempDir, { recursive: true, force: true });
   for (const test of forbidsSkips ? unexpectedSkips(skipped) : []) {
     failed += 1;
     failures.push(`${test}: skipped; install the tool that it needs (docs/contributing.md)`);
