@@ -294,6 +294,8 @@ export interface ReplicaStatus {
   readonly featureLevel: number;
   /** True for an observer: a learner that is never promoted automatically. */
   readonly observer?: boolean;
+  /** The cluster ID, a UUID. Absent below feature level 4, and until the replica has caught up for the first time. */
+  readonly clusterId?: string;
 }
 
 export function encodeStatusResponse(status: ReplicaStatus): Uint8Array {
@@ -323,6 +325,7 @@ export function decodeStatusResponse(bytes: Uint8Array): ReplicaStatus | null {
       pid: message.pid,
       featureLevel: message.featureLevel,
       ...(message.observer ? { observer: true } : {}),
+      ...(message.clusterId !== '' && { clusterId: message.clusterId }),
     };
   });
 }

@@ -20,9 +20,11 @@ export interface SavedSnapshotHeader {
   readonly sessions: number;
   /** The cluster's name. */
   readonly cluster: string;
-  /** The ID that the cluster was given when it was recovered or restored. Empty if the cluster has never been recovered or restored. */
+  /** The cluster ID that clients see, a UUID. Absent below feature level 4. */
+  readonly clusterUuid?: string;
+  /** The lineage ID, which changes with each recovery. Empty if the cluster has never been recovered. */
   readonly clusterId: string;
-  /** The IDs of the earlier clusters from which this cluster was recovered or restored. */
+  /** The lineage IDs of the earlier clusters from which this cluster was recovered or restored. */
   readonly earlierClusterIds: readonly string[];
   /** The cluster's feature level. */
   readonly featureLevel: number;
@@ -55,6 +57,7 @@ const HeaderField = {
   members: 10,
   bytes: 11,
   version: 12,
+  clusterUuid: 13,
 } as const;
 /** The field number of ListMembersResponse.members. This file reuses the codec for that field. */
 const LISTED_MEMBERS = 1;
@@ -95,6 +98,7 @@ export function encodeSavedSnapshotHeader(header: SavedSnapshotHeader): Uint8Arr
   while (listed.next()) writer.presentBytesField(HeaderField.members, listed.bytes());
   writer.integerField(HeaderField.bytes, header.bytes);
   writer.stringField(HeaderField.version, header.version);
+  writer.stringField(HeaderField.clusterUuid, header.clusterUuid ?? '');
   writer.endMessage(begin);
   return writer.take();
 }
@@ -160,6 +164,7 @@ function readHeader(reader: ByteReader): SavedSnapshotHeader {
     members: membership?.members ?? [],
     bytes: number(HeaderField.bytes),
     version: text(HeaderField.version),
+    ...(text(HeaderField.clusterUuid) !== '' && { clusterUuid: text(HeaderField.clusterUuid) }),
   };
 }
 
@@ -168,8 +173,8 @@ function readHeader(reader: ByteReader): SavedSnapshotHeader {
  * that contain arbitrary bytes.
  */
 function isText(fieldKey: number): boolean {
-  const { digest, cluster, clusterId, version } = HeaderField;
-  return [digest, cluster, clusterId, version].some((field) => fieldKey === key(field, BYTES));
+  const { digest, cluster, clusterId, clusterUuid, version } = HeaderField;
+  return [digest, cluster, clusterId, clusterUuid, version].some((field) => fieldKey === key(field, BYTES));
 }
 
 function readEnd(reader: ByteReader): { chunks: number; bytes: number } {
