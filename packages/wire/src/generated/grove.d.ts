@@ -7755,6 +7755,9 @@ export namespace grove {
 
       /** StatusResponse observer */
       observer?: boolean | null;
+
+      /** StatusResponse clusterId */
+      clusterId?: string | null;
     }
 
     /** Represents a StatusResponse. */
@@ -7815,6 +7818,9 @@ export namespace grove {
 
       /** StatusResponse observer. */
       public observer: boolean;
+
+      /** StatusResponse clusterId. */
+      public clusterId: string;
 
       /**
        * Encodes the specified StatusResponse message. Does not implicitly {@link grove.v1.StatusResponse.verify|verify} messages.
@@ -8481,6 +8487,9 @@ export namespace grove {
 
       /** SnapshotHeader version */
       version?: string | null;
+
+      /** SnapshotHeader clusterUuid */
+      clusterUuid?: string | null;
     }
 
     /** Represents a SnapshotHeader. */
@@ -8526,6 +8535,9 @@ export namespace grove {
 
       /** SnapshotHeader version. */
       public version: string;
+
+      /** SnapshotHeader clusterUuid. */
+      public clusterUuid: string;
 
       /**
        * Encodes the specified SnapshotHeader message. Does not implicitly {@link grove.v1.SnapshotHeader.verify|verify} messages.

@@ -10753,6 +10753,7 @@ $root.grove = (function () {
       StatusResponse.prototype.pid = 0;
       StatusResponse.prototype.featureLevel = 0;
       StatusResponse.prototype.observer = false;
+      StatusResponse.prototype.clusterId = '';
 
       StatusResponse.encode = function encode(message, writer, q) {
         if (!writer) writer = $Writer.create();
@@ -10779,6 +10780,7 @@ $root.grove = (function () {
         if (message.featureLevel != null && Object.hasOwnProperty.call(message, 'featureLevel'))
           writer.uint32(128).int32(message.featureLevel);
         if (message.observer != null && Object.hasOwnProperty.call(message, 'observer')) writer.uint32(136).bool(message.observer);
+        if (message.clusterId != null && Object.hasOwnProperty.call(message, 'clusterId')) writer.uint32(146).string(message.clusterId);
         return writer;
       };
 
@@ -10865,6 +10867,10 @@ $root.grove = (function () {
             }
             case 17: {
               message.observer = reader.bool();
+              break;
+            }
+            case 18: {
+              message.clusterId = reader.string();
               break;
             }
             default:
@@ -11807,6 +11813,7 @@ $root.grove = (function () {
       SnapshotHeader.prototype.members = $util.emptyArray;
       SnapshotHeader.prototype.bytes = $util.Long ? $util.Long.fromBits(0, 0, false) : 0;
       SnapshotHeader.prototype.version = '';
+      SnapshotHeader.prototype.clusterUuid = '';
 
       SnapshotHeader.encode = function encode(message, writer, q) {
         if (!writer) writer = $Writer.create();
@@ -11828,6 +11835,8 @@ $root.grove = (function () {
             $root.grove.v1.Member.encode(message.members[i], writer.uint32(82).fork(), q + 1).ldelim();
         if (message.bytes != null && Object.hasOwnProperty.call(message, 'bytes')) writer.uint32(88).int64(message.bytes);
         if (message.version != null && Object.hasOwnProperty.call(message, 'version')) writer.uint32(98).string(message.version);
+        if (message.clusterUuid != null && Object.hasOwnProperty.call(message, 'clusterUuid'))
+          writer.uint32(106).string(message.clusterUuid);
         return writer;
       };
 
@@ -11896,6 +11905,10 @@ $root.grove = (function () {
             }
             case 12: {
               message.version = reader.string();
+              break;
+            }
+            case 13: {
+              message.clusterUuid = reader.string();
               break;
             }
             default:
