@@ -29,6 +29,7 @@ exports.layouts = [
       'diagnostics',
       'zookeeper',
       'kubernetes',
+      'shutdown',
     ],
     // These modules locate files relative to their own path, so they must be at the same directory depth as the bundle that contains them.
     shared: ['version', 'native-binding', 'reflection-thread', 'json-thread'],

@@ -87,6 +87,7 @@ export class Engine implements EngineApi {
     });
     this.ownStatus = new OwnStatusMonitor({
       replica: options.replica,
+      isPod: options.isPod === true,
       address: () => (this.isRemoved ? null : (this.live?.config.members.find(({ id }) => id === options.replica)?.peerAddress ?? null)),
       nowMs: () => clock.nowMs(),
       log: (level, message, fields) => {

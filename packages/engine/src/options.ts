@@ -12,6 +12,8 @@ export interface EngineOptions {
    * contacted by an existing cluster.
    */
   readonly mayFormAlone: boolean;
+  /** If true, the members are the pods of a StatefulSet, so log messages do not advise changing the membership manually. */
+  readonly isPod?: boolean;
   /** The highest feature level that this replica supports. Set it below the newest level only to emulate an older version. */
   readonly featureLevel: number;
   readonly clusterName: string;

@@ -113,10 +113,11 @@ export class Bootstrap {
       const missing = this.options.initialMembers
         .filter((member) => !this.seenMembers.has(member.id))
         .map((member) => `${member.id} (${member.peerAddress})`);
-      this.host.log(
-        'info',
-        `waiting to bootstrap or join a cluster; peers not seen yet: ${missing.join(', ') || 'none'} (to join an existing cluster, this replica must be a member and run at its registered address; see grove member add and grove member move)`,
-      );
+      const advice =
+        this.options.isPod === true
+          ? 'a new cluster needs all of its pods, and an existing cluster needs a leader to admit this pod'
+          : 'to join an existing cluster, this replica must be a member and run at its registered address; see grove member add and grove member move';
+      this.host.log('info', `waiting to bootstrap or join a cluster; peers not seen yet: ${missing.join(', ') || 'none'} (${advice})`);
     }
     this.timer = this.clock.setTimer(PROBE_INTERVAL_MS, () => {
       this.sendProbes();

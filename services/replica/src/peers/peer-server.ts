@@ -8,6 +8,7 @@ import { listenerOptions } from '../configuration/tls';
 import { formatRemoteAddress } from '../connections/caller-identity';
 import { ConnectionAcceptor } from '../connections/connection-acceptor';
 import { encodeStatusMessage } from '../connections/status-message';
+import { availabilityHeaders, type Availability } from './availability';
 import {
   channelOfPath,
   connectionOptions,
@@ -58,7 +59,7 @@ export class PeerServer {
 
   constructor(
     private readonly events: PeerEvents,
-    private readonly self: () => PeerHello,
+    private readonly self: () => PeerHello & { readonly availability?: Availability },
     settings: PeerSettings,
     messageBytesMax: number,
     private readonly logger: Logger,
@@ -116,7 +117,7 @@ export class PeerServer {
           call.end([...responseHeaders, ...failure(GrpcStatus.FAILED_PRECONDITION, rejectionReason)]);
           return;
         }
-        call.sendHeaders(responseHeaders);
+        call.sendHeaders([...responseHeaders, ...availabilityHeaders(this.self().availability)]);
         call.sendMessage(encodeHello(this.self()));
         call.end([{ name: 'grpc-status', value: String(GrpcStatus.OK) }]);
       },
