@@ -4,7 +4,7 @@ import type { Clock, PeerChannel, PeerStatus, Random, TimerHandle } from '@grove
 import { Connection } from '@grove/http2';
 import type { PeerSettings } from '../configuration/configuration';
 import { WriteBacklog } from '../connections/write-backlog';
-import { dialPeer as dial } from './dial-peer';
+import { dialPeer } from './dial-peer';
 import { connectionOptions, notCountedField, pathOfChannel, processField, parsePeerStatus } from './peer-protocol';
 
 /** Connection state notifications. */
@@ -134,7 +134,7 @@ export class PeerConnection {
 
   private dial(): void {
     const { tls } = this.settings;
-    const socket = dial(this.address, this.settings);
+    const socket = dialPeer(this.address, this.settings);
     const connection: Connection = new Connection(socket, 'client', connectionOptions(this.settings, this.messageBytesMax, 0), {
       onCall: () => ignoredCall,
       onClosed: () => this.lost(connection),
@@ -199,9 +199,4 @@ function certificateErrorOf(socket: Socket): string | null {
   // `authorizationError` is declared as an Error, but at run time it is a string.
   const error: unknown = socket instanceof TLSSocket ? socket.authorizationError : null;
   return typeof error === 'string' ? error : null;
-}
-
-/** Dials with DNS only. */
-export function dialPeer(address: string, tls: PeerSettings['tls']): Socket {
-  return dial(address, { tls });
 }

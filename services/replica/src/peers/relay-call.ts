@@ -2,7 +2,7 @@ import type { Clock } from '@grove/engine';
 import { Connection } from '@grove/http2';
 import { GrpcStatus, type RelayFailure } from '@grove/wire';
 import type { PeerSettings } from '../configuration/configuration';
-import { dialPeer } from './peer-connection';
+import { dialPeer } from './dial-peer';
 import { connectionOptions, relayPath } from './peer-protocol';
 
 /** The largest message that Grove's client accepts. */
@@ -30,7 +30,7 @@ export function callRelay(
     done(result);
   };
   const fail = (kind: RelayFailure['kind'], reason: string): void => finish({ kind, reason: `peer address ${address}: ${reason}` });
-  const socket = dialPeer(address, settings.tls);
+  const socket = dialPeer(address, settings);
   socket.once('error', (error: NodeJS.ErrnoException) => (cause = error.message || (error.code ?? cause)));
   const connection = new Connection(socket, 'client', connectionOptions(settings, RESPONSE_BYTES_MAX, 0), {
     onCall: () => ({ onMessage: () => undefined, onEnd: () => undefined, onLost: () => undefined }),
