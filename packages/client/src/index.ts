@@ -17,6 +17,8 @@ export { terminateSession } from './terminate-session';
 export { transferLeadership } from './leadership';
 export { MultiError } from './multi-error';
 export { nodeClock, nodeRandom } from './node-clock';
+export { RelayError, localMembers, relayedCalls } from './relay';
+export type { ReplicaCalls } from './relay';
 export { saveSnapshot } from './save-snapshot';
 export type { SaveSnapshotOptions, SavedSnapshot } from './save-snapshot';
 export * from './session';

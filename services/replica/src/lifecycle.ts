@@ -9,6 +9,7 @@ import type { Configuration } from './configuration/configuration';
 import { usableHost } from './configuration/listen-host';
 import { diagnosticsMethods } from './diagnostics/diagnostics-methods';
 import { DiagnosticsCollector } from './diagnostics/diagnostics-collector';
+import { relayMethods } from './diagnostics/relay-methods';
 import type { OpenOptions, Stores } from './disk/stores';
 import { diskSpace } from './disk/disk-space';
 import { withFatalExceptions, withScopedCallbacks } from './engine-boundary';
@@ -229,6 +230,10 @@ export class Replica {
     this.clientServer.add(
       'grove.v1.DiagnosticsService',
       diagnosticsMethods(engine.diagnosis, this.diagnostics, options.maxFrameBytes, this.clock, this.metrics),
+    );
+    this.clientServer.add(
+      'grove.v1.DiagnosticsService',
+      relayMethods(frontEndEngine, this.configuration, this.diagnostics, this.peerServer, this.clock, this.metrics),
     );
     this.connectFrontEnd = new ConnectFrontEnd(configuration.client.browserOrigins, (reason) =>
       logger.log('warn', 'the JSON conversion thread exited unexpectedly', { reason }),
