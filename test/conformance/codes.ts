@@ -56,6 +56,7 @@ export const codes = {
   GAP: [-1003, Grpc.ABORTED],
   LISTTOOLONG: [-1004, Grpc.RESOURCE_EXHAUSTED],
   DATATOOLARGE: [-1005, Grpc.INVALID_ARGUMENT],
+  WRONGCLUSTER: [-1006, Grpc.FAILED_PRECONDITION],
 } as const satisfies Record<string, readonly [number, number]>;
 
 export type Code = keyof typeof codes;

@@ -15,9 +15,11 @@ export interface BackupHeader {
   readonly digest: string;
   /** The cluster's feature level (the version number that determines which replicated features are enabled). */
   readonly featureLevel: number;
-  /** The cluster's ID, if the cluster was recovered or restored. Empty if the cluster was bootstrapped from scratch. */
+  /** The cluster ID that clients see, a UUID. Absent below feature level 4. */
+  readonly clusterUuid?: string;
+  /** The lineage ID, which changes with each recovery. Empty if the cluster was bootstrapped from scratch. */
   readonly clusterId: string;
-  /** IDs of the earlier clusters that this cluster's data came from. */
+  /** Lineage IDs of the earlier clusters that this cluster's data came from. */
   readonly earlierClusterIds: readonly string[];
   /** The members when the snapshot was taken. */
   readonly members: readonly ClusterMember[];
@@ -54,6 +56,7 @@ export function parseHeader(text: string): BackupHeader | null {
     sessions: numberOf('sessions'),
     digest: textOf('digest'),
     featureLevel: numberOf('featureLevel'),
+    ...(textOf('clusterUuid') !== '' && { clusterUuid: textOf('clusterUuid') }),
     clusterId: textOf('clusterId'),
     earlierClusterIds: listOf('earlierClusterIds').map(String),
     members: listOf('members') as readonly ClusterMember[],

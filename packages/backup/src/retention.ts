@@ -20,6 +20,14 @@ export function backupName({ cluster, zxid }: Pick<BackupHeader, 'cluster' | 'zx
   return `${cluster.replace(/[^A-Za-z0-9._-]/g, '_').replace(/^\./, '_')}-${time}-${zxid}.backup`;
 }
 
+type BackupOrigin = Pick<BackupHeader, 'cluster' | 'clusterId' | 'clusterUuid'>;
+
+/** A backup without a cluster ID may predate the cluster's feature level 4, so only its name and lineage are compared. */
+function isOfCluster(backup: BackupOrigin, of: BackupOrigin): boolean {
+  const isIdCompatible = backup.clusterUuid === undefined || backup.clusterUuid === of.clusterUuid;
+  return isIdCompatible && backup.cluster === of.cluster && backup.clusterId === of.clusterId;
+}
+
 interface BackupFile {
   readonly name: string;
   readonly backup: OpenedBackup;
@@ -37,12 +45,7 @@ export interface RetentionResult {
  * fully verified, so a corrupted one never displaces a valid one. Other files and backups of other clusters are left alone. `justSaved`
  * names the backup that the caller has just written; it is never deleted.
  */
-export async function keepNewest(
-  directory: string,
-  keep: number,
-  of: Pick<BackupHeader, 'cluster' | 'clusterId'>,
-  justSaved?: string,
-): Promise<RetentionResult> {
+export async function keepNewest(directory: string, keep: number, of: BackupOrigin, justSaved?: string): Promise<RetentionResult> {
   const deleted: string[] = [];
   const damaged: string[] = [];
   const found: BackupFile[] = [];
@@ -51,7 +54,7 @@ export async function keepNewest(
   for (const name of names.filter((each) => NAME.test(each))) {
     try {
       const backup = await openBackup(join(directory, name));
-      if (backup.header.cluster === of.cluster && backup.header.clusterId === of.clusterId) found.push({ name, backup });
+      if (isOfCluster(backup.header, of)) found.push({ name, backup });
     } catch (error) {
       note(error);
     }

@@ -19,7 +19,15 @@ export async function authenticatedCall<T>(
   const request = encode(await buildCallOptions(options));
   const channel = openChannel(endpoint, channelCredentials(options));
   try {
-    return await unaryCall(channel, endpoint, method, request, decode, (options.timeoutMs ?? ANSWER_MS) - (Date.now() - startMs));
+    return await unaryCall(
+      channel,
+      endpoint,
+      method,
+      request,
+      decode,
+      (options.timeoutMs ?? ANSWER_MS) - (Date.now() - startMs),
+      options.clusterId,
+    );
   } finally {
     channel.close();
   }

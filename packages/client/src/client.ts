@@ -21,6 +21,7 @@ import type {
   VersionOption,
   WatchHandle,
 } from './client-options';
+import { checkEndpoints, waitAfter } from './cluster-check';
 import { dataOf, partsOf } from './data';
 import type { DataInput, MultiPartInput } from './data';
 import { parseEndpoints } from './endpoints';
@@ -176,6 +177,14 @@ export class GroveClient {
   /** The address of the connected replica, or null while disconnected. */
   get endpoint(): string | null {
     return this.core.endpoint;
+  }
+
+  /**
+   * The ID of the cluster, a UUID. The client uses no replica of another cluster. It is null while the cluster has no ID (below feature
+   * level 4), unless the `clusterId` option is set.
+   */
+  get clusterId(): string | null {
+    return this.core.cluster?.clusterId ?? null;
   }
 
   /** The highest zxid received in any response or event. */
@@ -536,9 +545,9 @@ export class GroveClient {
     });
   }
 
-  /** Returns a {@link WatchStream} that uses this client's endpoints and credentials. The stream is independent of the session. */
+  /** Returns a {@link WatchStream} that uses this client's endpoints, cluster ID and credentials. The stream is independent of the session. */
   watchStream(path: string, options: Omit<WatchStreamOptions, 'endpoints' | 'credentials' | 'tls'> = {}): WatchStream {
-    return watchStream(path, { ...this.streamOptions, auth: this.acceptedAuth, ...options });
+    return watchStream(path, { ...this.streamOptions, clusterId: this.clusterId, auth: this.acceptedAuth, ...options });
   }
 
   /**
@@ -612,6 +621,7 @@ export class GroveClient {
  * Connects to one of the replicas, opens a session and authenticates it.
  * @throws {@link GroveError} CONNECTIONLOSS if the session is not ready within `connectTimeoutMs`, or AUTHFAILED if a credential is
  * rejected.
+ * @throws {@link ClusterMismatchError} if the endpoints belong to different clusters, or to another cluster than `clusterId`.
  * @throws TypeError if an option or endpoint is malformed.
  */
 export async function connect(options: ConnectOptions): Promise<GroveClient> {
@@ -631,6 +641,10 @@ export async function connect(options: ConnectOptions): Promise<GroveClient> {
   signal?.addEventListener('abort', abort);
   try {
     await startSession(core, connectTimeoutMs);
+    const elapsedMs = performance.now() - startMs;
+    // Check the other endpoints before any credential is sent. Leave at least half of the remaining time for authentication.
+    const waitMs = Math.min(waitAfter(elapsedMs), (connectTimeoutMs - elapsedMs) / 2);
+    await confirmCluster(client, core, checkEndpoints(endpoints, credentials, core.cluster, waitMs, core.endpoint));
     await authenticate(client, options.auth ?? [], Math.max(0, connectTimeoutMs - (performance.now() - startMs)));
     return client;
   } finally {
@@ -650,15 +664,35 @@ function startSession(core: SessionCore, connectTimeoutMs: number): Promise<void
       if (state === 'CONNECTED' || state === 'CONNECTED_READ_ONLY') resolve();
       else
         reject(
-          new GroveError(
-            ErrorCode.CONNECTIONLOSS,
-            '',
-            `could not open a session within ${connectTimeoutMs} ms (last error: ${core.lastConnectionFailure || 'no response'})`,
-          ),
+          core.mismatch ??
+            new GroveError(
+              ErrorCode.CONNECTIONLOSS,
+              '',
+              `could not open a session within ${connectTimeoutMs} ms (last error: ${core.lastConnectionFailure || 'no response'})`,
+            ),
         );
     });
     core.start();
   });
+}
+
+/** Waits for the check of the endpoints, and closes the session if the check fails. Rejects immediately if the session ends first. */
+async function confirmCluster(client: GroveClient, core: SessionCore, check: Promise<void>): Promise<void> {
+  let stop = (): void => undefined;
+  const ended = new Promise<never>((_, reject) => {
+    stop = core.onState(() => {
+      const { ending } = core;
+      if (ending !== null) reject(core.mismatch ?? new GroveError(ending.code, '', ending.message));
+    });
+  });
+  try {
+    await Promise.race([check, ended]);
+  } catch (error) {
+    await client.close(1_000);
+    throw error;
+  } finally {
+    stop();
+  }
 }
 
 async function authenticate(client: GroveClient, auth: readonly Auth[], timeoutMs: number): Promise<void> {

@@ -45,7 +45,15 @@ export async function listSessions(
     for (let afterSessionId = 0; ;) {
       const deadlineMs = Date.now() + (options.timeoutMs ?? ANSWER_MS);
       const request = encodeListSessionsRequest({ sessionId, owningBelow, limit: 0, afterSessionId }, await buildCallOptions(options));
-      const page = await unaryCall(channel, endpoint, methods.listSessions, request, decodeSessionsPage, deadlineMs - Date.now());
+      const page = await unaryCall(
+        channel,
+        endpoint,
+        methods.listSessions,
+        request,
+        decodeSessionsPage,
+        deadlineMs - Date.now(),
+        options.clusterId,
+      );
       found.push(...page.sessions);
       if (page.nextAfter <= afterSessionId) return found;
       afterSessionId = page.nextAfter;

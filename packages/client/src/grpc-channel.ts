@@ -1,7 +1,10 @@
 import { Client, Metadata, credentials as grpcCredentials, status as grpcStatus } from '@grpc/grpc-js';
 import type { ChannelCredentials, ClientOptions, ServiceError } from '@grpc/grpc-js';
-import { ErrorCode, decodeStatusDetails, errorCodeOf } from '@grove/wire';
+import { CLUSTER_ID_METADATA, ErrorCode, decodeStatusDetails, errorCodeOf } from '@grove/wire';
+import type { StatusDetails } from '@grove/wire';
 import { parseEndpoint } from './endpoints';
+import { ClusterMismatchError } from './session/cluster-mismatch-error';
+import type { ExpectedCluster } from './session/cluster-mismatch-error';
 import { GroveError } from './session/grove-error';
 import { sniNameFor } from './tls';
 
@@ -34,6 +37,20 @@ export function openChannel(address: string, channelCredentials: ChannelCredenti
   const name = sniNameFor(endpoint, channelCredentials);
   const options = name === undefined ? channelOptions : { ...channelOptions, 'grpc.ssl_target_name_override': name };
   return new Client(endpoint, channelCredentials ?? grpcCredentials.createInsecure(), options);
+}
+
+/** The destination of a call. */
+export interface CallTarget {
+  readonly endpoint: string;
+  /** The cluster that the replica must belong to, or null to accept any cluster. */
+  readonly cluster: ExpectedCluster | null;
+}
+
+/** Returns the request metadata that makes a replica of another cluster reject the call. */
+export function metadataFor({ cluster }: CallTarget): Metadata {
+  const metadata = new Metadata();
+  if (cluster !== null) metadata.set(CLUSTER_ID_METADATA, cluster.clusterId);
+  return metadata;
 }
 
 /** Pass-through serializer. Messages are encoded by packages/wire. */
@@ -75,10 +92,17 @@ function stripErrorPrefix({ reason, path, message }: { readonly reason: string; 
   return message.startsWith(`${prefix}: `) ? message.slice(prefix.length + 2) : message;
 }
 
-/** Converts a gRPC error, using the attached ErrorInfo if there is one and the gRPC status otherwise. */
-export function toGroveError(error: ServiceError, path: string): GroveError {
+export function statusDetailsOf(error: ServiceError): StatusDetails | null {
   const attached = error.metadata instanceof Metadata ? error.metadata.get('grpc-status-details-bin')[0] : undefined;
-  const details = attached instanceof Uint8Array ? decodeStatusDetails(attached) : null;
+  return attached instanceof Uint8Array ? decodeStatusDetails(attached) : null;
+}
+
+/** Converts a gRPC error, using the attached ErrorInfo if there is one and the gRPC status otherwise. */
+export function toGroveError(error: ServiceError, path: string, target?: CallTarget): GroveError {
+  const details = statusDetailsOf(error);
+  if (details?.clusterId !== undefined && target !== undefined && target.cluster !== null) {
+    return new ClusterMismatchError(target.cluster, { endpoint: target.endpoint, clusterId: details.clusterId });
+  }
   const code = details === null ? null : errorCodeOf(details.reason);
   if (details !== null && code !== null) {
     return new GroveError(code, details.path || path, stripErrorPrefix(details), details.zxid, details.retryAfterMs);

@@ -1,7 +1,8 @@
 import type { HeaderField } from '@grove/http2';
 import { Metadata } from '@grpc/grpc-js';
-import type { ChannelCredentials } from '@grpc/grpc-js';
-import { asBuffer, identity, methods, openChannel, reasonOf } from './grpc-channel';
+import type { ChannelCredentials, ServiceError } from '@grpc/grpc-js';
+import { CLUSTER_ID_METADATA } from '@grove/wire';
+import { asBuffer, identity, methods, openChannel, reasonOf, statusDetailsOf } from './grpc-channel';
 import type { ClientConnection, ClientTransport, ConnectionEvents } from './session';
 import { SessionStream, hostAndPort } from './session-stream';
 import { tlsSettingsOf } from './tls';
@@ -19,10 +20,11 @@ export class GrpcTransport implements ClientTransport {
 
   constructor(private readonly credentials: ChannelCredentials | undefined) {}
 
-  connect(endpoint: string, events: ConnectionEvents): ClientConnection {
+  connect(endpoint: string, events: ConnectionEvents, clusterId?: string): ClientConnection {
     const address = hostAndPort(endpoint);
     const tls = this.credentials === undefined ? undefined : tlsSettingsOf(this.credentials);
     const metadata = this.token === null ? [] : [{ name: 'authorization', value: `Bearer ${this.token.trim()}` }];
+    if (clusterId !== undefined) metadata.push({ name: CLUSTER_ID_METADATA, value: clusterId });
     return address === null || tls === null
       ? this.openWithGrpcJs(endpoint, events, metadata)
       : new SessionStream(endpoint, address, tls, events, metadata);
@@ -38,16 +40,18 @@ export class GrpcTransport implements ClientTransport {
     const channel = openChannel(endpoint, this.credentials);
     const call = channel.makeBidiStreamRequest<Buffer, Buffer>(methods.session, identity, identity, metadata, {});
     let isClosed = false;
-    const handleClose = (reason: string): void => {
+    const handleClose = (reason: string, foreignClusterId?: string): void => {
       if (isClosed) return;
       isClosed = true;
       channel.close();
-      events.onClosed(reason);
+      events.onClosed(reason, foreignClusterId);
     };
     call.on('data', (frame: Buffer) => {
       if (!isClosed) events.onFrame(frame);
     });
-    call.on('error', (error: Error & { readonly details?: string }) => handleClose(reasonOf(error.details ?? error.message)));
+    call.on('error', (error: Error & Partial<ServiceError>) =>
+      handleClose(reasonOf(error.details ?? error.message), statusDetailsOf(error as ServiceError)?.clusterId),
+    );
     call.on('end', () => handleClose('the stream ended'));
     return {
       send: (frame) => {

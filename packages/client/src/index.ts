@@ -4,6 +4,7 @@ export { GroveClient, connect } from './client';
 export type { AddWatchOptions, AuthOptions, ChildrenOptions, ChildrenPage, ConnectOptions, CreateOptions } from './client-options';
 export type { DeleteOptions, FreshnessOptions, QuotaLimits, ReadOptions, RemoveWatchesOptions } from './client-options';
 export type { Auth, TokenSource, VersionOption, WatchHandle } from './client-options';
+export { checkSameCluster } from './cluster-check';
 export { bytesOf } from './data';
 export type { DataInput, MultiPartInput } from './data';
 export { examine, listSessions, listTraffic } from './diagnostics';

@@ -1,16 +1,19 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { Metadata, connectivityState } from '@grpc/grpc-js';
+import { connectivityState } from '@grpc/grpc-js';
 import type { Client, ServiceError } from '@grpc/grpc-js';
 import { ErrorCode, decodeMembership, encodeListMembersRequest, encodeMembershipChange } from '@grove/wire';
 import type { CallOptions, Membership, MembershipChange } from '@grove/wire';
 import { checkOptions } from './argument-checks';
 import type { Auth } from './client-options';
+import { checkEndpoints } from './cluster-check';
 import { credentialsWithin } from './credential-deadline';
 import { parseEndpoints } from './endpoints';
 import type { Endpoints } from './endpoints';
-import { asBuffer, identity, methods, openChannel, toGroveError } from './grpc-channel';
+import { asBuffer, identity, metadataFor, methods, openChannel, toGroveError } from './grpc-channel';
+import type { CallTarget } from './grpc-channel';
 import { unaryTypes } from './option-types';
 import { GroveError } from './session';
+import { pinnedCluster } from './session/cluster-mismatch-error';
 import { channelCredentials } from './tls';
 import { ANSWER_MS as UNARY_TIMEOUT_MS } from './unary';
 import type { UnaryOptions } from './unary';
@@ -24,13 +27,17 @@ export interface MembershipOptions extends UnaryOptions {
   readonly auth?: readonly Auth[];
 }
 
+interface ConnectedReplica extends CallTarget {
+  readonly channel: Client;
+}
+
 const TIMEOUT_MS = 20_000;
 /** Time allowed for connecting before the next replica is tried. */
 const CONNECT_TIMEOUT_MS = 3_000;
 /** Time limit for reading the membership from one replica. A replica without a leader returns an error before this elapses. */
 const RESPONSE_TIMEOUT_MS = 3_000;
 /** The error codes after which a call can be retried on another replica, because the call changed nothing. */
-const RETRYABLE_CODES: ReadonlySet<number> = new Set([ErrorCode.CONNECTIONLOSS, ErrorCode.OPERATIONTIMEOUT]);
+const RETRYABLE_CODES: ReadonlySet<number> = new Set([ErrorCode.CONNECTIONLOSS, ErrorCode.OPERATIONTIMEOUT, ErrorCode.WRONGCLUSTER]);
 /** How long to wait before retrying when another membership change or a learner promotion is still being committed. */
 const RETRY_DELAY_MS = 100;
 /**
@@ -41,12 +48,12 @@ const LEVEL_OF_OBSERVERS = 2;
 
 /**
  * Returns the cluster's members, using a linearizable read. Tries the endpoints in order. Default timeout: 20,000 ms.
- * @throws {@link GroveError} CONNECTIONLOSS or OPERATIONTIMEOUT if no replica responds.
+ * @throws {@link GroveError} CONNECTIONLOSS or OPERATIONTIMEOUT if no replica responds, or WRONGCLUSTER.
  */
 export async function listMembers(endpoints: Endpoints, options: MembershipOptions = {}): Promise<Membership> {
   const deadlineMs = Date.now() + (options.timeoutMs ?? TIMEOUT_MS);
   const request = asBuffer(encodeListMembersRequest({ ...(await buildCallOptions(options, TIMEOUT_MS)), linearizable: true }));
-  return withFailover(endpoints, options, deadlineMs, (channel, readDeadlineMs) => read(channel, request, readDeadlineMs));
+  return withFailover(endpoints, options, deadlineMs, (replica, readDeadlineMs) => read(replica, request, readDeadlineMs));
 }
 
 /**
@@ -61,14 +68,14 @@ export async function changeMembers(endpoints: Endpoints, change: MembershipChan
   const call = await buildCallOptions(options, TIMEOUT_MS);
   const request = asBuffer(encodeMembershipChange(change, call));
   const listRequest = asBuffer(encodeListMembersRequest({ ...call, linearizable: true }));
-  return withFailover(endpoints, options, deadlineMs, async (channel, readDeadlineMs) => {
+  return withFailover(endpoints, options, deadlineMs, async (replica, readDeadlineMs) => {
     // First check that the replica responds to a read. If the change were sent to an unresponsive replica, the outcome of the change would
     // be unknown.
-    const { featureLevel } = await read(channel, listRequest, readDeadlineMs);
+    const { featureLevel } = await read(replica, listRequest, readDeadlineMs);
     if (isExtended(change) && featureLevel < LEVEL_OF_OBSERVERS) throw new GroveError(ErrorCode.BADARGUMENTS, '', FEATURE_LEVEL_TOO_LOW);
     for (;;) {
       try {
-        const membership = await send(channel, methods.changeMembers, request, deadlineMs);
+        const membership = await send(replica, methods.changeMembers, request, deadlineMs);
         if (change.dryRun !== true || membership.dryRun !== undefined) return membership;
         throw new GroveError(ErrorCode.UNIMPLEMENTED, '', "this replica's version does not support dry runs; nothing was changed");
       } catch (error) {
@@ -106,9 +113,11 @@ async function withFailover<T>(
   endpoints: Endpoints,
   options: MembershipOptions,
   deadlineMs: number,
-  work: (channel: Client, readDeadlineMs: number) => Promise<T>,
+  work: (replica: ConnectedReplica, readDeadlineMs: number) => Promise<T>,
 ): Promise<T> {
   const addresses = parseEndpoints(endpoints);
+  const cluster = pinnedCluster(options.clusterId);
+  if (cluster === null) await checkEndpoints(addresses, channelCredentials(options), null, (deadlineMs - Date.now()) / 4);
   let last = new GroveError(ErrorCode.BADARGUMENTS, '', 'no endpoints');
   for (const [at, endpoint] of addresses.entries()) {
     const isLast = at === addresses.length - 1;
@@ -116,7 +125,7 @@ async function withFailover<T>(
     try {
       await connected(channel, endpoint, Math.min(deadlineMs, Date.now() + CONNECT_TIMEOUT_MS));
       const leftMs = deadlineMs - Date.now();
-      return await work(channel, isLast ? deadlineMs : Date.now() + Math.min(leftMs / 2, RESPONSE_TIMEOUT_MS));
+      return await work({ channel, endpoint, cluster }, isLast ? deadlineMs : Date.now() + Math.min(leftMs / 2, RESPONSE_TIMEOUT_MS));
     } catch (error) {
       if (!(error instanceof GroveError) || !RETRYABLE_CODES.has(error.code)) throw error;
       last = error;
@@ -143,27 +152,27 @@ function connected(channel: Client, endpoint: string, deadlineMs: number): Promi
 }
 
 /** Reads the membership. A read has no side effects, so an unknown outcome is reported as a retryable timeout. */
-async function read(channel: Client, request: Buffer, deadlineMs: number): Promise<Membership> {
+async function read(replica: ConnectedReplica, request: Buffer, deadlineMs: number): Promise<Membership> {
   try {
-    return await send(channel, methods.listMembers, request, deadlineMs);
+    return await send(replica, methods.listMembers, request, deadlineMs);
   } catch (error) {
     if (!(error instanceof GroveError) || error.code !== ErrorCode.OUTCOMEUNKNOWN) throw error;
     throw new GroveError(ErrorCode.OPERATIONTIMEOUT, '', error.message);
   }
 }
 
-function send(channel: Client, method: string, request: Buffer, deadlineMs: number): Promise<Membership> {
+function send(replica: ConnectedReplica, method: string, request: Buffer, deadlineMs: number): Promise<Membership> {
   return new Promise((resolve, reject) => {
-    channel.makeUnaryRequest<Buffer, Buffer>(
+    replica.channel.makeUnaryRequest<Buffer, Buffer>(
       method,
       identity,
       identity,
       request,
-      new Metadata(),
+      metadataFor(replica),
       { deadline: deadlineMs },
       (error, response) => {
         const membership = response === undefined ? null : decodeMembership(response);
-        if (error !== null) reject(failureOf(error));
+        if (error !== null) reject(failureOf(error, replica));
         else if (membership === null) reject(new GroveError(ErrorCode.MARSHALLINGERROR, '', 'the response could not be decoded'));
         else resolve(membership);
       },
@@ -175,8 +184,8 @@ function send(channel: Client, method: string, request: Buffer, deadlineMs: numb
  * Converts a gRPC error to a GroveError. CONNECTIONLOSS and OPERATIONTIMEOUT become OUTCOMEUNKNOWN if the client detected them, but stay
  * unchanged if the replica returned them.
  */
-function failureOf(error: ServiceError): GroveError {
-  const failure = toGroveError(error, '');
+function failureOf(error: ServiceError, target: CallTarget): GroveError {
+  const failure = toGroveError(error, '', target);
   const isFromServer = error.metadata.get('grpc-status-details-bin').length > 0;
   const isAmbiguous = failure.code === ErrorCode.CONNECTIONLOSS || failure.code === ErrorCode.OPERATIONTIMEOUT;
   return isAmbiguous && !isFromServer ? new GroveError(ErrorCode.OUTCOMEUNKNOWN, '', failure.message) : failure;

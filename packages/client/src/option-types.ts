@@ -1,4 +1,4 @@
-import { NodeKindNumber, WatchEventTypeNumber, WatcherTypeNumber } from '@grove/wire';
+import { NodeKindNumber, WatchEventTypeNumber, WatcherTypeNumber, isClusterId } from '@grove/wire';
 import { checkOptions, oneOf, optionTypes } from './argument-checks';
 import type { OptionType } from './argument-checks';
 import type { AddWatchOptions, ChildrenOptions, ConnectOptions, CreateOptions, DeleteOptions } from './client-options';
@@ -14,9 +14,12 @@ const types: OptionType = {
   expected: `an array in which each element is ${eventType.expected}`,
   accepts: (value) => Array.isArray(value) && value.every((type) => eventType.accepts(type)),
 };
+const clusterId: OptionType = { expected: 'a UUID', accepts: (value) => typeof value === 'string' && isClusterId(value) };
 
+export const clusterIdTypes = { clusterId };
 export const connectTypes: TypesOf<ConnectOptions> = {
   endpoints: unchecked,
+  clusterId,
   sessionTimeoutMs: number,
   connectTimeoutMs: number,
   auth: list,
@@ -46,13 +49,14 @@ export const addWatchTypes: TypesOf<AddWatchOptions> = { recursive: flag, types,
 export const removeWatchesTypes: TypesOf<RemoveWatchesOptions> = { type: oneOf(...Object.keys(WatcherTypeNumber)), local: flag };
 export const watchStreamTypes = {
   ...addWatchTypes,
+  clusterId,
   startCursor: bytes,
   minZxid: number,
   auth: list,
   silenceMsMax: number,
   giveUpAfterMs: number,
 };
-export const unaryTypes = { timeoutMs: number, auth: list };
+export const unaryTypes = { timeoutMs: number, auth: list, clusterId };
 
 const versionedTypes: TypesOf<DeleteOptions> = { version: int32, subtree: flag };
 const readTypes: TypesOf<ChildrenOptions> = {

@@ -1,11 +1,13 @@
-import { Metadata } from '@grpc/grpc-js';
 import type { ClientReadableStream, ServiceError } from '@grpc/grpc-js';
 import { ErrorCode, decodeSavedSnapshotPart, encodeSaveSnapshotRequest } from '@grove/wire';
 import type { SavedSnapshotHeader, SavedSnapshotPart } from '@grove/wire';
+import { checkOptions } from './argument-checks';
 import type { Auth } from './client-options';
 import { credentialsWithin } from './credential-deadline';
-import { asBuffer, identity, methods, openChannel, toGroveError } from './grpc-channel';
+import { asBuffer, identity, metadataFor, methods, openChannel, toGroveError } from './grpc-channel';
+import { clusterIdTypes } from './option-types';
 import { GroveError } from './session';
+import { pinnedCluster } from './session/cluster-mismatch-error';
 import { channelCredentials } from './tls';
 import type { UnaryOptions } from './unary';
 
@@ -70,6 +72,8 @@ async function* receiveParts(
   endpoint: string,
   { auth = [], signal, silenceMsMax = SILENCE_MS_MAX, ...connection }: SaveSnapshotOptions,
 ): AsyncGenerator<SavedSnapshotPart, void, void> {
+  checkOptions(connection, clusterIdTypes);
+  const target = { endpoint, cluster: pinnedCluster(connection.clusterId) };
   const credentials = await credentialsWithin(auth, silenceMsMax * FIRST_MESSAGE_TIMEOUT_FACTOR, signal);
   const channel = openChannel(endpoint, channelCredentials(connection));
   const request = encodeSaveSnapshotRequest({
@@ -84,7 +88,7 @@ async function* receiveParts(
     identity,
     identity,
     asBuffer(request),
-    new Metadata(),
+    metadataFor(target),
     {},
   );
   let timeoutMs = silenceMsMax * FIRST_MESSAGE_TIMEOUT_FACTOR;
@@ -110,7 +114,7 @@ async function* receiveParts(
   } catch (error) {
     signal?.throwIfAborted();
     if (isSilent) throw new GroveError(ErrorCode.CONNECTIONLOSS, '', `${endpoint} sent nothing for ${timeoutMs / 1000} s`);
-    throw error instanceof GroveError ? error : toGroveError(error as ServiceError, '');
+    throw error instanceof GroveError ? error : toGroveError(error as ServiceError, '', target);
   } finally {
     signal?.removeEventListener('abort', cancel);
     // Ignore the error that cancellation produces.

@@ -3,6 +3,7 @@ import type { Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { Connection } from '@grove/http2';
 import type { ByteCall, CallEvents, HeaderField, Headers } from '@grove/http2';
+import { decodeStatusDetails } from '@grove/wire';
 import { KEEPALIVE_MS, KEEPALIVE_TIMEOUT_MS, RECEIVE_BYTES_MAX, RECEIVE_WINDOW_BYTES, methods } from './grpc-channel';
 import type { ClientConnection, ConnectionEvents } from './session';
 import type { TlsSettings } from './tls';
@@ -37,6 +38,7 @@ export class SessionStream implements ClientConnection {
     tls: TlsSettings | undefined,
     private readonly events: ConnectionEvents,
     metadata: readonly HeaderField[] = [],
+    method: string = methods.session,
   ) {
     this.http2 = new Connection(
       tls === undefined ? connectTcp({ ...address, noDelay: true }) : openTlsSocket(address, tls),
@@ -52,7 +54,7 @@ export class SessionStream implements ClientConnection {
       { onCall: () => ignoredCall, onClosed: (reason) => this.handleClose(reason) },
     );
     this.call = this.http2.call(
-      methods.session,
+      method,
       endpoint,
       tls === undefined ? 'http' : 'https',
       {
@@ -73,6 +75,11 @@ export class SessionStream implements ClientConnection {
     if (!this.isClosed) this.call.sendMessage(frame);
   }
 
+  /** Half-closes the stream, which a unary method requires before it responds. */
+  endRequests(): void {
+    this.call.end();
+  }
+
   close(): void {
     if (this.isClosed) return;
     this.isClosed = true;
@@ -86,16 +93,22 @@ export class SessionStream implements ClientConnection {
   private onHeaders(headers: Headers): void {
     const httpStatus = headers.get(':status') ?? '200';
     const status = headers.get('grpc-status') ?? '0';
-    if (status !== '0') this.handleClose(decodeGrpcMessage(headers.get('grpc-message')) ?? `gRPC status ${status}`);
+    if (status !== '0')
+      this.handleClose(decodeGrpcMessage(headers.get('grpc-message')) ?? `gRPC status ${status}`, foreignClusterIdOf(headers));
     else if (httpStatus !== '200') this.handleClose(`HTTP status ${httpStatus}`);
   }
 
-  private handleClose(reason: string): void {
+  private handleClose(reason: string, foreignClusterId?: string): void {
     if (this.isClosed) return;
     this.isClosed = true;
     this.http2.destroy();
-    this.events.onClosed(reason);
+    this.events.onClosed(reason, foreignClusterId);
   }
+}
+
+/** Returns the replica's cluster ID from the trailers of a call that failed with WRONGCLUSTER. */
+function foreignClusterIdOf(trailers: Headers): string | undefined {
+  return decodeStatusDetails(Buffer.from(trailers.get('grpc-status-details-bin') ?? '', 'base64'))?.clusterId;
 }
 
 /** Decodes the percent-encoded `grpc-message` (gRPC over HTTP/2, "Status-Message"). */

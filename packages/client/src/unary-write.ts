@@ -1,16 +1,19 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
-import { Metadata } from '@grpc/grpc-js';
 import type { Client } from '@grpc/grpc-js';
 import { ErrorCode, decodeUnaryResponse, encodeUnaryRequest } from '@grove/wire';
 import type { Credential, Operation, OperationResult, UnaryKind } from '@grove/wire';
+import { checkOptions } from './argument-checks';
+import { checkEndpoints } from './cluster-check';
 import { dataOf, partsOf } from './data';
 import type { MultiPartInput, WithDataInput } from './data';
 import { parseEndpoints } from './endpoints';
 import type { Endpoints } from './endpoints';
-import { asBuffer, identity, openChannel, toGroveError } from './grpc-channel';
-import { checkPart } from './option-types';
+import { asBuffer, identity, metadataFor, openChannel, toGroveError } from './grpc-channel';
+import type { CallTarget } from './grpc-channel';
+import { checkPart, clusterIdTypes } from './option-types';
 import { GroveError } from './session';
+import { pinnedCluster } from './session/cluster-mismatch-error';
 import { channelCredentials } from './tls';
 import type { UnaryOptions } from './unary';
 
@@ -43,6 +46,7 @@ const retryableCodes = new Set<number>([
   ErrorCode.OUTCOMEUNKNOWN,
   ErrorCode.OPERATIONTIMEOUT,
   ErrorCode.THROTTLEDOP,
+  ErrorCode.WRONGCLUSTER,
 ]);
 
 const PAUSE_MS_MIN = 20;
@@ -51,13 +55,14 @@ const PAUSE_MS_MAX = 1_000;
 /**
  * Performs one write exactly once using unary calls, without opening a session. It retries across the endpoints with the same request ID
  * until the outcome is known or `timeoutMs` (default: 30,000) elapses.
- * @throws {@link GroveError} The write's own error, or OUTCOMEUNKNOWN after a timeout if an attempt may have been applied.
+ * @throws {@link GroveError} The write's own error, WRONGCLUSTER, or OUTCOMEUNKNOWN after a timeout if an attempt may have been applied.
  */
 export async function writeOnce(
   endpoints: Endpoints,
   operation: UnaryWriteInput,
   options: WriteOnceOptions = {},
 ): Promise<{ readonly zxid: number; readonly result: OperationResult }> {
+  checkOptions(options, clusterIdTypes);
   const untilMs = Date.now() + (options.timeoutMs ?? 30_000);
   const request = asBuffer(
     encodeUnaryRequest(writeOf(operation), {
@@ -70,19 +75,27 @@ export async function writeOnce(
     }),
   );
   const path = 'path' in operation ? operation.path : '';
-  const channels = parseEndpoints(endpoints).map((endpoint) => openChannel(endpoint, channelCredentials(options)));
+  const addresses = parseEndpoints(endpoints);
+  const credentials = channelCredentials(options);
+  const cluster = pinnedCluster(options.clusterId);
+  if (cluster === null) await checkEndpoints(addresses, credentials, null, (untilMs - Date.now()) / 4);
+  const replicas = addresses.map((endpoint) => ({ endpoint, cluster, channel: openChannel(endpoint, credentials) }));
+  let foreignInARow = 0;
   let isUnknown = false;
   try {
     for (let attempt = 0; ; attempt += 1) {
-      const channel = channels[attempt % channels.length];
-      if (channel === undefined) throw new GroveError(ErrorCode.BADARGUMENTS, path, 'no endpoints');
+      const replica = replicas[attempt % replicas.length];
+      if (replica === undefined) throw new GroveError(ErrorCode.BADARGUMENTS, path, 'no endpoints');
       const deadlineMs = Math.min(untilMs, Date.now() + (options.attemptTimeoutMs ?? 5_000));
       try {
-        return await send(channel, operation.type, request, deadlineMs, path);
+        return await send(replica, operation.type, request, deadlineMs, path);
       } catch (error) {
         if (!(error instanceof GroveError) || !retryableCodes.has(error.code)) throw error;
-        isUnknown ||= error.code !== ErrorCode.THROTTLEDOP;
-        const round = Math.floor(attempt / channels.length);
+        const isForeign = error.code === ErrorCode.WRONGCLUSTER;
+        foreignInARow = isForeign ? foreignInARow + 1 : 0;
+        if (foreignInARow >= replicas.length && !isUnknown) throw error;
+        isUnknown ||= error.code !== ErrorCode.THROTTLEDOP && !isForeign;
+        const round = Math.floor(attempt / replicas.length);
         const pauseMs = Math.max(error.retryAfterMs, Math.min(PAUSE_MS_MAX, PAUSE_MS_MIN * 2 ** Math.min(round, 10)));
         if (Date.now() + pauseMs >= untilMs) {
           throw isUnknown
@@ -97,12 +110,12 @@ export async function writeOnce(
       }
     }
   } finally {
-    for (const channel of channels) channel.close();
+    for (const { channel } of replicas) channel.close();
   }
 }
 
 function send(
-  channel: Client,
+  replica: CallTarget & { readonly channel: Client },
   kind: UnaryKind,
   request: Buffer,
   deadlineMs: number,
@@ -110,16 +123,16 @@ function send(
 ): Promise<{ readonly zxid: number; readonly result: OperationResult }> {
   const method = `/grove.v1.CoordinationService/${kind.charAt(0).toUpperCase()}${kind.slice(1)}`;
   return new Promise((resolve, reject) => {
-    channel.makeUnaryRequest<Buffer, Buffer>(
+    replica.channel.makeUnaryRequest<Buffer, Buffer>(
       method,
       identity,
       identity,
       request,
-      new Metadata(),
+      metadataFor(replica),
       { deadline: deadlineMs },
       (error, response) => {
         const decoded = response === undefined ? null : decodeUnaryResponse(kind, response);
-        if (error !== null) reject(toGroveError(error, path));
+        if (error !== null) reject(toGroveError(error, path, replica));
         else if (decoded === null) reject(new GroveError(ErrorCode.MARSHALLINGERROR, path, 'the response could not be decoded'));
         else resolve(decoded);
       },

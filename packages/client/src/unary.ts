@@ -1,11 +1,11 @@
-import { Metadata } from '@grpc/grpc-js';
 import type { ChannelCredentials, Client } from '@grpc/grpc-js';
 import { ErrorCode, decodeServerInfo, decodeStatusResponse } from '@grove/wire';
 import type { ReplicaStatus, ServerInfo } from '@grove/wire';
 import { checkOptions } from './argument-checks';
-import { asBuffer, identity, methods, openChannel, toGroveError } from './grpc-channel';
+import { asBuffer, identity, metadataFor, methods, openChannel, toGroveError } from './grpc-channel';
 import { unaryTypes } from './option-types';
 import { GroveError } from './session';
+import { pinnedCluster } from './session/cluster-mismatch-error';
 import { channelCredentials } from './tls';
 import type { TlsOptions } from './tls';
 
@@ -13,6 +13,8 @@ import type { TlsOptions } from './tls';
 export interface UnaryOptions {
   /** The time limit for the call, in milliseconds. Default: 5,000, unless the function documents a different default. */
   readonly timeoutMs?: number;
+  /** The ID of the cluster that the call is for, a UUID. A replica of another cluster rejects the call. Default: any cluster. */
+  readonly clusterId?: string | null;
   /** TLS settings. Default: plaintext. */
   readonly tls?: TlsOptions;
   /** grpc-js channel credentials, as an alternative to `tls`. */
@@ -29,7 +31,9 @@ export function unaryCall<T>(
   request: Uint8Array,
   decode: (bytes: Uint8Array) => T | null,
   timeoutMs = ANSWER_MS,
+  clusterId: string | null = null,
 ): Promise<T> {
+  const target = { endpoint, cluster: pinnedCluster(clusterId) };
   return new Promise<T>((resolve, reject) => {
     const deadline = Date.now() + timeoutMs;
     channel.makeUnaryRequest<Buffer, Buffer>(
@@ -37,11 +41,11 @@ export function unaryCall<T>(
       identity,
       identity,
       asBuffer(request),
-      new Metadata(),
+      metadataFor(target),
       { deadline },
       (error, response) => {
         const value = response === undefined ? null : decode(response);
-        if (error !== null) reject(toGroveError(error, ''));
+        if (error !== null) reject(toGroveError(error, '', target));
         else if (value === null)
           reject(new GroveError(ErrorCode.MARSHALLINGERROR, '', `${endpoint} sent a response that could not be decoded`));
         else resolve(value);
@@ -53,7 +57,7 @@ export function unaryCall<T>(
 async function call<T>(endpoint: string, method: string, decode: (bytes: Uint8Array) => T | null, options: UnaryOptions): Promise<T> {
   checkOptions(options, unaryTypes);
   const channel = openChannel(endpoint, channelCredentials(options));
-  return unaryCall(channel, endpoint, method, Buffer.alloc(0), decode, options.timeoutMs).finally(() => {
+  return unaryCall(channel, endpoint, method, Buffer.alloc(0), decode, options.timeoutMs, options.clusterId).finally(() => {
     channel.close();
   });
 }

@@ -1,16 +1,19 @@
-import { Metadata } from '@grpc/grpc-js';
 import type { ChannelCredentials, Client, ClientReadableStream, ServiceError } from '@grpc/grpc-js';
-import { ErrorCode, decodeWatchResponse, encodeWatchRequest } from '@grove/wire';
+import { ErrorCode, clusterIdOf, decodeWatchResponse, encodeWatchRequest } from '@grove/wire';
 import type { Credential, WatchEvent, WatchEventType } from '@grove/wire';
 import { checkOptions } from './argument-checks';
 import { isTokenSource } from './client-options';
 import type { Auth } from './client-options';
+import { checkEndpoints } from './cluster-check';
 import { credentialsWithin } from './credential-deadline';
 import { parseEndpoints } from './endpoints';
 import type { Endpoints } from './endpoints';
-import { asBuffer, identity, methods, openChannel, toGroveError } from './grpc-channel';
+import { asBuffer, identity, metadataFor, methods, openChannel, toGroveError } from './grpc-channel';
 import { GroveError } from './session';
+import { ClusterMismatchError, pinnedCluster } from './session/cluster-mismatch-error';
+import type { ExpectedCluster } from './session/cluster-mismatch-error';
 import { EndpointRotation } from './session/endpoint-rotation';
+import { ForeignStreak } from './session/foreign-streak';
 import { detachView, detachEvent } from './session/buffer-views';
 import { TIMER_MS_MAX, nodeRandom } from './node-clock';
 import { watchStreamTypes } from './option-types';
@@ -23,6 +26,8 @@ const SILENCE_MS_MAX = 5_000;
 export interface WatchStreamOptions {
   /** The `host:port` addresses of one or more replicas, tried in order. */
   readonly endpoints: Endpoints;
+  /** The ID of the cluster to watch, a UUID. Replicas of other clusters are skipped. Default: the cluster that responds first. */
+  readonly clusterId?: string | null;
   /** Also watch all descendants. Default: false. */
   readonly recursive?: boolean;
   /** Resume after this cursor, which comes from an earlier event or stream. Default: report changes from now on. */
@@ -73,6 +78,8 @@ export class WatchStream implements AsyncIterableIterator<WatchEvent> {
   private readonly rotation: EndpointRotation;
   private readonly credentials: ChannelCredentials | undefined;
   private readonly silenceMsMax: number;
+  private readonly foreignStreak: ForeignStreak;
+  private cluster: ExpectedCluster | null;
   private channel: Client | null = null;
   private call: ClientReadableStream<Buffer> | null = null;
   private events: readonly WatchEvent[] = [];
@@ -96,12 +103,25 @@ export class WatchStream implements AsyncIterableIterator<WatchEvent> {
     private readonly options: WatchStreamOptions,
   ) {
     checkOptions(options, watchStreamTypes);
-    this.rotation = new EndpointRotation(parseEndpoints(options.endpoints), false, nodeRandom, 50, 1_000);
+    const endpoints = parseEndpoints(options.endpoints);
+    this.rotation = new EndpointRotation(endpoints, false, nodeRandom, 50, 1_000);
+    this.foreignStreak = new ForeignStreak(endpoints.length);
+    this.cluster = pinnedCluster(options.clusterId);
     this.credentials = channelCredentials(options);
     this.silenceMsMax = Math.min(TIMER_MS_MAX, options.silenceMsMax ?? SILENCE_MS_MAX);
     this.currentCursor = options.startCursor ?? new Uint8Array(0);
     this.currentZxid = options.minZxid ?? 0;
-    this.dial();
+    if (this.cluster !== null) this.dial();
+    else {
+      checkEndpoints(endpoints, this.credentials, null, (options.giveUpAfterMs ?? Infinity) / 4).then(
+        () => {
+          if (!this.isDone) this.dial();
+        },
+        (error: unknown) => {
+          if (!this.isDone) this.fail(error instanceof GroveError ? error : new GroveError(ErrorCode.BADARGUMENTS, path, String(error)));
+        },
+      );
+    }
   }
 
   /** The position after the last event returned. Pass it as `startCursor` to resume in a new stream. */
@@ -131,7 +151,7 @@ export class WatchStream implements AsyncIterableIterator<WatchEvent> {
 
   /**
    * Returns the next event. Only one call may be pending at a time.
-   * @throws {@link GroveError} COMPACTED, NOAUTH, AUTHFAILED, or the last connection error after `giveUpAfterMs`.
+   * @throws {@link GroveError} COMPACTED, NOAUTH, AUTHFAILED, WRONGCLUSTER, or the last connection error after `giveUpAfterMs`.
    */
   next(): Promise<IteratorResult<WatchEvent, undefined>> {
     const event = this.take();
@@ -185,6 +205,7 @@ export class WatchStream implements AsyncIterableIterator<WatchEvent> {
 
   private open(credentials: readonly Credential[]): void {
     const endpoint = this.rotation.take();
+    const target = { endpoint, cluster: this.cluster };
     const channel = openChannel(endpoint, this.credentials);
     const request = encodeWatchRequest({
       path: this.path,
@@ -199,14 +220,21 @@ export class WatchStream implements AsyncIterableIterator<WatchEvent> {
       bookmarkIntervalMs: Math.max(1, Math.floor(this.silenceMsMax / 3)),
       credentials,
     });
-    const call = channel.makeServerStreamRequest<Buffer, Buffer>(methods.watch, identity, identity, asBuffer(request), new Metadata(), {});
+    const call = channel.makeServerStreamRequest<Buffer, Buffer>(
+      methods.watch,
+      identity,
+      identity,
+      asBuffer(request),
+      metadataFor(target),
+      {},
+    );
     this.channel = channel;
     this.call = call;
     call.on('data', (bytes: Buffer) => {
       if (this.call === call) this.onResponse(bytes, endpoint);
     });
     call.on('error', (error: ServiceError) => {
-      if (this.call === call) this.onLost(toGroveError(error, this.path));
+      if (this.call === call) this.onLost(toGroveError(error, this.path, target));
     });
     call.on('end', () => {
       if (this.call === call) this.onLost(new GroveError(ErrorCode.CONNECTIONLOSS, this.path, `${endpoint} closed the stream`));
@@ -225,12 +253,22 @@ export class WatchStream implements AsyncIterableIterator<WatchEvent> {
   }
 
   private onResponse(bytes: Buffer, endpoint: string): void {
+    const clusterId = clusterIdOf(bytes);
+    if (clusterId !== null) {
+      this.cluster ??= { endpoint, clusterId };
+      // A replica that was still catching up when the stream opened had no ID to compare, so the client must compare the IDs.
+      if (this.cluster.clusterId !== clusterId) {
+        this.onLost(new ClusterMismatchError(this.cluster, { endpoint, clusterId }));
+        return;
+      }
+    }
     const response = decodeWatchResponse(bytes);
     if (response === null) {
       this.fail(new GroveError(ErrorCode.MARSHALLINGERROR, this.path, `${endpoint} sent a response that could not be decoded`));
       return;
     }
     this.rotation.succeeded();
+    this.foreignStreak.reset();
     this.unusableSinceMs = performance.now();
     this.resetIdleTimer(endpoint);
     if (response.zxid > this.currentZxid) this.currentZxid = response.zxid;
@@ -262,7 +300,10 @@ export class WatchStream implements AsyncIterableIterator<WatchEvent> {
     this.disconnect();
     if (this.isDone) return;
     const hasExpired = error.code === ErrorCode.AUTHFAILED && this.wasAdmitted && this.options.auth?.some(isTokenSource) === true;
-    if (!(isTransient(error) || hasExpired) || performance.now() - this.unusableSinceMs >= (this.options.giveUpAfterMs ?? Infinity)) {
+    const isForeign = error.code === ErrorCode.WRONGCLUSTER;
+    if (!isForeign) this.foreignStreak.reset();
+    const mayRetry = isForeign ? !this.foreignStreak.record(performance.now(), this.silenceMsMax) : isTransient(error) || hasExpired;
+    if (!mayRetry || performance.now() - this.unusableSinceMs >= (this.options.giveUpAfterMs ?? Infinity)) {
       this.fail(error);
       return;
     }

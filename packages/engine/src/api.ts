@@ -19,6 +19,8 @@ export interface Caller {
    * removed.
    */
   readonly authenticated?: readonly string[];
+  /** The unvalidated value of the call's `grove-cluster-id` header. The front end checks it before the call reaches the engine. */
+  readonly expectedClusterId?: string;
 }
 
 /** A credential as sent by a client: `user:password` for the `digest` and `password` schemes, or a token for `bearer`. */
@@ -218,6 +220,8 @@ export interface EngineStatus {
    */
   readonly clusterTimeOffsetMs?: number;
   readonly featureLevel: number;
+  /** The cluster ID. Absent if this replica has none yet. */
+  readonly clusterId?: string;
   /** The membership as of `appliedIndex`. Uncommitted changes are excluded because they may be rolled back. */
   readonly config: ClusterConfig;
 }
@@ -275,6 +279,8 @@ export interface EngineApi extends PeerEvents {
    * must be read again.
    */
   readonly policyZxid: number;
+  /** The cluster ID, a UUID. Empty below feature level 4, and until this replica has applied the entry that sets it. */
+  readonly clusterId: string;
   call(call: UnaryCall, done: (answer: AnswerBytes) => void): void;
   openSession(
     timeoutMs: number,

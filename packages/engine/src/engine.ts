@@ -403,8 +403,12 @@ export class Engine implements EngineApi {
     return this.live?.waitingBytes ?? 0;
   }
 
+  get clusterId(): string {
+    return (this.live?.tree() ?? this.recovered?.tree)?.clusterId ?? '';
+  }
+
   status(): EngineStatus {
-    const { live } = this;
+    const { live, clusterId } = this;
     if (live === null) {
       return {
         replica: this.options.replica,
@@ -434,6 +438,7 @@ export class Engine implements EngineApi {
         ready: false,
         diverged: false,
         featureLevel: this.recovered?.tree.featureLevel ?? 0,
+        ...(clusterId !== '' && { clusterId }),
         config: { members: [] },
       };
     }
@@ -471,6 +476,7 @@ export class Engine implements EngineApi {
       removed: live.membership.isRemoved,
       ...(raft.role === 'leader' && { clusterTimeOffsetMs: live.writes.logClock.errorMs() }),
       featureLevel: tree.featureLevel,
+      ...(clusterId !== '' && { clusterId }),
       config: live.config,
     };
   }

@@ -1,6 +1,5 @@
 import { votersOf } from '@grove/raft';
 import type { ClusterConfig, ReplicaId, Role, SnapshotMeta } from '@grove/raft';
-import { encodeLevel } from '@grove/storage';
 import type { TreeApi } from '@grove/tree';
 import { ClientEviction, REMOVED } from './client-eviction';
 import { ClientServices } from './client-services';
@@ -13,6 +12,7 @@ import { BlockTimes } from './log/block-times';
 import { Forwarder } from './log/forwarder';
 import { SlowRequests } from './log/slow-requests';
 import { versionOf } from './membership/configuration-rules';
+import { levelBlockBody } from './membership/cluster-id';
 import { FeatureLevels } from './membership/feature-levels';
 import { MembershipService } from './membership/membership-service';
 import { PeerInbox } from './peer-inbox';
@@ -192,7 +192,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
         hasUnapplied: () => this.writes.apply.hasUnapplied,
         nowMs: () => clock.nowMs(),
         propose: (level) => {
-          this.step({ type: 'propose', count: 1, body: encodeLevel(level), blockType: 'level' });
+          this.proposeLevel(level);
         },
         warn: (message, fields) => {
           host.log('warn', message, fields);
@@ -200,6 +200,10 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
       },
       bootstrapLevel,
     );
+  }
+
+  private proposeLevel(level: number): void {
+    this.step({ type: 'propose', count: 1, body: levelBlockBody(level, this.ports.random), blockType: 'level' });
   }
 
   private createSnapshotSchedule(options: EngineOptions, snapshots: Snapshots): SnapshotSchedule {
@@ -272,6 +276,9 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
         levelSupported: options.featureLevel,
         bootstrapLevel,
         blockerOfLevel: (level) => this.levels.blockerOf(level),
+        proposeLevel: (level) => {
+          this.proposeLevel(level);
+        },
         barrier: this.barrier,
         transport,
         unary: this.clients.unary,
@@ -460,7 +467,8 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
   }
 
   onLevelApplied(index: number, term: number): void {
-    this.ports.host.log('info', 'the cluster feature level was set', { featureLevel: this.tree().featureLevel });
+    const { featureLevel, clusterId } = this.tree();
+    this.ports.host.log('info', 'the cluster feature level was set', { featureLevel, ...(clusterId !== '' && { clusterId }) });
     this.membership.onLevelApplied(this.committedConfig, index, term);
   }
 

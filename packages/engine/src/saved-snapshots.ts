@@ -190,7 +190,7 @@ class SnapshotStream {
     const { clusterName, lineage } = this.replica;
     const summary = summaryOf(firstChunk);
     if (summary === null) return false;
-    const { zxid, timeMs, znodes, sessions, featureLevel } = summary;
+    const { zxid, timeMs, znodes, sessions, featureLevel, clusterId } = summary;
     this.sink.send(
       encodeSavedSnapshotHeader({
         zxid,
@@ -200,6 +200,7 @@ class SnapshotStream {
         sessions,
         cluster: clusterName,
         ...lineage,
+        ...(clusterId !== '' && { clusterUuid: clusterId }),
         featureLevel,
         members: clusterMembers(stored.meta.config),
         bytes: stored.bytes,

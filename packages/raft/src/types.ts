@@ -69,6 +69,8 @@ export interface Block {
   readonly config?: ClusterConfig;
   /** The feature level that is in effect from this index on. Present only if `type` is 'level'. */
   readonly level?: number;
+  /** The 16 bytes of the ID that the cluster takes unless it already has one. Present only in 'level' blocks, from level 4 on. */
+  readonly clusterId?: Uint8Array;
 }
 
 /** A position in the log, always at the end of a block. */

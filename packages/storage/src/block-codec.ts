@@ -1,4 +1,5 @@
 import type { Block, BlockSealer, BlockType, LogPosition } from '@grove/raft';
+import { CLUSTER_ID_BYTES } from '@grove/wire';
 import { readUint64, viewOf, writeUint64 } from './bytes';
 import { decodeConfig, encodeConfig } from './config-codec';
 import { crc32c } from './crc32c';
@@ -17,6 +18,7 @@ export const BLOCK_FORMAT_VERSION = 1;
 
 const MAGIC = 0x42565247;
 const CHAIN_OFFSET = 36;
+const LEVEL_BYTES = 4;
 const TYPE_NUMBERS: Readonly<Record<BlockType, number>> = { entries: 1, noop: 2, config: 3, level: 4 };
 const TYPES: readonly (BlockType | null)[] = [null, 'entries', 'noop', 'config', 'level'];
 
@@ -75,7 +77,7 @@ function seal(prev: LogPosition, term: number, type: BlockType, count: number, b
   if (type === 'level') {
     const level = decodeLevel(body);
     if (level === null) throw new RangeError('the body of a feature level block does not contain a valid feature level');
-    return { ...block, level };
+    return { ...block, ...level };
   }
   if (type !== 'config') return block;
   const config = decodeConfig(body);
@@ -83,15 +85,21 @@ function seal(prev: LogPosition, term: number, type: BlockType, count: number, b
   return { ...block, config };
 }
 
-/** Encodes the body of a log block that raises the cluster's feature level. The body is the level as 4 bytes, little-endian. */
-export function encodeLevel(level: number): Uint8Array {
-  const body = new Uint8Array(4);
+/**
+ * Encodes the body of a log block that raises the cluster's feature level. The body is the level as 4 bytes, little-endian, optionally
+ * followed by the 16 bytes of a cluster ID.
+ */
+export function encodeLevel(level: number, clusterId: Uint8Array = new Uint8Array(0)): Uint8Array {
+  const body = new Uint8Array(LEVEL_BYTES + clusterId.length);
   viewOf(body).setUint32(0, level, true);
+  body.set(clusterId, LEVEL_BYTES);
   return body;
 }
 
-function decodeLevel(body: Uint8Array): number | null {
-  return body.length === 4 ? viewOf(body).getUint32(0, true) : null;
+function decodeLevel(body: Uint8Array): Pick<Block, 'level' | 'clusterId'> | null {
+  if (body.length !== LEVEL_BYTES && body.length !== LEVEL_BYTES + CLUSTER_ID_BYTES) return null;
+  const level = viewOf(body).getUint32(0, true);
+  return body.length === LEVEL_BYTES ? { level } : { level, clusterId: body.subarray(LEVEL_BYTES) };
 }
 
 /** Returns the previous block's chained checksum, as recorded in the header of `block`. Does not verify the block. */
@@ -134,7 +142,7 @@ export function openBlock(bytes: Uint8Array, prev: LogPosition | null): OpenedBl
   const block: Block = { type, term, firstIndex, lastIndex, chain, bytes };
   if (type === 'level') {
     const level = decodeLevel(bytes.subarray(BLOCK_HEADER_BYTES));
-    return level === null ? invalidBlock('block body is not a valid feature level') : { ok: true, block: { ...block, level } };
+    return level === null ? invalidBlock('block body is not a valid feature level') : { ok: true, block: { ...block, ...level } };
   }
   if (type !== 'config') return { ok: true, block };
   const config = decodeConfig(bytes.subarray(BLOCK_HEADER_BYTES));

@@ -28,6 +28,8 @@ export const Feature = {
   clockOffset: 4,
   /** Failed writes return the current wording of their error messages instead of the wording in released-messages.ts. */
   revisedMessages: 4,
+  /** The cluster has a random ID, which the log block that raises the level carries. */
+  clusterId: 4,
 } as const;
 
 /** The highest feature level that this version supports. Levels 0 and 1 both mean the first release. */

@@ -132,6 +132,10 @@ export class Tree implements TreeApi {
     return this.state.featureLevel;
   }
 
+  get clusterId(): string {
+    return this.state.clusterId;
+  }
+
   get lastTimeMs(): number {
     return this.state.timeMs;
   }
@@ -193,9 +197,10 @@ export class Tree implements TreeApi {
     this.state.checkpoint();
   }
 
-  applyLevel(zxid: number, level: number): void {
+  applyLevel(zxid: number, level: number, clusterId = ''): void {
     this.advanceZxid(zxid);
     this.state.featureLevel = Math.max(this.state.featureLevel, level);
+    if (this.state.clusterId === '') this.setClusterId(clusterId);
     this.state.checkpoint();
   }
 
@@ -206,8 +211,9 @@ export class Tree implements TreeApi {
     this.state.checkpoint();
   }
 
-  beginNewCluster(zxid: number): void {
+  beginNewCluster(zxid: number, clusterId = this.state.clusterId): void {
     this.advanceZxid(zxid);
+    this.setClusterId(clusterId);
     this.commands.begin(zxid, this.state.timeMs);
     beginNewCluster(this.state, this.sessionEntries);
     this.state.quotas.flushStats();
@@ -601,6 +607,10 @@ export class Tree implements TreeApi {
       }
     }
     outcome.answer = encoder.view();
+  }
+
+  private setClusterId(clusterId: string): void {
+    if (this.state.featureLevel >= Feature.clusterId) this.state.clusterId = clusterId;
   }
 
   private raiseFeatureLevel(entry: EntryView): number {

@@ -255,15 +255,15 @@ export interface TreeApi {
   setClockOffset(offsetMs: number): void;
   /** Applies a Raft no-op, which only advances the zxid. */
   applyNoop(zxid: number): void;
-  /** Raises the feature level to `level` if the current level is lower. */
-  applyLevel(zxid: number, level: number): void;
+  /** Raises the feature level to `level` if the current level is lower. From level 4 on, a cluster without an ID takes `clusterId`. */
+  applyLevel(zxid: number, level: number, clusterId?: string): void;
   /** Applies a cluster configuration by storing it as the data of /zookeeper/config. */
   applyConfig(zxid: number, timeMs: number, text: Uint8Array): void;
   /**
    * Turns the state into the initial state of a new cluster, without sessions or history. Unlike the `apply` methods, this method does not
-   * correspond to a log entry.
+   * correspond to a log entry. The cluster ID is kept, unless `clusterId` is given and the feature level is at least 4.
    */
-  beginNewCluster(zxid: number): void;
+  beginNewCluster(zxid: number, clusterId?: string): void;
 
   /**
    * Serves a read (exists, getData, getChildren, multiRead, …) from the current state. The input is the `operation` oneof of a Request,
@@ -309,6 +309,8 @@ export interface TreeApi {
   readonly clockOffsetMs: number;
   /** The cluster's current feature level, which every member supports. The value is 0 until the level is first raised. */
   readonly featureLevel: number;
+  /** The cluster ID that clients see, a UUID. Empty below feature level 4. */
+  readonly clusterId: string;
   /** Returns the checksum (digest) of the replicated state at `appliedZxid`, as 16 hexadecimal digits. */
   digest(): string;
   /** Returns the last 64 state checksums, oldest first. A checksum is recorded at each applied zxid that is divisible by 1,024. */

@@ -209,6 +209,8 @@ export interface ServerInfo {
   readonly maxPendingBytes: number;
   /** The maximum total size of the ACLs that one operation may evaluate, in bytes. */
   readonly maxAclBytesAsked: number;
+  /** The cluster ID, a UUID. Absent below feature level 4, and until the replica has caught up for the first time. */
+  readonly clusterId?: string;
 }
 
 export function encodeServerInfo(info: Partial<ServerInfo>): Uint8Array {
@@ -241,6 +243,7 @@ export function decodeServerInfo(bytes: Uint8Array): ServerInfo | null {
       reapIntervalMs: message.reapIntervalMs,
       maxPendingBytes: safe(message.maxPendingBytes),
       maxAclBytesAsked: message.maxAclBytesAsked,
+      ...(message.clusterId !== '' && { clusterId: message.clusterId }),
     };
   });
 }

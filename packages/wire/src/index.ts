@@ -5,6 +5,7 @@ export * from './client/operation-field';
 export * from './encoding/byte-reader';
 export * from './encoding/byte-writer';
 export * from './client/client-frame';
+export * from './client/cluster-id';
 export * from './codec';
 export * from './maintenance/diagnostics';
 export * from './maintenance/numbered-request';

@@ -8,4 +8,6 @@ export type { Answer, RequestCallback } from './pending-requests';
 export type { ResponseHandler } from './delivery-order';
 export type { PersistentListener, SessionWatchEvent, WatchListener } from './watch-registry';
 export type { ClientClock, ClientConnection, ClientRandom, ClientTransport, ConnectionEvents, TimerHandle } from './ports';
+export { ClusterMismatchError } from './cluster-mismatch-error';
+export type { ExpectedCluster, ReportedCluster } from './cluster-mismatch-error';
 export { GroveError } from './grove-error';

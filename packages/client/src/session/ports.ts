@@ -51,8 +51,11 @@ export interface ClientConnection {
 export interface ConnectionEvents {
   /** Called with a complete SessionResponse. */
   onFrame(frame: Uint8Array): void;
-  /** Called once if the stream ends or cannot be opened. Never called synchronously from `connect`. */
-  onClosed(reason: string): void;
+  /**
+   * Called once if the stream ends or cannot be opened. Never called synchronously from `connect`. `foreignClusterId` is the replica's
+   * cluster ID if the replica rejected the stream with WRONGCLUSTER.
+   */
+  onClosed(reason: string, foreignClusterId?: string): void;
 }
 
 /**
@@ -60,6 +63,9 @@ export interface ConnectionEvents {
  * @internal
  */
 export interface ClientTransport {
-  /** Starts a stream to `endpoint` (host:port). The caller may send frames immediately, without waiting for the connection. */
-  connect(endpoint: string, events: ConnectionEvents): ClientConnection;
+  /**
+   * Starts a stream to `endpoint` (host:port). The caller may send frames immediately, without waiting for the connection. If `clusterId`
+   * is given, a replica of another cluster rejects the stream.
+   */
+  connect(endpoint: string, events: ConnectionEvents, clusterId?: string): ClientConnection;
 }

@@ -1,4 +1,4 @@
-import { ErrorCode, SessionRequestBuilder, closeOperation, encodeOperation, errorName } from '@grove/wire';
+import { ErrorCode, SessionRequestBuilder, closeOperation, clusterIdOf, encodeOperation, errorName } from '@grove/wire';
 import type {
   AnswerView,
   EventDetails,
@@ -8,10 +8,13 @@ import type {
   SetWatchesOperation,
   WatchEventType,
 } from '@grove/wire';
+import { ClusterMismatchError, describeMismatch, pinnedCluster } from './cluster-mismatch-error';
+import type { ExpectedCluster, ReportedCluster } from './cluster-mismatch-error';
 import { EndpointRotation } from './endpoint-rotation';
+import { ForeignStreak } from './foreign-streak';
 import { Answer, CallbackRequest, PendingRequests } from './pending-requests';
 import type { PendingRequest, RequestCallback } from './pending-requests';
-import type { ClientClock, ClientConnection, ClientRandom, ClientTransport, TimerHandle } from './ports';
+import type { ClientClock, ClientConnection, ClientRandom, ClientTransport, ConnectionEvents, TimerHandle } from './ports';
 import { DeliveryOrder } from './delivery-order';
 import type { ResponseHandler } from './delivery-order';
 import { Confirmation } from './session-state';
@@ -34,6 +37,8 @@ interface ConnectionAttempt {
   readonly endpoint: string;
   readonly connection: ClientConnection;
   readonly startedAtMs: number;
+  /** The cluster ID that the replica has reported, or null. */
+  clusterId: string | null;
   isStarted: boolean;
   /** The time at which the replica accepted the session. Valid only if `isStarted` is true. */
   acceptedAtMs: number;
@@ -70,6 +75,7 @@ export interface SessionPorts {
  * - Every attach request (which resumes the session on a new connection) carries `lastZxidSeen`, so the session never sees an older state
  *   (P4).
  * - After a reconnect, watches are restored before any other request is sent (P6, P7).
+ * - Once the cluster ID is known, every connection names it, and no frame from another cluster is processed.
  * @internal
  */
 export class SessionCore implements SessionResponseVisitor {
@@ -81,6 +87,7 @@ export class SessionCore implements SessionResponseVisitor {
   private readonly response = new Answer();
   private readonly confirmation = new Confirmation();
   private readonly rotation: EndpointRotation;
+  private readonly foreignStreak: ForeignStreak;
   private readonly order: DeliveryOrder;
   private readonly listeners = new Set<StateListener>();
   /** Queue of state changes to report to listeners. The first element is the one currently being reported. */
@@ -118,6 +125,8 @@ export class SessionCore implements SessionResponseVisitor {
   private nextId = 1;
   private unusableSinceMs: number;
   private lastFailure = '';
+  private expectedCluster: ExpectedCluster | null;
+  private fatalMismatch: ClusterMismatchError | null = null;
   private closeRequested = false;
   private end: { readonly code: number; readonly message: string } | null = null;
 
@@ -132,6 +141,8 @@ export class SessionCore implements SessionResponseVisitor {
       options.backoffMsMin,
       options.backoffMsMax,
     );
+    this.foreignStreak = new ForeignStreak(options.endpoints.length);
+    this.expectedCluster = pinnedCluster(options.clusterId);
     this.order = new DeliveryOrder(ports.clock);
     this.unusableSinceMs = ports.clock.nowMs();
   }
@@ -178,6 +189,16 @@ export class SessionCore implements SessionResponseVisitor {
   /** The address of the connected replica, or null. */
   get endpoint(): string | null {
     return this.attempt?.isStarted === true ? this.attempt.endpoint : null;
+  }
+
+  /** The session's cluster; null until the options or a replica name it. */
+  get cluster(): ExpectedCluster | null {
+    return this.expectedCluster;
+  }
+
+  /** The cluster mismatch that ended the session, or null. */
+  get mismatch(): ClusterMismatchError | null {
+    return this.fatalMismatch;
   }
 
   /** The error of the most recent lost or failed connection. */
@@ -303,22 +324,28 @@ export class SessionCore implements SessionResponseVisitor {
     const nowMs = this.ports.clock.nowMs();
     const endpoint = this.rotation.take();
     let isCurrent = true;
-    const connection = this.ports.transport.connect(endpoint, {
+    const expected = this.expectedCluster;
+    const events: ConnectionEvents = {
       onFrame: (frame) => {
         if (isCurrent && this.attempt?.connection === connection) this.onFrame(frame, this.attempt);
       },
-      onClosed: (reason) => {
+      onClosed: (reason, clusterId) => {
         this.order.inOrder(() => {
-          if (isCurrent && this.attempt?.connection === connection) this.onLost(`${endpoint}: ${reason}`);
+          if (isCurrent && this.attempt?.connection === connection) {
+            if (expected === null || clusterId === undefined) this.onLost(`${endpoint}: ${reason}`);
+            else this.onForeignReplica(expected, { endpoint, clusterId });
+          }
           isCurrent = false;
           return true;
         });
       },
-    });
+    };
+    const connection: ClientConnection = this.ports.transport.connect(endpoint, events, expected?.clusterId);
     this.attempt = {
       endpoint,
       connection,
       startedAtMs: nowMs,
+      clusterId: null,
       isStarted: false,
       acceptedAtMs: 0,
       isReadOnly: false,
@@ -333,13 +360,27 @@ export class SessionCore implements SessionResponseVisitor {
     connection.send(this.builder.take());
   }
 
+  /**
+   * Handles a replica of another cluster. Before the first session start, this is a configuration error. Later, the session moves on to the
+   * next endpoint, and ends only if it has reached nothing but other clusters for a whole session timeout.
+   */
+  private onForeignReplica(expected: ExpectedCluster, actual: ReportedCluster): void {
+    const { timeoutMs } = this.confirmation;
+    const message = describeMismatch(expected, actual);
+    if (timeoutMs === 0 || this.foreignStreak.record(this.ports.clock.nowMs(), timeoutMs)) {
+      this.fatalMismatch = new ClusterMismatchError(expected, actual);
+      this.finish('CLOSED', ErrorCode.WRONGCLUSTER, message);
+    } else this.onLost(message, true);
+  }
+
   /** Drops the current connection and schedules an attempt on the next endpoint. */
-  private onLost(reason: string): void {
+  private onLost(reason: string, isForeign = false): void {
     const attempt = this.attempt;
     if (attempt === null) return;
+    if (!isForeign) this.foreignStreak.reset();
     this.lastFailure = reason;
     this.attempt = null;
-    if (this.sessionId !== 0 && (!attempt.isStarted || attempt.isReadOnly)) this.unansweredAttaches++;
+    if (this.sessionId !== 0 && !isForeign && (!attempt.isStarted || attempt.isReadOnly)) this.unansweredAttaches++;
     attempt.connection.close();
     this.builder.take();
     this.pending.rewind();
@@ -368,7 +409,27 @@ export class SessionCore implements SessionResponseVisitor {
 
   // Methods that handle frames received from the replica.
 
+  /** Records the cluster ID that a replica reports. Returns false, after dropping the connection, if it is another cluster's. */
+  private acceptsCluster(attempt: ConnectionAttempt, clusterId: string): boolean {
+    const expected = this.expectedCluster;
+    // A replica that was still catching up when the stream opened had no ID to compare, so the client must compare the IDs.
+    if (expected !== null && expected.clusterId !== clusterId) {
+      this.onForeignReplica(expected, { endpoint: attempt.endpoint, clusterId });
+      return false;
+    }
+    attempt.clusterId = clusterId;
+    if (attempt.isStarted) this.adoptCluster(attempt);
+    return true;
+  }
+
+  /** Takes the cluster ID from a replica that has accepted the session. A replica that rejected the session could be of any cluster. */
+  private adoptCluster({ endpoint, clusterId }: ConnectionAttempt): void {
+    if (clusterId !== null) this.expectedCluster ??= { endpoint, clusterId };
+  }
+
   private onFrame(frame: Uint8Array, attempt: ConnectionAttempt): void {
+    const clusterId = clusterIdOf(frame);
+    if (clusterId !== null && !this.acceptsCluster(attempt, clusterId)) return;
     const nowMs = this.ports.clock.nowMs();
     attempt.lastFrameAtMs = nowMs;
     // Update the session state before processing the frame. A frame that was buffered before a process pause does not show that the session
@@ -397,6 +458,7 @@ export class SessionCore implements SessionResponseVisitor {
       return;
     }
     attempt.isStarted = true;
+    this.adoptCluster(attempt);
     attempt.acceptedAtMs = this.ports.clock.nowMs();
     attempt.isReadOnly = started.readOnly;
     if (this.sessionId === 0) {

@@ -2,6 +2,8 @@
 export interface SessionOptions {
   /** The `host:port` addresses of one or more replicas. */
   readonly endpoints: readonly string[];
+  /** The ID of the cluster to connect to, a UUID. Default: the cluster of the first replica that accepts the session. */
+  readonly clusterId?: string | null;
   /** Try the endpoints in random order, to spread clients across replicas. Default: true. */
   readonly shuffleEndpoints: boolean;
   /** The requested session timeout, which the server clamps to its limits; 0 for the server's default. Default: 10,000. */

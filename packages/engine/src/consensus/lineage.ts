@@ -3,11 +3,11 @@ import type { Lineage } from '@grove/wire';
 import type { PeerIdentity, PeerStatus } from '../ports';
 
 /**
- * Compares the cluster IDs of this replica and a peer, and returns the peer's status if the IDs differ. Returns null if the IDs match or
+ * Compares the lineage IDs of this replica and a peer, and returns the peer's status if the IDs differ. Returns null if the IDs match or
  * either side has no cluster yet.
  *
- * A cluster gets a new ID when it is recovered or restored. Without a new ID, lost members could return with old data, form a quorum and
- * overwrite the recovered state.
+ * A cluster gets a new lineage ID when it is recovered or restored. Without a new ID, lost members could return with old data, form a quorum and
+ * overwrite the recovered state. The cluster ID that clients see is a different value, which a recovery keeps.
  */
 export function statusByLineage(own: Lineage | null, { lineage = BOOTSTRAP_LINEAGE }: PeerIdentity): PeerStatus | null {
   if (own === null || lineage === null || own.clusterId === lineage.clusterId) return null;

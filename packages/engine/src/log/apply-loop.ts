@@ -2,7 +2,7 @@ import { votersOf } from '@grove/raft';
 import type { Block, ClusterConfig, LogPosition } from '@grove/raft';
 import { bodyOf } from '@grove/storage';
 import type { Origin, Outcome, TreeApi } from '@grove/tree';
-import { BlockBodyReader, encodeUtf8 } from '@grove/wire';
+import { BlockBodyReader, clusterIdText, encodeUtf8 } from '@grove/wire';
 import type { Clock } from '../ports';
 
 /** Callbacks from the apply loop. */
@@ -209,7 +209,7 @@ export class ApplyLoop {
         this.tree.applyNoop(block.firstIndex);
         break;
       case 'level':
-        this.tree.applyLevel(block.firstIndex, block.level ?? 0);
+        this.tree.applyLevel(block.firstIndex, block.level ?? 0, block.clusterId === undefined ? '' : clusterIdText(block.clusterId));
         this.events.onLevelApplied(block.lastIndex, block.term);
         break;
       case 'config':

@@ -1,6 +1,5 @@
 import { completed, stepTowards } from '@grove/raft';
 import type { ClusterConfig, ConfigRejection, Input, Raft, ReplicaId } from '@grove/raft';
-import { encodeLevel } from '@grove/storage';
 import type { TreeApi } from '@grove/tree';
 import { ErrorCode, encodeMembership } from '@grove/wire';
 import type { ControlMessage, DryRun, MembershipChange } from '@grove/wire';
@@ -21,6 +20,8 @@ export interface ChangeProposerDeps {
   isReadyLeader(): boolean;
   /** Returns the reason why the feature level cannot be raised to `level` now, or null. */
   blockerOfLevel(level: number): LevelBlocker | null;
+  /** Leader only: proposes the log block that raises the feature level. */
+  proposeLevel(level: number): void;
 }
 
 /** Maximum number of membership change requests whose replies are remembered in one term. */
@@ -155,7 +156,7 @@ export class ChangeProposer {
     }
     if (rejection !== null) return buildReply(ErrorCode.BADARGUMENTS, rejection.text);
     const before = raft.lastIndex;
-    host.step({ type: 'propose', count: 1, body: encodeLevel(featureLevel), blockType: 'level' });
+    host.proposeLevel(featureLevel);
     return raft.lastIndex === before ? null : this.remember(key, buildReply(0, '', raft.lastIndex, raft.term));
   }
 

@@ -34,6 +34,8 @@ export interface MembershipServiceDeps {
   readonly lineage: Lineage;
   /** Returns the reason why the feature level cannot be raised to `level`, or null. */
   blockerOfLevel(level: number): LevelBlocker | null;
+  /** Leader only: proposes the log block that raises the feature level. */
+  proposeLevel(level: number): void;
   raft(): Raft;
   step(input: Input): void;
   leaderId(): ReplicaId | null;

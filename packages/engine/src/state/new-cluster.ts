@@ -2,10 +2,11 @@ import type { ClusterConfig, LogPosition, Member } from '@grove/raft';
 import { LogStore } from '@grove/storage';
 import { SnapshotLoader } from '@grove/tree';
 import type { TreeApi } from '@grove/tree';
-import { encodeUtf8 } from '@grove/wire';
+import { clusterIdText, encodeUtf8 } from '@grove/wire';
 import type { Lineage } from '@grove/wire';
 import { ApplyLoop, configText } from '../log/apply-loop';
 import type { ApplyEvents } from '../log/apply-loop';
+import { newClusterId } from '../membership/cluster-id';
 import type { EngineOptions } from '../options';
 import type { EnginePorts } from '../ports';
 import { Snapshots } from './snapshots';
@@ -17,6 +18,8 @@ export interface RescuedState {
   readonly lineage: Lineage;
   /** The term of the last entry. */
   readonly term: number;
+  /** If true, the recovered cluster gets a new cluster ID, so that the original cluster's clients refuse it. Default: the ID is kept. */
+  readonly needsNewClusterId?: boolean;
 }
 
 /** Everything that offline recovery reads from a data directory. */
@@ -120,7 +123,7 @@ export function readDataDir(
 export function beginRecoveredCluster(
   options: EngineOptions,
   ports: EnginePorts,
-  { tree, lineage, term }: RescuedState,
+  { tree, lineage, term, needsNewClusterId = false }: RescuedState,
   done: (error: Error | null, zxid: number) => void,
 ): void {
   const incarnation = newIncarnation(ports);
@@ -131,7 +134,7 @@ export function beginRecoveredCluster(
     ),
   };
   const index = firstZxid(tree.appliedZxid, tree.lastTimeMs, ports.clock.wallMs());
-  tree.beginNewCluster(index - 1);
+  tree.beginNewCluster(index - 1, needsNewClusterId ? clusterIdText(newClusterId(ports.random)) : tree.clusterId);
   tree.applyConfig(index, 0, encodeUtf8(configText(config)));
   const chain = ports.random.bytes(4).reduce((sum, byte) => sum * 256 + byte, 0);
   const position: LogPosition = { index, term: term + 1, chain };

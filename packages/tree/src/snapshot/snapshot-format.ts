@@ -1,5 +1,6 @@
 import { Feature } from '../feature-level';
 import { RecordReader } from '../memory/record-codec';
+import { readUtf8 } from '../memory/utf8';
 
 /**
  * The snapshot format (see DESIGN.md). A snapshot is a sequence of chunks that contain complete records. Each record is a type byte
@@ -12,7 +13,7 @@ import { RecordReader } from '../memory/record-codec';
  * - `absentData`: adds null data.
  * - `accessPolicy`: has the same records as `absentData`. The new number makes older versions of Grove reject the snapshot instead of
  *   ignoring the access policy.
- * - `clockOffset`: the header ends with the clock offsets.
+ * - `clockOffset`: the header has the cluster ID after the number of sessions, and ends with the clock offsets.
  */
 export const SnapshotFormat = { first: 3, absentData: 4, accessPolicy: 5, clockOffset: 6 } as const;
 
@@ -60,7 +61,7 @@ export function checkSnapshotFormat(firstChunk: Uint8Array): UnsupportedSnapshot
   }
 }
 
-/** The leading header fields, common to all supported formats. */
+/** The leading header fields. */
 export interface SnapshotSummary {
   readonly format: number;
   readonly zxid: number;
@@ -68,6 +69,8 @@ export interface SnapshotSummary {
   readonly featureLevel: number;
   readonly znodes: number;
   readonly sessions: number;
+  /** Empty before format `clockOffset`. */
+  readonly clusterId: string;
 }
 
 /**
@@ -84,7 +87,13 @@ export function readSummary(reader: RecordReader): SnapshotSummary {
     featureLevel: reader.varint(),
     znodes: reader.varint(),
     sessions: reader.varint(),
+    clusterId: format >= SnapshotFormat.clockOffset ? readText(reader) : '',
   };
+}
+
+function readText(reader: RecordReader): string {
+  reader.blob();
+  return readUtf8(reader.bytes, reader.blobStart, reader.blobEnd);
 }
 
 /** Returns the summary from a snapshot's first chunk, or null if the chunk does not start with a supported header. */

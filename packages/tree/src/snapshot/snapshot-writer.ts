@@ -301,6 +301,10 @@ export class SnapshotWriter implements SnapshotCursor, RowSaver, SessionSaver {
     out.varint(state.featureLevel);
     out.varint(state.store.znodeCount);
     out.varint(state.sessions.size);
+    if (state.featureLevel >= Feature.clusterId) {
+      const clusterId = utf8Bytes(state.clusterId);
+      out.blob(clusterId, 0, clusterId.length);
+    }
     out.varint(this.historyPosition);
     out.varint(this.history.end);
     out.varint(this.history.firstZxid);

@@ -24,6 +24,7 @@ export function recomputeDigest(state: TreeState): string {
   hasher.number(state.timeMs);
   state.store.reapable.clockOffsets.hashInto(hasher);
   state.origins.hashInto(hasher);
+  state.hashClusterIdInto(hasher);
   hasher.finish();
   return digestText(sum.low + hasher.low, sum.high + hasher.high);
 }

@@ -184,10 +184,11 @@ export class StateLoader {
 
   private readHeader(reader: RecordReader): Header {
     const { state } = this;
-    const { format, zxid, timeMs, featureLevel, znodes, sessions } = readSummary(reader);
+    const { format, zxid, timeMs, featureLevel, znodes, sessions, clusterId } = readSummary(reader);
     this.mayHaveNoData = format >= SnapshotFormat.absentData;
     state.timeMs = timeMs;
     state.featureLevel = featureLevel;
+    state.clusterId = clusterId;
     state.store.index.reserve(Math.min(znodes, RESERVED_ROWS_MAX));
     const historyStart = reader.varint();
     const historyEnd = reader.varint();

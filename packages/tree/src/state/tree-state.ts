@@ -46,6 +46,8 @@ export class TreeState {
   /** Timestamp of the last entry that took effect: the time recorded in the log entry plus the current clock offset. */
   timeMs = 0;
   featureLevel = 0;
+  /** The cluster ID, a UUID. Empty below feature level 4. */
+  clusterId = '';
 
   /** If `blank` is true, the reserved znodes are not created, because a snapshot will provide them. */
   constructor(
@@ -77,8 +79,14 @@ export class TreeState {
     hasher.number(this.timeMs);
     this.store.reapable.clockOffsets.hashInto(hasher);
     this.origins.hashInto(hasher);
+    this.hashClusterIdInto(hasher);
     hasher.finish();
     return digestText(this.sum.low + hasher.low, this.sum.high + hasher.high);
+  }
+
+  /** Adds nothing if there is no ID, so that the digest below feature level 4 equals that of earlier versions. */
+  hashClusterIdInto(hasher: ItemHasher): void {
+    for (let at = 0; at < this.clusterId.length; at += 1) hasher.word(this.clusterId.charCodeAt(at));
   }
 
   /**

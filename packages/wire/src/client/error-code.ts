@@ -33,6 +33,7 @@ export const ErrorCode = {
   GAP: -1003,
   LISTTOOLONG: -1004,
   DATATOOLARGE: -1005,
+  WRONGCLUSTER: -1006,
 } as const;
 
 export type ErrorName = keyof typeof ErrorCode;
@@ -93,6 +94,7 @@ const grpcStatusByName: Readonly<Record<ErrorName, number>> = {
   GAP: GrpcStatus.ABORTED,
   LISTTOOLONG: GrpcStatus.RESOURCE_EXHAUSTED,
   DATATOOLARGE: GrpcStatus.INVALID_ARGUMENT,
+  WRONGCLUSTER: GrpcStatus.FAILED_PRECONDITION,
 };
 
 const nameByCode: ReadonlyMap<number, ErrorName> = new Map((Object.keys(ErrorCode) as ErrorName[]).map((name) => [ErrorCode[name], name]));

@@ -22,6 +22,8 @@ export interface StatusDetails {
   readonly part: number | null;
   /** The encoded MultiResponse of a failed multi. Null for other calls, or if the MultiResponse was too large for a gRPC trailer. */
   readonly multiResponse: Uint8Array | null;
+  /** For WRONGCLUSTER, the ID of the replica's cluster. */
+  readonly clusterId?: string;
 }
 
 export function encodeStatusDetails(details: {
@@ -33,6 +35,7 @@ export function encodeStatusDetails(details: {
   readonly retryAfterMs?: number;
   readonly part?: number | null;
   readonly multiResponse?: Uint8Array | null;
+  readonly clusterId?: string;
 }): Uint8Array {
   const writer = new ByteWriter(256);
   writer.integerField(1, details.grpcCode);
@@ -45,6 +48,7 @@ export function encodeStatusDetails(details: {
   writeMetadata(writer, 'path', details.path ?? '');
   if (details.zxid !== undefined && details.zxid > 0) writeMetadata(writer, 'zxid', String(details.zxid));
   if (typeof details.part === 'number') writeMetadata(writer, 'part', String(details.part));
+  writeMetadata(writer, 'cluster_id', details.clusterId ?? '');
   writer.endMessage(value);
   writer.endMessage(errorInfo);
   if (details.multiResponse instanceof Uint8Array) {
@@ -84,6 +88,7 @@ interface MutableDetails {
   retryAfterMs: number;
   part: number | null;
   multiResponse: Uint8Array | null;
+  clusterId?: string;
 }
 
 function readErrorInfo(reader: ByteReader, details: MutableDetails): void {
@@ -101,6 +106,7 @@ function readErrorInfo(reader: ByteReader, details: MutableDetails): void {
       }
       reader.leave(outer);
       if (key === 'path') details.path = value;
+      else if (key === 'cluster_id') details.clusterId = value;
       else if (key === 'zxid' && Number.isSafeInteger(Number(value))) details.zxid = Number(value);
       else if (key === 'part' && /^[0-9]{1,9}$/.test(value)) details.part = Number(value);
     } else {

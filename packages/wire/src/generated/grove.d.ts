@@ -2374,6 +2374,7 @@ export namespace grove {
       ERROR_CODE_GAP = -1003,
       ERROR_CODE_LISTTOOLONG = -1004,
       ERROR_CODE_DATATOOLARGE = -1005,
+      ERROR_CODE_WRONGCLUSTER = -1006,
     }
 
     /** NodeKind enum. */
@@ -5739,6 +5740,9 @@ export namespace grove {
     interface ISessionResponse {
       /** SessionResponse items */
       items?: grove.v1.IItem[] | null;
+
+      /** SessionResponse clusterId */
+      clusterId?: string | null;
     }
 
     /** Represents a SessionResponse. */
@@ -5751,6 +5755,9 @@ export namespace grove {
 
       /** SessionResponse items. */
       public items: grove.v1.IItem[];
+
+      /** SessionResponse clusterId. */
+      public clusterId?: string | null;
 
       /**
        * Encodes the specified SessionResponse message. Does not implicitly {@link grove.v1.SessionResponse.verify|verify} messages.
@@ -6464,6 +6471,9 @@ export namespace grove {
 
       /** WatchResponse cursor */
       cursor?: Uint8Array | null;
+
+      /** WatchResponse clusterId */
+      clusterId?: string | null;
     }
 
     /** Represents a WatchResponse. */
@@ -6482,6 +6492,9 @@ export namespace grove {
 
       /** WatchResponse cursor. */
       public cursor: Uint8Array;
+
+      /** WatchResponse clusterId. */
+      public clusterId?: string | null;
 
       /**
        * Encodes the specified WatchResponse message. Does not implicitly {@link grove.v1.WatchResponse.verify|verify} messages.
@@ -6857,6 +6870,9 @@ export namespace grove {
 
       /** GetServerInfoResponse maxAclBytesAsked */
       maxAclBytesAsked?: number | null;
+
+      /** GetServerInfoResponse clusterId */
+      clusterId?: string | null;
     }
 
     /** Represents a GetServerInfoResponse. */
@@ -6932,6 +6948,9 @@ export namespace grove {
 
       /** GetServerInfoResponse maxAclBytesAsked. */
       public maxAclBytesAsked: number;
+
+      /** GetServerInfoResponse clusterId. */
+      public clusterId: string;
 
       /**
        * Encodes the specified GetServerInfoResponse message. Does not implicitly {@link grove.v1.GetServerInfoResponse.verify|verify} messages.

@@ -3293,6 +3293,7 @@ $root.grove = (function () {
       values[(valuesById[-1003] = 'ERROR_CODE_GAP')] = -1003;
       values[(valuesById[-1004] = 'ERROR_CODE_LISTTOOLONG')] = -1004;
       values[(valuesById[-1005] = 'ERROR_CODE_DATATOOLARGE')] = -1005;
+      values[(valuesById[-1006] = 'ERROR_CODE_WRONGCLUSTER')] = -1006;
       return values;
     })();
 
@@ -8026,6 +8027,15 @@ $root.grove = (function () {
       }
 
       SessionResponse.prototype.items = $util.emptyArray;
+      SessionResponse.prototype.clusterId = null;
+
+      var $oneOfFields;
+
+      // Virtual OneOf for proto3 optional field
+      Object.defineProperty(SessionResponse.prototype, '_clusterId', {
+        get: $util.oneOfGetter(($oneOfFields = ['clusterId'])),
+        set: $util.oneOfSetter($oneOfFields),
+      });
 
       SessionResponse.encode = function encode(message, writer, q) {
         if (!writer) writer = $Writer.create();
@@ -8034,6 +8044,7 @@ $root.grove = (function () {
         if (message.items != null && message.items.length)
           for (var i = 0; i < message.items.length; ++i)
             $root.grove.v1.Item.encode(message.items[i], writer.uint32(10).fork(), q + 1).ldelim();
+        if (message.clusterId != null && Object.hasOwnProperty.call(message, 'clusterId')) writer.uint32(122).string(message.clusterId);
         return writer;
       };
 
@@ -8057,6 +8068,10 @@ $root.grove = (function () {
             case 1: {
               if (!(message.items && message.items.length)) message.items = [];
               message.items.push($root.grove.v1.Item.decode(reader, reader.uint32(), undefined, long + 1));
+              break;
+            }
+            case 15: {
+              message.clusterId = reader.string();
               break;
             }
             default:
@@ -8974,6 +8989,15 @@ $root.grove = (function () {
       WatchResponse.prototype.events = $util.emptyArray;
       WatchResponse.prototype.zxid = $util.Long ? $util.Long.fromBits(0, 0, false) : 0;
       WatchResponse.prototype.cursor = $util.newBuffer([]);
+      WatchResponse.prototype.clusterId = null;
+
+      var $oneOfFields;
+
+      // Virtual OneOf for proto3 optional field
+      Object.defineProperty(WatchResponse.prototype, '_clusterId', {
+        get: $util.oneOfGetter(($oneOfFields = ['clusterId'])),
+        set: $util.oneOfSetter($oneOfFields),
+      });
 
       WatchResponse.encode = function encode(message, writer, q) {
         if (!writer) writer = $Writer.create();
@@ -8984,6 +9008,7 @@ $root.grove = (function () {
             $root.grove.v1.WatchEvent.encode(message.events[i], writer.uint32(10).fork(), q + 1).ldelim();
         if (message.zxid != null && Object.hasOwnProperty.call(message, 'zxid')) writer.uint32(16).int64(message.zxid);
         if (message.cursor != null && Object.hasOwnProperty.call(message, 'cursor')) writer.uint32(26).bytes(message.cursor);
+        if (message.clusterId != null && Object.hasOwnProperty.call(message, 'clusterId')) writer.uint32(122).string(message.clusterId);
         return writer;
       };
 
@@ -9015,6 +9040,10 @@ $root.grove = (function () {
             }
             case 3: {
               message.cursor = reader.bytes();
+              break;
+            }
+            case 15: {
+              message.clusterId = reader.string();
               break;
             }
             default:
@@ -9471,6 +9500,7 @@ $root.grove = (function () {
       GetServerInfoResponse.prototype.reapIntervalMs = 0;
       GetServerInfoResponse.prototype.maxPendingBytes = $util.Long ? $util.Long.fromBits(0, 0, false) : 0;
       GetServerInfoResponse.prototype.maxAclBytesAsked = 0;
+      GetServerInfoResponse.prototype.clusterId = '';
 
       GetServerInfoResponse.encode = function encode(message, writer, q) {
         if (!writer) writer = $Writer.create();
@@ -9517,6 +9547,7 @@ $root.grove = (function () {
           writer.uint32(168).int64(message.maxPendingBytes);
         if (message.maxAclBytesAsked != null && Object.hasOwnProperty.call(message, 'maxAclBytesAsked'))
           writer.uint32(176).int32(message.maxAclBytesAsked);
+        if (message.clusterId != null && Object.hasOwnProperty.call(message, 'clusterId')) writer.uint32(186).string(message.clusterId);
         return writer;
       };
 
@@ -9623,6 +9654,10 @@ $root.grove = (function () {
             }
             case 22: {
               message.maxAclBytesAsked = reader.int32();
+              break;
+            }
+            case 23: {
+              message.clusterId = reader.string();
               break;
             }
             default:

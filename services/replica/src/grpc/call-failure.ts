@@ -24,13 +24,15 @@ export interface FailureDetails {
   readonly zxid: number;
   /** How long the caller should wait before retrying, or 0 if no delay is suggested. */
   readonly retryAfterMs: number;
+  /** For WRONGCLUSTER: the ID of this replica's cluster. */
+  readonly clusterId?: string;
   /** For a failed multi: the zero-based index of the failing operation, and the encoded MultiResponse. */
   readonly multi?: { readonly part: number; readonly response: Uint8Array };
 }
 
 /**
  * Builds the gRPC status of a failed unary call or Watch. `grpc-status-details-bin` contains a google.rpc.ErrorInfo (reason: the error
- * name; domain: grove; metadata: path, zxid, part). It also contains a RetryInfo if the call was throttled, and a failed multi's
+ * name; domain: grove; metadata: path, zxid, part, cluster_id). It also contains a RetryInfo if the call was throttled, and a failed multi's
  * MultiResponse if that is small enough.
  */
 export function callFailure(facts: FailureDetails): CallFailure {
@@ -46,6 +48,7 @@ export function callFailure(facts: FailureDetails): CallFailure {
     path,
     zxid: facts.zxid,
     retryAfterMs: facts.retryAfterMs,
+    clusterId: facts.clusterId ?? '',
     part: facts.multi?.part ?? null,
     multiResponse: facts.multi !== undefined && facts.multi.response.length <= multiResponseBytesMax ? facts.multi.response : null,
   });

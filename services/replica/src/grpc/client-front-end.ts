@@ -3,6 +3,7 @@ import { ErrorCode } from '@grove/wire';
 import type { Metrics } from '@grove/telemetry';
 import { WriteBacklog, type DrainListener, type TotalBacklog } from '../connections/write-backlog';
 import { callFailure, retryAfterMs } from './call-failure';
+import { ClusterIdAnnouncer } from './cluster-check';
 import type { Call, CallHandler, Method } from './grpc-call';
 import type { StreamLimit } from './stream-limit';
 
@@ -33,6 +34,7 @@ const noopHandler: CallHandler = { onMessage: () => undefined, onEnd: () => unde
 class ClientStream implements CallHandler, ClientSink, DrainListener {
   readonly below = clientDrainedBytes;
   private readonly backlog: WriteBacklog;
+  private readonly announcer: ClusterIdAnnouncer;
   private readonly stream: SessionStream;
   private isAttached = true;
   private timer: NodeJS.Timeout | null = null;
@@ -45,6 +47,7 @@ class ClientStream implements CallHandler, ClientSink, DrainListener {
     private readonly unwritten: TotalBacklog,
     private readonly closed: () => void,
   ) {
+    this.announcer = new ClusterIdAnnouncer(engine);
     this.backlog = new WriteBacklog(call, unwritten, this);
     this.metrics.sessionStreams.inc();
     this.stream = engine.openStream(this, call.caller);
@@ -67,7 +70,7 @@ class ClientStream implements CallHandler, ClientSink, DrainListener {
     this.framesSent += 1;
     this.metrics.framesSentTotal.inc();
     this.metrics.frameSentBytesTotal.inc(frame.length);
-    this.backlog.write(frame);
+    this.backlog.write(this.announcer.stamp(frame));
     this.call.flush?.();
   }
 

@@ -5,6 +5,7 @@ import type { Configuration } from '../configuration/configuration';
 import { ClientFrontEnd } from './client-front-end';
 import { clientPort, type ClientPort } from './client-port';
 import { clientServices, methodPath } from './client-protocol';
+import { clusterChecked } from './cluster-check';
 import { containedMethod } from './contained-method';
 import type { Method } from './grpc-call';
 import type { NonGrpcRequest } from './grpc-server';
@@ -23,7 +24,7 @@ export class ClientServer {
   private readonly reflection: ReflectionService;
 
   constructor(
-    engine: EngineApi,
+    private readonly engine: EngineApi,
     configuration: Configuration,
     clock: Clock,
     metrics: Metrics,
@@ -93,6 +94,6 @@ export class ClientServer {
   }
 
   private addMethod(path: string, method: Method): void {
-    this.server.add(path, containedMethod(method));
+    this.server.add(path, containedMethod(clusterChecked(this.engine, method)));
   }
 }

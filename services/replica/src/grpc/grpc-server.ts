@@ -2,12 +2,13 @@ import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import type { Caller } from '@grove/engine';
 import { Connection, ReadScheduler, type ByteCall, type CallEvents, type ConnectionOptions, type Headers } from '@grove/http2';
-import { GrpcStatus } from '@grove/wire';
+import { CLUSTER_ID_METADATA, GrpcStatus } from '@grove/wire';
 import { listenerOptions, type ClientCertificate, type Tls } from '../configuration/tls';
 import { callerOf, withAuthorization } from '../connections/caller-identity';
 import { ConnectionAcceptor } from '../connections/connection-acceptor';
 import { detectProtocol } from '../connections/protocol-detection';
 import { Http1Server } from '../connections/http1-server';
+import { withExpectedCluster } from './cluster-check';
 import { Deadlines } from './deadlines';
 import { DecompressionQueue } from './decompression';
 import { GrpcCall, type CallDeps, type Method } from './grpc-call';
@@ -154,7 +155,7 @@ export class GrpcServer {
 
   private other(request: Omit<NonGrpcRequest, 'messageBytesMax' | 'methodOf'>): CallEvents {
     const { messageBytesMax } = this.options;
-    const caller = withAuthorization(request.caller, request.headers.get('authorization'));
+    const caller = withHeaders(request.caller, request.headers);
     return this.handleNonGrpc({ ...request, caller, messageBytesMax, methodOf: (path) => this.methods.get(path) });
   }
 
@@ -163,7 +164,7 @@ export class GrpcServer {
     const connection: Connection = new Connection(socket, 'server', this.options, {
       onCall: (byteCall, headers, isCut) => {
         if (!isGrpc.test(headers.get('content-type') ?? '')) return this.other({ call: byteCall, headers, isCut, isHttp1: false, caller });
-        const call = new GrpcCall(byteCall, withAuthorization(caller, headers.get('authorization')), this.callDeps);
+        const call = new GrpcCall(byteCall, withHeaders(caller, headers), this.callDeps);
         const path = headers.get(':path') ?? '';
         if (isCut) call.fail({ code: GrpcStatus.RESOURCE_EXHAUSTED, details: 'the request metadata is too large' });
         else call.begin(this.methods.get(path), path, headers);
@@ -175,6 +176,11 @@ export class GrpcServer {
     // If shutdown began while this connection was still in its handshake, drain the connection now.
     if (this.isClosing) connection.drain();
   }
+}
+
+/** Adds what a call's headers state about its caller. */
+function withHeaders(caller: Caller, headers: Headers): Caller {
+  return withExpectedCluster(withAuthorization(caller, headers.get('authorization')), headers.get(CLUSTER_ID_METADATA));
 }
 
 /** Rejects a non-gRPC request with an HTTP status. */

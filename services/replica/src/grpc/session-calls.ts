@@ -43,6 +43,7 @@ export function sessionCalls(engine: EngineApi, options: EngineOptions): Readonl
         encodeServerInfo({
           version,
           featureLevel: engine.status().featureLevel,
+          ...(engine.clusterId !== '' && { clusterId: engine.clusterId }),
           replica: options.replica,
           maxDataBytes: options.maxDataBytes,
           maxFrameBytes: options.maxFrameBytes,

@@ -3,6 +3,7 @@ import { decodeWatchRequest, ErrorCode, GrpcStatus, WatchEventTypeNumber, type W
 import type { Metrics } from '@grove/telemetry';
 import { WriteBacklog } from '../connections/write-backlog';
 import { callFailure, retryAfterMs } from './call-failure';
+import { ClusterIdAnnouncer } from './cluster-check';
 import { singleRequest, type Call, type CallFailure, type Method } from './grpc-call';
 import type { StreamLimit } from './stream-limit';
 
@@ -25,6 +26,7 @@ export function watchMethod(engine: EngineApi, limit: StreamLimit, metrics: Metr
 
 class WatchStream implements WatchSink {
   private readonly backlog: WriteBacklog;
+  private readonly announcer: ClusterIdAnnouncer;
   private readonly watch: { cancel(): void };
   private readonly path: string;
   private ended = false;
@@ -38,6 +40,7 @@ class WatchStream implements WatchSink {
     private readonly closed: () => void,
   ) {
     this.path = request.path;
+    this.announcer = new ClusterIdAnnouncer(engine);
     this.backlog = new WriteBacklog(call);
     metrics.watchStreams.inc();
     this.watch = engine.openWatch(
@@ -61,7 +64,7 @@ class WatchStream implements WatchSink {
   }
 
   send(response: Uint8Array): void {
-    if (!this.ended) this.backlog.write(response);
+    if (!this.ended) this.backlog.write(this.announcer.stamp(response));
   }
 
   backlogBytes(): number {

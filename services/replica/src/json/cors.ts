@@ -1,4 +1,5 @@
 import type { HeaderField, Headers } from '@grove/http2';
+import { CLUSTER_ID_METADATA } from '@grove/wire';
 
 /** How long a browser may cache a preflight response, in seconds. */
 const PREFLIGHT_MAX_AGE_S = 7_200;
@@ -20,7 +21,7 @@ export function preflightHeaders(headers: Headers): readonly HeaderField[] {
     { name: 'access-control-allow-methods', value: 'POST' },
     {
       name: 'access-control-allow-headers',
-      value: 'authorization, content-type, connect-protocol-version, connect-timeout-ms, grpc-timeout, x-grpc-web, x-user-agent',
+      value: `authorization, content-type, connect-protocol-version, connect-timeout-ms, ${CLUSTER_ID_METADATA}, grpc-timeout, x-grpc-web, x-user-agent`,
     },
     { name: 'access-control-max-age', value: String(PREFLIGHT_MAX_AGE_S) },
   ];

@@ -34,6 +34,8 @@ export interface StatusReport {
   readonly ready: boolean;
   readonly diverged: boolean;
   readonly featureLevel: number;
+  /** The cluster ID. Absent if this replica has none yet. */
+  readonly clusterId?: string;
   /** True for a learner that is never promoted to voter. */
   readonly observer: boolean;
   readonly members: readonly {

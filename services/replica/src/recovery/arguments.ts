@@ -4,6 +4,8 @@ export interface RecoveryArguments {
   readonly from: string | null;
   /** If true, recovery proceeds even if another member is running and has data. */
   readonly isForced: boolean;
+  /** If true, the recovered cluster gets a new cluster ID instead of keeping the source's. */
+  readonly needsNewClusterId: boolean;
   readonly wantsHelp: boolean;
   /** The remaining arguments, which are replica settings. */
   readonly settings: readonly string[];
@@ -13,6 +15,7 @@ export interface RecoveryArguments {
 export function readRecoveryArguments(args: readonly string[]): RecoveryArguments | string {
   let from: string | null = null;
   let isForced = false;
+  let needsNewClusterId = false;
   let wantsHelp = false;
   const settings: string[] = [];
   for (let n = 0; n < args.length; n += 1) {
@@ -21,13 +24,14 @@ export function readRecoveryArguments(args: readonly string[]): RecoveryArgument
       from = arg === '--from' ? (args[(n += 1)] ?? '') : arg.slice('--from='.length);
       if (from === '') return '--from requires a data directory or a backup file';
     } else if (arg === '--force') isForced = true;
+    else if (arg === '--new-cluster-id') needsNewClusterId = true;
     else if (arg === '--help' || arg === '-h') wantsHelp = true;
     else settings.push(arg);
   }
-  return { from, isForced, wantsHelp, settings };
+  return { from, isForced, needsNewClusterId, wantsHelp, settings };
 }
 
-export const recoveryHelp = `Usage: grove-replica recover [--from DIR|FILE] [--force] [replica settings]
+export const recoveryHelp = `Usage: grove-replica recover [--from DIR|FILE] [--force] [--new-cluster-id] [replica settings]
 
 Creates a NEW cluster from the data directory of one replica, or from a backup (grove snapshot save).
 Use it only if a majority of the voters is permanently lost: writes missing from the source are lost.
@@ -37,6 +41,8 @@ Options:
   --from DIR|FILE   Data directory or backup file to recover from. Default: --data-dir.
   --force           Recover even if another member is running and has data. This can leave two
                     separate clusters, each with its own clients.
+  --new-cluster-id  Assign a new cluster ID, so that the original cluster's clients refuse this
+                    cluster. Use it for a test copy. Default: keep the ID.
 
 Pass the replica's usual settings, as flags or GROVE_* variables. In particular, recovery uses
 --replica, --members, --cluster, --data-dir and the --peer-tls-* files.
@@ -54,6 +60,7 @@ Procedure:
      voters automatically.
 
 Effects:
+  - The cluster ID is kept, so clients that expect it can connect to the recovered cluster.
   - All sessions are closed, which deletes their ephemeral znodes and releases their locks.
   - New zxids are far higher than any that the old cluster issued.
   - Resuming a watch from an old cursor fails with COMPACTED, so the client must read the data again.

@@ -10,6 +10,7 @@ import { openStores, type OpenOptions } from '../disk/stores';
 import { identify } from '../peers/identify';
 import { SystemClock } from '../process/clock';
 import { SystemRandom } from '../process/random';
+import type { RecoveryArguments } from './arguments';
 import { StagingDirectory, listStores } from './staging-directory';
 import { recoveryHost } from './recovery-host';
 
@@ -37,8 +38,7 @@ const offlineTransport: PeerTransport = {
 /** Creates a new cluster from a data directory or a backup. Throws if that is not possible, leaving the existing data in place. */
 export async function recoverCluster(
   configuration: Configuration,
-  from: string | null,
-  isForced: boolean,
+  { from, isForced, needsNewClusterId }: Pick<RecoveryArguments, 'from' | 'isForced' | 'needsNewClusterId'>,
   output: RecoveryOutput,
 ): Promise<void> {
   const target = resolve(configuration.dataDir);
@@ -57,13 +57,15 @@ export async function recoverCluster(
     throw new Error(`${source} belongs to replica ${state.replica}; recover and start it with --replica ${state.replica}`);
   }
   for (const line of state.summary) output.out(line);
-  const { znodeCount, sessionCount } = state.tree;
+  const { znodeCount, sessionCount, clusterId: sourceClusterId } = state.tree;
 
   output.progress('writing the recovered data …');
   const volume = new StagingDirectory(target);
   let zxid: number;
   try {
-    zxid = await withStores(volume.directory, output, (ports, done) => beginRecoveredCluster(configuration.engine, ports, state, done));
+    zxid = await withStores(volume.directory, output, (ports, done) =>
+      beginRecoveredCluster(configuration.engine, ports, { ...state, needsNewClusterId }, done),
+    );
   } catch (error) {
     volume.discard();
     throw error;
@@ -73,6 +75,7 @@ export async function recoverCluster(
   const { replica, initialMembers } = configuration.engine;
   const others = initialMembers.filter(({ id }) => id !== replica).map(({ id, peerAddress }) => `${id} (${peerAddress})`);
   output.out(`The new cluster has ${state.tree.znodeCount} znodes and starts at zxid ${zxid}.`);
+  output.out(describeClusterId(sourceClusterId, state.tree.clusterId));
   if (sessionCount > 0)
     output.out(`Closed ${sessionCount} sessions and deleted their ${znodeCount - state.tree.znodeCount} ephemeral znodes.`);
   if (kept !== null) output.out(`The previous data was moved to ${kept}. Delete it after you have verified the new cluster.`);
@@ -81,6 +84,13 @@ export async function recoverCluster(
       ? `Now start replica ${replica}.`
       : `Now start replica ${replica}. Then start each remaining replica (${others.join(' and ')}) with an empty data directory; it joins and becomes a voter automatically.`,
   );
+}
+
+function describeClusterId(source: string, recovered: string): string {
+  if (recovered === '') return 'The source has no cluster ID. The cluster gets a new one when you run grove member raise.';
+  return recovered === source
+    ? `It keeps the cluster ID ${source}, so existing clients accept it. For a test copy, recover with --new-cluster-id instead.`
+    : `It has the new cluster ID ${recovered} (--new-cluster-id), so clients of cluster ${source} refuse it.`;
 }
 
 /**

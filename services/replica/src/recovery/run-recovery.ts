@@ -29,7 +29,7 @@ export function runRecovery(args: readonly string[]): void {
     out: (line: string) => void process.stdout.write(`${line}\n`),
     progress: (line: string) => void process.stderr.write(`${line}\n`),
   };
-  recoverCluster(result.configuration, read.from, read.isForced, output).then(
+  recoverCluster(result.configuration, read, output).then(
     () => process.exit(0),
     (error: unknown) => {
       process.stderr.write(`grove-replica recover: ${error instanceof Error ? error.message : String(error)}\n`);

@@ -193,6 +193,7 @@ export class FakeEngine implements EngineApi {
   }
 
   policyZxid = 0;
+  clusterId = '';
 
   diagnosis: DiagnosisApi = {
     authorize: (_call, _operation, done) => done(null),
