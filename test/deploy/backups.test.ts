@@ -7,33 +7,23 @@ import { parse } from 'yaml';
 import { run } from '@grove/cli';
 import { newDataDirectory, repositoryRoot } from '../cluster/repository';
 import { schemaViolation, unknownFields } from './kubernetes-schema';
-import { manifest, podsOf, readManifestsOf, withOptions } from './manifests';
+import { manifest, podsOf, readManifestsOf } from './manifests';
 
 const set = manifest('StatefulSet', 'grove');
 const pod = set.spec?.template.spec;
 const [replica] = pod?.containers ?? [];
 const kustomization = readFileSync(join(repositoryRoot, 'deploy', 'kubernetes', 'kustomization.yaml'), 'utf8');
 
-it.each(['backup.yaml', 'recover.yaml'])('%s is valid with and without its optional sections', (file) => {
-  for (const manifests of [readManifestsOf(file), readManifestsOf(file, withOptions)]) {
-    expect(manifests.flatMap((one) => schemaViolation(one) ?? [])).toEqual([]);
-    expect(unknownFields(manifests)).toEqual([]);
-  }
+it.each(['backup.yaml', 'recover.yaml'])('%s is valid', (file) => {
+  const manifests = readManifestsOf(file);
+  expect(manifests.flatMap((one) => schemaViolation(one) ?? [])).toEqual([]);
+  expect(unknownFields(manifests)).toEqual([]);
 });
 
 describe('the nightly backup', () => {
-  const [cronJob, claim] = readManifestsOf('backup.yaml', withOptions).map(({ object }) => object as unknown) as [
-    ICronJob,
-    IPersistentVolumeClaim,
-  ];
+  const [cronJob, claim] = readManifestsOf('backup.yaml').map(({ object }) => object as unknown) as [ICronJob, IPersistentVolumeClaim];
   const jobPod = cronJob.spec?.jobTemplate.spec?.template.spec;
   const [container] = jobPod?.containers ?? [];
-
-  it('is commented out in the kustomization', () => {
-    const resourcesOf = (text: string): unknown => (parse(text) as { readonly resources: unknown }).resources;
-    expect(resourcesOf(kustomization)).not.toContain('backup.yaml');
-    expect(resourcesOf(withOptions(kustomization))).toContain('backup.yaml');
-  });
 
   it('runs a valid command that exists in the image', async () => {
     const { bin } = JSON.parse(readFileSync(join(repositoryRoot, 'package.json'), 'utf8')) as { readonly bin: Record<string, string> };
@@ -68,7 +58,7 @@ describe('the nightly backup', () => {
         .map(({ dnsName }) => `${dnsName}:7410`)
         .join(','),
     );
-    const optional = readManifestsOf('stateful-set.yaml', withOptions)[0]?.object as unknown as typeof set;
+    const optional = readManifestsOf('overlays/superuser/statefulset-grove.yaml')[0]?.object as unknown as typeof set;
     const digest = optional.spec?.template.spec?.containers[0]?.env?.find(({ name }) => name === 'GROVE_SUPERUSER_DIGEST');
     expect(env.get('GROVE_AUTH')?.valueFrom?.secretKeyRef?.name).toBe(digest?.valueFrom?.secretKeyRef?.name);
     const sources = ['program.ts', 'client/context.ts', 'commands/global-options.ts']
@@ -90,10 +80,7 @@ describe('the nightly backup', () => {
 });
 
 describe('the recovery Job', () => {
-  const jobs = [readManifestsOf('recover.yaml'), readManifestsOf('recover.yaml', withOptions)].map(
-    ([first]) => first?.object as unknown as IJob,
-  );
-  const [jobPod, withBackup] = jobs.map((job) => job.spec?.template.spec);
+  const jobPod = (readManifestsOf('recover.yaml')[0]?.object as unknown as IJob).spec?.template.spec;
   const [container] = jobPod?.containers ?? [];
 
   it('uses the settings, volume and security context of the first pod', () => {
@@ -113,14 +100,5 @@ describe('the recovery Job', () => {
   it('uses the same image as the kustomization', () => {
     const { images } = parse(kustomization) as { readonly images: readonly { readonly newName: string; readonly newTag: string }[] };
     expect(container?.image).toBe(`${images[0]?.newName ?? ''}:${images[0]?.newTag ?? ''}`);
-  });
-
-  it('can restore a nightly backup file', () => {
-    const [recover] = withBackup?.containers ?? [];
-    expect(container?.args).toEqual(['recover']);
-    expect(recover?.args).toEqual(['recover', '--from', expect.stringMatching(/^\/backup\//) as string]);
-    const mount = recover?.volumeMounts?.find(({ mountPath }) => mountPath === '/backup');
-    const claim = readManifestsOf('backup.yaml')[1]?.object.metadata.name;
-    expect(withBackup?.volumes?.find(({ name }) => name === mount?.name)?.persistentVolumeClaim?.claimName).toBe(claim);
   });
 });

@@ -7,6 +7,8 @@ import { NetworkPolicy } from 'kubernetes-models/networking.k8s.io/v1/NetworkPol
 import { Role } from 'kubernetes-models/rbac.authorization.k8s.io/v1/Role';
 import { RoleBinding } from 'kubernetes-models/rbac.authorization.k8s.io/v1/RoleBinding';
 import { PersistentVolumeClaim } from 'kubernetes-models/v1/PersistentVolumeClaim';
+import { Pod } from 'kubernetes-models/v1/Pod';
+import { Secret } from 'kubernetes-models/v1/Secret';
 import { Service } from 'kubernetes-models/v1/Service';
 import { ServiceAccount } from 'kubernetes-models/v1/ServiceAccount';
 import ts from 'typescript';
@@ -22,6 +24,8 @@ const kinds = {
     module: 'kubernetes-models/policy/v1/PodDisruptionBudget',
     type: 'IPodDisruptionBudget',
   },
+  Pod: { apiVersion: 'v1', model: Pod, module: 'kubernetes-models/v1/Pod', type: 'IPod' },
+  Secret: { apiVersion: 'v1', model: Secret, module: 'kubernetes-models/v1/Secret', type: 'ISecret' },
   CronJob: { apiVersion: 'batch/v1', model: CronJob, module: 'kubernetes-models/batch/v1/CronJob', type: 'ICronJob' },
   Job: { apiVersion: 'batch/v1', model: Job, module: 'kubernetes-models/batch/v1/Job', type: 'IJob' },
   ServiceAccount: { apiVersion: 'v1', model: ServiceAccount, module: 'kubernetes-models/v1/ServiceAccount', type: 'IServiceAccount' },
@@ -50,6 +54,11 @@ const kinds = {
     type: 'IPersistentVolumeClaim',
   },
 } as const;
+
+/** Returns false for the custom resources of cert-manager and the Prometheus operator, whose schemas are not available here. */
+export function isBuiltIn({ apiVersion }: Manifest['object']): boolean {
+  return !/^(cert-manager\.io|monitoring\.coreos\.com)\//.test(apiVersion);
+}
 
 function kindOf({ object }: Manifest): (typeof kinds)[keyof typeof kinds] {
   const kind = Object.entries(kinds).find(([name, { apiVersion }]) => name === object.kind && apiVersion === object.apiVersion)?.[1];

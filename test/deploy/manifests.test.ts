@@ -1,11 +1,6 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import type { IStatefulSet } from 'kubernetes-models/apps/v1/StatefulSet';
-import type { IService } from 'kubernetes-models/v1/Service';
 import { readConfiguration } from '@grove/replica/dist/configuration/configuration';
-import { repositoryRoot } from '../cluster/repository';
 import { schemaViolation, unknownFields } from './kubernetes-schema';
-import { manifest, podsOf, readManifests, withOptions, type Manifest } from './manifests';
+import { manifest, podsOf, readManifests, type Manifest } from './manifests';
 
 describe('the manifests', () => {
   const manifests = readManifests();
@@ -34,45 +29,6 @@ describe('the manifests', () => {
     ]);
   });
 
-  it('include valid optional TLS settings that mount the files they refer to', () => {
-    const optional = readManifests(withOptions);
-    expect(optional.flatMap((one) => schemaViolation(one) ?? [])).toEqual([]);
-    expect(unknownFields(optional)).toEqual([]);
-    const set = optional.find(({ object }) => object.kind === 'StatefulSet')?.object as unknown as IStatefulSet;
-    const [container] = set.spec?.template.spec?.containers ?? [];
-    const settings = readFileSync(join(repositoryRoot, 'services', 'replica', 'src', 'configuration', 'settings.ts'), 'utf8');
-    const tls = (container?.env ?? []).filter(({ name }) => /_TLS_|SUPERUSER/.test(name));
-    expect(tls).toHaveLength(7);
-    for (const { name, value } of tls) {
-      expect(settings).toContain(`'${name.replace('GROVE_', '').toLowerCase().replaceAll('_', '-')}':`);
-      const mount = container?.volumeMounts?.find(({ mountPath }) => value?.startsWith(`${mountPath}/`) === true);
-      if (value !== undefined) expect(set.spec?.template.spec?.volumes?.map((volume) => volume.name)).toContain(mount?.name);
-    }
-    // TLS is disabled by default.
-    expect(Object.keys(podsOf(manifest('StatefulSet', 'grove'))[0]?.env ?? {})).not.toContain(tls[0]?.name);
-  });
-
-  it('include an optional ZooKeeper port for the replica, the pod and both Services', () => {
-    const optional = readManifests(withOptions).map(({ object }) => object);
-    const ofKind = (kind: string): unknown[] => optional.filter((object) => object.kind === kind);
-    const [set] = ofKind('StatefulSet') as IStatefulSet[];
-    const [container] = set?.spec?.template.spec?.containers ?? [];
-    const port = container?.ports?.find(({ name }) => name === 'zookeeper')?.containerPort;
-    const env = Object.fromEntries(
-      (container?.env ?? []).flatMap(({ name, value }) => (/_TLS_|SUPERUSER/.test(name) ? [] : [[name, value]])),
-    );
-    const read = (variables: NodeJS.ProcessEnv): unknown => {
-      const result = readConfiguration([], variables, 'grove-0', '0');
-      return result.type === 'configuration' ? result.configuration.zooKeeper : result;
-    };
-    expect(read(env)).toMatchObject({ isOn: true, port });
-    const services = ofKind('Service') as IService[];
-    expect(services.map(({ spec }) => spec?.ports?.find(({ targetPort }) => targetPort === 'zookeeper')?.port)).toEqual([port, port]);
-    // The ZooKeeper port is disabled by default.
-    expect(read(podsOf(manifest('StatefulSet', 'grove'))[0]?.env ?? {})).toMatchObject({ isOn: false });
-    expect(JSON.stringify(readManifests())).not.toMatch(/zookeeper/i);
-  });
-
   const set = manifest('StatefulSet', 'grove');
   const peers = manifest('Service', 'grove-peers');
   const container = set.spec?.template.spec?.containers[0];
@@ -84,9 +40,17 @@ describe('the manifests', () => {
     expect(set.spec?.podManagementPolicy).toBe('Parallel');
   });
 
+  it('keep the immutable fields of the released StatefulSet', () => {
+    expect(set.spec?.selector).toEqual({ matchLabels: { 'app.kubernetes.io/name': 'grove' } });
+    expect(set.spec?.serviceName).toBe('grove-peers');
+    expect(set.spec?.volumeClaimTemplates).toEqual([
+      { metadata: { name: 'data' }, spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '20Gi' } } } },
+    ]);
+  });
+
   it('use selectors that match the pod labels', () => {
     const labels = set.spec?.template.metadata?.labels;
-    expect(set.spec?.selector.matchLabels).toEqual(labels);
+    expect(labels).toEqual({ 'app.kubernetes.io/name': 'grove', 'app.kubernetes.io/instance': 'grove' });
     expect(peers.spec?.selector).toEqual(labels);
     expect(manifest('Service', 'grove').spec?.selector).toEqual(labels);
     expect(manifest('PodDisruptionBudget', 'grove').spec?.selector?.matchLabels).toEqual(labels);
@@ -105,7 +69,7 @@ describe('the manifests', () => {
     expect(found).toMatchObject(members.map(({ id }) => ({ engine: { replica: id, initialMembers: members }, listenHost: '::' })));
   });
 
-  it('allow the pods to read only their own StatefulSet', () => {
+  it('allow the pods to read only their own StatefulSet and its pods', () => {
     const { name } = set.metadata ?? {};
     const pod = set.spec?.template.spec;
     const binding = manifest('RoleBinding', 'grove');
@@ -117,12 +81,14 @@ describe('the manifests', () => {
     expect(binding.roleRef).toMatchObject({ kind: 'Role', name: manifest('Role', 'grove').metadata?.name });
     expect(manifest('Role', 'grove').rules).toEqual([
       { apiGroups: ['apps'], resources: ['statefulsets'], resourceNames: [name], verbs: ['get'] },
+      { apiGroups: [''], resources: ['pods'], resourceNames: podsOf(set, 9).map(({ hostname }) => hostname), verbs: ['get'] },
     ]);
   });
 
   it('allow enough time for a graceful shutdown', () => {
     const grace = set.spec?.template.spec?.terminationGracePeriodSeconds ?? 0;
-    expect(grace * 1_000).toBeGreaterThan(Number(podsOf(set)[0]?.env['GROVE_SHUTDOWN_TIMEOUT_MS']));
+    const env = podsOf(set)[0]?.env ?? {};
+    expect(grace * 1_000).toBeGreaterThan(Number(env['GROVE_SHUTDOWN_QUORUM_WAIT_MS']) + Number(env['GROVE_SHUTDOWN_TIMEOUT_MS']));
   });
 
   it('route Services and probes to ports that the container has', () => {

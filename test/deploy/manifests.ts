@@ -17,20 +17,15 @@ export interface Manifest {
   readonly object: { readonly apiVersion: string; readonly kind: string; readonly metadata: { readonly name: string } };
 }
 
-/** Uncomments the optional YAML in a manifest. A comment line is optional YAML if its text starts with `- ` or is indented. */
-export function withOptions(text: string): string {
-  return text.replace(/^( *)# (?=- | {2})/gm, '$1');
-}
-
-/** Returns the objects that `kubectl apply -k deploy/kubernetes` creates. `change` transforms each file before parsing. */
-export function readManifests(change: (text: string) => string = (text) => text): readonly Manifest[] {
+/** Returns the objects that `kubectl apply -k deploy/kubernetes` creates. */
+export function readManifests(): readonly Manifest[] {
   const { resources } = parse(readFileSync(join(directory, 'kustomization.yaml'), 'utf8')) as { resources: string[] };
-  return resources.flatMap((file) => readManifestsOf(file, change));
+  return resources.flatMap((file) => readManifestsOf(file));
 }
 
 /** Returns the objects in one manifest file. */
-export function readManifestsOf(file: string, change: (text: string) => string = (text) => text): readonly Manifest[] {
-  return parseAllDocuments(change(readFileSync(join(directory, file), 'utf8'))).map((document) => ({
+export function readManifestsOf(file: string): readonly Manifest[] {
+  return parseAllDocuments(readFileSync(join(directory, file), 'utf8')).map((document) => ({
     file,
     object: document.toJS() as Manifest['object'],
   }));

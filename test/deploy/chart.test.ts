@@ -1,0 +1,181 @@
+import { spawnSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { checkServerIdentity, type PeerCertificate } from 'node:tls';
+import type { IStatefulSet } from 'kubernetes-models/apps/v1/StatefulSet';
+import type { ICronJob } from 'kubernetes-models/batch/v1/CronJob';
+import type { INetworkPolicy } from 'kubernetes-models/networking.k8s.io/v1/NetworkPolicy';
+import type { IPod } from 'kubernetes-models/v1/Pod';
+import type { IPodSpec } from 'kubernetes-models/v1/PodSpec';
+import type { ISecret } from 'kubernetes-models/v1/Secret';
+import type { IService } from 'kubernetes-models/v1/Service';
+import { parse } from 'yaml';
+import { newDataDirectory, repositoryRoot } from '../cluster/repository';
+import { chartDirectory, hasHelm, ofKind, renderChart, type KubernetesObject } from './chart';
+import { isBuiltIn, schemaViolation, unknownFields } from './kubernetes-schema';
+
+interface Certificate {
+  readonly spec: { readonly secretName: string; readonly dnsNames?: readonly string[] };
+}
+
+const features = ['zookeeper', 'superuser', 'serviceAccountTokens', 'backup', 'monitoring', 'networkPolicy'].map(
+  (feature) => `${feature}.enabled=true`,
+);
+const everything = [...features, 'tls.mode=cert-manager'];
+
+function podSpecs(objects: readonly KubernetesObject[]): IPodSpec[] {
+  return [
+    ...ofKind<IStatefulSet>(objects, 'StatefulSet').map(({ spec }) => spec?.template.spec),
+    ...ofKind<ICronJob>(objects, 'CronJob').map(({ spec }) => spec?.jobTemplate.spec?.template.spec),
+    ...ofKind<IPod>(objects, 'Pod').map(({ spec }) => spec),
+  ].flatMap((spec) => spec ?? []);
+}
+
+function replicaEnv(objects: readonly KubernetesObject[]): Record<string, string | undefined> {
+  return Object.fromEntries((podSpecs(objects)[0]?.containers[0]?.env ?? []).map(({ name, value }) => [name, value]));
+}
+
+/** Returns the references of the pods that lead nowhere. */
+function brokenReferences(objects: readonly KubernetesObject[], existingSecrets: readonly string[]): string[] {
+  const secrets = [
+    ...existingSecrets,
+    ...ofKind<ISecret>(objects, 'Secret').map(({ metadata }) => metadata?.name),
+    ...ofKind<Certificate>(objects, 'Certificate').map(({ spec }) => spec.secretName),
+  ];
+  return podSpecs(objects).flatMap(({ volumes = [], containers: [container] }) => {
+    const { env = [], volumeMounts = [] } = container ?? {};
+    const used = [...volumes.map(({ secret }) => secret?.secretName), ...env.map(({ valueFrom }) => valueFrom?.secretKeyRef?.name)];
+    const files = env.flatMap(({ value }) => (value?.startsWith('/') === true ? [value] : []));
+    return [
+      ...used.flatMap((secret) => (secret === undefined || secrets.includes(secret) ? [] : [secret])),
+      ...files.filter((file) => !volumeMounts.some(({ mountPath }) => file.startsWith(`${mountPath}/`))),
+      ...volumeMounts.map(({ name }) => name).filter((name) => name !== 'data' && !volumes.some((volume) => volume.name === name)),
+    ];
+  });
+}
+
+(hasHelm ? describe : describe.skip)('the chart (needs Helm)', () => {
+  it.each([[[]], [['--values', join(chartDirectory, 'values-production.yaml')]], [['--set', everything.join()]]])(
+    'passes `helm lint` with %j',
+    (options) => {
+      const { status, stdout } = spawnSync('helm', ['lint', '--strict', chartDirectory, ...options], { encoding: 'utf8' });
+      expect({ status, stdout }).toMatchObject({ status: 0 });
+    },
+  );
+
+  it('is the source of the current Kustomize manifests', () => {
+    const generator = join(repositoryRoot, '.config', 'scripts', 'manifests', 'main.mjs');
+    const { status, stderr } = spawnSync(process.execPath, [generator, '--check'], { encoding: 'utf8' });
+    expect({ status, stderr }).toEqual({ status: 0, stderr: '' });
+  });
+
+  it('has the version in package.json', () => {
+    const { version } = JSON.parse(readFileSync(join(repositoryRoot, 'package.json'), 'utf8')) as { version: string };
+    expect(parse(readFileSync(join(chartDirectory, 'Chart.yaml'), 'utf8'))).toMatchObject({ version, appVersion: version });
+  });
+
+  it('renders no unknown fields', () => {
+    const placement = ['spreadAcrossZones=true', 'podAntiAffinity=required', 'nodeSelector.a=b', 'imagePullSecrets[0].name=a'];
+    const objects = renderChart([...everything, ...placement, 'priorityClassName=a', 'persistence.storageClass=a', 'podAnnotations.a=b']);
+    expect(unknownFields(objects.filter(isBuiltIn).map((object) => ({ file: 'chart', object })))).toEqual([]);
+  }, 30_000);
+
+  it.each(['disabled', 'cert-manager', 'secrets'])(
+    'renders consistent objects for every combination of features, with tls.mode=%s',
+    (mode) => {
+      for (let combination = 0; combination < 2 ** features.length; combination++) {
+        const enabled = features.filter((_, bit) => (combination >> bit) % 2 === 1);
+        const objects = renderChart([...enabled, `tls.mode=${mode}`]);
+        const faults = [
+          ...objects.filter(isBuiltIn).flatMap((object) => schemaViolation({ file: 'chart', object }) ?? []),
+          ...brokenReferences(objects, mode === 'secrets' ? ['grove-client-tls', 'grove-peer-tls'] : []),
+        ];
+        expect({ enabled, faults }).toEqual({ enabled, faults: [] });
+      }
+    },
+    60_000,
+  );
+
+  it('generates a superuser digest that matches the password', () => {
+    const credentials = Array.from({ length: 5 }, () => {
+      const { data = {} } = ofKind<ISecret>(renderChart(['superuser.enabled=true']), 'Secret')[0] ?? {};
+      const [credential = '', digest] = ['credential', 'digest'].map((key) => Buffer.from(data[key] ?? '', 'base64').toString());
+      expect(credential).toMatch(/^digest:admin:\w{32}$/);
+      expect(digest).toBe(`admin:${createHash('sha1').update(credential.slice('digest:'.length)).digest('base64')}`);
+      return credential;
+    });
+    expect(new Set(credentials).size).toBe(5);
+  });
+
+  it('requests certificates for every name that clients and peers use', () => {
+    const certificates = ofKind<Certificate>(renderChart(['tls.mode=cert-manager']), 'Certificate');
+    const rejected = (secret: string, hosts: readonly string[]): string[] => {
+      const names = certificates.find(({ spec }) => spec.secretName === secret)?.spec.dnsNames ?? [];
+      const certificate = { subject: {}, subjectaltname: names.map((name) => `DNS:${name}`).join(', ') } as PeerCertificate;
+      return hosts.filter((host) => checkServerIdentity(host, certificate) !== undefined);
+    };
+    const pods = Array.from({ length: 9 }, (_, ordinal) => `grove-${ordinal}.grove-peers`);
+    const suffixes = ['', '.prod', '.prod.svc', '.prod.svc.cluster.local'];
+    const clientHosts = ['grove', ...pods].flatMap((host) => suffixes.map((suffix) => host + suffix));
+    expect(rejected('grove-client-tls', [...clientHosts, 'localhost', 'grove.other.svc'])).toEqual(['grove.other.svc']);
+    expect(rejected('grove-peer-tls', pods)).toEqual([]);
+  });
+
+  it("never selects another release's pods, and shares no object name with it", () => {
+    const [own, other] = [renderChart(everything), renderChart(everything, 'other')];
+    const labels = ofKind<IStatefulSet>(other, 'StatefulSet')[0]?.spec?.template.metadata?.labels;
+    for (const { spec } of ofKind<IService>(own, 'Service')) expect(labels).not.toMatchObject(spec?.selector ?? {});
+    expect(labels).not.toMatchObject(ofKind<INetworkPolicy>(own, 'NetworkPolicy')[0]?.spec?.podSelector?.matchLabels ?? {});
+    expect(new Set([...own, ...other].map(({ kind, metadata }) => `${kind}/${metadata.name}`)).size).toBe(own.length * 2);
+    expect(JSON.stringify(ofKind(other, 'PrometheusRule')).match(/job=\\"[^\\]*/g)).not.toContain('job=\\"grove');
+  });
+
+  it('has no NetworkPolicy rule without sources, which would allow everyone', () => {
+    const objects = renderChart(['networkPolicy.enabled=true', 'networkPolicy.clients=null', 'networkPolicy.scrapers=null']);
+    expect(ofKind<INetworkPolicy>(objects, 'NetworkPolicy')[0]?.spec?.ingress?.map(({ from }) => from?.length)).toEqual([1, 2]);
+  });
+
+  it('keeps names within the limits of Kubernetes for the longest release name', () => {
+    const objects = renderChart(everything, 'a'.repeat(53));
+    const tooLong = objects.filter(({ kind, metadata }) => metadata.name.length > (['StatefulSet', 'CronJob'].includes(kind) ? 52 : 63));
+    expect(tooLong).toEqual([]);
+  });
+
+  it('passes settings on as text', () => {
+    const env = replicaEnv(renderChart(['settings.sessions-max=2000000', 'settings.join=false', 'settings.cluster=$(HOME)']));
+    expect(env).toMatchObject({ GROVE_SESSIONS_MAX: '2000000', GROVE_JOIN: 'false', GROVE_CLUSTER: '$$(HOME)' });
+  });
+
+  it.each([
+    ['zookeper.enabled=true', /zookeper/],
+    ['tls.mode=on', /cert-manager/],
+    ['replicaCount=10', /replicaCount/],
+    ['settings.log-levl=debug', /not a replica setting/],
+    ['settings.client-port=1', /managed by the chart/],
+    ['fullnameOverride=1st', /starts with a letter/],
+  ])('refuses %s', (setting, message) => {
+    expect(() => renderChart([setting])).toThrow(message);
+  });
+
+  it('works as a subchart, also twice and under an alias', () => {
+    const parent = newDataDirectory('parent-chart');
+    try {
+      const dependency = { name: 'grove', version: '*', repository: `file://${chartDirectory}` };
+      const dependencies = [dependency, { ...dependency, alias: 'zookeeper', condition: 'zookeeper.enabled' }];
+      mkdirSync(parent, { recursive: true });
+      writeFileSync(join(parent, 'Chart.yaml'), JSON.stringify({ apiVersion: 'v2', name: 'parent', version: '1.0.0', dependencies }));
+      expect(spawnSync('helm', ['dependency', 'update', '--skip-refresh', parent]).status).toBe(0);
+      const settings = ['global.imageRegistry=a', 'zookeeper.enabled=true', 'zookeeper.zookeeper.enabled=true'];
+      const services = ofKind<IService>(renderChart(settings, 'app', parent), 'Service').filter(({ spec }) => spec?.clusterIP !== 'None');
+      expect(
+        services.map(({ metadata, spec }) => [metadata?.name, spec?.selector?.['app.kubernetes.io/instance'], spec?.ports?.length]),
+      ).toEqual([
+        ['app-grove', 'app-grove', 1],
+        ['app-zookeeper', 'app-zookeeper', 2],
+      ]);
+    } finally {
+      rmSync(parent, { recursive: true });
+    }
+  });
+});

@@ -1,0 +1,67 @@
+import { join } from 'node:path';
+import { repositoryRoot } from '../cluster/repository';
+import { startClientPod, underLoad } from './load';
+import { manual } from './manual';
+import { report, useNamespace } from './namespace';
+
+const namespace = useNamespace('one-node');
+
+// Only a cluster that was kept from an earlier run has more nodes.
+beforeAll(() => namespace.run("kubectl cordon --selector 'kubernetes.io/hostname!=node1'"));
+afterAll(() => namespace.run("kubectl uncordon --selector 'kubernetes.io/hostname!=node1'"));
+
+test('the defaults install on one node, accept a write and pass `helm test`', async () => {
+  const [install, write, ...checks] = manual('kubernetes', 'Install').split('\n');
+  const startMs = performance.now();
+  const notes = await namespace.run(`${install}\n${write}`);
+  report(`helm install to first write: ${((performance.now() - startMs) / 1_000).toFixed(1)} s`);
+  expect(await namespace.run(checks.join('\n'))).toMatch(/Phase: +Succeeded[^]*3 of 3/);
+  expect(await namespace.grove('get /hello', 'grove-2')).toBe('world');
+
+  await namespace.grove('delete /hello');
+  const commands = notes.split('\n').filter((line) => line.startsWith('  kubectl'));
+  expect(await namespace.run(commands.join('\n'))).toContain(await namespace.clusterId());
+});
+
+test('a rollout on one node fails no write', async () => {
+  await startClientPod(namespace);
+  await underLoad(namespace, { json: true }, () => namespace.run(manual('kubernetes', 'Restart and upgrade')));
+});
+
+test('commands need only a forwarded port', async () => {
+  const forwarded = (script: string): Promise<string> =>
+    namespace.run(`
+      grove() { ${process.execPath} ${join(repositoryRoot, 'services', 'cli', 'bin', 'grove.cjs')} "$@"; }
+      exec 3< <(${manual('kubernetes', 'From your machine', 0)})
+      read -r _ <&3
+      export GROVE_ENDPOINTS=127.0.0.1:7410
+      ${script}`);
+  const output = await forwarded(manual('kubernetes', 'From your machine', 1));
+  expect(output).toContain('3 of 3 replicas are up');
+  for (const replica of [2, 3]) {
+    await forwarded(`grove leader transfer ${replica}`);
+    expect(await namespace.grove('leader')).toContain(`grove-${replica - 1}.`);
+  }
+  expect(await forwarded('grove status; grove top; grove sessions; grove member list')).not.toMatch(/down|unreachable/i);
+});
+
+test('TLS can be enabled later, but not while the replicas run', async () => {
+  const refused = await namespace.attempt('helm upgrade grove deploy/helm/grove --set tls.mode=cert-manager');
+  expect(refused).toMatchObject({ code: 1, stderr: expect.stringContaining('replicaCount=0') as string });
+  await namespace.run(manual('kubernetes', 'Enable TLS later'));
+  expect(await namespace.grove('get /hello')).toBe('world');
+});
+
+test('a reinstallation keeps the data, and works with existing TLS Secrets', async () => {
+  const id = await namespace.clusterId();
+  await namespace.run(`helm uninstall grove --wait
+    kubectl wait --for=delete pod/grove-0 pod/grove-1 pod/grove-2 --timeout=1m
+    helm install grove deploy/helm/grove --set tls.mode=secrets --wait
+    helm test grove`);
+  expect([await namespace.grove('get /hello'), await namespace.clusterId()]).toEqual(['world', id]);
+});
+
+test('the uninstall commands remove everything', async () => {
+  await namespace.run(manual('kubernetes', 'Uninstall'));
+  expect(await namespace.run('kubectl get pod,pvc,secret,service,statefulset --output name')).toBe('pod/client');
+});

@@ -1,0 +1,77 @@
+import { startNodes } from './cluster/control';
+import { startClientPod, underLoad } from './load';
+import { manual } from './manual';
+import { useNamespace, type Namespace } from './namespace';
+
+beforeAll(() => startNodes(5));
+
+/** Installs the manifests of a release, which use the image grove:0.1.0. */
+async function installRelease(namespace: Namespace, commit: string): Promise<void> {
+  await namespace.run(`git archive ${commit} deploy/kubernetes | tar -x -C ${namespace.directory}
+    kubectl apply -k ${namespace.directory}/deploy/kubernetes
+    kubectl rollout status statefulset grove --timeout=5m`);
+  await namespace.grove('--endpoints localhost:7410 create /hello world');
+  await startClientPod(namespace);
+}
+
+async function upgrade(namespace: Namespace): Promise<void> {
+  const peerAddresses = "kubectl exec grove-0 -- grove --endpoints localhost:7410 --json member list | jq -c '[.members[].peerAddress]'";
+  const before = await namespace.run(peerAddresses);
+  expect(before).toContain('grove-2.grove-peers:7420');
+  await underLoad(namespace, {}, async () => {
+    await namespace.run(manual('kustomize', 'Upgrade from the manifests of 0.1.0', 0));
+    expect(await namespace.clusterId()).toBe('null');
+    await namespace.run(manual('kustomize', 'Upgrade from the manifests of 0.1.0', 1));
+    await namespace.settled(3);
+  });
+  expect(await namespace.clusterId()).toMatch(/^[0-9a-f-]{36}$/);
+  expect(await namespace.run(peerAddresses)).toBe(before);
+  expect(await namespace.grove('get /hello')).toBe('world');
+}
+
+describe('an installation from the manifests of 1326590', () => {
+  const namespace = useNamespace('second-release');
+
+  test('upgrades in place without a failed write', async () => {
+    await installRelease(namespace, '1326590');
+    await upgrade(namespace);
+    await namespace.waitFor(`kubectl exec grove-0 -- grove member list | grep -c '${namespace.name}.svc:7410'`, '3');
+  });
+
+  test('can be taken over by Helm, and then scaled, without a failed write', async () => {
+    const id = await namespace.clusterId();
+    const refused = await namespace.attempt('helm install grove deploy/helm/grove --take-ownership');
+    expect(refused.stderr).toContain('Set manifestSelector=true');
+    await underLoad(namespace, { json: true }, async () => {
+      await namespace.run(manual('kustomize', 'Switch to Helm'));
+      await namespace.run(manual('kubernetes', 'Scale'));
+      await namespace.settled(5);
+    });
+    expect(await namespace.clusterId()).toBe(id);
+  });
+});
+
+describe('an installation from the manifests of 8de901c, with their static member list', () => {
+  const namespace = useNamespace('first-release');
+
+  test('upgrades in place without a failed write', async () => {
+    await installRelease(namespace, '8de901c');
+    await upgrade(namespace);
+  });
+});
+
+describe('the current manifests with every component', () => {
+  const namespace = useNamespace('components');
+
+  test('start, and save a backup over TLS', async () => {
+    const components = ['zookeeper', 'cert-manager', 'superuser', 'service-account-tokens', 'monitoring', 'network-policy'];
+    await namespace.run(`cp -r deploy ${namespace.directory}
+      cd ${namespace.directory}/deploy/kubernetes
+      sed -i 's/^resources:/&\\n  - backup.yaml/' kustomization.yaml
+      echo 'components: [${components.map((name) => `overlays/${name}`).join()}]' >> kustomization.yaml
+      sed -i 's/namespace: default/namespace: ${namespace.name}/' overlays/cert-manager/namespace.yaml`);
+    await namespace.run(manual('kustomize', 'Optional components') + manual('kustomize', 'Deploy'), { cwd: namespace.directory });
+    expect(await namespace.grove(`--tls-server-name grove.${namespace.name}.svc check`)).toContain('3 of 3 replicas are up');
+    expect(await namespace.run(manual('backup', 'Kubernetes', 0))).toContain('.backup');
+  });
+});
