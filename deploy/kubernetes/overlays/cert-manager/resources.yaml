@@ -11,6 +11,10 @@ spec:
   isCA: true
   commonName: grove clients
   secretName: grove-client-authority
+  secretTemplate:
+    labels:
+      app.kubernetes.io/name: grove
+      app.kubernetes.io/instance: grove
   duration: 87600h
   privateKey:
     algorithm: ECDSA
@@ -30,6 +34,10 @@ metadata:
     app.kubernetes.io/part-of: grove
 spec:
   secretName: grove-client-tls
+  secretTemplate:
+    labels:
+      app.kubernetes.io/name: grove
+      app.kubernetes.io/instance: grove
   dnsNames:
     - grove
     - localhost
@@ -75,6 +83,10 @@ spec:
   isCA: true
   commonName: grove replicas
   secretName: grove-peer-authority
+  secretTemplate:
+    labels:
+      app.kubernetes.io/name: grove
+      app.kubernetes.io/instance: grove
   duration: 87600h
   privateKey:
     algorithm: ECDSA
@@ -94,6 +106,10 @@ metadata:
     app.kubernetes.io/part-of: grove
 spec:
   secretName: grove-peer-tls
+  secretTemplate:
+    labels:
+      app.kubernetes.io/name: grove
+      app.kubernetes.io/instance: grove
   dnsNames:
     - grove-0.grove-peers
     - grove-1.grove-peers
