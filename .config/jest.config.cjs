@@ -49,6 +49,7 @@ const underLoad = ['integration/replication/leader-failure', 'integration/sessio
  * docs/contributing.md.
  */
 const long = [
+  'archive/archives',
   'clients/grpc/grpc',
   'clients/python',
   'clients/recipes/configuration',
