@@ -1,4 +1,4 @@
-import { mkdirSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ReplicaStatus } from '../cluster/grove-cluster';
 import { REPLICA_PROGRAM } from '../cluster/replica-program';
@@ -28,6 +28,8 @@ export class FakeStatefulSet {
   /** Containers that failed, with the pod's ordinal. */
   readonly crashes: { readonly ordinal: number; readonly end: ExitStatus }[] = [];
   private readonly pods = podsOf(statefulSet, PODS_MAX);
+  /** How often each pod has been given a new IP address. */
+  private readonly moves = new Map<number, number>();
   private readonly ending = new Set<ServerProcess>();
 
   /** `subnet` must be unique per test file. Pods use the addresses 127.0.SUBNET.N. */
@@ -44,8 +46,14 @@ export class FakeStatefulSet {
     return pod;
   }
 
-  address(ordinal: number): string {
-    return `127.0.${this.subnet}.${ordinal + 1}`;
+  address(ordinal: number, moves = this.moves.get(ordinal) ?? 0): string {
+    return `127.0.${this.subnet}.${moves * PODS_MAX + ordinal + 1}`;
+  }
+
+  /** Starts a pod with a new IP address. DNS keeps returning the pod's first address, like a cache that never expires. */
+  startMoved(ordinal: number): void {
+    this.moves.set(ordinal, (this.moves.get(ordinal) ?? 0) + 1);
+    this.start(ordinal);
   }
 
   endpoint(ordinal: number): string {
@@ -65,7 +73,8 @@ export class FakeStatefulSet {
     const dataDir = this.volume(ordinal);
     // Kubernetes creates the mount point. The replica creates the data directory inside it.
     mkdirSync(join(dataDir, '..'), { recursive: true });
-    const names = Object.fromEntries(this.pods.map(({ dnsName }, each) => [dnsName, this.address(each)]));
+    const names = Object.fromEntries(this.pods.map(({ dnsName }, each) => [dnsName, this.address(each, 0)]));
+    this.api.podIps.set(pod.hostname, this.address(ordinal));
     const network = JSON.stringify({ hostname: pod.hostname, address: this.address(ordinal), names });
     const replica = new ServerProcess({
       name: pod.hostname,
@@ -90,7 +99,10 @@ export class FakeStatefulSet {
     if (replica === undefined) return null;
     this.ending.add(replica);
     const end = await replica.stop(signal, graceMs);
-    if (this.running.get(ordinal) === replica) this.running.delete(ordinal);
+    if (this.running.get(ordinal) === replica) {
+      this.running.delete(ordinal);
+      this.api.podIps.delete(this.pod(ordinal).hostname);
+    }
     return end;
   }
 
@@ -123,7 +135,8 @@ export class FakeStatefulSet {
   }
 
   log(ordinal: number): string {
-    return this.running.get(ordinal)?.logTail(1_000) ?? '';
+    const file = join(this.directory, `${this.pod(ordinal).hostname}.log`);
+    return existsSync(file) ? readFileSync(file, 'utf8') : '';
   }
 
   async stop(): Promise<void> {

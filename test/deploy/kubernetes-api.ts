@@ -5,6 +5,7 @@ import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { apiServerAddress, type StatefulSet } from '@grove/replica/dist/configuration/stateful-set';
 
 interface Issued {
   readonly cert: Buffer;
@@ -32,16 +33,25 @@ export interface KubernetesApiOptions {
   /** The listen address. Defaults to loopback. */
   readonly host?: string;
   readonly port?: number;
+  /** The names in the server's certificate. Defaults to the listen address and `kubernetes.default.svc`. */
+  readonly names?: readonly string[];
 }
 
 /**
- * A fake Kubernetes API server with TLS, a bearer token and one readable StatefulSet. Other requests are rejected as they would be for a
+ * A fake Kubernetes API server with TLS, a bearer token, and one readable StatefulSet with its pods. Other requests are rejected as they would be for a
  * service account without permissions.
  */
 export class KubernetesApi {
   behavior: ApiBehavior = 'answers';
   /** Number of requests received for the StatefulSet, including failed ones. */
   requests = 0;
+  /** Number of requests received for pods, including failed ones. */
+  podRequests = 0;
+  /** The IP address of each existing pod, by name, or null if the pod has none yet. */
+  readonly podIps = new Map<string, string | null>();
+  /** False emulates the Role of earlier releases, which covers only the StatefulSet. */
+  mayReadPods = true;
+  podDelayMs = 0;
   /** The service account directory mounted into a pod: `token`, `ca.crt` and `namespace`. */
   readonly accountDir = mkdtempSync(join(tmpdir(), 'grove-account-'));
   private readonly sockets = new Set<Duplex>();
@@ -55,7 +65,7 @@ export class KubernetesApi {
     private readonly server: Server,
     private readonly host: string,
     private readonly statefulSet: string,
-    private readonly namespace: string,
+    readonly namespace: string,
     replicas: number,
   ) {
     this.desiredReplicas = replicas;
@@ -64,7 +74,7 @@ export class KubernetesApi {
   static async start(options: KubernetesApiOptions): Promise<KubernetesApi> {
     const { replicas, statefulSet = 'grove', namespace = 'default', host = '127.0.0.1', port = 0 } = options;
     const authority = new TestAuthority('CN=kubernetes');
-    const { cert, key } = authority.issue('CN=kube-apiserver', authority.cert, {}, [host, 'kubernetes.default.svc']);
+    const { cert, key } = authority.issue('CN=kube-apiserver', authority.cert, {}, options.names ?? [host, 'kubernetes.default.svc']);
     const server = createServer({ cert, key });
     const api = new KubernetesApi(server, host, statefulSet, namespace, replicas);
     writeFileSync(join(api.accountDir, 'token'), api.token);
@@ -85,6 +95,23 @@ export class KubernetesApi {
       KUBERNETES_SERVICE_HOST: this.host,
       KUBERNETES_SERVICE_PORT: String((this.server.address() as AddressInfo).port),
       GROVE_KUBERNETES_ACCOUNT_DIR: this.accountDir,
+    };
+  }
+
+  /** Returns the settings of a pod that uses this server and the default ports. */
+  statefulSetOf(ordinal: number): StatefulSet {
+    const { statefulSet: name, accountDir } = this;
+    const api = apiServerAddress(this.environment);
+    return {
+      name,
+      ordinal,
+      service: `${name}-peers`,
+      forms: ordinal === 0,
+      peerPort: 7420,
+      clientPort: 7410,
+      api,
+      accountDir,
+      intervalMs: 5,
     };
   }
 
@@ -125,8 +152,10 @@ export class KubernetesApi {
   private respond(request: IncomingMessage, response: ServerResponse): void {
     const path = `/apis/apps/v1/namespaces/${this.namespace}/statefulsets/${this.statefulSet}`;
     if (request.headers.authorization !== `Bearer ${this.token}`) return status(response, 401, 'Unauthorized', 'Unauthorized');
-    if (request.method !== 'GET' || request.url !== path) return this.forbid(response);
-    this.requests += 1;
+    const [, pod] = new RegExp(`^/api/v1/namespaces/${this.namespace}/pods/(${this.statefulSet}-[0-8])$`).exec(request.url ?? '') ?? [];
+    if (request.method !== 'GET' || (request.url !== path && pod === undefined)) return this.forbid(response);
+    if (pod === undefined) this.requests += 1;
+    else this.podRequests += 1;
     switch (this.behavior) {
       case 'hangs':
         return;
@@ -145,6 +174,10 @@ export class KubernetesApi {
       case 'no replicas':
         return json(response, 200, { kind: 'StatefulSet', apiVersion: 'apps/v1', metadata: this.metadata(), spec: {} });
       case 'answers':
+        if (pod !== undefined) {
+          setTimeout(() => this.respondWithPod(pod, response), this.podDelayMs);
+          return;
+        }
         if (this.deleted) return status(response, 404, 'NotFound', `statefulsets.apps "${this.statefulSet}" not found`);
         return json(response, 200, {
           kind: 'StatefulSet',
@@ -153,6 +186,18 @@ export class KubernetesApi {
           spec: { replicas: this.desiredReplicas, serviceName: `${this.statefulSet}-peers` },
         });
     }
+  }
+
+  private respondWithPod(name: string, response: ServerResponse): void {
+    const podIP = this.podIps.get(name);
+    if (!this.mayReadPods) return this.forbid(response);
+    if (podIP === undefined) return status(response, 404, 'NotFound', `pods "${name}" not found`);
+    json(response, 200, {
+      kind: 'Pod',
+      apiVersion: 'v1',
+      metadata: { name, namespace: this.namespace },
+      status: podIP === null ? { phase: 'Pending' } : { phase: 'Running', podIP, podIPs: [{ ip: podIP }] },
+    });
   }
 
   private metadata(): object {

@@ -1,5 +1,4 @@
 import type { EngineApi, EngineStatus, SessionResult } from '@grove/engine';
-import { apiServerAddress } from '@grove/replica/dist/configuration/stateful-set';
 import { ClientAddresses } from '@grove/replica/dist/kubernetes/client-address';
 import { MembershipReconciler } from '@grove/replica/dist/kubernetes/membership-reconciler';
 import { PodVolume } from '@grove/replica/dist/kubernetes/pod-volume';
@@ -35,17 +34,7 @@ describe('the membership reconciler on a leader', () => {
     engine = new FakeEngine();
     engine.lineage = { clusterId: '', earlierClusterIds: [] };
     there.clear();
-    const statefulSet = {
-      name: 'grove',
-      ordinal: 0,
-      service: 'grove-peers',
-      forms: true,
-      peerPort: 7420,
-      clientPort: 7410,
-      api: apiServerAddress(api.environment),
-      accountDir: api.accountDir,
-      intervalMs: 5,
-    };
+    const statefulSet = api.statefulSetOf(0);
     keeper = new MembershipReconciler({
       statefulSet,
       clientAddresses: new ClientAddresses(statefulSet, 'default', null),
@@ -92,6 +81,17 @@ describe('the membership reconciler on a leader', () => {
     for (const replica of [1, 2, 3]) there.add(replica);
     const members = [1, 2, 3, 4].map((replica) => member(replica, `grove-${replica - 1}.grove-peers.default.svc.cluster.local`));
     expect(await firstChange(members)).toMatchObject({ version: 7, joining: [], leaving: [4] });
+  });
+
+  it('adds the namespace to its own client address, and to no other', async () => {
+    const members = [member(1), member(2), member(3)];
+    engine.state = { ...engine.state, config: { members: members.map(({ replica, ...rest }) => ({ id: replica, ...rest })) } };
+    expect(await firstChange(members)).toEqual({
+      version: 7,
+      joining: [{ replica: 1, peerAddress: 'grove-0.grove-peers:7420', clientAddress: 'grove-0.grove-peers.default.svc:7410' }],
+      leaving: [],
+      members: null,
+    });
   });
 
   it.each(['deleted', 'stopped'])('changes nothing when the StatefulSet is %s', async (how) => {

@@ -57,6 +57,7 @@ describe('three replicas with the environment from the manifests', () => {
   });
 
   it('shut down gracefully on SIGTERM and keep their data across a restart', async () => {
+    api.scale(0);
     expect(await Promise.all(ordinals.map((ordinal) => set.end(ordinal)))).toEqual(ordinals.map(() => ({ code: 0, signal: null })));
     await set.scale(ordinals.length);
     const client = new UnaryClient(set.endpoint(0));

@@ -1,7 +1,6 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
-import { apiServerAddress, type StatefulSet } from '@grove/replica/dist/configuration/stateful-set';
 import { ReplicaCounter } from '@grove/replica/dist/kubernetes/replica-count';
 import { KubernetesApi, type ApiBehavior } from './kubernetes-api';
 
@@ -16,19 +15,7 @@ describe.each(hasIpv6 ? ['127.0.0.1', '::1'] : ['127.0.0.1'])('the replica count
 
   beforeEach(async () => {
     api = await KubernetesApi.start({ replicas: 3, host });
-    const address = apiServerAddress(api.environment);
-    const statefulSet: StatefulSet = {
-      name: 'grove',
-      ordinal: 0,
-      service: 'grove-peers',
-      forms: true,
-      peerPort: 7420,
-      clientPort: 7410,
-      api: address,
-      accountDir: api.accountDir,
-      intervalMs: 1,
-    };
-    counter = new ReplicaCounter(statefulSet);
+    counter = new ReplicaCounter(api.statefulSetOf(0));
   });
 
   afterEach(() => api.stop());
@@ -65,6 +52,16 @@ describe.each(hasIpv6 ? ['127.0.0.1', '::1'] : ['127.0.0.1'])('the replica count
     },
     20_000,
   );
+
+  it.each([
+    ['kubernetes.default.svc', 'wanted'],
+    ['another.example', 'unknown'],
+  ])('from a server whose certificate has only the name %s is %s', async (name, type) => {
+    const named = await KubernetesApi.start({ replicas: 3, host, names: [name] });
+    const count = await new ReplicaCounter(named.statefulSetOf(0)).fetch();
+    await named.stop();
+    expect(count.type).toBe(type);
+  });
 
   it('is unknown without a service account or with an untrusted server certificate', async () => {
     writeFileSync(join(api.accountDir, 'ca.crt'), 'none');

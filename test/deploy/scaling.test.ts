@@ -7,8 +7,8 @@ import { FakeStatefulSet } from './fake-stateful-set';
 import { KubernetesApi } from './kubernetes-api';
 import { ServiceLoad } from './service-load';
 
-/** A short poll interval and shutdown pause. All other settings come from the manifests. */
-const quick = { GROVE_KUBERNETES_INTERVAL_MS: '300', GROVE_SHUTDOWN_PAUSE_MS: '1000' };
+/** A short poll interval and shutdown pause, and a quorum wait that would outlast any test. All other settings come from the manifests. */
+const quick = { GROVE_KUBERNETES_INTERVAL_MS: '300', GROVE_SHUTDOWN_PAUSE_MS: '1000', GROVE_SHUTDOWN_QUORUM_WAIT_MS: '600000' };
 const WITHIN_MS = 20_000;
 
 describe('kubectl scale', () => {
@@ -20,6 +20,8 @@ describe('kubectl scale', () => {
 
   beforeAll(async () => {
     api = await KubernetesApi.start({ replicas: 3 });
+    // As with the Role of earlier releases, the pods find each other through DNS.
+    api.mayReadPods = false;
     set = new FakeStatefulSet(api, directory, 43, quick);
   });
 

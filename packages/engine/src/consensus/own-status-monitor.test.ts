@@ -1,11 +1,12 @@
 import { OwnStatusMonitor } from './own-status-monitor';
 
-function createMonitor(address: string | null = 'r1:7420') {
+function createMonitor(address: string | null = 'r1:7420', isPod = false) {
   const fatal: string[] = [];
   const warnings: string[] = [];
   const clock = { nowMs: 0 };
   const own = new OwnStatusMonitor({
     replica: 1,
+    isPod,
     address: () => address,
     nowMs: () => clock.nowMs,
     log: (_level, message) => {
@@ -56,6 +57,13 @@ test('a replica that stays unreachable logs one warning', () => {
   for (; clock.nowMs < 10_000; clock.nowMs += 1_000) own.onPeerReport(2, 'unreached');
   expect([warnings.length, fatal.length]).toEqual([1, 0]);
   expect(warnings[0]).toContain('grove member move');
+});
+
+test('a pod that stays unreachable points to DNS instead of advising a move', () => {
+  const { own, warnings, clock } = createMonitor('grove-0.grove-peers:7420', true);
+  for (; clock.nowMs < 10_000; clock.nowMs += 1_000) own.onPeerReport(2, 'unreached');
+  expect(warnings).toEqual([expect.stringContaining('DNS')]);
+  expect(warnings[0]).not.toContain('member move');
 });
 
 test('a replica that has not joined a cluster logs no warning', () => {

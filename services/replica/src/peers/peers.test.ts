@@ -92,6 +92,19 @@ describe('peers', () => {
     return { a, b, port };
   }
 
+  test('an incoming connection replaces a dial that is stuck before its TCP connection', async () => {
+    let lookups = 0;
+    const resolve = (): Promise<readonly string[]> => (++lookups === 1 ? new Promise(() => undefined) : Promise.resolve(['127.0.0.1']));
+    const a = new Shell(1, 'grove', null, { ...settings, resolver: { resolve } });
+    open.push(a);
+    const b = shell(2);
+    a.transport.setPeers([{ id: 2, address: `localhost:${await b.server.listen('127.0.0.1', 0)}` }]);
+    b.transport.setPeers([{ id: 1, address: `127.0.0.1:${await a.server.listen('127.0.0.1', 0)}` }]);
+    await a.engine.until(() => a.engine.connected.length === 3);
+    // The first dial was replaced before its timeout, which would have been reported as a reset.
+    expect({ lookups, resets: a.engine.resets }).toEqual({ lookups: 4, resets: [] });
+  });
+
   test('each channel has its own connection, and messages arrive unchanged and in order', async () => {
     const { a, b } = await connected();
     expect(a.engine.connected.map(({ channel }) => channel).sort()).toEqual(['append', 'control', 'snapshot']);
