@@ -52,7 +52,15 @@ YAML
   # The zeros stop kube-proxy from changing the machine's conntrack settings.
   start "node$n-proxy" kube-proxy --kubeconfig "$RUN/kube-proxy.conf" --cluster-cidr "$PODS.0.0/16" --oom-score-adj 0 \
     --conntrack-max-per-core 0 --conntrack-tcp-timeout-established 0 --conntrack-tcp-timeout-close-wait 0
+}
+
+enforce_network_policies() {
+  local rule=(FORWARD --table mangle --match conntrack --ctstate NEW --jump NFQUEUE --queue-num 100)
   start "node$n-network-policies" "$WORK/addons/network-policies"
+  # kube-network-policies evaluates the packets in queue 100. If the kernel rejects its nftables rules for that, iptables queues them.
+  if zgrep -qsx '# CONFIG_NFT_QUEUE is not set' /proc/config.gz; then
+    iptables --wait --check "${rule[@]}" 2>/dev/null || iptables --wait --append "${rule[@]}"
+  fi
 }
 
 for directory in /sys/fs/cgroup/*; do echo 0 >"$directory/daemons/cgroup.procs"; done
@@ -60,5 +68,6 @@ if [ "$2" = runtime ]; then
   configure_network
   start_containerd
 else
+  enforce_network_policies
   start_kubernetes "$3"
 fi

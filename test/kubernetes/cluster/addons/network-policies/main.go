@@ -25,9 +25,9 @@ func main() {
 	client := must(kubernetes.NewForConfig(must(clientcmd.BuildConfigFromFlags("", os.Getenv("KUBECONFIG")))))
 	shared := informers.NewSharedInformerFactory(client, 0)
 	core := shared.Core().V1()
-	// The nil arguments are for AdminNetworkPolicy. containerd 1.6 has no NRI.
+	// The nil arguments are for AdminNetworkPolicy. containerd 1.6 has no NRI, but v0.8.0 panics if NRIdisabled is set.
 	enforcer := must(networkpolicy.NewController(client, shared.Networking().V1().NetworkPolicies(), core.Namespaces(), core.Pods(),
-		nil, nil, nil, nil, networkpolicy.Config{NRIdisabled: true, NetfilterBug1766Fix: true}))
+		nil, nil, nil, nil, networkpolicy.Config{NetfilterBug1766Fix: true}))
 	shared.Start(ctx.Done())
 	log.Fatal("the controller exited: ", enforcer.Run(ctx))
 }
