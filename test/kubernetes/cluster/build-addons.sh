@@ -13,7 +13,7 @@ if [ "$(cat "$output/version" 2>/dev/null)" = "$version" ]; then exit; fi
 log 'Building cert-manager and kube-network-policies (several minutes, the first time only)'
 mkdir -p "$output/crds"
 # Disabling optimization shortens the build.
-CGO_ENABLED=0 logged addons go build -trimpath -gcflags='all=-N -l -dwarf=false' -ldflags='-s -w' -o "$output/" ./...
+CGO_ENABLED=0 logged addons nice go build -trimpath -gcflags='all=-N -l -dwarf=false' -ldflags='-s -w' -o "$output/" ./...
 
 module_directory() { go mod download -json "$1" | jq --exit-status --raw-output .Dir; }
 cert_manager=$(module_directory github.com/cert-manager/cert-manager)
