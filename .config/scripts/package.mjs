@@ -10,7 +10,7 @@ import { createRequire } from 'node:module';
 import { dirname, join, relative } from 'node:path';
 import { bundleOptions, restoreConstants } from './bundle.mjs';
 import { buildPage } from './page.mjs';
-import { ensureCompiled, ensureInstalled, repositoryRoot as root } from './setup.mjs';
+import { ensureCompiled, ensureInstalled, repositoryRoot as root, SetupError } from './setup.mjs';
 import { writeNotices } from './notices.mjs';
 import { assertOnlySources } from './workspace-sources.mjs';
 
@@ -144,4 +144,10 @@ function writeJson(file, value) {
   writeFileSync(file, `${JSON.stringify(value, null, 2)}\n`);
 }
 
-await main();
+try {
+  await main();
+} catch (error) {
+  if (!(error instanceof SetupError)) throw error;
+  console.error(`grove: ${error.message}`);
+  process.exitCode = 1;
+}

@@ -1,0 +1,30 @@
+/** Runs the commands of the archive build, and stops them if the build is interrupted. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { repositoryRoot, SetupError } from '../setup.mjs';
+
+const controller = new AbortController();
+for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(name, () => controller.abort(name));
+
+/** Aborted when the process receives a termination signal. The reason is the signal's name. */
+export const interruption = controller.signal;
+
+/**
+ * Runs a command in the repository root, and shows its standard error. Rejects if the command fails or the build is interrupted.
+ * @param {string} command
+ * @param {string[]} args
+ * @returns {Promise<void>}
+ */
+export async function run(command, args) {
+  interruption.throwIfAborted();
+  // The command gets its own process group, so that an interruption also stops the processes that it has started.
+  const child = spawn(command, args, { cwd: repositoryRoot, stdio: ['ignore', 'ignore', 'inherit'], detached: true });
+  const stop = () => child.pid !== undefined && process.kill(-child.pid, 'SIGKILL');
+  interruption.addEventListener('abort', stop);
+  const [code, signal] = await once(child, 'exit')
+    .catch((error) => {
+      throw new SetupError(`${command} could not be started (${error.message}). Install it, or add it to PATH.`);
+    })
+    .finally(() => interruption.removeEventListener('abort', stop));
+  if (code !== 0) throw new SetupError(`\`${[command, ...args].join(' ')}\` failed with ${signal ?? `exit code ${code}`}.`);
+}
