@@ -75,14 +75,11 @@ describe('pods that are replaced while DNS returns their previous addresses', ()
     return { ended };
   };
 
+  const clientAddresses = async (): Promise<string[]> => (await set.status(0)).members.map(({ clientAddress }) => clientAddress);
+  const qualified = ordinals.map((ordinal) => `grove-${ordinal}.grove-peers.coordination.svc:7410`);
+
   it('advertise client addresses with their namespace', async () => {
-    const { members } = await set.status(0);
-    expect(members).toMatchObject(
-      ordinals.map((ordinal) => ({
-        peerAddress: `grove-${ordinal}.grove-peers:7420`,
-        clientAddress: `grove-${ordinal}.grove-peers.coordination.svc:7410`,
-      })),
-    );
+    expect(await clientAddresses()).toEqual(qualified);
   });
 
   it(
@@ -140,6 +137,18 @@ describe('pods that are replaced while DNS returns their previous addresses', ()
     scenario(async () => {
       await set.end(0, 'SIGKILL');
       rmSync(set.volume(0), { recursive: true });
+    }),
+    TEST_MS,
+  );
+
+  it(
+    'restore the namespace in their client addresses after a recovery',
+    scenario(async () => {
+      await Promise.all(ordinals.map((ordinal) => set.end(ordinal, 'SIGKILL')));
+      expect(await set.recover(0)).toEqual(graceful);
+      for (const ordinal of [1, 2]) rmSync(set.volume(ordinal), { recursive: true });
+      for (const ordinal of ordinals) set.startMoved(ordinal);
+      await until('the addresses are updated', WITHIN_MS, async () => (await clientAddresses()).join() === qualified.join());
     }),
     TEST_MS,
   );

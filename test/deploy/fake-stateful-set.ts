@@ -68,22 +68,26 @@ export class FakeStatefulSet {
     return join(this.directory, this.pod(ordinal).hostname, this.pod(ordinal).env['GROVE_DATA_DIR'] ?? '');
   }
 
-  start(ordinal: number): void {
+  private spawn(ordinal: number, args: readonly string[], account: Readonly<Record<string, string>>): ServerProcess {
     const pod = this.pod(ordinal);
     const dataDir = this.volume(ordinal);
     // Kubernetes creates the mount point. The replica creates the data directory inside it.
     mkdirSync(join(dataDir, '..'), { recursive: true });
     const names = Object.fromEntries(this.pods.map(({ dnsName }, each) => [dnsName, this.address(each, 0)]));
-    this.api.podIps.set(pod.hostname, this.address(ordinal));
     const network = JSON.stringify({ hostname: pod.hostname, address: this.address(ordinal), names });
-    const replica = new ServerProcess({
+    return new ServerProcess({
       name: pod.hostname,
       file: process.execPath,
-      args: ['--require', join(repositoryRoot, 'test', 'deploy', 'pod-network.cjs'), REPLICA_PROGRAM],
-      env: { ...pod.env, ...this.api.environment, ...this.env, GROVE_DATA_DIR: dataDir, POD_NETWORK: network },
+      args: ['--require', join(repositoryRoot, 'test', 'deploy', 'pod-network.cjs'), REPLICA_PROGRAM, ...args],
+      env: { ...pod.env, ...account, ...this.env, GROVE_DATA_DIR: dataDir, POD_NETWORK: network },
       cwd: join(this.directory, pod.hostname),
       logFile: join(this.directory, `${pod.hostname}.log`),
     });
+  }
+
+  start(ordinal: number): void {
+    this.api.podIps.set(this.pod(ordinal).hostname, this.address(ordinal));
+    const replica = this.spawn(ordinal, [], this.api.environment);
     this.running.set(ordinal, replica);
     void replica.ended.then((end) => {
       if (this.ending.has(replica)) return;
@@ -91,6 +95,11 @@ export class FakeStatefulSet {
       // Restart the container, as the kubelet does.
       if (this.running.get(ordinal) === replica) this.start(ordinal);
     });
+  }
+
+  /** Runs `grove-replica recover` on a stopped pod's volume, like the recovery Job, which has no service account. */
+  recover(ordinal: number): Promise<ExitStatus> {
+    return this.spawn(ordinal, ['recover'], { GROVE_KUBERNETES_ACCOUNT_DIR: join(this.directory, 'no-account') }).ended;
   }
 
   /** Stops a pod with SIGTERM, and fails if it has not exited by the end of the grace period. Pass another signal to emulate node loss. */
