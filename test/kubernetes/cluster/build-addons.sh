@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Builds the programs in addons/ and collects the CustomResourceDefinitions, unless the working directory has the current ones.
-# shellcheck source-path=SCRIPTDIR source=common.sh
-. "$(dirname "$0")/common.sh"
+# shellcheck source-path=SCRIPTDIR source=environment.sh
+. "$(dirname "$0")/environment.sh"
 
 PROMETHEUS_OPERATOR=github.com/prometheus-operator/prometheus-operator@v0.86.1
 output=$WORK/addons

@@ -4,8 +4,8 @@
 #   current   grove:VERSION from this checkout, with the version in package.json
 #   previous  grove:0.1.0 from that release's commit, unless it is cached
 # load-image.sh and up.sh load the results into the nodes.
-# shellcheck source-path=SCRIPTDIR source=common.sh
-. "$(dirname "$0")/common.sh"
+# shellcheck source-path=SCRIPTDIR source=environment.sh
+. "$(dirname "$0")/environment.sh"
 require_host
 
 BASE_IMAGE=node:24-bookworm-slim

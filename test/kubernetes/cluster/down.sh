@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Stops the cluster and deletes its data. Tools, images and logs are kept.
-# shellcheck source-path=SCRIPTDIR source=common.sh
-. "$(dirname "$0")/common.sh"
+# shellcheck source-path=SCRIPTDIR source=environment.sh
+. "$(dirname "$0")/environment.sh"
 require_host
 
 # Killing the init process removes the namespaces, with all their processes, mounts and links.

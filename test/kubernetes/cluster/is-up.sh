@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Exits with 0 if the cluster is running.
-# shellcheck source-path=SCRIPTDIR source=common.sh
-. "$(dirname "$0")/common.sh"
+# shellcheck source-path=SCRIPTDIR source=environment.sh
+. "$(dirname "$0")/environment.sh"
 require_host
 init_pid >/dev/null

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Usage: kill-node.sh NODE
 # Kills every process of a node at once and removes its network link. Its volumes are kept, and up.sh starts it again.
-# shellcheck source-path=SCRIPTDIR source=common.sh
-. "$(dirname "$0")/common.sh"
+# shellcheck source-path=SCRIPTDIR source=environment.sh
+. "$(dirname "$0")/environment.sh"
 require_node_number "${1:-}"
 continue_inside "$@"
 

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Usage: load-image.sh [NODE...]
 # Loads new and rebuilt images into the nodes (default: all running nodes). Running pods keep their image until they are replaced.
-# shellcheck source-path=SCRIPTDIR source=common.sh
-. "$(dirname "$0")/common.sh"
+# shellcheck source-path=SCRIPTDIR source=environment.sh
+. "$(dirname "$0")/environment.sh"
 continue_inside "$@"
 
 load() {

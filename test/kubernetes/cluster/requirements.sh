@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Checks that this machine can run the cluster, and reports everything that is missing.
-# shellcheck source-path=SCRIPTDIR source=common.sh
-. "$(dirname "$0")/common.sh"
+# shellcheck source-path=SCRIPTDIR source=environment.sh
+. "$(dirname "$0")/environment.sh"
 
 problems=()
 if [ ! -e /sys/fs/cgroup/memory/memory.limit_in_bytes ]; then

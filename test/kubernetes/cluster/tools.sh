@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Installs the missing tools: Debian packages on the machine, and everything else in the working directory.
-# shellcheck source-path=SCRIPTDIR source=common.sh
-. "$(dirname "$0")/common.sh"
+# shellcheck source-path=SCRIPTDIR source=environment.sh
+. "$(dirname "$0")/environment.sh"
 "$HERE/requirements.sh"
 
 install_debian_packages() {

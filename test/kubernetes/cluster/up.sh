@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Usage: up.sh [NODES]
 # Starts the control plane and nodes 1 to NODES (default: 1). If the cluster is running, adds nodes and restarts whatever has exited.
-# shellcheck source-path=SCRIPTDIR source=common.sh
-. "$(dirname "$0")/common.sh"
+# shellcheck source-path=SCRIPTDIR source=environment.sh
+. "$(dirname "$0")/environment.sh"
 # shellcheck source=cgroups.sh
 . "$HERE/cgroups.sh"
 require_host

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # The init process of the cluster's namespaces. The network is a bridge without a default route.
-# shellcheck source-path=SCRIPTDIR source=../common.sh
-. "$(dirname "$0")/../common.sh"
+# shellcheck source-path=SCRIPTDIR source=../environment.sh
+. "$(dirname "$0")/../environment.sh"
 # shellcheck source=../cgroups.sh
 . "$HERE/cgroups.sh"
 [ $$ = 1 ] || fail 'This script changes mounts and the network, so it runs only in new namespaces. Use up.sh.'

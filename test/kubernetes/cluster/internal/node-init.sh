@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Usage: node-init.sh NODE
 # The init process of a node's namespaces. It isolates the node's files, cgroups and sysctls from the machine.
-# shellcheck source-path=SCRIPTDIR source=../common.sh
-. "$(dirname "$0")/../common.sh"
+# shellcheck source-path=SCRIPTDIR source=../environment.sh
+. "$(dirname "$0")/../environment.sh"
 # shellcheck source=../cgroups.sh
 . "$HERE/cgroups.sh"
 [ $$ = 1 ] || fail 'This script changes mounts and the host name, so it runs only in new namespaces. Use up.sh.'

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Usage: node-services.sh NODE runtime | node-services.sh NODE kubernetes ZONE
 # Starts a node's daemons that are not running. Runs in the node's namespaces.
-# shellcheck source-path=SCRIPTDIR source=../common.sh
-. "$(dirname "$0")/../common.sh"
+# shellcheck source-path=SCRIPTDIR source=../environment.sh
+. "$(dirname "$0")/../environment.sh"
 n=$1 state=$RUN/node$1
 [ /var/lib -ef "$state/lib" ] || fail 'This script runs only on a node. Use up.sh.'
 

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Usage: start-cluster.sh NODES
 # Starts the control plane, the add-ons and the nodes that are not running. Runs in the cluster's namespaces.
-# shellcheck source-path=SCRIPTDIR source=../common.sh
-. "$(dirname "$0")/../common.sh"
+# shellcheck source-path=SCRIPTDIR source=../environment.sh
+. "$(dirname "$0")/../environment.sh"
 # shellcheck source=../cgroups.sh
 . "$HERE/cgroups.sh"
 [ /proc/1/exe -ef "$WORK/bin/pause" ] || fail 'This script runs only inside the cluster. Use up.sh.'
