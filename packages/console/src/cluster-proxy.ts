@@ -1,7 +1,9 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { jsonOf, type ClusterCall, type ProxiedResponse } from './cluster-call';
 import { forwardStream } from './forward-stream';
 import { sendError } from './error-response';
+import { MemberRouter } from './member-router';
 import { isReadOnly, withCallOptions, isIdempotent } from './retry-policy';
 import { ReplicaUnavailableError, ReplicaConnections, type Credential, type ReplicaTls } from './replica-connection';
 
@@ -12,28 +14,17 @@ const nonRetryableTimeoutMs = 60_000;
 /** Total time to keep trying replicas before reporting a failure. This is long enough for a leader election to finish. */
 const retryBudgetMs = 5_000;
 const pauseMs = 100;
-/** Refresh interval for the members' addresses. */
-const addressRefreshMs = 10_000;
+/** Response timeout for a relayed call: longer than the replica waits for a member (1.5 s), and shorter than the page waits (2 s). */
+const relayTimeoutMs = 1_900;
 
 /** Errors that allow a retry: either another replica may succeed, or the outcome of a write is unknown. */
-const retryableErrors = new Set(['CONNECTIONLOSS', 'OPERATIONTIMEOUT', 'THROTTLEDOP', 'OUTCOMEUNKNOWN', 'NOTREADONLY']);
+const retryableErrors = new Set(['CONNECTIONLOSS', 'OPERATIONTIMEOUT', 'THROTTLEDOP', 'OUTCOMEUNKNOWN', 'NOTREADONLY', 'WRONGCLUSTER']);
 
-/** An RPC from the page. */
-export interface ClusterCall {
-  /** Fully qualified name of the gRPC service, such as `grove.v1.CoordinationService`. */
-  readonly service: string;
-  readonly method: string;
-  readonly body: Readonly<Record<string, unknown>>;
-  /** The replica to call, or null for any available replica. */
-  readonly replica: number | null;
-}
-
-interface ProxiedResponse {
-  readonly endpoint: string;
-  readonly status: number;
-  readonly type: string;
-  /** The complete response body or, for a streaming RPC, the open response stream. */
-  readonly content: Buffer | IncomingMessage;
+export interface ClusterProxyOptions {
+  readonly endpoints: readonly string[];
+  readonly auth?: readonly Credential[];
+  readonly tls?: ReplicaTls;
+  readonly clusterId?: string;
 }
 
 /** Proxies RPCs to the replica that responded most recently. If that replica fails, switches to the next one. */
@@ -42,13 +33,20 @@ export class ClusterProxy {
   private readonly credentials: readonly Credential[];
   private readonly connections: ReplicaConnections;
   private current = 0;
-  private addresses: ReadonlyMap<number, string> = new Map();
-  private addressesReadMs = -Infinity;
+  private readonly members: MemberRouter;
 
-  constructor(options: { readonly endpoints: readonly string[]; readonly auth?: readonly Credential[]; readonly tls?: ReplicaTls }) {
+  constructor(options: ClusterProxyOptions) {
     this.endpoints = options.endpoints;
     this.credentials = options.auth ?? [];
-    this.connections = new ReplicaConnections(options.tls);
+    this.connections = new ReplicaConnections(options.tls, options.clusterId);
+    this.members = new MemberRouter({
+      endpoints: options.endpoints,
+      callAny: (call, signal) => this.callWithFailover(call, signal),
+      callAt: (endpoint, call, signal) => this.callReplica(endpoint, call, signal),
+      callAnonymously: (endpoint, call, signal) =>
+        this.send(endpoint, call, Buffer.from(JSON.stringify(call.body)), responseTimeoutMs, signal),
+      relay: (field, call, signal) => this.relay(field, call, signal),
+    });
   }
 
   /** Forwards a call and writes the replica's response. */
@@ -56,9 +54,11 @@ export class ClusterProxy {
     const gone = new AbortController();
     response.once('close', () => gone.abort());
     try {
-      const { endpoint, status, type, content } = await (call.replica === null
+      const proxied = await (call.replica === null
         ? this.callWithFailover(call, gone.signal)
-        : this.callReplica(await this.addressOf(call.replica, gone.signal), call, gone.signal));
+        : this.members.call(call.replica, call, gone.signal));
+      this.learnClusterId(call, proxied);
+      const { endpoint, status, type, content } = proxied;
       response.writeHead(status, { 'content-type': type, 'grove-replica': endpoint });
       if (Buffer.isBuffer(content)) response.end(content);
       else if (!(await forwardStream(content, response, idleTimeoutMsOf(call)))) this.failOverFrom(endpoint);
@@ -92,7 +92,8 @@ export class ClusterProxy {
       try {
         const response = await this.send(endpoint, call, body, isRepeatable ? responseTimeoutMs : nonRetryableTimeoutMs, signal);
         const reason = retryReasonOf(response);
-        if (reason === null || !isRepeatable) return response;
+        if (reason === null || !isRepeatable || (reason === 'WRONGCLUSTER' && !wasSent && attempt >= this.endpoints.length))
+          return response;
         wasSent ||= reason === 'OUTCOMEUNKNOWN';
         if (isLast && (!wasSent || isReadOnly(call.method))) return response;
         if (isLast) throw new ReplicaUnavailableError(`${endpoint}: ${reason}`, true);
@@ -116,7 +117,7 @@ export class ClusterProxy {
 
   private async send(
     endpoint: string,
-    { service, method }: ClusterCall,
+    { service, method }: Pick<ClusterCall, 'service' | 'method'>,
     body: Buffer,
     withinMs: number,
     signal: AbortSignal,
@@ -133,29 +134,27 @@ export class ClusterProxy {
     if (this.endpoints[this.current] === endpoint) this.current = (this.current + 1) % this.endpoints.length;
   }
 
-  private async addressOf(replica: number, signal: AbortSignal): Promise<string> {
-    if (!this.addresses.has(replica)) {
-      await this.readAddresses(signal);
-    } else if (performance.now() - this.addressesReadMs > addressRefreshMs) {
-      // Refresh the member addresses in the background. If this call waited for the refresh, a hung replica could delay it even though the
-      // call's own target replica is healthy.
-      this.addressesReadMs = performance.now();
-      void this.readAddresses(new AbortController().signal).catch(() => undefined);
+  /** Sends a read-only call for a member to the current endpoint. If that endpoint cannot be reached, tries the others. */
+  private async relay(field: string, call: ClusterCall, signal: AbortSignal): Promise<ProxiedResponse> {
+    const body = Buffer.from(JSON.stringify({ replica: call.replica, [field]: withCallOptions(call.method, call.body, this.credentials) }));
+    for (let attempt = 1; ; attempt += 1) {
+      const endpoint = this.endpoints[this.current] ?? '';
+      try {
+        return await this.send(endpoint, { service: 'grove.v1.DiagnosticsService', method: 'Relay' }, body, relayTimeoutMs, signal);
+      } catch (error) {
+        if (signal.aborted) throw error;
+        this.failOverFrom(endpoint);
+        if (attempt >= this.endpoints.length) throw error;
+      }
     }
-    const address = this.addresses.get(replica);
-    if (address === undefined) throw new Error(`the cluster has no replica ${replica}`);
-    return address;
   }
 
-  private async readAddresses(signal: AbortSignal): Promise<void> {
-    const request = { service: 'grove.v1.MaintenanceService', method: 'ListMembers', body: {}, replica: null };
-    const { status, content } = await this.callWithFailover(request, signal);
-    if (status !== 200 || !Buffer.isBuffer(content)) throw new Error('could not list the cluster members');
-    const { members = [] } = JSON.parse(content.toString('utf8')) as {
-      readonly members?: readonly { readonly replica: number; readonly clientAddress?: string }[];
-    };
-    this.addresses = new Map(members.map(({ replica, clientAddress = '' }) => [replica, clientAddress]));
-    this.addressesReadMs = performance.now();
+  /** Pins the cluster ID from the first status that has one. The cluster may have had no ID when the console started. */
+  private learnClusterId({ method }: ClusterCall, response: ProxiedResponse): void {
+    if (this.connections.clusterId !== undefined || (method !== 'Status' && method !== 'Examine')) return;
+    const body = jsonOf(response);
+    const { clusterId } = (body['status'] ?? body) as { readonly clusterId?: unknown };
+    if (typeof clusterId === 'string') this.connections.clusterId = clusterId;
   }
 }
 

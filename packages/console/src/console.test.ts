@@ -29,6 +29,7 @@ interface Got {
 }
 
 const getData = '/grove.v1.CoordinationService/GetData';
+const examine = '/grove.v1.DiagnosticsService/Examine';
 
 /** Sends a request as the web page would. `changed` overrides request headers; an empty value omits the header. */
 function post(console: RunningConsole, path: string, body: string, changed: Readonly<Record<string, string>> = {}): Promise<Got> {
@@ -165,17 +166,34 @@ describe('replica selection', () => {
     ]);
   }, 20_000);
 
-  test('routes a call for a specific replica to the address in the member list', async () => {
-    const second = await fakeReplica(value);
-    const first = await fakeReplica((_, response) =>
-      json(response, 200, { members: [{ replica: 1 }, { replica: 2, clientAddress: second.endpoint }] }),
+  test.each([
+    ['its own cluster', 'one', 200, ['ListMembers', 'Examine']],
+    ['another cluster', 'foreign', 502, ['ListMembers']],
+  ])('if the endpoint cannot relay, checks an advertised address that leads to %s', async (_, incarnation, status, calls) => {
+    const second = await fakeReplica((__, response) => json(response, 200, { members: [{ replica: 1, incarnation }] }));
+    const members = [
+      { replica: 1, incarnation: 'one' },
+      { replica: 2, clientAddress: second.endpoint },
+    ];
+    const first = await fakeReplica(({ url }, response) =>
+      url.endsWith('/Relay') ? json(response, 501, { code: 'unimplemented' }) : json(response, 200, { members }),
     );
-    const console = await consoleFor([first]);
-    expect(await post(console, `/replica/2${getData}`, '{}')).toMatchObject({ status: 200, replica: second.endpoint });
-    expect(await post(console, `/replica/3${getData}`, '{}')).toMatchObject({
+    const console = await consoleFor([first], { auth: [{ scheme: 'digest', credential: 'bob:secret' }] });
+    expect(await post(console, `/replica/2${examine}`, '{}')).toMatchObject({ status, replica: second.endpoint });
+    expect(second.asked.map(({ url }) => url.split('/').at(-1))).toEqual(calls);
+    expect(JSON.stringify(second.asked[0]?.body)).not.toContain('credentials');
+    expect(await post(console, `/replica/3${examine}`, '{}')).toMatchObject({
       status: 503,
       text: expect.stringContaining('no replica 3') as string,
     });
+  });
+
+  test('pins the first cluster ID that a replica reports', async () => {
+    const replica = await fakeReplica((_, response) => json(response, 200, { status: { clusterId: 'first' } }));
+    const console = await consoleFor([replica]);
+    await post(console, examine, '{}');
+    await post(console, getData, '{}');
+    expect(replica.asked.map(({ headers }) => headers['grove-cluster-id'])).toEqual([undefined, 'first']);
   });
 });
 

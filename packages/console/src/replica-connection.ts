@@ -37,7 +37,11 @@ export class ReplicaConnections {
   private readonly open: (options: RequestOptions) => ClientRequest;
   private readonly connected: 'connect' | 'secureConnect';
 
-  constructor(tls: ReplicaTls | undefined) {
+  constructor(
+    tls: ReplicaTls | undefined,
+    /** If set, every request carries this ID, and a replica of another cluster refuses the request. */
+    public clusterId?: string,
+  ) {
     this.agent = tls === undefined ? new PlainAgent({ keepAlive: true }) : new TlsAgent({ keepAlive: true, ...settingsOf(tls) });
     this.open = tls === undefined ? plainRequest : tlsRequest;
     this.connected = tls === undefined ? 'connect' : 'secureConnect';
@@ -50,7 +54,11 @@ export class ReplicaConnections {
   post(endpoint: string, path: string, body: Buffer, timeoutMs: number, signal: AbortSignal): Promise<IncomingMessage> {
     return new Promise((resolve, reject) => {
       let wasSent = false;
-      const headers = { 'content-type': 'application/json', 'content-length': body.length };
+      const headers = {
+        'content-type': 'application/json',
+        'content-length': body.length,
+        ...(this.clusterId !== undefined && { 'grove-cluster-id': this.clusterId }),
+      };
       const request = this.open({ ...addressOf(endpoint), method: 'POST', path, headers, agent: this.agent, signal });
       const timer = setTimeout(() => request.destroy(new Error(`no response within ${timeoutMs / 1000} s`)), timeoutMs);
       request.once('socket', (socket) => {

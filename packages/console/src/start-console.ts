@@ -23,6 +23,8 @@ export interface ConsoleOptions {
   readonly auth?: readonly Credential[];
   /** TLS settings for connections to the replicas. If omitted, the connections use plaintext. */
   readonly tls?: ReplicaTls;
+  /** The ID of the cluster. Replicas of other clusters refuse the console's calls. Default: the first ID that a replica reports. */
+  readonly clusterId?: string;
 }
 
 export interface RunningConsole {

@@ -138,3 +138,43 @@ test('reports lagging replicas and merges identical findings', () => {
     'warning quota',
   ]);
 });
+
+const leaderless = (figures: Examination['figures'] = {}): Changes => ({
+  role: 'follower',
+  leader: 0,
+  examination: { inStep: [], figures },
+});
+const empty: Changes = { role: 'learner', leader: 0, term: 0, commitIndex: 0, appliedIndex: 0, examination: { members: [], inStep: [] } };
+const absentFor = (ms: number): Changes => ({ examination: { inStep: [2], figures: { 'member-3-absent-ms': ms } } });
+
+test.each<[string, readonly ProbedReplica[], readonly string[]]>([
+  ['the cluster is bootstrapping', [responding(1, empty), silent(null), silent(null)], []],
+  [
+    'only one replica has finished bootstrapping',
+    [responding(1, { ...empty, examination: { inStep: [] } }), responding(2, empty), responding(3, empty)],
+    [],
+  ],
+  ['a majority is restarting', [responding(1, leaderless({ 'leaderless-ms': 20_000 })), silent(2), silent(3)], []],
+  ['an older version does not report how long a majority has been down', [responding(1, leaderless()), silent(2), silent(3)], []],
+  ['one voter has lost its data and another is restarting', [responding(1, leaderless()), responding(2, empty), silent(3)], []],
+  ['a majority has been down for long', [responding(1, leaderless({ 'leaderless-ms': 600_000 })), silent(2), silent(3)], ['recover']],
+  ['a majority has lost its data', [responding(1, leaderless()), responding(2, empty), responding(3, empty)], ['recover']],
+  ['a member is restarting', [responding(1, absentFor(20_000)), responding(2), silent(3)], []],
+  ['a member has been down for long', [responding(1, absentFor(600_000)), responding(2), silent(3)], ['member move']],
+])('drastic advice if %s', (_, probed, expected) => {
+  const remedies = diagnose(probed).map(({ remedy }) => remedy);
+  expect(remedies.join('\n').match(/recover(?= --help)|member move/g) ?? []).toEqual(expected);
+});
+
+test('a member that cannot be queried is reported as down only if the leader has lost contact with it', () => {
+  expect(found([silent(1, 'unrelayed'), responding(2), silent(3, 'unrelayed')])).toEqual([
+    'warning not-reached 1',
+    'warning not-reached 3',
+  ]);
+  expect(found([...withoutThird(), silent(3, 'unrelayed')])).toEqual(['problem replica-down 3', 'warning no-spare']);
+});
+
+test('reports a configured client address that fails, although its replica responds through a relay', () => {
+  const relayed: ProbedReplica = { ...responding(3), via: 'h1:7410', clientPortFailure: { kind: 'down', reason: 'why' } };
+  expect(found([responding(1), responding(2), relayed])).toEqual(['warning not-reached 3']);
+});

@@ -1,6 +1,7 @@
 import type { ClusterMember } from '@grove/wire';
 import { isResponding, type ProbedReplica } from './probed-replica';
 import type { ClusterFinding, ClusterOverview } from './cluster-overview';
+import { LASTING_OUTAGE_MS, explainNoLeader } from './lost-quorum';
 
 /** Clock skew that triggers a warning. Znode timestamps and certificate expiry depend on wall clocks; sessions and elections do not. */
 const CLOCK_SKEW_WARNING_MS = 2_000;
@@ -45,19 +46,7 @@ function* leadership(cluster: ClusterOverview): Iterable<ClusterFinding> {
     return;
   }
   if (leader === 0) {
-    const { voters, needed } = majority(cluster);
-    const there = voters.filter(({ replica }) => responding.some((each) => each.replica === replica)).length;
-    const count = voters.length === 0 ? '' : `: ${there} of ${voters.length} voters are up, and a quorum needs ${needed}`;
-    yield {
-      severity: 'problem',
-      name: 'no-leader',
-      problem: `there is no leader, so writes and session renewals fail${count}`,
-      remedy:
-        there < needed
-          ? 'restart the missing voters. If they are permanently lost, see `grove-replica recover --help` to recover from the surviving replicas'
-          : `the replicas cannot reach each other; check the network and firewalls between ${members.map(({ peerAddress }) => peerAddress).join(', ')}`,
-      replicas: [],
-    };
+    yield { severity: 'problem', name: 'no-leader', ...explainNoLeader(cluster), replicas: [] };
     return;
   }
   for (const { replica, status } of responding) {
@@ -87,11 +76,14 @@ function peerOf(members: readonly ClusterMember[], replica: number): string {
 
 /** Reports members that do not respond, and endpoints at which no replica responds. */
 function* unreachableReplicas({ asked, members, leader, heard }: ClusterOverview): Iterable<ClusterFinding> {
+  const leaderReport = asked.find(({ replica }) => replica === leader)?.examination ?? null;
   for (const each of asked) {
-    const { replica, endpoint, silence } = each;
-    if (each.status !== null || silence === null) continue;
+    const { replica, endpoint, via } = each;
+    const silence = each.status === null ? each.silence : (each.clientPortFailure ?? null);
+    if (silence === null) continue;
     const replicas = replica === null ? [] : [replica];
-    const where = replica === null ? endpoint : `the client port (${endpoint})`;
+    const isRelayFailure = via !== undefined && each.status === null;
+    const where = replica === null ? endpoint : isRelayFailure ? `this replica (queried through ${via})` : `the client port (${endpoint})`;
     const isAwaited = members.some((member) => member.replica === replica && !member.voter && member.incarnation === '');
     if (isAwaited) {
       yield {
@@ -101,13 +93,21 @@ function* unreachableReplicas({ asked, members, leader, heard }: ClusterOverview
         remedy: `start it with an empty --data-dir, or remove it with \`grove member remove ${replica}\``,
         replicas,
       };
-    } else if (replica !== null && heard.includes(replica)) {
+    } else if (replica !== null && (heard.includes(replica) || each.status !== null)) {
       yield {
         severity: 'warning',
         name: 'not-reached',
-        problem: `${where} is unreachable from here, although the leader is in contact with the replica: ${silence.reason}`,
+        problem: `${where} is unreachable from here, although ${heard.includes(replica) ? 'the leader is in contact with the replica' : 'the replica is running'}: ${silence.reason}`,
         remedy:
           'check the firewall, DNS name and TLS settings for that port, or pass an address that is reachable from here in --endpoints',
+        replicas,
+      };
+    } else if (silence.kind === 'unrelayed' && leaderReport === null) {
+      yield {
+        severity: 'warning',
+        name: 'not-reached',
+        problem: `this replica could not be queried, so its state is unknown: ${silence.reason}`,
+        remedy: 'upgrade all replicas so that they relay queries, or pass an address that is reachable from here in --endpoints',
         replicas,
       };
     } else if (replica === null && leader !== 0 && members.length > 0) {
@@ -129,15 +129,16 @@ function* unreachableReplicas({ asked, members, leader, heard }: ClusterOverview
         replicas,
       };
     } else {
+      const absentMs = leaderReport?.figures[`member-${replica ?? 0}-absent-ms`] ?? 0;
       const moveHint =
-        replica === null || leader === 0
+        absentMs < LASTING_OUTAGE_MS
           ? ''
-          : `. If its machine is lost, move the replica to another machine with \`grove member move ${replica}=HOST:PEERPORT\``;
+          : `. It has been absent for ${Math.floor(absentMs / 60_000)} minutes; if its machine is lost, move the replica to another machine with \`grove member move ${replica}=HOST:PEERPORT\``;
       yield {
         severity: 'problem',
         name: 'replica-down',
         problem: `${where} is unreachable: ${silence.reason}`,
-        remedy: `restart the replica; the last lines of its log show why it exited${moveHint}`,
+        remedy: `start the replica, or wait if it is restarting; the last lines of its log show why it exited${moveHint}`,
         replicas,
       };
     }
@@ -151,7 +152,10 @@ function* faultTolerance(cluster: ClusterOverview): Iterable<ClusterFinding> {
   if (leader === 0 || voters.length === 0) return;
   const follows = (replica: number): boolean =>
     heard.includes(replica) || asked.some((each) => each.replica === replica && isResponding(each) && each.status.leader !== 0);
-  const working = voters.filter(({ replica }) => follows(replica)).length;
+  const hasLeaderReport = asked.some(({ replica, examination }) => replica === leader && examination !== null);
+  const isUnknown = (replica: number): boolean =>
+    !hasLeaderReport && asked.some((each) => each.replica === replica && each.status === null && each.silence?.kind === 'unrelayed');
+  const working = voters.filter(({ replica }) => follows(replica) || isUnknown(replica)).length;
   if (voters.length === 1) {
     yield {
       severity: 'note',
@@ -245,7 +249,7 @@ function* versions({ asked }: ClusterOverview): Iterable<ClusterFinding> {
 
 function* notExamined({ asked }: ClusterOverview): Iterable<ClusterFinding> {
   const notChecked = 'its disk, memory, clock and certificates were not checked';
-  for (const { replica, silence } of asked) {
+  for (const { replica, status, silence } of asked) {
     if (replica === null) continue;
     if (silence?.kind === 'refuses') {
       yield {
@@ -261,6 +265,14 @@ function* notExamined({ asked }: ClusterOverview): Iterable<ClusterFinding> {
         name: 'not-examined',
         problem: `this replica runs an older version that has no health checks, so ${notChecked}`,
         remedy: 'upgrade this replica; until then, monitor its metrics',
+        replicas: [replica],
+      };
+    } else if (silence?.kind === 'unrelayed' && status !== null) {
+      yield {
+        severity: 'note',
+        name: 'not-examined',
+        problem: `only this replica's status is available, so ${notChecked}: ${silence.reason}`,
+        remedy: 'enable TLS on the peer port, or pass an address that is reachable from here in --endpoints',
         replicas: [replica],
       };
     }

@@ -4,14 +4,19 @@ import type { Examination, ReplicaStatus } from '@grove/wire';
 export interface ProbeFailure {
   /**
    * `hangs`: the request timed out. `down`: the replica is unreachable. `refuses`: the caller is not the replica's superuser. `old`: the
-   * replica's version does not implement the RPC.
+   * replica's version does not implement the RPC. `unrelayed`: the request can be neither relayed nor sent directly, which does not show that
+   * the replica is down.
    */
-  readonly kind: 'hangs' | 'down' | 'refuses' | 'old';
+  readonly kind: 'hangs' | 'down' | 'refuses' | 'old' | 'unrelayed';
   readonly reason: string;
 }
 
 export interface ProbedReplica {
   readonly endpoint: string;
+  /** The endpoint that relayed the request. If it is set, `endpoint` is only the member's advertised address and must not be dialed. */
+  readonly via?: string;
+  /** Set if the replica responded through a relay, but not at its client address, although that address is a configured endpoint. */
+  readonly clientPortFailure?: ProbeFailure;
   /** The replica ID, or null if it is not known which replica is at this endpoint. */
   readonly replica: number | null;
   /** The replica's status, or null if the replica did not respond. */

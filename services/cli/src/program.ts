@@ -11,6 +11,7 @@ import { addZnodeReadCommands, addZnodeWriteCommands } from './commands/znode-co
 import { addConsoleCommand } from './commands/console-command';
 import { Interrupted, newContext } from './client/context';
 import type { Context, GlobalOptions } from './client/context';
+import { resolveCluster } from './client/resolve-cluster';
 import { addDiagnosisCommands } from './commands/diagnosis-commands';
 import { CliError, formatError } from './errors/cli-error';
 import { addLockCommands } from './commands/lock-commands';
@@ -107,12 +108,14 @@ function createProgram(invocation: Invocation): Command {
 /** Declares the subcommands in the order and under the headings that `grove --help` shows. */
 function addSubcommands(program: Command, invocation: Invocation): void {
   const { args, environment, terminal, setExitCode } = invocation;
-  const context = (): Context => newContext(program.opts<GlobalOptions>(), terminal);
+  const hasDefaultEndpoints = (): boolean => program.getOptionValueSource('endpoints') === 'default' && !environment['GROVE_ENDPOINTS'];
+  const context = (): Context => newContext(program.opts<GlobalOptions>(), terminal, hasDefaultEndpoints());
   const toAction: ToAction =
-    (handler) =>
+    (handler, mode) =>
     async (...received) => {
+      const resolved = mode === 'offline' ? context() : await resolveCluster(context());
       // Commander passes the arguments, then the options, then the command itself.
-      const code = await handler(context(), ...(received.slice(0, -1) as never[]));
+      const code = await handler(resolved, ...(received.slice(0, -1) as never[]));
       if (typeof code === 'number') setExitCode(code);
     };
 

@@ -16,11 +16,17 @@ export function ClusterView(): JSX.Element {
   if (poll === null) return error === null ? <p class="faint">Contacting replicas…</p> : <Unreachable error={error} />;
   const { cluster, findings, activity, atMs, isRefused } = poll;
   const isHealthy = findings.every(({ severity }) => severity !== 'problem');
+  const clusterId = cluster.asked.find(({ status }) => status?.clusterId !== undefined)?.status?.clusterId;
   return (
     <div class="cluster-view">
       <h1 class={`verdict is-${isHealthy ? 'good' : 'problem'}`} aria-live="polite">
         {healthSummary(cluster, isHealthy)}
       </h1>
+      {clusterId !== undefined && (
+        <p class="faint">
+          Cluster ID <code>{clusterId}</code>
+        </p>
+      )}
       {findings.length > 0 && <FindingList findings={findings} />}
       {isRefused ? <SuperuserNote what="resource usage and traffic" /> : <Charts activity={activity} nowMs={atMs} />}
       <section>

@@ -11,7 +11,8 @@ type Json<Message, Texts extends keyof Message = never> = {
 };
 
 export type MemberJson = Partial<ClusterMember>;
-export type StatusJson = Json<Omit<ReplicaStatus, 'observer' | 'role' | 'digest' | 'version'>> & {
+export type StatusJson = Json<Omit<ReplicaStatus, 'observer' | 'role' | 'digest' | 'version' | 'clusterId'>> & {
+  readonly clusterId?: string;
   readonly role?: string;
   readonly digest?: string;
   readonly version?: string;
@@ -79,6 +80,7 @@ export function statusOf(json: StatusJson): ReplicaStatus {
     pid: number(json.pid),
     featureLevel: number(json.featureLevel),
     observer: json.observer ?? false,
+    ...(json.clusterId !== undefined && { clusterId: json.clusterId }),
   };
 }
 

@@ -67,6 +67,7 @@ function failureOf(error: unknown): ProbeFailure {
   // Strip the error name and the address. The page already shows which replica failed.
   const message = told.replace(/^[A-Z]+: ([^ ]+:\d+: )?/, '');
   if (reason === 'NOAUTH' || reason === 'AUTHFAILED') return { kind: 'refuses', reason: message };
+  if (reason === 'NOTRELAYED') return { kind: 'unrelayed', reason: message };
   if (reason === 'OPERATIONTIMEOUT' || code === 'deadline_exceeded') return { kind: 'hangs', reason: message };
   return { kind: code === 'unimplemented' ? 'old' : 'down', reason: message };
 }

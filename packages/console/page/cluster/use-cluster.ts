@@ -114,7 +114,7 @@ async function examine(replica: number, endpoint: string): Promise<ProbedReplica
     const clockAheadMs = { least: examination.clockMs - Date.now(), most: examination.clockMs - sentMs };
     return { endpoint, replica, status: examination.status, examination, silence, clockAheadMs };
   }
-  const isReachable = silence.kind === 'refuses' || silence.kind === 'old';
+  const isReachable = silence.kind !== 'down' && silence.kind !== 'hangs';
   const status = isReachable ? (await queryReplica<StatusJson>(replica, 'Status', {}, 'MaintenanceService')).answer : null;
   return { endpoint, replica, status: status === null ? null : statusOf(status), examination: null, silence, clockAheadMs: null };
 }

@@ -3,7 +3,8 @@ import { laggingReplicas, highestCommitIndex, isResponding, diagnoseCluster, ove
 import type { ProbedReplica, ClusterFinding, Lag, ClusterOverview } from '@grove/diagnosis';
 import { unlessInterrupted } from '../client/context';
 import type { Context } from '../client/context';
-import { PROBE_TIMEOUT_MS, probeAllReplicas, probeReplica } from '../diagnostics/probe-replicas';
+import { PROBE_TIMEOUT_MS } from '../diagnostics/probe';
+import { probeAgain, probeAllReplicas } from '../diagnostics/probe-replicas';
 import { CliError } from '../errors/cli-error';
 import { json } from '../output/format';
 import { colored } from '../output/piece';
@@ -37,9 +38,8 @@ async function pollCluster(context: Context): Promise<ClusterOverview> {
   requireSuperuser(probed);
   const committed = highestCommitIndex(probed);
   const behind = (): readonly Lag[] => laggingReplicas(probed, committed);
-  const again = async (each: ProbedReplica): Promise<ProbedReplica> =>
-    isResponding(each) ? probeReplica(context, each.endpoint, each.replica) : each;
-  const untilMs = Date.now() + PROBE_TIMEOUT_MS;
+  const again = async (each: ProbedReplica): Promise<ProbedReplica> => (isResponding(each) ? probeAgain(context, each) : each);
+  const untilMs = Date.now() + Math.min(PROBE_TIMEOUT_MS, context.timeoutMs);
   // If any replica failed to respond, poll at least once more. That replica may have been the leader, and the remaining replicas may have
   // elected a new leader since the first poll.
   let isNew = probed.every(({ silence }) => silence === null);
@@ -76,10 +76,11 @@ function asJson(cluster: ClusterOverview, findings: readonly ClusterFinding[], i
     ok: isHealthy,
     leader: cluster.leader === 0 ? null : cluster.leader,
     findings,
-    replicas: cluster.asked.map(({ replica, endpoint, status, examination, silence }) => ({
+    replicas: cluster.asked.map(({ replica, endpoint, via, status, examination, silence, clientPortFailure }) => ({
       replica,
       endpoint,
-      error: silence?.reason ?? null,
+      via: via ?? null,
+      error: (silence ?? clientPortFailure)?.reason ?? null,
       role: status?.role ?? null,
       version: status?.version ?? null,
       featureLevel: status?.featureLevel ?? null,

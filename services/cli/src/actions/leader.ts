@@ -1,7 +1,8 @@
-import { transferLeadership } from '@grove/client';
+import type { ProbedReplica } from '@grove/diagnosis';
 import { unlessInterrupted } from '../client/context';
 import type { Context } from '../client/context';
 import { probeAllReplicas } from '../diagnostics/probe-replicas';
+import { callProbed } from '../diagnostics/replica-calls';
 import { CliError } from '../errors/cli-error';
 import { json } from '../output/format';
 
@@ -19,8 +20,16 @@ export async function leader(context: Context): Promise<void> {
 /** Transfers leadership to replica `to`, or by default to the most up-to-date voter. */
 export async function transferLeader(context: Context, to: number | undefined): Promise<void> {
   const { terminal, auth, connection, output } = context;
-  const { replica, endpoint } = await unlessInterrupted(terminal, leaderOf(context));
-  const now = await transferLeadership(endpoint, to ?? 0, { timeoutMs: TRANSFER_MS, auth, ...connection });
+  const current = await unlessInterrupted(terminal, leaderOf(context));
+  const { replica } = current;
+  const clusterId = connection.clusterId ?? current.status?.clusterId;
+  const options = {
+    timeoutMs: Math.min(TRANSFER_MS, context.timeoutMs),
+    auth,
+    ...connection,
+    ...(clusterId !== undefined && { clusterId }),
+  };
+  const now = await callProbed(current, (calls) => calls.transferLeadership(to ?? 0, options));
   if (to !== undefined && now !== to)
     throw new CliError(`the transfer to replica ${to} failed, and replica ${now} is the leader; run \`grove check\``);
   if (output === 'json') terminal.out(json({ leader: now, before: replica }));
@@ -30,10 +39,10 @@ export async function transferLeader(context: Context, to: number | undefined): 
     );
 }
 
-async function leaderOf(context: Context): Promise<{ readonly replica: number; readonly endpoint: string }> {
-  const probed = await probeAllReplicas(context);
-  const found = probed.find(({ status }) => status?.role === 'leader');
-  if (found?.status === undefined || found.status === null)
-    throw new CliError('there is no leader, or the leader is unreachable; run `grove check`');
-  return { replica: found.status.replica, endpoint: found.endpoint };
+async function leaderOf(context: Context): Promise<ProbedReplica> {
+  const leaders = (await probeAllReplicas(context, 'status')).filter(({ status }) => status?.role === 'leader');
+  // A deposed leader may not have noticed yet.
+  const [found] = leaders.sort((one, other) => (other.status?.term ?? 0) - (one.status?.term ?? 0));
+  if (found === undefined) throw new CliError('there is no leader, or the leader is unreachable; run `grove check`');
+  return found;
 }

@@ -5,17 +5,22 @@ import { probeAllReplicas } from '../diagnostics/probe-replicas';
 import { CliError } from '../errors/cli-error';
 import { json } from '../output/format';
 
+const CLOSE_TIMEOUT_MS = 5_000;
+
 export const FENCING_WARNING =
   "The session's locks pass to the next waiters immediately, while the previous holder may still be running. Only fencing tokens protect a resource from late writes by that holder.";
 
 /** Closes another client's session. */
 export async function closeSession(context: Context, sessionId: number): Promise<void> {
   const { terminal, auth, connection, output } = context;
-  const replicas = await unlessInterrupted(terminal, probeAllReplicas(context));
-  const leader = replicas.find(({ status }) => status?.role === 'leader');
-  if (leader === undefined) throw new CliError('no leader is reachable, so the session was not closed; run `grove check`');
+  const timeoutMs = Math.min(CLOSE_TIMEOUT_MS, context.timeoutMs);
+  const replicas = await unlessInterrupted(terminal, probeAllReplicas(context, 'status'));
+  // Any replica that has a leader forwards the request to it.
+  const usable = replicas.filter(({ status, via }) => status !== null && status.leader !== 0 && via === undefined);
+  const target = usable.find(({ status }) => status?.role === 'leader') ?? usable[0];
+  if (target === undefined) throw new CliError('no leader is reachable, so the session was not closed; run `grove check`');
   try {
-    await unlessInterrupted(terminal, terminateSession(leader.endpoint, sessionId, { auth, ...connection }));
+    await unlessInterrupted(terminal, terminateSession(target.endpoint, sessionId, { timeoutMs, auth, ...connection }));
   } catch (error) {
     if (!(error instanceof GroveError && error.code === ErrorCode.SESSIONEXPIRED)) throw error;
     throw new CliError(`session ${sessionId} does not exist; list the open sessions with \`grove sessions\``);

@@ -109,10 +109,11 @@ function showAll({ terminal, output }: Context, header: BackupHeader, { kinds, b
 }
 
 function summary(header: BackupHeader, kinds: Readonly<Record<string, number>>, bytes: number, fileBytes: number): string[][] {
-  const { cluster, clusterId, members, znodes, sessions } = header;
+  const { cluster, clusterId, clusterUuid, members, znodes, sessions } = header;
   const byKind = Object.entries(kinds).map(([kind, count]) => `${count} ${kind}`);
   return [
     ['cluster', clusterId === '' ? cluster : `${cluster}, recovered as ${clusterId}`],
+    ['cluster ID', clusterUuid ?? 'none (requires feature level 4)'],
     ['state as of', `${new Date(header.timeMs).toISOString()}, zxid ${header.zxid}`],
     ['saved', `${new Date(header.savedMs).toISOString()}, by Grove ${header.version}, feature level ${header.featureLevel}`],
     ['members', members.map(({ replica, clientAddress }) => `${replica}=${clientAddress}`).join(' ')],

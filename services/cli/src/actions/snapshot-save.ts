@@ -1,7 +1,7 @@
 import { mkdir } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import type { RetentionResult, WrittenBackup } from '@grove/backup';
-import { ErrorCode, GroveError, saveSnapshot, status } from '@grove/client';
+import { ErrorCode, GroveError, listTraffic, saveSnapshot, status } from '@grove/client';
 import type { SavedSnapshotHeader } from '@grove/client';
 import { isStandardOutput, openBackupStream } from '../backup/backup-stream';
 import type { BackupStream } from '../backup/backup-stream';
@@ -121,6 +121,7 @@ async function saveFromOne(context: Context, { fileOf, replaces, stream }: Desti
     signal.throwIfAborted();
     terminal.progress(`waiting for a snapshot from ${endpoint} …`);
     try {
+      await unlessInterrupted(terminal, awaitTokenCheck(context, endpoint));
       const { header, chunks } = await saveSnapshot(endpoint, { auth, signal, ...connection });
       const progress = new Progress(terminal, `saving from ${endpoint}:`, { total: header.bytes, amount: megabytes });
       const onProgress = (bytes: number): void => progress.reach(bytes);
@@ -141,6 +142,18 @@ async function saveFromOne(context: Context, { fileOf, replaces, stream }: Desti
     }
   }
   throw new CliError(`no replica delivered a snapshot, so nothing was written. ${describeFailures(failures)}`);
+}
+
+/**
+ * Throws if the replica cannot verify a bearer token within --timeout, for example because the issuer does not respond. The snapshot call
+ * itself cannot have that limit, because building a large snapshot may take longer. Other errors are left to the snapshot call.
+ */
+async function awaitTokenCheck({ auth, connection, timeoutMs }: Context, endpoint: string): Promise<void> {
+  if (auth.every(({ scheme }) => scheme !== 'bearer')) return;
+  await listTraffic(endpoint, 1, { timeoutMs, auth, ...connection }).catch((error: unknown) => {
+    if (!(error instanceof GroveError) || error.code !== ErrorCode.OPERATIONTIMEOUT) return;
+    throw new GroveError(error.code, '', 'authentication timed out; check that the replica is running and can reach the token issuer');
+  });
 }
 
 function describeFailures(failures: ReadonlyMap<string, readonly string[]>): string {

@@ -1,26 +1,25 @@
-import { status as fetchStatus } from '@grove/client';
 import type { ReplicaStatus } from '@grove/client';
 import type { Context } from '../client/context';
+import { surveyCluster } from '../diagnostics/probe-replicas';
 import { formatError } from '../errors/cli-error';
 import { json, table } from '../output/format';
 import { colored } from '../output/piece';
 import type { Piece } from '../output/piece';
 
-/** Prints the status of every endpoint. Returns exit code 1 if any endpoint did not respond. */
+/**
+ * Prints the status of every endpoint, followed by that of the other members. Returns exit code 1 if any endpoint did not respond. The other
+ * members do not affect the exit code, because scripts use this command to test specific endpoints.
+ */
 export async function status(context: Context): Promise<number> {
-  const rows = await Promise.all(
-    context.endpoints.map(async (endpoint): Promise<{ endpoint: string; status: ReplicaStatus | null; error: string | null }> => {
-      try {
-        return {
-          endpoint,
-          status: await fetchStatus(endpoint, { timeoutMs: Math.min(context.timeoutMs, 3_000), ...context.connection }),
-          error: null,
-        };
-      } catch (error) {
-        return { endpoint, status: null, error: formatError(error) };
-      }
-    }),
-  );
+  const { endpoints, others } = await surveyCluster(context, 'status');
+  const added = others.filter((each) => each.status !== null || !context.endpoints.includes(each.endpoint));
+  const rows = [...endpoints, ...added].map(({ endpoint, status: found, error, silence, via = null }) => ({
+    endpoint,
+    status: found,
+    error: found !== null ? null : via === null ? formatError(error) : (silence?.reason ?? ''),
+    via,
+  }));
+  const hasRelayed = rows.some(({ status: found, via }) => found !== null && via !== null);
   const { terminal } = context;
   if (context.output === 'json') {
     terminal.out(json(rows));
@@ -40,8 +39,10 @@ export async function status(context: Context): Promise<number> {
       'VERSION',
       'DIGEST',
       'LEVEL',
+      'CLUSTER',
+      ...(hasRelayed ? ['VIA'] : []),
     ];
-    const lines = rows.flatMap(({ endpoint, status: found }) =>
+    const lines = rows.flatMap(({ endpoint, status: found, via }) =>
       found === null
         ? []
         : [
@@ -60,13 +61,15 @@ export async function status(context: Context): Promise<number> {
               found.version,
               `${found.digest}@${found.digestZxid}`,
               String(found.featureLevel),
+              found.clusterId ?? '-',
+              ...(hasRelayed ? [via ?? '-'] : []),
             ],
           ],
     );
     if (lines.length > 0) terminal.out(table([head, ...lines]));
   }
   for (const { endpoint, error } of rows) if (error !== null) terminal.note(colored('red', 'grove:'), ` ${endpoint}: ${error}`);
-  return rows.every(({ error }) => error === null) ? 0 : 1;
+  return endpoints.every(({ silence }) => silence === null) ? 0 : 1;
 }
 
 function roleOf({ role, observer }: ReplicaStatus): Piece {

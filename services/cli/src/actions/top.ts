@@ -1,8 +1,10 @@
-import { listTraffic, type Traffic } from '@grove/client';
+import type { Traffic } from '@grove/client';
 import { roundedRate, trafficRates, type Rate } from '@grove/diagnosis';
 import { unlessInterrupted } from '../client/context';
 import type { Context } from '../client/context';
-import { probeAllReplicas, probeOptions } from '../diagnostics/probe-replicas';
+import { probeOptions } from '../diagnostics/probe';
+import { probeAllReplicas } from '../diagnostics/probe-replicas';
+import { callProbed } from '../diagnostics/replica-calls';
 import { CliError } from '../errors/cli-error';
 import { json, table } from '../output/format';
 import { requireSuperuser } from './check';
@@ -42,13 +44,14 @@ async function collectTraffic(context: Context): Promise<{
   const reports: { replica: number | null; traffic: Traffic }[] = [];
   const missing: { endpoint: string; reason: string }[] = [];
   await Promise.all(
-    probed.map(async ({ endpoint, replica, examination, silence }) => {
+    probed.map(async (each) => {
+      const { endpoint, replica, examination, silence } = each;
       if (examination === null) {
         missing.push({ endpoint, reason: silence?.reason ?? 'no response' });
         return;
       }
       try {
-        reports.push({ replica, traffic: await listTraffic(endpoint, ROWS_PER_REPLICA, probeOptions(context)) });
+        reports.push({ replica, traffic: await callProbed(each, (calls) => calls.listTraffic(ROWS_PER_REPLICA, probeOptions(context))) });
       } catch (error) {
         missing.push({ endpoint, reason: error instanceof Error ? error.message : String(error) });
       }

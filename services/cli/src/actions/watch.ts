@@ -1,7 +1,9 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { watchStream } from '@grove/client';
-import type { WatchEvent } from '@grove/client';
+import type { WatchStream, WatchEvent } from '@grove/client';
 import { checkPath } from '../client/context';
 import type { Context } from '../client/context';
+import { CliError } from '../errors/cli-error';
 import { jsonData, megabytes, table } from '../output/format';
 import { colored, textOf } from '../output/piece';
 import { clockTime } from '../output/times';
@@ -25,6 +27,10 @@ export interface WatchCommandOptions {
   readonly time?: boolean;
 }
 
+/** Extra time after --timeout, in which the stream can report its own, more specific error. */
+const LAST_ERROR_MS = 1_000;
+const TIMER_MS_MAX = 2 ** 31 - 1;
+
 /** Prints events until Ctrl-C, or until `count` events have been printed. */
 export async function watch(context: Context, path: string, options: WatchCommandOptions): Promise<void> {
   checkPath(path);
@@ -45,6 +51,7 @@ export async function watch(context: Context, path: string, options: WatchComman
       // Ignore the error here, because the loop below receives and reports the same error.
     },
   );
+  await unlessTooLate(context, stream);
   let left = options.count ?? Infinity;
   const widths = [0, 0, words.dataChanged.text.length];
   for await (const event of stream) {
@@ -66,6 +73,23 @@ export async function watch(context: Context, path: string, options: WatchComman
     left--;
     if (left <= 0) break;
   }
+}
+
+/**
+ * Throws if the watch is not established within --timeout. The stream applies that limit only between attempts, and an attempt can take
+ * longer, for example while the replica waits for a token's issuer.
+ */
+async function unlessTooLate({ timeoutMs }: Context, stream: WatchStream): Promise<void> {
+  const waiting = new AbortController();
+  const settled = stream.live().catch(() => undefined);
+  const late = sleep(Math.min(timeoutMs + LAST_ERROR_MS, TIMER_MS_MAX), 'late', { signal: waiting.signal }).catch(() => undefined);
+  const result = await Promise.race([settled, late]);
+  waiting.abort();
+  if (result !== 'late') return;
+  await stream.return();
+  throw new CliError(
+    `could not start the watch within ${timeoutMs / 1_000} s; check that the replicas are running and, if you use a token, that they can reach its issuer`,
+  );
 }
 
 function jsonEvent({ type, path, zxid, cursor, ...values }: WatchEvent): object {

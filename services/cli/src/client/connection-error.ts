@@ -14,15 +14,17 @@ export async function explainNoSession(
   const statuses = await Promise.all(
     endpoints.map((endpoint) =>
       status(endpoint, { timeoutMs: STATUS_TIMEOUT_MS, ...connection }).then(
-        ({ leader }) => ({ endpoint, leader }),
+        ({ leader, term }) => ({ endpoint, leader, term }),
         () => null,
       ),
     ),
   );
   const leaderless = statuses.filter((response) => response?.leader === 0).map((response) => response?.endpoint);
   if (leaderless.length === 0) return error;
+  const up = `no leader: ${leaderless.join(', ')} ${leaderless.length === 1 ? 'is' : 'are'} up`;
   return new CliError(
-    `no leader: ${leaderless.join(', ')} ${leaderless.length === 1 ? 'is' : 'are'} up, but the cluster needs a quorum. Start the other replicas, or use --read-only for stale reads; ` +
-      'if the other replicas are permanently lost, see `grove-replica recover --help`',
+    statuses.every((response) => response === null || response.term === 0)
+      ? `${up}, but waiting to bootstrap or join a cluster. Start every replica that is listed in --members, and try again`
+      : `${up}, but the cluster needs a quorum. Start the other replicas, or use --read-only for stale reads; \`grove check\` shows what is missing`,
   );
 }

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { connect } from '@grove/client';
 import type { AuthOptions, GroveClient, TlsOptions } from '@grove/client';
+import { isClusterId } from '@grove/wire';
 import { CliError, formatError, usageError } from '../errors/cli-error';
 import { explainNoSession } from './connection-error';
 import type { OutputFormat } from '../output/format';
@@ -10,10 +11,13 @@ import type { Terminal } from '../output/terminal';
 import { pemOfFile, textOfFile } from '../input/text-file';
 
 export const defaultEndpoints = '127.0.0.1:7411,127.0.0.1:7412,127.0.0.1:7413';
+/** The client port of a replica with default settings, as in a pod. */
+const defaultReplicaEndpoint = '127.0.0.1:7410';
 
 /** Options shared by all subcommands. */
 export interface GlobalOptions {
   readonly endpoints: string;
+  readonly clusterId?: string;
   readonly output: OutputFormat;
   readonly json?: boolean;
   /** Seconds to wait for a usable replica before failing. */
@@ -35,10 +39,12 @@ export interface GlobalOptions {
 /** The parsed global options and the terminal, passed to every subcommand. */
 export interface Context {
   readonly endpoints: readonly string[];
+  /** The endpoint to use if nothing listens at `endpoints`. Null if the user chose the endpoints. */
+  readonly fallbackEndpoint: string | null;
   readonly output: OutputFormat;
   readonly timeoutMs: number;
-  /** Options for every connection. `tls` is set if any TLS option was given. */
-  readonly connection: { readonly tls?: TlsOptions };
+  /** Options for every connection. `tls` is set if any TLS option was given, and `clusterId` if the cluster's ID is known. */
+  readonly connection: { readonly tls?: TlsOptions; readonly clusterId?: string };
   readonly auth: readonly (AuthOptions | { readonly scheme: 'bearer'; readonly credential: () => string })[];
   readonly allowReadOnly: boolean;
   readonly terminal: Screen;
@@ -116,13 +122,20 @@ function tlsOf(options: GlobalOptions): TlsOptions | null {
   };
 }
 
-export function newContext(options: GlobalOptions, terminal: Terminal): Context {
+function clusterIdOf({ clusterId }: GlobalOptions): { readonly clusterId?: string } {
+  if (clusterId === undefined) return {};
+  if (isClusterId(clusterId.toLowerCase())) return { clusterId: clusterId.toLowerCase() };
+  throw usageError(`invalid cluster ID "${clusterId}"; --cluster-id (GROVE_CLUSTER_ID) requires the UUID that \`grove status\` shows`);
+}
+
+export function newContext(options: GlobalOptions, terminal: Terminal, hasDefaultEndpoints = false): Context {
   const tls = tlsOf(options);
   return {
     endpoints: parseEndpoints(options.endpoints),
+    fallbackEndpoint: hasDefaultEndpoints ? defaultReplicaEndpoint : null,
     output: options.json === true ? 'json' : options.output,
     timeoutMs: options.timeout * 1000,
-    connection: tls === null ? {} : { tls },
+    connection: { ...(tls !== null && { tls }), ...clusterIdOf(options) },
     auth: [...options.auth.map((each) => parseAuth(each)), ...authOfFile(options), ...tokenOf(options)],
     allowReadOnly: options.readOnly === true,
     terminal: screenOf(terminal),

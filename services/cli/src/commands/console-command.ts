@@ -3,6 +3,7 @@ import { ConsoleError, startConsole } from '@grove/console';
 import { InvalidArgumentError, type Command } from 'commander';
 import type { ToAction } from './declaration';
 import type { Context } from '../client/context';
+import { pinCluster } from '../client/resolve-cluster';
 import { CliError } from '../errors/cli-error';
 
 const portDefault = 7480;
@@ -14,7 +15,8 @@ It listens on loopback only. The printed URL contains an access token: anyone wh
 this command's credentials (--auth and --tls-*). With --open, other users of this machine can see the URL in
 the process list.
 
-For a remote cluster, run the console there and forward the port: ssh -L 7480:127.0.0.1:7480 HOST
+One reachable replica is enough. For a remote cluster, forward a replica's client port (kubectl port-forward or
+ssh -L) and pass the local address in --endpoints.
 
 Examples:
   grove console
@@ -37,7 +39,9 @@ export function addConsoleCommand(program: Command, toAction: ToAction): void {
     .action(toAction(serveConsole));
 }
 
-async function serveConsole({ endpoints, auth, connection, terminal }: Context, { port, open }: ConsoleCommandOptions): Promise<void> {
+async function serveConsole(context: Context, { port, open }: ConsoleCommandOptions): Promise<void> {
+  // Pin even a single endpoint, because a tunnel on that port may later lead to another cluster.
+  const { endpoints, auth, connection, terminal } = context.connection.clusterId === undefined ? await pinCluster(context) : context;
   const running = await startConsole({ port, endpoints, auth, ...connection }).catch((error: unknown) => {
     throw error instanceof ConsoleError ? new CliError(`${error.message} (use --port to choose another port)`) : error;
   });

@@ -14,8 +14,8 @@ If the cluster has a superuser, this command requires the superuser's credential
 or client certificate.`;
 
 const checkHelp = `
-Queries all replicas in parallel, including members that are not in --endpoints, with a timeout of 2 seconds
-each. Works without a leader and with unresponsive replicas.
+Queries all replicas in parallel, with a timeout of 2 seconds each. One reachable replica is enough, because it
+relays the queries to the other members. Works without a leader and with unresponsive replicas.
 
 Checks for:
   - replicas that are down, hung, partitioned, lagging or diverged
@@ -101,7 +101,9 @@ Examples:
 export function addDiagnosisCommands(program: Command, toAction: ToAction): void {
   program
     .command('status')
-    .description("show each replica's role, log indexes and data checksum (digest); exits with code 1 if any endpoint is unreachable")
+    .description(
+      "show each member's role, log indexes, data checksum (digest) and cluster ID; exits with code 1 if any endpoint is unreachable",
+    )
     .action(toAction(status));
   program.command('check').description('check cluster health and suggest remedies').addHelpText('after', checkHelp).action(toAction(check));
   program

@@ -24,9 +24,11 @@ export function addGlobalOptions(program: Command, environment: Environment): vo
     return value === undefined || value === '' ? option : option.default(value);
   };
   const options = [
-    new Option('--endpoints <host:port,...>', 'replica addresses, tried in order (env: GROVE_ENDPOINTS)').default(
-      environment['GROVE_ENDPOINTS'] || defaultEndpoints,
-    ),
+    new Option(
+      '--endpoints <host:port,...>',
+      'replica addresses, tried in order; if none of the defaults is listening, 127.0.0.1:7410 is used (env: GROVE_ENDPOINTS)',
+    ).default(environment['GROVE_ENDPOINTS'] || defaultEndpoints),
+    fromEnvironment('--cluster-id <uuid>', 'refuse replicas that report a different cluster ID', 'GROVE_CLUSTER_ID'),
     new Option('--output <format>', 'output format').choices(['table', 'json']).default('table'),
     new Option('--json', 'shorthand for --output json'),
     new Option('--timeout <seconds>', 'fail if no replica is available for this many seconds').argParser(parsePositiveNumber).default(30),

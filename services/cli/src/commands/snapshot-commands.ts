@@ -82,11 +82,11 @@ export function addSnapshotCommands(parent: Command, toAction: ToAction): void {
     .option('-R, --recursive', 'list the paths of all descendants')
     .option('-d, --data', "print only the znode's data")
     .addHelpText('after', inspectHelp)
-    .action(toAction(inspectBackup));
+    .action(toAction(inspectBackup, 'offline'));
   snapshot
     .command('verify <file>')
     .description('verify the checksums of a backup and of the znodes in it; exits with code 1 if the backup is corrupted')
-    .action(toAction(verifyBackup));
+    .action(toAction(verifyBackup, 'offline'));
   snapshot
     .command('restore <file> [path] [target]')
     .description('restore a subtree from a backup into the running cluster')

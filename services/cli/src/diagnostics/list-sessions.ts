@@ -1,8 +1,9 @@
-import { ErrorCode, GroveError, listSessions } from '@grove/client';
+import { ErrorCode, GroveError } from '@grove/client';
 import type { SessionsFilter } from '@grove/client';
 import { mergedSessions, type ProbedReplica, type KnownSession } from '@grove/diagnosis';
 import type { Context } from '../client/context';
-import { probeOptions } from './probe-replicas';
+import { probeOptions } from './probe';
+import { callProbed } from './replica-calls';
 
 export interface KnownSessions {
   /** The sessions, sorted by ID. */
@@ -18,7 +19,7 @@ export async function knownSessions(context: Context, probed: readonly ProbedRep
     probed.map(async (each) => {
       try {
         if (each.examination !== null)
-          return { replica: each.replica, sessions: await listSessions(each.endpoint, filter, probeOptions(context)) };
+          return { replica: each.replica, sessions: await callProbed(each, (calls) => calls.listSessions(filter, probeOptions(context))) };
       } catch (error) {
         if (!(error instanceof GroveError) || error.code === ErrorCode.NOAUTH) throw error;
       }

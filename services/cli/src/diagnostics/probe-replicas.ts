@@ -1,79 +1,74 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ErrorCode, GroveError, examine, status as fetchStatus } from '@grove/client';
-import type { MembershipOptions } from '@grove/client';
-import type { ProbedReplica, ProbeFailure } from '@grove/diagnosis';
+import { ErrorCode, GroveError, localMembers, relayedCalls } from '@grove/client';
+import type { ClusterMember } from '@grove/client';
+import { isResponding, type ProbedReplica } from '@grove/diagnosis';
 import type { Context } from '../client/context';
-import { formatError } from '../errors/cli-error';
+import { TYPICAL_RESPONSE_MS, anonymousOptions, probe, type Probe, type Question } from './probe';
+import { probeMember } from './probe-member';
+import { directCalls } from './replica-calls';
 
-/** Response timeout per replica. */
-export const PROBE_TIMEOUT_MS = 2_000;
-/**
- * Time within which a healthy replica responds. If a member has not responded through any configured endpoint within this time, the CLI
- * probes the member at the address that the cluster's member list gives.
- */
-const TYPICAL_RESPONSE_MS = 300;
-
-/** Returns the options for a diagnostic request to one replica. */
-export function probeOptions({ auth, connection, timeoutMs }: Context): MembershipOptions {
-  return { timeoutMs: Math.min(PROBE_TIMEOUT_MS, timeoutMs), auth, ...connection };
+export interface Survey {
+  /** The result for each configured endpoint, in order. */
+  readonly endpoints: readonly Probe[];
+  /** The results for the members that did not respond at a configured endpoint, by replica ID. */
+  readonly others: readonly Probe[];
 }
 
-export async function probeReplica(context: Context, endpoint: string, known: number | null = null): Promise<ProbedReplica> {
-  const options = probeOptions(context);
-  const sentMs = Date.now();
-  try {
-    const examination = await examine(endpoint, options);
-    const { status, clockMs } = examination;
-    const clockAheadMs = { least: clockMs - Date.now(), most: clockMs - sentMs };
-    return { endpoint, replica: status.replica, status, examination, silence: null, clockAheadMs };
-  } catch (error) {
-    const silence = probeFailureOf(error, options.timeoutMs);
-    const isReachable = silence.kind === 'refuses' || silence.kind === 'old';
-    const status = isReachable ? await fetchStatus(endpoint, options).catch(() => null) : null;
-    return { endpoint, replica: status?.replica ?? known, status, examination: null, silence, clockAheadMs: null };
-  }
-}
-
-function probeFailureOf(error: unknown, timeoutMs = PROBE_TIMEOUT_MS): ProbeFailure {
-  const code = error instanceof GroveError ? error.code : 0;
-  const reason = error instanceof GroveError ? error.message.replace(/^[A-Z]+: /, '') : formatError(error);
-  if (code === ErrorCode.OPERATIONTIMEOUT) return { kind: 'hangs', reason: `no response within ${timeoutMs / 1_000} s` };
-  if (code === ErrorCode.NOAUTH || code === ErrorCode.AUTHFAILED) return { kind: 'refuses', reason };
-  return { kind: code === ErrorCode.UNIMPLEMENTED ? 'old' : 'down', reason };
-}
-
-/**
- * Probes all endpoints in parallel, and also any cluster members that are not among the endpoints. The result is sorted by replica ID, with
- * unidentified endpoints last.
- */
-export async function probeAllReplicas(context: Context): Promise<readonly ProbedReplica[]> {
-  const results: ProbedReplica[] = [];
-  const probeEndpoint = async (endpoint: string, known: number | null): Promise<void> => {
-    results.push(await probeReplica(context, endpoint, known));
+/** Probes all endpoints in parallel, and also the cluster members that do not respond at any of them. */
+export async function surveyCluster(context: Context, question: Question): Promise<Survey> {
+  const answered: Probe[] = [];
+  const ask = async (endpoint: string): Promise<Probe> => {
+    const result = await probe(context, question, directCalls(endpoint), { endpoint, replica: null });
+    if (isResponding(result)) answered.push(result);
+    return result;
   };
-  const endpoints = [...new Set(context.endpoints)];
-  const first = endpoints.map((endpoint) => probeEndpoint(endpoint, null));
-  const firstResponses = first.map(async (each) => {
-    await each;
-    if (results.every(({ examination }) => examination === null)) throw new Error('no response yet');
+  const configured = new Map([...new Set(context.endpoints)].map((endpoint) => [endpoint, ask(endpoint)]));
+  const all = Promise.all(context.endpoints.flatMap((endpoint) => configured.get(endpoint) ?? []));
+  const shortlyAfterAnswer = async (asked: Promise<Probe>): Promise<unknown> =>
+    isResponding(await asked) ? sleep(TYPICAL_RESPONSE_MS, null, { ref: false }) : all;
+  await Promise.race([all, ...[...configured.values()].map(shortlyAfterAnswer)]);
+
+  const relays = [...answered].sort(byKnowledge);
+  const members = await membersOf(context, relays);
+  const isReached = ({ replica }: { readonly replica: number | null }): boolean => answered.some((each) => each.replica === replica);
+  const cluster = { members, relays: relays.map(({ endpoint }) => endpoint), configured };
+  const others = await Promise.all(members.filter((each) => !isReached(each)).map((each) => probeMember(context, question, cluster, each)));
+  const endpoints = await all;
+  const foreign = endpoints.find(({ error }) => error instanceof GroveError && error.code === ErrorCode.WRONGCLUSTER);
+  if (foreign !== undefined) throw foreign.error;
+  return { endpoints, others: others.filter((each) => !isReached(each)) };
+}
+
+/** Sorts replicas that have a leader first, and then by how much of the log they have applied. */
+function byKnowledge({ status: one }: Probe, { status: other }: Probe): number {
+  return Number(other?.leader !== 0) - Number(one?.leader !== 0) || (other?.appliedIndex ?? 0) - (one?.appliedIndex ?? 0);
+}
+
+async function membersOf(context: Context, answered: readonly Probe[]): Promise<readonly ClusterMember[]> {
+  for (const { endpoint, examination } of answered) {
+    const members = (examination ?? (await localMembers(endpoint, anonymousOptions(context)).catch(() => null)))?.members ?? [];
+    if (members.length > 0) return members;
+  }
+  return [];
+}
+
+/** Returns one result per replica, sorted by replica ID, followed by the endpoints at which no known replica responds. */
+export async function probeAllReplicas(context: Context, question: Question = 'examine'): Promise<readonly ProbedReplica[]> {
+  const { endpoints, others } = await surveyCluster(context, question);
+  const unidentified = endpoints.filter(({ replica }) => replica === null);
+  const members = others.map((each): ProbedReplica => {
+    const failure = unidentified.find(({ endpoint }) => endpoint === each.endpoint)?.silence ?? null;
+    return failure === null || each.status === null ? each : { ...each, clientPortFailure: failure };
   });
-  await Promise.race([
-    Promise.all(first),
-    Promise.any(firstResponses).then(
-      () => sleep(TYPICAL_RESPONSE_MS),
-      () => undefined,
-    ),
-  ]);
-  const members = results.flatMap(({ examination }) => examination?.members ?? []);
-  const isReached = (replica: number): boolean => results.some((each) => each.replica === replica);
-  const others = new Map(
-    members.filter(({ replica }) => !isReached(replica)).map(({ clientAddress, replica }) => [clientAddress, replica]),
-  );
-  await Promise.all([
-    ...first,
-    ...[...others].filter(([at]) => !endpoints.includes(at)).map(([at, replica]) => probeEndpoint(at, replica)),
-  ]);
-  return deduplicate(results.map((each) => (each.replica === null ? { ...each, replica: others.get(each.endpoint) ?? null } : each)));
+  const rest = endpoints.filter(({ replica, endpoint }) => replica !== null || others.every((each) => each.endpoint !== endpoint));
+  return deduplicate([...rest, ...members]);
+}
+
+/** Examines a replica again, by the route on which it has responded. */
+export async function probeAgain(context: Context, { endpoint, replica, via, clientPortFailure }: ProbedReplica): Promise<ProbedReplica> {
+  const calls = via === undefined || replica === null ? directCalls(endpoint) : relayedCalls(via, replica);
+  const result = await probe(context, 'examine', calls, { endpoint, replica, ...(via !== undefined && { via }) });
+  return clientPortFailure === undefined ? result : { ...result, clientPortFailure };
 }
 
 /** Removes duplicate responses. If a replica was reached at several addresses, only its most complete response is kept. */

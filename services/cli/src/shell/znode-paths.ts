@@ -1,6 +1,7 @@
 import { connect } from '@grove/client';
 import type { GroveClient } from '@grove/client';
 import type { Context } from '../client/context';
+import { chooseEndpoints } from '../client/resolve-cluster';
 import type { Completer } from './completion';
 
 /** Maximum number of completions to offer. */
@@ -54,10 +55,11 @@ export class ZnodePaths implements AsyncDisposable {
     );
   }
 
-  private connect(): Promise<GroveClient> {
-    const { endpoints, auth, connection } = this.context();
+  private async connect(): Promise<GroveClient> {
+    const context = this.context();
+    const { auth, connection } = context;
     return connect({
-      endpoints,
+      endpoints: await chooseEndpoints(context),
       auth,
       connectTimeoutMs: COMPLETION_TIMEOUT_MS,
       giveUpAfterMs: COMPLETION_TIMEOUT_MS,

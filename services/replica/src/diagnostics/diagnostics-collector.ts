@@ -6,11 +6,16 @@ import { readinessChecks } from '../process/readiness';
 import { statusReport } from '../process/status-report';
 import { evaluateFindings, type HealthInputs } from './findings';
 import { buildFigures } from './figures';
+import { OutageTimer } from './outage-timer';
 import { CountHistory } from './recent-counts';
+
+const outageSampleMs = 1_000;
 
 /** Collects diagnostics for this replica from its status and metrics. `findings.ts` evaluates them. */
 export class DiagnosticsCollector {
   private readonly counts: CountHistory;
+  private readonly outages = new OutageTimer();
+  private readonly outageSampler = setInterval(() => this.sampleOutages(), outageSampleMs).unref();
 
   constructor(
     private readonly engine: EngineApi,
@@ -32,7 +37,7 @@ export class DiagnosticsCollector {
       status: statusReport(engine),
       findings: evaluateFindings(facts),
       clockMs: facts.nowMs,
-      figures: buildFigures(facts),
+      figures: { ...buildFigures(facts), ...this.sampleOutages() },
       members: engine.status().config.members.map(({ id, ...member }) => ({ ...member, replica: id })),
       inStep: engine.diagnosis.caughtUpMembers(),
       featureLevelSupported: this.configuration.engine.featureLevel,
@@ -41,6 +46,14 @@ export class DiagnosticsCollector {
 
   stop(): void {
     this.counts.stop();
+    clearInterval(this.outageSampler);
+  }
+
+  private sampleOutages(): Readonly<Record<string, number>> {
+    const { replica, role, leader, config } = this.engine.status();
+    const present = role === 'leader' ? [replica, ...this.engine.diagnosis.caughtUpMembers()] : null;
+    const absent = present === null ? [] : config.members.map(({ id }) => id).filter((id) => !present.includes(id));
+    return this.outages.sample({ hasLeader: leader !== 0, absent }, performance.now());
   }
 
   private async facts(): Promise<HealthInputs> {

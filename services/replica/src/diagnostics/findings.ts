@@ -52,6 +52,8 @@ const warningThreshold = 0.8;
 const slowShare = 0.01;
 const slowSyncsMin = 5;
 const diskHangsMs = 5_000;
+/** A disk that has been stalled for this long is unlikely to recover, so the remedy mentions replacing it. */
+const diskLostMs = 5 * 60_000;
 /** Maximum number of leader changes in five minutes that is not reported as a finding. A rolling restart causes up to three. */
 const leaderChangesMax = 3;
 /**
@@ -150,7 +152,7 @@ function* disk({ status, recent, diskReserveBytes }: HealthInputs): Iterable<Rep
       severity: 'problem',
       name: 'disk-hangs',
       problem: `disk writes have been stalled for ${Math.round(diskWaitingMs / 1_000)} s; this replica cannot acknowledge writes`,
-      remedy: 'check the disk and the kernel log (`dmesg`), or move the replica to another disk (see `grove member move --help`)',
+      remedy: `check the disk and the kernel log (\`dmesg\`)${diskWaitingMs < diskLostMs ? '' : ', or move the replica to another disk (see `grove member move --help`)'}`,
     };
   } else if (recent.slowSyncs >= slowSyncsMin && recent.slowSyncs > slowShare * recent.syncs) {
     yield {

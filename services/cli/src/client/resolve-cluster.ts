@@ -1,0 +1,66 @@
+import { connect } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { status } from '@grove/client';
+import { CliError } from '../errors/cli-error';
+import type { Context } from './context';
+
+const STATUS_TIMEOUT_MS = 1_000;
+/** Time to wait for the remaining endpoints after the first one has responded. */
+const STRAGGLER_MS = 250;
+/** A loopback connection is accepted or refused at once. This limit applies only if a firewall drops it. */
+const LOOPBACK_TIMEOUT_MS = 250;
+
+/**
+ * Decides which cluster a command talks to, before the command sends anything else. The returned context carries the cluster's ID if it is
+ * known, so that a replica of another cluster refuses every later call.
+ */
+export async function resolveCluster(given: Context): Promise<Context> {
+  const context = { ...given, endpoints: await chooseEndpoints(given) };
+  return context.endpoints.length === 1 && context.connection.clusterId === undefined ? context : pinCluster(context);
+}
+
+/** Returns the fallback endpoint if there is one and it is the only endpoint that accepts connections. */
+export async function chooseEndpoints({
+  endpoints,
+  fallbackEndpoint,
+}: Pick<Context, 'endpoints' | 'fallbackEndpoint'>): Promise<readonly string[]> {
+  if (fallbackEndpoint === null) return endpoints;
+  for (const endpoint of endpoints) if (await isListening(endpoint)) return endpoints;
+  return (await isListening(fallbackEndpoint)) ? [fallbackEndpoint] : endpoints;
+}
+
+function isListening(endpoint: string): Promise<boolean> {
+  const colon = endpoint.lastIndexOf(':');
+  const socket = connect({ host: endpoint.slice(0, colon), port: Number(endpoint.slice(colon + 1)), timeout: LOOPBACK_TIMEOUT_MS });
+  return new Promise<boolean>((resolve) => {
+    socket.once('connect', () => resolve(true));
+    socket.once('timeout', () => resolve(false));
+    socket.on('error', () => resolve(false));
+  }).finally(() => socket.destroy());
+}
+
+/** Reads the endpoints' cluster IDs, and throws if they differ from each other or from --cluster-id. Endpoints without an ID are accepted. */
+export async function pinCluster(context: Context): Promise<Context> {
+  const { clusterId: pinned, ...connection } = context.connection;
+  const ids = new Map<string, string>();
+  const asked = context.endpoints.map(async (endpoint) => {
+    const { clusterId } = await status(endpoint, { timeoutMs: Math.min(STATUS_TIMEOUT_MS, context.timeoutMs), ...connection });
+    if (clusterId !== undefined) ids.set(endpoint, clusterId);
+  });
+  await Promise.race([Promise.allSettled(asked), Promise.any(asked).then(() => sleep(STRAGGLER_MS, undefined, { ref: false }))]).catch(
+    () => undefined,
+  );
+  const found = context.endpoints.flatMap((endpoint) => {
+    const id = ids.get(endpoint);
+    return id === undefined ? [] : [{ id, text: `${endpoint} belongs to cluster ${id}` }];
+  });
+  const clusterId = pinned ?? found[0]?.id;
+  const foreign = found.filter(({ id }) => id !== clusterId);
+  if (foreign.length === 0) return clusterId === undefined ? context : { ...context, connection: { ...connection, clusterId } };
+  const list = (pinned === undefined ? found : foreign).map(({ text }) => text).join(', ');
+  throw new CliError(
+    pinned === undefined
+      ? `WRONGCLUSTER: the endpoints belong to different clusters: ${list}. List the replicas of one cluster in --endpoints (GROVE_ENDPOINTS)`
+      : `WRONGCLUSTER: ${list}, not to ${pinned}. Correct --endpoints (GROVE_ENDPOINTS) or --cluster-id (GROVE_CLUSTER_ID)`,
+  );
+}

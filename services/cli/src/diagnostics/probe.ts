@@ -1,0 +1,71 @@
+import { ErrorCode, GroveError, RelayError } from '@grove/client';
+import type { MembershipOptions, ReplicaCalls } from '@grove/client';
+import type { ProbedReplica, ProbeFailure } from '@grove/diagnosis';
+import type { Context } from '../client/context';
+import { formatError } from '../errors/cli-error';
+
+/** Response timeout per replica. */
+export const PROBE_TIMEOUT_MS = 2_000;
+/** Time within which a healthy replica responds. After this time, the CLI also tries the next way to reach the replica. */
+export const TYPICAL_RESPONSE_MS = 300;
+
+/** What a probe asks for. `status` needs no credentials. */
+export type Question = 'status' | 'examine';
+
+export interface Probe extends ProbedReplica {
+  /** The error that `silence` describes, or null. */
+  readonly error: unknown;
+}
+
+/** Returns the options for a diagnostic request to one replica. */
+export function probeOptions({ auth, connection, timeoutMs }: Context): MembershipOptions {
+  return { timeoutMs: Math.min(PROBE_TIMEOUT_MS, timeoutMs), auth, ...connection };
+}
+
+/** Like `probeOptions`, without credentials. */
+export function anonymousOptions(context: Context): MembershipOptions {
+  return { ...probeOptions(context), auth: [] };
+}
+
+/** Asks one replica. If the replica declines to be examined, asks for its status instead. Never rejects. */
+export async function probe(
+  context: Context,
+  question: Question,
+  calls: ReplicaCalls,
+  target: Pick<ProbedReplica, 'endpoint' | 'replica' | 'via'>,
+): Promise<Probe> {
+  const blank = { ...target, examination: null, silence: null, clockAheadMs: null, error: null };
+  const sentMs = Date.now();
+  try {
+    if (question === 'status') {
+      const status = await calls.status(anonymousOptions(context));
+      return { ...blank, replica: status.replica, status };
+    }
+    const examination = await calls.examine(probeOptions(context));
+    const { status, clockMs } = examination;
+    return {
+      ...blank,
+      replica: status.replica,
+      status,
+      examination,
+      clockAheadMs: { least: clockMs - Date.now(), most: clockMs - sentMs },
+    };
+  } catch (error) {
+    const silence = probeFailureOf(context, error);
+    const isReachable = question === 'examine' && silence.kind !== 'down' && silence.kind !== 'hangs';
+    const status = isReachable ? await calls.status(anonymousOptions(context)).catch(() => null) : null;
+    return { ...blank, replica: status?.replica ?? target.replica, status, silence, error };
+  }
+}
+
+export function probeFailureOf(context: Context, error: unknown): ProbeFailure {
+  const code = error instanceof GroveError ? error.code : 0;
+  const reason = error instanceof GroveError ? error.message.replace(/^[A-Z]+: /, '') : formatError(error);
+  if (code === ErrorCode.OPERATIONTIMEOUT) {
+    const seconds = Math.min(PROBE_TIMEOUT_MS, context.timeoutMs) / 1_000;
+    return { kind: 'hangs', reason: error instanceof RelayError ? reason : `no response within ${seconds} s` };
+  }
+  if (code === ErrorCode.NOAUTH || code === ErrorCode.AUTHFAILED) return { kind: 'refuses', reason };
+  if (code === ErrorCode.UNIMPLEMENTED) return { kind: error instanceof RelayError ? 'unrelayed' : 'old', reason };
+  return { kind: 'down', reason };
+}

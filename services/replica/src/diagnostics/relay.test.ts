@@ -1,0 +1,86 @@
+import type { Caller } from '@grove/engine';
+import { ErrorCode, decodeRelayResponse, encodeRelayRequest, errorName, type RelayedMethod } from '@grove/wire';
+import type { UnaryHandler } from '../grpc/unary-method';
+import { CALLS_PER_MEMBER_MAX, Relay, type RelayDeps } from './relay';
+
+const members = [1, 2, 3].map((id) => ({ id, incarnation: `own-${id}`, peerAddress: `h${id}:7420` }));
+const caller: Caller = {
+  identities: ['ip:192.0.2.1', 'x509:CN=admin', 'super:'],
+  address: '192.0.2.1:5',
+  authorization: { scheme: 'bearer', credential: Buffer.from('token') },
+};
+
+/** Replica 1 relays to replica 2, which records its callers. Replica 3 never responds. */
+function newCluster(both: Partial<RelayDeps> = {}, second: Partial<RelayDeps> = {}) {
+  const served: Caller[] = [];
+  const dialed: string[] = [];
+  const handler: UnaryHandler = (_, reply, from) => {
+    served.push(from);
+    reply.ok(new Uint8Array(0));
+  };
+  const depsOf = (replica: number): RelayDeps => ({
+    replica,
+    cluster: 'grove',
+    hasClientTls: true,
+    hasPeerTls: true,
+    handlers: { Status: handler, Examine: handler, ListSessions: handler, ListTraffic: handler, TransferLeadership: handler },
+    incarnation: () => `own-${replica}`,
+    members: () => members,
+    callPeer: (address, request, _, done) => {
+      dialed.push(address);
+      if (address === 'h2:7420')
+        setImmediate(() => member.fromPeer(Buffer.from(request), done, (reason) => done({ kind: 'unreachable', reason })));
+    },
+    ...both,
+  });
+  const member: Relay = new Relay({ ...depsOf(2), ...second });
+  const entry = new Relay(depsOf(1));
+  const ask = (replica: number, method: RelayedMethod = 'Examine'): Promise<string> =>
+    new Promise((resolve) => {
+      const ok = (bytes: Uint8Array): void => {
+        const response = decodeRelayResponse(bytes);
+        resolve(response !== null && 'failure' in response ? response.failure.kind : 'answered');
+      };
+      const reply = { ok, failed: ({ code }: { code: number }) => resolve(errorName(code)), malformed: jest.fn(), parts: jest.fn() };
+      entry.fromClient(Buffer.from(encodeRelayRequest({ replica, method, request: new Uint8Array(0) })), reply, caller);
+    });
+  return { ask, served, dialed };
+}
+
+test.each([
+  [true, ['ip:192.0.2.1', 'x509:CN=admin']],
+  [false, []],
+])("with TLS %s, the member receives the caller's credential and the connection identities %j", async (hasTls, identities) => {
+  const { ask, served } = newCluster({ hasClientTls: hasTls, hasPeerTls: hasTls });
+  expect(await ask(2)).toBe('answered');
+  expect(served).toMatchObject([{ identities, address: caller.address, authorization: { scheme: 'bearer' } }]);
+});
+
+test('only an anonymous status request moves from a client port with TLS to a peer port without it', async () => {
+  const { ask, served, dialed } = newCluster({ hasPeerTls: false });
+  expect([await ask(2), await ask(2, 'TransferLeadership'), dialed]).toEqual(['unsupported', 'unsupported', []]);
+  expect([await ask(2, 'Status'), served]).toEqual(['answered', [{ identities: [] }]]);
+});
+
+test('dials only other members', async () => {
+  const { ask, dialed } = newCluster();
+  expect([await ask(1), await ask(0), await ask(4), dialed]).toEqual(['answered', 'BADARGUMENTS', 'BADARGUMENTS', []]);
+});
+
+const foreign = members.map((member) => ({ ...member, incarnation: `foreign-${member.id}` }));
+
+test.each<[string, Partial<RelayDeps>, string]>([
+  ['a replica of another cluster with the same name', { incarnation: () => 'foreign-2', members: () => foreign }, 'unreachable'],
+  ['a replica with another cluster name', { cluster: 'other' }, 'unreachable'],
+  ['another member', { replica: 3 }, 'unreachable'],
+  ['the member with an empty data directory', { incarnation: () => 'new', members: () => [] }, 'answered'],
+])("if %s listens at a member's peer address", async (_, second, expected) => {
+  expect(await newCluster({}, second).ask(2)).toBe(expected);
+});
+
+test('limits the calls to a hung member, and keeps serving the others', async () => {
+  const { ask } = newCluster();
+  for (let call = 0; call < CALLS_PER_MEMBER_MAX; call += 1) void ask(3);
+  expect(await ask(3)).toBe(errorName(ErrorCode.THROTTLEDOP));
+  for (let call = 0; call <= CALLS_PER_MEMBER_MAX; call += 1) expect(await ask(2)).toBe('answered');
+});

@@ -1,0 +1,365 @@
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer, type AddressInfo, type Socket } from 'node:net';
+import { join } from 'node:path';
+import { connect, status } from '@grove/client';
+import type { Command } from 'commander';
+import { describeProgram, run } from '../../../services/cli/src/program';
+import { GroveCluster } from '../../cluster/grove-cluster';
+import { startMisaddressed } from '../../cluster/misaddressed-cluster';
+import { freePorts } from '../../cluster/ports';
+import { newDataDirectory } from '../../cluster/repository';
+import { superuser } from '../../cluster/superuser';
+import { until } from '../../cluster/until';
+import { withCluster } from '../../cluster/with-cluster';
+import { ReleasedFile, releasedProgram } from '../../compat/release';
+
+// eslint-disable-next-line @typescript-eslint/no-require-imports -- what only the replica's tests use is not built
+const { TestAuthority } = require('../../../services/replica/src/testing/certificates.testkit') as {
+  TestAuthority: new (subject: string) => {
+    readonly cert: Buffer;
+    issue(subject: string): { readonly cert: Buffer; readonly key: Buffer };
+  };
+};
+
+const WAIT_MS = 30_000;
+const MINUTES = 60_000;
+const SUPER = { GROVE_AUTH: 'digest:super:secret' };
+/** Findings that depend on the load of the test machine, or on its lack of TLS, and not on reachability. */
+const RELEVANT =
+  /^(no-leader|no-spare|nobody-answers|replica-down|replica-hangs|not-reached|not-examined|cut-off|endpoint-dead|superuser-differs)$/;
+
+interface Ran {
+  readonly code: number;
+  readonly out: string;
+  readonly err: string;
+}
+
+interface Finding {
+  readonly name: string;
+  readonly replicas: readonly number[];
+  readonly remedy: string;
+}
+
+async function grove(endpoint: string, line: string, environment: Readonly<Record<string, string>> = SUPER): Promise<Ran> {
+  let out = '';
+  let err = '';
+  const code = await run(
+    line.split(' '),
+    { GROVE_ENDPOINTS: endpoint, ...environment },
+    {
+      out: (text) => (out += typeof text === 'string' ? text : Buffer.from(text).toString('utf8')),
+      note: (text) => (err += `${text}\n`),
+      progress: () => undefined,
+      isInteractive: false,
+      readStdin: () => Promise.resolve(new Uint8Array(0)),
+      interrupted: new Promise(() => undefined),
+    },
+  );
+  return { code, out, err };
+}
+
+/** Repeats `grove check` until it reports the expected findings, and returns their remedies. */
+function untilFound(endpoint: string, expected: readonly string[], environment = SUPER as Record<string, string>): Promise<string> {
+  return until(`grove check finds [${expected.join(', ')}]`, WAIT_MS, async () => {
+    const { out, err } = await grove(endpoint, 'check --json', environment);
+    if (out === '') throw new Error(err);
+    const findings = (JSON.parse(out) as { readonly findings: readonly Finding[] }).findings.filter(({ name }) => RELEVANT.test(name));
+    expect(findings.map(({ name, replicas }) => [name, ...replicas].join(' ')).sort()).toEqual([...expected].sort());
+    return `remedies: ${findings.map(({ remedy }) => remedy).join('\n')}`;
+  });
+}
+
+function commandsOf(command: Command, prefix = ''): string[] {
+  return command.commands.flatMap((each) => [
+    ...(each.commands.length === 0 || each.name() === 'leader' ? [prefix + each.name()] : []),
+    ...commandsOf(each, `${prefix}${each.name()} `),
+  ]);
+}
+
+const clusterIdOf = (cluster: GroveCluster, id = 1): Promise<string> =>
+  until('the replica has a cluster ID', WAIT_MS, async () => (await status(cluster.endpoint(id))).clusterId);
+
+describe('a cluster whose advertised addresses lead to another cluster', () => {
+  let other: GroveCluster;
+  let own: GroveCluster;
+  let ownId = '';
+
+  beforeAll(async () => {
+    other = await GroveCluster.start({ name: 'reach-other', flags: superuser.flags });
+    own = await startMisaddressed({ name: 'reach-own', flags: superuser.flags }, (id) => other.endpoint(id));
+    await clusterIdOf(other);
+    for (const id of own.ids) ownId = await clusterIdOf(own, id);
+    mkdirSync(join(own.directory, 'files'));
+    writeFileSync(join(own.directory, 'files', 'a'), 'a');
+    writeFileSync(join(own.directory, 'multi.json'), '[{"op":"create","path":"/m"}]');
+    writeFileSync(join(own.directory, 'policy.json'), '{"anonymous":true,"roles":[{"name":"admin","members":["user:alice"]}],"rules":[]}');
+  }, 2 * MINUTES);
+  afterAll(() => Promise.all([own.close(), other.close()]), MINUTES);
+
+  /** Every command that contacts a cluster, in an order in which each succeeds: name, arguments and expected output. */
+  const commands: readonly (readonly [string, string, RegExp?])[] = [
+    ['status', '', /^(?:.*\n){4}$/],
+    ['check', '', /3 of 3 replicas are up/],
+    ['leader', '', /^replica \d is the leader/],
+    ['leader transfer', '', /is now the leader/],
+    ['create', '/a x'],
+    ['set', '/a y'],
+    ['get', '/a', /^y/],
+    ['stat', '/a'],
+    ['exists', '/a'],
+    ['ls', '/'],
+    ['sync', '/'],
+    ['getAllChildrenNumber', '/'],
+    ['getEphemerals', ''],
+    ['multi', 'DIR/multi.json'],
+    ['watch', '/a -n 1'],
+    ['getAcl', '/a'],
+    ['setAcl', '/a world:anyone:cdrwa'],
+    ['whoami', ''],
+    ['quota set', '/a --count 10'],
+    ['quota list', ''],
+    ['quota del', '/a'],
+    ['lock', '/lock -- true'],
+    ['elect', '/election -- true'],
+    ['holders', '/lock'],
+    ['import', 'DIR/files /files'],
+    ['export', '/files DIR/exported'],
+    ['snapshot save', 'DIR/backup'],
+    ['delete', '/a'],
+    ['deleteall', '/files'],
+    ['snapshot restore', 'DIR/backup /files'],
+    ['sessions', '', /^SESSION_ID +127\.0\.0\.1:\d+ +THIRD /m],
+    ['top', '-n 100', /^127\.0\.0\.1\S* +THIRD /m],
+    ['session close', 'SESSION_ID'],
+    ['member list', ''],
+    ['member add', '4=SPARE --observer'],
+    ['member move', '4=SPARE'],
+    ['member promote', '4 --dry-run'],
+    ['member remove', '4'],
+    ['member demote', 'THIRD --dry-run'],
+    ['member raise', ''],
+    ['access init', 'alice'],
+    ['access show', ''],
+    ['access user add', 'bob'],
+    ['access user password', 'bob'],
+    ['access role add', 'readers user:bob'],
+    ['access grant', '/m role:readers read'],
+    ['access deny', '/m user:bob'],
+    ['access revoke', '/m role:readers'],
+    ['access role remove', 'readers'],
+    ['access close', ''],
+    ['access anonymous', 'on'],
+    ['access apply', 'DIR/policy.json'],
+    ['access user remove', 'bob'],
+    ['access remove', '--force'],
+  ];
+
+  function lineOf(name: string, args: string, values: Readonly<Record<string, string | number>>): string {
+    const filled = Object.entries({ DIR: own.directory, ...values }).reduce((text, [key, value]) => text.replace(key, String(value)), args);
+    return `${name} ${filled}`.trim();
+  }
+
+  test('the table has every command', () => {
+    const local = ['start', 'shell', 'completion', 'complete', 'snapshot inspect', 'snapshot verify'];
+    expect([...commands.map(([name]) => name), 'console', ...local].sort()).toEqual(commandsOf(describeProgram()).sort());
+  });
+
+  test.each([
+    ['endpoints of two clusters', () => `${own.endpoint(1)},${other.endpoint(1)}`, () => ({})],
+    ['an endpoint that contradicts GROVE_CLUSTER_ID', () => other.endpoint(1), () => ({ GROVE_CLUSTER_ID: ownId })],
+  ])(
+    'every command refuses %s',
+    async (_, endpoints, environment) => {
+      for (const [name, args] of [...commands, ['console', '--port 0']]) {
+        const line = lineOf(name, args, { SESSION_ID: 1, THIRD: 3 });
+        const result = await grove(endpoints(), line, { ...SUPER, ...environment() });
+        expect({ line, ...result }).toEqual({ line, code: 1, out: '', err: expect.stringContaining('WRONGCLUSTER') as string });
+      }
+    },
+    2 * MINUTES,
+  );
+
+  test(
+    'every command works through one follower, and none touches the other cluster',
+    async () => {
+      const before = await other.status(await other.leader());
+      const [sparePeer, spareClient] = await freePorts(2);
+      const leader = await own.leader();
+      const [entry = 0, third = 0] = own.ids.filter((id) => id !== leader);
+      const client = await connect({ endpoints: [own.endpoint(third)] });
+      await client.exists('/');
+      const values = { SESSION_ID: client.sessionId, THIRD: third, SPARE: `127.0.0.1:${sparePeer}/127.0.0.1:${spareClient}` };
+      const failures: unknown[] = [];
+      for (const [name, args, output = /^/] of commands) {
+        const line = lineOf(name, args, values);
+        const writer = name === 'watch' ? setInterval(() => void client.setData('/a', 'z').catch(() => undefined), 100) : undefined;
+        const result = await grove(own.endpoint(entry), line, { ...SUPER, GROVE_CLUSTER_ID: ownId });
+        clearInterval(writer);
+        const expected = new RegExp(
+          output.source.replace('SESSION_ID', String(values.SESSION_ID)).replace('THIRD', String(third)),
+          output.flags,
+        );
+        if (result.code !== 0 || !expected.test(result.out)) failures.push({ line, ...result });
+      }
+      await client.close();
+      expect(failures).toEqual([]);
+      expect((await grove(own.endpoint(entry), 'status')).out.split(ownId)).toHaveLength(4);
+      expect((await grove(own.endpoint(entry), lineOf('snapshot inspect', 'DIR/backup', {}))).out).toContain(ownId);
+      const { term, appliedIndex } = before;
+      expect(await other.status(before.replica)).toMatchObject({ role: 'leader', term, appliedIndex });
+    },
+    3 * MINUTES,
+  );
+
+  test(
+    'a relayed request needs the same permission as a direct one',
+    async () => {
+      const entry = own.endpoint(await own.follower());
+      expect(await grove(entry, 'leader', {})).toMatchObject({ code: 0 });
+      expect(await grove(entry, 'leader transfer', {})).toMatchObject({ code: 1, err: expect.stringContaining('NOAUTH') as string });
+      expect(await grove(entry, 'sessions', { GROVE_AUTH: 'digest:super:wrong' })).toMatchObject({ code: 1, out: '' });
+    },
+    MINUTES,
+  );
+
+  test(
+    'hung and stopped members are reported, without advice to replace them or to recover',
+    async () => {
+      const leader = await own.leader();
+      const [entry = 0, third = 0] = own.ids.filter((id) => id !== leader);
+      own.pause(third);
+      await untilFound(own.endpoint(entry), [`replica-hangs ${third}`, 'no-spare']);
+      await own.kill(third);
+      expect(await untilFound(own.endpoint(entry), [`replica-down ${third}`, 'no-spare'])).not.toContain('member move');
+      expect(await grove(own.endpoint(entry), 'status')).toMatchObject({ code: 0, err: expect.stringContaining('ECONNREFUSED') as string });
+      await own.kill(leader);
+      expect(await untilFound(own.endpoint(entry), ['no-leader', `replica-down ${third}`, `replica-down ${leader}`])).not.toContain(
+        'recover',
+      );
+    },
+    2 * MINUTES,
+  );
+});
+
+test(
+  'replicas that cannot relay and have no cluster ID are reached at their advertised addresses only if those are their own',
+  async () => {
+    const program = releasedProgram('1326590', ReleasedFile.replica);
+    await withCluster({ name: 'reach-old-other', program }, async (other) => {
+      await untilFound(other.endpoint(await other.follower()), []);
+      expect(await grove(other.endpoint(await other.follower()), 'leader transfer')).toMatchObject({ code: 0 });
+      const own = await startMisaddressed({ name: 'reach-old-own', program }, (id) => other.endpoint(id));
+      try {
+        const entry = await own.follower();
+        // Make the other cluster's leader one of the replicas that the CLI has to find through an advertised address.
+        const bait = await own.leader();
+        expect(await grove(other.endpoint(1), `leader transfer ${bait}`)).toMatchObject({ code: 0 });
+        const { term } = await other.status(bait);
+        expect(await grove(own.endpoint(entry), 'leader transfer')).toMatchObject({ code: 1, out: '' });
+        expect(await other.status(bait)).toMatchObject({ role: 'leader', term });
+        await untilFound(
+          own.endpoint(entry),
+          own.ids.filter((id) => id !== entry).map((id) => `not-reached ${id}`),
+        );
+      } finally {
+        await own.close();
+      }
+    });
+  },
+  3 * MINUTES,
+);
+
+test(
+  'grove check does not advise recovery while a cluster is bootstrapping',
+  async () => {
+    const cluster = await GroveCluster.make({ name: 'reach-bootstrap' });
+    try {
+      cluster.startReplica(1);
+      const remedies = await untilFound(cluster.endpoint(1), ['no-leader']);
+      expect(remedies).toContain('--members');
+      const { err } = await grove(cluster.endpoint(1), '--timeout 1 ls /');
+      expect(err).toContain('waiting to bootstrap');
+      expect(remedies + err).not.toMatch(/recover|member move/);
+    } finally {
+      await cluster.close();
+    }
+  },
+  MINUTES,
+);
+
+test(
+  'the environment variables of a pod configure TLS and credentials, and a client certificate counts in relayed requests',
+  async () => {
+    const directory = newDataDirectory('reach-tls');
+    const authority = new TestAuthority('CN=Root');
+    const file = (name: string, content: Buffer): string => {
+      writeFileSync(join(directory, name), content);
+      return join(directory, name);
+    };
+    const [server, admin] = [authority.issue('CN=server'), authority.issue('CN=admin')];
+    const [ca, cert, key] = [file('ca.crt', authority.cert), file('server.crt', server.cert), file('server.key', server.key)];
+    const tls = ['client', 'peer'].flatMap((port) =>
+      Object.entries({ ca, cert, key }).map(([name, path]) => [`${port}-tls-${name}`, path]),
+    );
+    const flags = { ...(Object.fromEntries(tls) as Record<string, string>), ...superuser.flags, 'superuser-x509': 'CN=admin' };
+    const unused = await freePorts(3);
+    const cluster = await startMisaddressed({ name: 'reach-tls', flags, directory }, (id) => `127.0.0.1:${unused[id - 1]}`);
+    try {
+      const endpoint = cluster.endpoint(await cluster.follower());
+      const trust = { GROVE_TLS_CA: ca, GROVE_TLS_SERVER_NAME: 'localhost' };
+      const certificate = { GROVE_TLS_CERT: file('admin.crt', admin.cert), GROVE_TLS_KEY: file('admin.key', admin.key) };
+      await untilFound(endpoint, [], { ...trust, ...SUPER });
+      await untilFound(endpoint, [], { ...trust, ...certificate });
+      expect(await grove(endpoint, 'leader transfer', trust)).toMatchObject({ code: 1, err: expect.stringContaining('NOAUTH') as string });
+      expect(await grove(endpoint, 'status', { ...trust, GROVE_TLS_SERVER_NAME: 'other.invalid' })).toMatchObject({ code: 1 });
+    } finally {
+      await cluster.close();
+      rmSync(directory, { recursive: true });
+    }
+  },
+  2 * MINUTES,
+);
+
+test(
+  '--timeout ends every command whose token the replica cannot check',
+  async () => {
+    const sockets: Socket[] = [];
+    const silentIssuer = createServer((socket) => sockets.push(socket.on('error', () => undefined)));
+    await new Promise<void>((resolve) => silentIssuer.listen(0, '127.0.0.1', resolve));
+    const issuer = `https://127.0.0.1:${(silentIssuer.address() as AddressInfo).port}`;
+    const claims = { iss: issuer, aud: 'grove', sub: 'alice', exp: Math.floor(Date.now() / 1_000) + 3_600 };
+    const parts = [{ alg: 'RS256', kid: 'one' }, claims, 'signature'].map((part) =>
+      Buffer.from(JSON.stringify(part)).toString('base64url'),
+    );
+    const flags = { ...superuser.flags, 'token-issuer': issuer, 'token-audience': 'grove' };
+    try {
+      await withCluster({ name: 'reach-token', replicas: 1, flags }, async (cluster) => {
+        const lines = [
+          'ls /',
+          'watch /',
+          'lock /l -- true',
+          'holders /l',
+          'check',
+          'top',
+          'sessions',
+          'session close 1',
+          'leader transfer',
+        ];
+        lines.push('member raise', 'access show', `snapshot save ${cluster.directory}/backup`, `export / ${cluster.directory}/exported`);
+        const results = await Promise.all(
+          lines.map(async (line) => {
+            const startMs = performance.now();
+            const { code } = await grove(cluster.endpoint(1), `--timeout 1 ${line}`, { GROVE_AUTH: `bearer:${parts.join('.')}` });
+            return { line, code, seconds: (performance.now() - startMs) / 1_000 };
+          }),
+        );
+        // The replica itself gives up on the issuer after 5 s.
+        expect(results.filter(({ code, seconds }) => code !== 1 || seconds >= 5)).toEqual([]);
+      });
+    } finally {
+      for (const socket of sockets) socket.destroy();
+      silentIssuer.close();
+    }
+  },
+  MINUTES,
+);
