@@ -303,7 +303,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, job: grove, instance: grove-0, certificate: peer }
             exp_annotations:
-              summary: The peer certificate of grove-0 has expired or expires within a day.
+              summary: The peer certificate of grove-0 has expired or is about to expire.
               description: After expiry, existing connections keep working but new ones fail. Renew the certificate files, which needs no restart. Do not restart a replica first, or it will be unable to reach the leader.
       - eval_time: 18m
         alertname: GroveCertificateExpires
@@ -314,3 +314,29 @@ tests:
             exp_annotations:
               summary: The client certificate of grove-0 expires in 20d 23h 40m 0s.
               description: Renew the certificate files; the replica reloads them within seconds. If they are already renewed, check the replica's log for a reload error.
+  - name: a one-day certificate that is not renewed
+    interval: 5m
+    input_series:
+      - series: grove_certificate_expiry_timestamp_seconds{job="grove", instance="grove-0", certificate="peer"}
+        values: 86400x288
+      - series: grove_certificate_lifetime_seconds{job="grove", instance="grove-0", certificate="peer"}
+        values: 86400x288
+    alert_rule_test:
+      - eval_time: 17h
+        alertname: GroveCertificateExpires
+      - eval_time: 19h
+        alertname: GroveCertificateExpires
+        exp_alerts:
+          - exp_labels: { severity: warning, job: grove, instance: grove-0, certificate: peer }
+            exp_annotations:
+              summary: The peer certificate of grove-0 expires in 5h 0m 0s.
+              description: Renew the certificate files; the replica reloads them within seconds. If they are already renewed, check the replica's log for a reload error.
+      - eval_time: 21h
+        alertname: GroveCertificateExpired
+      - eval_time: 22h
+        alertname: GroveCertificateExpired
+        exp_alerts:
+          - exp_labels: { severity: critical, job: grove, instance: grove-0, certificate: peer }
+            exp_annotations:
+              summary: The peer certificate of grove-0 has expired or is about to expire.
+              description: After expiry, existing connections keep working but new ones fail. Renew the certificate files, which needs no restart. Do not restart a replica first, or it will be unable to reach the leader.

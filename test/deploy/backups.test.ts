@@ -21,7 +21,7 @@ it.each(['backup.yaml', 'recover.yaml'])('%s is valid', (file) => {
 });
 
 describe('the nightly backup', () => {
-  const [cronJob, claim] = readManifestsOf('backup.yaml').map(({ object }) => object as unknown) as [ICronJob, IPersistentVolumeClaim];
+  const [claim, cronJob] = readManifestsOf('backup.yaml').map(({ object }) => object as unknown) as [IPersistentVolumeClaim, ICronJob];
   const jobPod = cronJob.spec?.jobTemplate.spec?.template.spec;
   const [container] = jobPod?.containers ?? [];
 

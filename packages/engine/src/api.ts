@@ -250,6 +250,8 @@ export interface DiagnosisApi {
   quotas(): readonly QuotaUse[];
   /** Returns the highest watch count of any session on this replica. */
   mostWatches(): number;
+  /** Returns true if no access policy keeps anonymous clients from creating znodes under the root. False until the state is loaded. */
+  allowsAnonymousWrites(): boolean;
 }
 
 /** The API that services/replica and the simulator use. Implemented by `Engine`. */

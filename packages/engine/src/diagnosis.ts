@@ -83,6 +83,11 @@ export class Diagnosis implements DiagnosisApi {
     return tree === undefined ? [] : allQuotas(tree);
   }
 
+  allowsAnonymousWrites(): boolean {
+    const callers = this.live()?.tree().callers;
+    return callers !== undefined && (callers.policy?.allowsAnonymousWrites() ?? true);
+  }
+
   mostWatches(): number {
     const live = this.live();
     let most = 0;

@@ -76,6 +76,8 @@ export interface PolicyView {
   /** zxid of the last policy change. */
   readonly zxid: number;
   readonly users: ReadonlyMap<string, AccessUser>;
+  /** Returns true if the policy lets anonymous callers create znodes under the root. */
+  allowsAnonymousWrites(): boolean;
 }
 
 /** Evaluates callers against the current access policy. */

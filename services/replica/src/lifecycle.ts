@@ -27,6 +27,7 @@ import type { PeerHello } from './peers/peer-protocol';
 import { PeerServer } from './peers/peer-server';
 import { GrpcPeerTransport } from './peers/peer-transport';
 import { CertificateManager } from './process/certificates';
+import { exposuresOf, type Exposure } from './process/exposure';
 import { SystemClock } from './process/clock';
 import { onContainedFault } from './process/fault-scope';
 import { HttpEndpoints } from './process/http';
@@ -115,6 +116,7 @@ export class Replica {
   private readonly reconciler: MembershipReconciler | null;
   /** Null until the replica is running. */
   private quorumGuard: QuorumGuard | null = null;
+  private readonly loggedExposures = new Set<Exposure['name']>();
   private isStopRequested = false;
   private stage: Stage = 'starting';
   private readinessTimer: NodeJS.Timeout | null = null;
@@ -258,6 +260,8 @@ export class Replica {
     this.releaseHeldConnections(this.whyNotReady() === null, 0);
     const tls = { clientTls: configuration.client.tls !== null, peerTls: configuration.peer.tls !== null };
     logger.log('info', 'listening', { host: listenHost, clientPort, peerPort, httpPort, zooKeeperPort, ...tls });
+    // The access policy is known only after the replica has caught up.
+    this.logExposures(false);
     return { clientPort, peerPort, httpPort, zooKeeperPort };
   }
 
@@ -416,6 +420,15 @@ export class Replica {
     this.clientServer?.setServing(serving);
     if (serving) this.deps.onReady?.();
     this.logger.log(serving ? 'info' : 'warn', serving ? 'ready' : 'not ready', reason === null ? {} : { reason });
+    if (serving) this.logExposures(this.engine?.diagnosis.allowsAnonymousWrites() ?? false);
+  }
+
+  /** Logs each kind of exposure once. */
+  private logExposures(allowsAnonymousWrites: boolean): void {
+    for (const { name, problem, remedy } of exposuresOf(this.configuration, allowsAnonymousWrites)) {
+      if (!this.loggedExposures.has(name)) this.logger.log('warn', `${problem}. To fix this, ${remedy}`, { finding: name });
+      this.loggedExposures.add(name);
+    }
   }
 
   /**

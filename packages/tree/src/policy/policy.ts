@@ -53,6 +53,11 @@ export class Policy {
     return typeof document === 'string' ? document : (validatePolicy(document) ?? new Policy(document, zxid));
   }
 
+  allowsAnonymousWrites(): boolean {
+    const root = utf8Bytes('/');
+    return this.admitsAnonymous && (this.grantsOf([ANYONE]).at(root, 0, root.length) & Right.create) !== 0;
+  }
+
   /** Returns true if the identity is a member of a role or is named by an allow rule. Being named only in deny rules is not enough. */
   admits(identity: string): boolean {
     return this.rolesOf.has(identity) || this.rulesOf.get(identity)?.some(({ allow }) => allow !== 0) === true;

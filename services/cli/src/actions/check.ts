@@ -67,7 +67,8 @@ function summaryLine(cluster: ClusterOverview, findings: readonly ClusterFinding
   const responding = asked.filter((each) => isResponding(each) && isCounted(each.replica));
   const count = members.length || asked.length;
   const leader = cluster.leader === 0 ? 'there is no leader' : `replica ${cluster.leader} is the leader`;
-  const verdict = findings.length === 0 ? 'healthy: ' : '';
+  // These two findings describe the configuration, which may be deliberate, and not the cluster's health.
+  const verdict = findings.every(({ name }) => name === 'no-tls' || name === 'no-access-control') ? 'healthy: ' : '';
   return `${verdict}${responding.length} of ${count} replicas are up, ${leader}\n`;
 }
 

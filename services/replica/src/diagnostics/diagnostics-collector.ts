@@ -2,6 +2,7 @@ import type { EngineApi } from '@grove/engine';
 import type { CertificateExpiry, Metrics } from '@grove/telemetry';
 import type { Examination } from '@grove/wire';
 import type { Configuration } from '../configuration/configuration';
+import { exposuresOf } from '../process/exposure';
 import { readinessChecks } from '../process/readiness';
 import { statusReport } from '../process/status-report';
 import { evaluateFindings, type HealthInputs } from './findings';
@@ -82,6 +83,7 @@ export class DiagnosticsCollector {
       openFilesMax,
       diskReserveBytes,
       certificates: this.certificates(),
+      exposures: exposuresOf(configuration, engine.diagnosis.allowsAnonymousWrites()),
       quotas: engine.diagnosis.quotas(),
       mostWatches: engine.diagnosis.mostWatches(),
       maxWatchesPerSession,

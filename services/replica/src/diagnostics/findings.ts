@@ -2,7 +2,8 @@ import type { EngineStatus } from '@grove/engine';
 import type { CertificateExpiry } from '@grove/telemetry';
 import { Feature } from '@grove/tree';
 import type { Finding, QuotaUse, Severity } from '@grove/wire';
-import { expiresSoon, timeText } from '../process/certificate-expiry';
+import { expiresImminently, expiresSoon, timeText } from '../process/certificate-expiry';
+import type { Exposure } from '../process/exposure';
 import { sharesOf } from '../process/open-files';
 import type { ReadinessCheck } from '../process/readiness';
 import type { Buckets, RecentCounts } from './recent-counts';
@@ -23,6 +24,7 @@ export interface HealthInputs {
   readonly openFilesMax: number;
   readonly diskReserveBytes: number;
   readonly certificates: readonly CertificateExpiry[];
+  readonly exposures: readonly Exposure[];
   readonly quotas: readonly QuotaUse[];
   /** The number of watches of the client that has the most watches. */
   readonly mostWatches: number;
@@ -45,7 +47,6 @@ export interface CountsSinceStart {
   readonly writeSeconds: Buckets;
 }
 
-const dayMs = 86_400_000;
 /** Fraction of a limit above which a warning is reported. */
 const warningThreshold = 0.8;
 /** The disk is reported as slow if more than this fraction of the fsyncs were slow, and there were at least `slowSyncsMin` slow fsyncs. */
@@ -74,7 +75,7 @@ type ReplicaFinding = Omit<Finding, 'ofCluster'>;
  */
 export function evaluateFindings(facts: HealthInputs): readonly Finding[] {
   const reportsClusterFindings = facts.status.role === 'leader' || facts.status.leader === 0;
-  const own = [serving, state, disk, processor, certificates, clients, memory].flatMap((check) => [...check(facts)]);
+  const own = [serving, state, disk, processor, certificates, exposure, clients, memory].flatMap((check) => [...check(facts)]);
   const ofAll = reportsClusterFindings
     ? [elections, clusterTime, refusedWrites, sessions, quotas].flatMap((check) => [...check(facts)])
     : [];
@@ -192,16 +193,21 @@ function* processor({ loopLateMs }: HealthInputs): Iterable<ReplicaFinding> {
 }
 
 function* certificates({ certificates: ends, nowMs }: HealthInputs): Iterable<ReplicaFinding> {
-  for (const { certificate, endMs } of ends) {
-    if (!expiresSoon(endMs, nowMs)) continue;
+  for (const validity of ends) {
+    if (!expiresSoon(validity, nowMs)) continue;
+    const { certificate, endMs } = validity;
     const refused = certificate === 'client' ? 'new client connections fail' : 'restarted replicas cannot reconnect';
     yield {
-      severity: endMs - nowMs < dayMs ? 'problem' : 'warning',
+      severity: expiresImminently(validity, nowMs) ? 'problem' : 'warning',
       name: 'certificate-ends',
       problem: `the ${certificate} certificate ${endMs <= nowMs ? 'expired' : 'expires'} at ${timeText(endMs)}; after that, ${refused}`,
       remedy: `replace the --${certificate}-tls-cert and --${certificate}-tls-key files; the replica reloads them within seconds, without a restart`,
     };
   }
+}
+
+function exposure({ exposures }: HealthInputs): Iterable<ReplicaFinding> {
+  return exposures.map((each) => ({ severity: 'warning', ...each }));
 }
 
 function* clients(facts: HealthInputs): Iterable<ReplicaFinding> {

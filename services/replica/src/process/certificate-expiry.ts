@@ -3,22 +3,26 @@ import { parseCertificates } from '../configuration/pem';
 import type { Tls } from '../configuration/tls';
 
 const dayMs = 86_400_000;
-/** How long before a certificate expires the replica starts to warn about it. */
-const warningMs = 21 * dayMs;
 /** The maximum value of a Date. */
 const NEVER_MS = 8.64e15;
 
+/** The validity of one certificate. */
+export interface Validity {
+  readonly endMs: number;
+  readonly lifetimeMs: number;
+}
+
 /**
- * Returns the earliest expiry time in the certificate chain. The chain includes the issuing CA if that CA is in the CA bundle, as it is for
- * peer certificates. If the bundle has several certificates of the issuing CA, the one that expires last is used.
+ * Returns the validity of the certificate that expires first in the chain. The chain includes the issuing CA if that CA is in the CA
+ * bundle, as it is for peer certificates. If the bundle has several certificates of the issuing CA, the one that expires last is used.
  */
-export function chainExpiryMs({ cert, ca }: Tls): number {
+export function chainValidity({ cert, ca }: Tls): Validity {
   const chain = parseCertificates(cert);
   const top = chain[chain.length - 1];
   const authorities = ca === null || top === undefined ? [] : parseCertificates(ca).filter((each) => hasSigned(each, top));
-  const ends = chain.map(expiryMs);
-  if (authorities.length > 0) ends.push(Math.max(...authorities.map(expiryMs)));
-  return Math.min(...ends);
+  const byEnd = (one: Validity, other: Validity): number => one.endMs - other.endMs;
+  const authority = authorities.map(validityOf).sort(byEnd).slice(-1);
+  return [...chain.map(validityOf), ...authority].sort(byEnd)[0] ?? { endMs: NEVER_MS, lifetimeMs: NEVER_MS };
 }
 
 function hasSigned(authority: X509Certificate, certificate: X509Certificate): boolean {
@@ -30,9 +34,10 @@ function hasSigned(authority: X509Certificate, certificate: X509Certificate): bo
   }
 }
 
-function expiryMs({ validTo }: X509Certificate): number {
-  const ms = Date.parse(validTo);
-  return Number.isNaN(ms) ? NEVER_MS : ms;
+function validityOf({ validFrom, validTo }: X509Certificate): Validity {
+  const parsedMs = Date.parse(validTo);
+  const endMs = Number.isNaN(parsedMs) ? NEVER_MS : parsedMs;
+  return { endMs, lifetimeMs: endMs - (Date.parse(validFrom) || 0) };
 }
 
 /** Returns the reason why the certificate is not currently valid, or null if it is valid. */
@@ -45,15 +50,24 @@ export function timeText(ms: number): string {
   return `${new Date(ms).toISOString().slice(0, 19)}Z`;
 }
 
-export function expiresSoon(endMs: number, nowMs: number): boolean {
-  return endMs - nowMs < warningMs;
+/**
+ * Returns true if a renewal is overdue. Automatic renewals usually happen when a third of the lifetime remains, so they never trigger this.
+ * The alerts in deploy/prometheus/rules.yaml use the same thresholds as this function and the next.
+ */
+export function expiresSoon({ endMs, lifetimeMs }: Validity, nowMs: number): boolean {
+  return endMs - nowMs < Math.min(21 * dayMs, lifetimeMs / 4);
+}
+
+export function expiresImminently({ endMs, lifetimeMs }: Validity, nowMs: number): boolean {
+  return endMs - nowMs < Math.min(dayMs, lifetimeMs / 10);
 }
 
 /** Formats a certificate's expiry for `/readyz?verbose`. */
-export function formatExpiry(endMs: number, nowMs: number): string {
+export function formatExpiry(validity: Validity, nowMs: number): string {
+  const { endMs } = validity;
   if (endMs <= nowMs) return `warning: expired at ${timeText(endMs)} (${formatDuration(nowMs - endMs)} ago), so new connections fail`;
   const valid = `ok: valid until ${timeText(endMs)} (${formatDuration(endMs - nowMs)})`;
-  return expiresSoon(endMs, nowMs) ? `${valid}, warning: expires in less than 21 days` : valid;
+  return expiresSoon(validity, nowMs) ? `${valid}, warning: expires soon` : valid;
 }
 
 /** Formats a duration in whole days, hours or minutes. */

@@ -1,27 +1,43 @@
 import { createMetrics, declareCertificateExpiry } from '@grove/telemetry';
+import type { Tls } from '../configuration/tls';
 import { TestAuthority } from '../testing/certificates.testkit';
 import { SilentLogger } from '../testing/silent-logger.testkit';
-import { chainExpiryMs } from './certificate-expiry';
+import { chainValidity, expiresImminently, expiresSoon } from './certificate-expiry';
 import { CertificateManager } from './certificates';
 
 const dayMs = 86_400_000;
 const nowMs = Date.UTC(2026, 11, 23, 6);
 const until = (days: number): { from: Date; until: Date } => ({ from: new Date(0), until: new Date(nowMs + days * dayMs) });
 
+const chainExpiryMs = (tls: Tls): number => chainValidity(tls).endMs;
+
 describe('certificate expiry', () => {
   const peers = new TestAuthority('CN=Replicas', until(100));
   const clients = new TestAuthority('CN=Clients', until(3_000));
 
   test.each([
-    [9, 'ok: valid until 2027-01-01T06:00:00Z (9 days), warning: expires in less than 21 days'],
+    [9, 'ok: valid until 2027-01-01T06:00:00Z (9 days), warning: expires soon'],
     [21, 'ok: valid until 2027-01-13T06:00:00Z (21 days)'],
-    [0.25, 'ok: valid until 2026-12-23T12:00:00Z (6 hours), warning: expires in less than 21 days'],
+    [0.25, 'ok: valid until 2026-12-23T12:00:00Z (6 hours), warning: expires soon'],
     [0, 'warning: expired at 2026-12-23T06:00:00Z (0 minutes ago), so new connections fail'],
     [-1.5, 'warning: expired at 2026-12-21T18:00:00Z (1 day ago), so new connections fail'],
   ])('the expiry status is reported with %d days left', (days, expected) => {
     const tls = clients.issue('CN=server', clients.cert, until(days));
     const certificates = new CertificateManager(tls, null, new SilentLogger(), () => nowMs);
     expect(certificates.lines()).toEqual([`[+]client certificate ${expected}`]);
+  });
+
+  test.each([
+    [24, 8, false, false],
+    [24, 5, true, false],
+    [24, 2, true, true],
+    [90 * 24, 22 * 24, false, false],
+    [90 * 24, 20 * 24, true, false],
+    [90 * 24, 23, true, true],
+  ])('a certificate for %d hours with %d hours left: warning %s, critical %s', (lifetime, left, isSoon, isImminent) => {
+    const [from, end] = [left - lifetime, left].map((hours) => new Date(nowMs + hours * 3_600_000)) as [Date, Date];
+    const validity = chainValidity(clients.issue('CN=server', clients.cert, { from, until: end }));
+    expect([expiresSoon(validity, nowMs), expiresImminently(validity, nowMs)]).toEqual([isSoon, isImminent]);
   });
 
   test('a chain expires with its earliest-expiring certificate, and a renewed CA counts with its newest certificate', () => {
@@ -45,6 +61,7 @@ describe('certificate expiry', () => {
       metrics.stop();
       const found = [...text.matchAll(/^grove_certificate_expiry_timestamp_seconds\{certificate="(\w+)"\} (\d+)$/gm)];
       expect(found.map(([, name]) => name)).toEqual(expected);
+      expect(text).toContain(`grove_certificate_lifetime_seconds{certificate="peer"} ${nowMs / 1_000 + 30 * 86_400}`);
       expect(found.at(-1)?.[2]).toBe(String(nowMs / 1_000 + 30 * 86_400));
     }
   });

@@ -45,12 +45,12 @@ export class CertificateManager {
   }
 
   ends(): CertificateExpiry[] {
-    return this.sides.map(({ side, endMs }) => ({ certificate: side, endMs }));
+    return this.sides.map(({ side, validity }) => ({ certificate: side, ...validity }));
   }
 
   /** Returns one line per certificate for `/readyz?verbose`. */
   lines(): string[] {
-    return this.sides.map(({ side, endMs }) => `[+]${side} certificate ${formatExpiry(endMs, this.nowMs())}`);
+    return this.sides.map(({ side, validity }) => `[+]${side} certificate ${formatExpiry(validity, this.nowMs())}`);
   }
 
   /**
@@ -65,15 +65,15 @@ export class CertificateManager {
     this.isPolling = false;
   }
 
-  /** Logs expiry warnings: daily during the last 21 days, immediately on expiry, and hourly after that. */
+  /** Logs expiry warnings: daily once a renewal is overdue, immediately on expiry, and hourly after that. */
   logExpiryWarnings(): void {
     for (const side of this.sides) this.logExpiryWarning(side);
   }
 
   private logExpiryWarning(side: ReloadingTls): void {
     const nowMs = this.nowMs();
-    const { endMs } = side;
-    if (!expiresSoon(endMs, nowMs)) {
+    const { endMs } = side.validity;
+    if (!expiresSoon(side.validity, nowMs)) {
       this.lastWarningMs.delete(side);
       return;
     }
@@ -87,7 +87,7 @@ export class CertificateManager {
     else
       this.logger.log(
         'warn',
-        `the ${side.side} certificate expires in less than 21 days; replace its files (no restart is needed)`,
+        `the ${side.side} certificate expires soon; replace its files (no restart is needed)`,
         fields,
       );
   }

@@ -47,7 +47,7 @@ describe('certificate reloading', () => {
     expect(await tls.poll(Date.now())).toBe(true);
     expect(tls.cert).toEqual(old.cert);
     expect(await tls.poll(Date.now())).toBe(false);
-    expect([tls.cert, tls.key, tls.endMs]).toEqual([young.cert, young.key, inDays(90).getTime()]);
+    expect([tls.cert, tls.key, tls.validity.endMs]).toEqual([young.cert, young.key, inDays(90).getTime()]);
     await settle();
     expect(logger.lines).toEqual([
       {

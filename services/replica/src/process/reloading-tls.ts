@@ -4,7 +4,7 @@ import type { Logger } from '@grove/telemetry';
 import { ConfigurationError } from '../configuration/configuration-error';
 import { parseCertificates, isTruncated, normalizePem } from '../configuration/pem';
 import { validateTls, unreadableFileError, type Tls, type TlsOrigin } from '../configuration/tls';
-import { chainExpiryMs, timeText, whyNotValid } from './certificate-expiry';
+import { chainValidity, timeText, whyNotValid, type Validity } from './certificate-expiry';
 
 /**
  * Interval at which rejected certificate files are validated again. Validation is repeated because a certificate that is not yet valid
@@ -25,8 +25,8 @@ interface Contents {
  * two polls see the same content and validation succeeds. Until then, the old certificates stay in use.
  */
 export class ReloadingTls implements Tls {
-  /** The earliest expiry time in the certificate chain. */
-  endMs: number;
+  /** The validity of the certificate that expires first in the chain. */
+  validity: Validity;
   /** The changed content or read error from the last poll, or null if the files match the certificates in use. */
   private changed: Contents | ConfigurationError | null = null;
   /** The reason last logged for rejecting the files. It is kept so that the same reason is not logged repeatedly. */
@@ -39,7 +39,7 @@ export class ReloadingTls implements Tls {
     private current: Tls,
     private readonly logger: Logger,
   ) {
-    this.endMs = chainExpiryMs(current);
+    this.validity = chainValidity(current);
   }
 
   get cert(): Buffer {
@@ -77,12 +77,12 @@ export class ReloadingTls implements Tls {
       if (found instanceof ConfigurationError) throw found;
       const renewed = this.validate(origin, found, nowMs);
       const changed = (['cert', 'key', 'ca'] as const).filter((each) => !isDeepStrictEqual(found[each], this.current[each]));
-      this.endMs = chainExpiryMs(renewed);
+      this.validity = chainValidity(renewed);
       this.current = renewed;
       this.changed = null;
       this.lastRejection = '';
       const flags = changed.map((each) => `--${origin.name}-${each}`).join(', ');
-      this.logger.log('info', `reloaded the ${this.side} certificates`, { changed: flags, validUntil: timeText(this.endMs) });
+      this.logger.log('info', `reloaded the ${this.side} certificates`, { changed: flags, validUntil: timeText(this.validity.endMs) });
     } catch (error) {
       this.refusedMs = nowMs;
       // Do not log OpenSSL's message, which could quote the file's content.

@@ -207,6 +207,7 @@ export class FakeEngine implements EngineApi {
     caughtUpMembers: () => [],
     quotas: () => [],
     mostWatches: () => 0,
+    allowsAnonymousWrites: () => true,
   };
 
   status(): EngineStatus {

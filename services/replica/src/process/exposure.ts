@@ -1,0 +1,48 @@
+/** Detects a replica that other machines can reach without encryption or access control. */
+import { BlockList, isIP } from 'node:net';
+
+export interface Exposure {
+  readonly name: 'no-tls' | 'no-access-control';
+  readonly problem: string;
+  readonly remedy: string;
+}
+
+/** The settings that determine a replica's exposure. */
+export interface ListenerSettings {
+  readonly listenHost: string;
+  readonly client: { readonly tls: object | null; readonly tlsRequire: boolean };
+  readonly peer: { readonly tls: object | null };
+}
+
+const loopback = new BlockList();
+loopback.addSubnet('127.0.0.0', 8);
+loopback.addAddress('::1', 'ipv6');
+
+function isLoopback(listenHost: string): boolean {
+  const host = listenHost.replace(/^\[(.*)\]$/, '$1');
+  const version = isIP(host);
+  return version === 0 ? host === 'localhost' : loopback.check(host, version === 6 ? 'ipv6' : 'ipv4');
+}
+
+/** @param policyAllowsAnonymousWrites True if the access policy, or its absence, lets anonymous clients create znodes under the root. */
+export function exposuresOf({ listenHost, client, peer }: ListenerSettings, policyAllowsAnonymousWrites: boolean): Exposure[] {
+  if (isLoopback(listenHost)) return [];
+  const exposures: Exposure[] = [];
+  const plain = [...(client.tls === null ? ['client'] : []), ...(peer.tls === null ? ['peer'] : [])];
+  if (plain.length > 0) {
+    const risk = peer.tls === null ? 'read its traffic and act as a replica' : 'read its traffic, including credentials';
+    exposures.push({
+      name: 'no-tls',
+      problem: `the replica listens beyond loopback without ${plain.join(' or ')} TLS, so others on the network can ${risk}`,
+      remedy: `set ${plain.map((side) => `--${side}-tls-cert`).join(' and ')} (with Helm, tls.mode), or keep the cluster on a trusted network`,
+    });
+  }
+  if (policyAllowsAnonymousWrites && !client.tlsRequire) {
+    exposures.push({
+      name: 'no-access-control',
+      problem: 'the replica listens beyond loopback and lets anonymous clients write; only znode ACLs protect the data',
+      remedy: 'create an access policy with `grove access init`, grant each client its paths, then run `grove access close`',
+    });
+  }
+  return exposures;
+}
