@@ -8,6 +8,7 @@ import { History } from './history';
 import { checkAcknowledgedWrites } from './invariants/acknowledged-writes';
 import { AnswerAfterCommit } from './invariants/answer-after-commit';
 import { ClusterTime } from './invariants/cluster-time';
+import { ClusterId } from './invariants/cluster-id';
 import { CommitRule } from './invariants/commit-rule';
 import { CommittedLog } from './invariants/committed-log';
 import { ElectionSafety } from './invariants/election-safety';
@@ -119,6 +120,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
   private readonly commitRule = new CommitRule(this.report);
   private readonly membershipRules = new MembershipRules(this.report, this.logs);
   private readonly digests = new StateDigests(this.report);
+  private readonly clusterId = new ClusterId(this.report);
   private readonly divergence = new SilentDivergence(this.report, () => this.queue.nowMs);
   private readonly answerAfterCommit = new AnswerAfterCommit(this.report, this.logs, () => this.quorum());
   private readonly bounds: MemoryBounds;
@@ -382,6 +384,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
     if (raft?.role === 'leader') this.membershipRules.onLeader(replica.id, raft);
     const engine = replica.process?.engine;
     if (engine !== null && engine !== undefined) this.bounds.onTurn(replica.id, engine);
+    this.clusterId.onState(replica.id, status.featureLevel, status.clusterId);
     if (status.digestZxid > 0 && replica.process !== this.divergence.process)
       this.digests.onApplied(replica.id, status.digestZxid, status.digest);
   }

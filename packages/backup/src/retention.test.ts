@@ -10,12 +10,12 @@ afterEach(() => rmSync(directory, { recursive: true, force: true }));
 const first = Date.UTC(2026, 11, 22, 4, 30);
 
 /** Saves a backup whose file name and header are dated `hour` hours after the test's fixed start time. */
-async function save(hour: number, cluster = 'grove', clusterId = '', zxid = 100 + hour): Promise<string> {
+async function save(hour: number, cluster = 'grove', clusterId = '', zxid = 100 + hour, clusterUuid?: string): Promise<string> {
   const savedMs = first + hour * 3_600_000;
   const header = { cluster, clusterId, zxid, timeMs: savedMs, digest: '', znodes: 5, sessions: 0 };
   const name = backupName(header, savedMs);
   jest.spyOn(Date, 'now').mockReturnValue(savedMs);
-  const more = { featureLevel: 2, earlierClusterIds: [], members: [], version: '0.1.0' };
+  const more = { featureLevel: 2, earlierClusterIds: [], members: [], version: '0.1.0', ...(clusterUuid !== undefined && { clusterUuid }) };
   await writeBackup(join(directory, name), { ...header, ...more }, [Buffer.alloc(100, hour)]);
   jest.restoreAllMocks();
   return name;
@@ -44,6 +44,13 @@ test("keeps the newest backups, unrelated files, other clusters' backups and bac
   expect(deleted).toEqual([second, oldest]);
   expect(damaged).toEqual([expect.stringContaining('mine-20261222T043000Z-1.backup is not a Grove backup')]);
   expect(readdirSync(directory).sort()).toEqual([third, newest, ...others, ...foreign].sort());
+});
+
+test('leaves the backups of a same-named cluster with another ID alone, but counts backups that predate the ID', async () => {
+  const beforeId = await save(0);
+  await save(1, 'grove', '', 101, 'other');
+  await save(2, 'grove', '', 102, 'own');
+  expect((await keepNewest(directory, 1, { ...grove, clusterUuid: 'own' })).deleted).toEqual([beforeId]);
 });
 
 test('does not count corrupted backups, so the last valid one is never deleted', async () => {

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { changeMembers, connect, GroveError, listMembers } from '@grove/client';
+import { changeMembers, connect, GroveError, listMembers, serverInfo } from '@grove/client';
 import { FEATURE_LEVEL_NEWEST } from '@grove/tree';
 import { REPLICA_PROGRAM } from '../../cluster/replica-program';
 import { until } from '../../cluster/until';
@@ -28,15 +28,19 @@ test.each(RELEASES)(
       const asSuperuser = { auth: [SUPERUSER] };
       const levelBefore = (await listMembers(endpoints)).featureLevel;
       expect(levelBefore).toBeLessThanOrEqual(featureLevel);
+      const clusterIds = async (): Promise<(string | undefined)[]> => [...new Set(await Promise.all(endpoints.map(async (endpoint) => (await serverInfo(endpoint)).clusterId)))];
       await newest(1);
       const tooEarly = changeMembers([cluster.endpoint(1)], RAISE, asSuperuser);
       if (isOutdated) await expect(tooEarly).rejects.toBeInstanceOf(GroveError);
       else expect(await tooEarly).toMatchObject({ featureLevel });
       for (const id of [2, 3]) await newest(id);
       expect((await listMembers(endpoints)).featureLevel).toBe(levelBefore);
+      expect([client.clusterId, await clusterIds()]).toEqual([null, [undefined]]);
       expect(await changeMembers(endpoints, RAISE, asSuperuser)).toMatchObject({ featureLevel: FEATURE_LEVEL_NEWEST });
       await client.create('/none', new Uint8Array(0));
       const { digest } = await cluster.waitSameDigest();
+      // The client learns the new cluster ID without reconnecting.
+      expect(await clusterIds()).toEqual([client.clusterId]);
 
       await cluster.stopReplica(3);
       cluster.startReplica(3, released);

@@ -1,4 +1,4 @@
-import { SessionResponseBuilder, decodeOperation, encodeAnswer, visitSessionRequest } from '@grove/wire';
+import { SessionResponseBuilder, decodeOperation, encodeAnswer, visitSessionRequest, withClusterId } from '@grove/wire';
 import type { EncodedEventDetails } from '@grove/wire';
 import type { Operation, OperationResult } from '@grove/wire';
 import type { ClientClock, ClientTransport, ConnectionEvents } from '../session';
@@ -74,6 +74,7 @@ export class FakeConnection {
   constructor(
     readonly endpoint: string,
     private readonly events: ConnectionEvents,
+    readonly expectedClusterId?: string,
   ) {}
 
   receive(frame: Uint8Array): void {
@@ -143,14 +144,20 @@ export class FakeConnection {
     return this;
   }
 
-  /** Delivers the queued items as one frame. */
-  flush(): this {
-    this.events.onFrame(this.builder.take());
+  /** Delivers the queued items as one frame, which reports `clusterId` if that is given. */
+  flush(clusterId?: string): this {
+    const frame = this.builder.take();
+    this.events.onFrame(clusterId === undefined ? frame : withClusterId(frame, clusterId));
     return this;
   }
 
   raw(bytes: Uint8Array): void {
     this.events.onFrame(bytes);
+  }
+
+  /** Rejects the stream as a replica of cluster `clusterId` does. */
+  refuseAs(clusterId: string): void {
+    this.events.onClosed('WRONGCLUSTER', clusterId);
   }
 
   break(reason = 'reset'): void {
@@ -162,8 +169,8 @@ export class FakeConnection {
 export class FakeTransport implements ClientTransport {
   readonly connections: FakeConnection[] = [];
 
-  connect(endpoint: string, events: ConnectionEvents): { send(frame: Uint8Array): void; close(): void } {
-    const connection = new FakeConnection(endpoint, events);
+  connect(endpoint: string, events: ConnectionEvents, clusterId?: string): { send(frame: Uint8Array): void; close(): void } {
+    const connection = new FakeConnection(endpoint, events, clusterId);
     this.connections.push(connection);
     return {
       send: (frame) => connection.receive(frame),
