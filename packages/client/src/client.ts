@@ -626,6 +626,8 @@ export class GroveClient {
  */
 export async function connect(options: ConnectOptions): Promise<GroveClient> {
   checkOptions(options, connectTypes);
+  const skipsOtherClusters = options.skipOtherClusters ?? false;
+  if (skipsOtherClusters && typeof options.clusterId !== 'string') throw new TypeError('skipOtherClusters requires clusterId; set both');
   const endpoints = parseEndpoints(options.endpoints);
   const startMs = performance.now();
   const credentials = channelCredentials(options);
@@ -644,7 +646,7 @@ export async function connect(options: ConnectOptions): Promise<GroveClient> {
     const elapsedMs = performance.now() - startMs;
     // Check the other endpoints before any credential is sent. Leave at least half of the remaining time for authentication.
     const waitMs = Math.min(waitAfter(elapsedMs), (connectTimeoutMs - elapsedMs) / 2);
-    await confirmCluster(client, core, checkEndpoints(endpoints, credentials, core.cluster, waitMs, core.endpoint));
+    if (!skipsOtherClusters) await confirmCluster(client, core, checkEndpoints(endpoints, credentials, core.cluster, waitMs, core.endpoint));
     await authenticate(client, options.auth ?? [], Math.max(0, connectTimeoutMs - (performance.now() - startMs)));
     return client;
   } finally {

@@ -20,6 +20,7 @@ export const clusterIdTypes = { clusterId };
 export const connectTypes: TypesOf<ConnectOptions> = {
   endpoints: unchecked,
   clusterId,
+  skipOtherClusters: flag,
   sessionTimeoutMs: number,
   connectTimeoutMs: number,
   auth: list,

@@ -520,6 +520,8 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     const { raft } = this.consensus;
     if (this.stopped || this.isDiverged || !this.leader.isServing || this.snapshots.isInstalling) return false;
     if (this.membership.isRemoved || this.eviction.streamRefusal !== null) return false;
+    // A new cluster's ID commits just after the first leader's no-op entry. Wait for it, so that the first client sees the ID.
+    if (this.tree().lastTimeMs === 0 && this.writes.apply.hasUnappliedClusterId) return false;
     // The limit on replication lag is generous so that a burst of writes does not make the replica unready.
     return this.clients.isFresh() && Math.max(raft.commitIndex, raft.leaderCommit) - this.appliedIndex < 100_000;
   }

@@ -12,14 +12,18 @@ export interface RecipesOptions extends ConnectOptions {
 }
 
 /**
- * Connects to a cluster and returns the recipes. If the session ends later, a new one is opened automatically.
- * @throws {@link GroveError} CONNECTIONLOSS or AUTHFAILED, as for {@link connect}.
+ * Connects to a cluster and returns the recipes. If the session ends later, a new one is opened automatically, in the same cluster.
+ * @throws {@link GroveError} CONNECTIONLOSS, AUTHFAILED or WRONGCLUSTER, as for {@link connect}.
  */
 export async function connectRecipes(options: RecipesOptions): Promise<Recipes> {
   const { acl, ...rest } = options;
   const ports: SessionsPorts = {
-    open: (signal) => connect({ ...rest, ...(signal !== undefined && { signal }) }),
+    open: (signal) => {
+      const { clusterId } = sessions.latest;
+      return connect({ ...rest, ...(clusterId !== null && { clusterId, skipOtherClusters: true }), ...(signal !== undefined && { signal }) });
+    },
     sleep: (ms, signal) => sleep(ms, undefined, { signal }).catch(() => undefined),
   };
-  return new Recipes(new Sessions(await connect(rest), ports, acl));
+  const sessions: Sessions = new Sessions(await connect(rest), ports, acl);
+  return new Recipes(sessions);
 }

@@ -2,7 +2,8 @@ import { rmSync } from 'node:fs';
 import { connect as connectTcp, createServer } from 'node:net';
 import type { AddressInfo, Socket } from 'node:net';
 import { openBackup } from '@grove/backup';
-import { ClusterMismatchError, connect, examine, listMembers, saveSnapshot, serverInfo, status, watchStream, writeOnce } from '@grove/client';
+import { ClusterMismatchError, connect, examine, listMembers, saveSnapshot, serverInfo, status, terminateSession, watchStream, writeOnce } from '@grove/client';
+import { connectRecipes } from '@grove/recipes';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { grove } from '../../cluster/grove-command';
 import { recover } from '../../cluster/recover-command';
@@ -150,6 +151,18 @@ test('a session and its watch streams survive an address that also leads to anot
   for (const stream of streams) expect((await stream.next()).value).toMatchObject({ path: '/held', zxid: stat.czxid });
   expect(await foreign.cluster.status(1)).toMatchObject({ sessions: 0, znodes: 4 });
   await Promise.all([client.close(), ...streams.map((stream) => stream.return())]);
+});
+
+test('the recipes replace an expired session in the same cluster', async () => {
+  service.reroute(own.endpoint);
+  const recipes = await connectRecipes({ endpoints: serviceEndpoint });
+  const first = await recipes.client();
+  service.targets = [foreign.endpoint, foreign.endpoint, own.endpoint];
+  await terminateSession(own.endpoint, first.sessionId, { auth: superuser.auth });
+  await until('the session has expired', 5_000, () => first.state === 'EXPIRED');
+  const second = await recipes.client();
+  expect([second.state, second.clusterId]).toEqual(['CONNECTED', own.clusterId]);
+  await recipes.close();
 });
 
 test('a recovery keeps the ID, and --new-cluster-id replaces it', async () => {

@@ -361,13 +361,15 @@ export class SessionCore implements SessionResponseVisitor {
   }
 
   /**
-   * Handles a replica of another cluster. Before the first session start, this is a configuration error. Later, the session moves on to the
+   * Handles a replica of another cluster. Before the first session start, this is by default a configuration error. Later, the session moves on to the
    * next endpoint, and ends only if it has reached nothing but other clusters for a whole session timeout.
    */
   private onForeignReplica(expected: ExpectedCluster, actual: ReportedCluster): void {
     const { timeoutMs } = this.confirmation;
     const message = describeMismatch(expected, actual);
-    if (timeoutMs === 0 || this.foreignStreak.record(this.ports.clock.nowMs(), timeoutMs)) {
+    const hasStarted = timeoutMs > 0;
+    const isRefused = !hasStarted && !(this.options.skipOtherClusters ?? false);
+    if (isRefused || this.foreignStreak.record(this.ports.clock.nowMs(), hasStarted ? timeoutMs : this.options.attemptTimeoutMs)) {
       this.fatalMismatch = new ClusterMismatchError(expected, actual);
       this.finish('CLOSED', ErrorCode.WRONGCLUSTER, message);
     } else this.onLost(message, true);

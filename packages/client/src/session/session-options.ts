@@ -4,6 +4,11 @@ export interface SessionOptions {
   readonly endpoints: readonly string[];
   /** The ID of the cluster to connect to, a UUID. Default: the cluster of the first replica that accepts the session. */
   readonly clusterId?: string | null;
+  /**
+   * While connecting, skip replicas of other clusters than `clusterId` instead of failing at the first one. Connecting then fails only if
+   * all endpoints lead to other clusters for `attemptTimeoutMs`. Requires `clusterId`. Default: false.
+   */
+  readonly skipOtherClusters?: boolean;
   /** Try the endpoints in random order, to spread clients across replicas. Default: true. */
   readonly shuffleEndpoints: boolean;
   /** The requested session timeout, which the server clamps to its limits; 0 for the server's default. Default: 10,000. */

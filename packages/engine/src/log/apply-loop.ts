@@ -98,6 +98,11 @@ export class ApplyLoop {
     return this.blocks.some(({ type }) => type === 'entries' || type === 'level');
   }
 
+  /** True if the log has an unapplied block that carries a cluster ID. */
+  get hasUnappliedClusterId(): boolean {
+    return this.blocks.some(({ clusterId }) => clusterId !== undefined);
+  }
+
   /** True if the state corresponds exactly to `position`. A snapshot must not be taken otherwise. */
   get isAtBlockEnd(): boolean {
     return this.doneInBlock === 0;
