@@ -646,7 +646,8 @@ export async function connect(options: ConnectOptions): Promise<GroveClient> {
     const elapsedMs = performance.now() - startMs;
     // Check the other endpoints before any credential is sent. Leave at least half of the remaining time for authentication.
     const waitMs = Math.min(waitAfter(elapsedMs), (connectTimeoutMs - elapsedMs) / 2);
-    if (!skipsOtherClusters) await confirmCluster(client, core, checkEndpoints(endpoints, credentials, core.cluster, waitMs, core.endpoint));
+    if (!skipsOtherClusters)
+      await confirmCluster(client, core, checkEndpoints(endpoints, credentials, core.cluster, waitMs, core.endpoint));
     await authenticate(client, options.auth ?? [], Math.max(0, connectTimeoutMs - (performance.now() - startMs)));
     return client;
   } finally {

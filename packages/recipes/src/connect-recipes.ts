@@ -20,7 +20,11 @@ export async function connectRecipes(options: RecipesOptions): Promise<Recipes> 
   const ports: SessionsPorts = {
     open: (signal) => {
       const { clusterId } = sessions.latest;
-      return connect({ ...rest, ...(clusterId !== null && { clusterId, skipOtherClusters: true }), ...(signal !== undefined && { signal }) });
+      return connect({
+        ...rest,
+        ...(clusterId !== null && { clusterId, skipOtherClusters: true }),
+        ...(signal !== undefined && { signal }),
+      });
     },
     sleep: (ms, signal) => sleep(ms, undefined, { signal }).catch(() => undefined),
   };

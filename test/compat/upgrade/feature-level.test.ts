@@ -28,7 +28,9 @@ test.each(RELEASES)(
       const asSuperuser = { auth: [SUPERUSER] };
       const levelBefore = (await listMembers(endpoints)).featureLevel;
       expect(levelBefore).toBeLessThanOrEqual(featureLevel);
-      const clusterIds = async (): Promise<(string | undefined)[]> => [...new Set(await Promise.all(endpoints.map(async (endpoint) => (await serverInfo(endpoint)).clusterId)))];
+      const clusterIds = async (): Promise<(string | undefined)[]> => [
+        ...new Set(await Promise.all(endpoints.map(async (endpoint) => (await serverInfo(endpoint)).clusterId))),
+      ];
       await newest(1);
       const tooEarly = changeMembers([cluster.endpoint(1)], RAISE, asSuperuser);
       if (isOutdated) await expect(tooEarly).rejects.toBeInstanceOf(GroveError);

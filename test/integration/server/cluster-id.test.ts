@@ -2,7 +2,18 @@ import { rmSync } from 'node:fs';
 import { connect as connectTcp, createServer } from 'node:net';
 import type { AddressInfo, Socket } from 'node:net';
 import { openBackup } from '@grove/backup';
-import { ClusterMismatchError, connect, examine, listMembers, saveSnapshot, serverInfo, status, terminateSession, watchStream, writeOnce } from '@grove/client';
+import {
+  ClusterMismatchError,
+  connect,
+  examine,
+  listMembers,
+  saveSnapshot,
+  serverInfo,
+  status,
+  terminateSession,
+  watchStream,
+  writeOnce,
+} from '@grove/client';
 import { connectRecipes } from '@grove/recipes';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { grove } from '../../cluster/grove-command';
@@ -55,7 +66,11 @@ async function startSide(name: string, flags: Record<string, number> = {}): Prom
 }
 
 const create = (path: string) => ({ type: 'create', path, data: '', kind: 'persistent', sequential: false }) as const;
-const errorOf = (work: Promise<unknown>): Promise<unknown> => work.then(() => null, (error: unknown) => error);
+const errorOf = (work: Promise<unknown>): Promise<unknown> =>
+  work.then(
+    () => null,
+    (error: unknown) => error,
+  );
 
 let own: Side;
 let foreign: Side;
@@ -123,7 +138,11 @@ test('pinned calls skip a foreign endpoint', async () => {
 test('a JSON call is checked against its grove-cluster-id header', async () => {
   const exists = async (clusterId: string): Promise<string> => {
     const headers = { 'content-type': 'application/json', 'grove-cluster-id': clusterId };
-    const response = await fetch(`http://${own.endpoint}/grove.v1.CoordinationService/Exists`, { method: 'POST', headers, body: '{"path":"/"}' });
+    const response = await fetch(`http://${own.endpoint}/grove.v1.CoordinationService/Exists`, {
+      method: 'POST',
+      headers,
+      body: '{"path":"/"}',
+    });
     return `${response.status} ${await response.text()}`;
   };
   expect(await exists(own.clusterId.toUpperCase())).toMatch(/^200 /);
@@ -156,12 +175,13 @@ test('a session and its watch streams survive an address that also leads to anot
 test('the recipes replace an expired session in the same cluster', async () => {
   service.reroute(own.endpoint);
   const recipes = await connectRecipes({ endpoints: serviceEndpoint });
-  const first = await recipes.client();
+  const first = recipes.client;
   service.targets = [foreign.endpoint, foreign.endpoint, own.endpoint];
   await terminateSession(own.endpoint, first.sessionId, { auth: superuser.auth });
   await until('the session has expired', 5_000, () => first.state === 'EXPIRED');
-  const second = await recipes.client();
-  expect([second.state, second.clusterId]).toEqual(['CONNECTED', own.clusterId]);
+  await recipes.lock('/lock');
+  expect([recipes.client.state, recipes.client.clusterId]).toEqual(['CONNECTED', own.clusterId]);
+  expect(await foreign.cluster.status(1)).toMatchObject({ sessions: 0, znodes: 4 });
   await recipes.close();
 });
 
