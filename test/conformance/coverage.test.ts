@@ -106,6 +106,7 @@ const requestErrors: Partial<Record<OperationType, readonly Code[]>> = {
 const unreachable: Partial<Record<Code, readonly (readonly [why: string, of: Applies])[]>> = {
   RUNTIMEINCONSISTENCY: [['reported only for sub-operations after the one that failed', () => true]],
   DATAINCONSISTENCY: [['reserved for ZooKeeper compatibility: on corruption, a replica exits or repairs itself from peers', () => true]],
+  WRONGCLUSTER: [['rejects a whole call before its operation is read; cluster-id.test.ts covers that', () => true]],
   REQUESTTIMEOUT: [['reserved for ZooKeeper compatibility', () => true]],
   NEWCONFIGNOQUORUM: [['returned only by membership changes', () => true]],
   RECONFIGINPROGRESS: [['returned only by membership changes', () => true]],
