@@ -48,12 +48,12 @@ export async function startClientPod(namespace: Namespace): Promise<void> {
   };
   const input = JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'client' }, spec });
   await namespace.run('kubectl create --filename - && kubectl wait --for=condition=Ready pod/client --timeout=2m', { input });
-  await namespace.run(`kubectl exec --stdin client -- sh -c 'cat > /tmp/load.cjs' < ${join(__dirname, 'load.cjs')}`);
+  await namespace.run(`kubectl exec --stdin client -- sh -c 'cat > /tmp/writers.cjs' < ${join(__dirname, 'writers.cjs')}`);
 }
 
 /** Runs an operation while the client pod writes, and checks that no write failed, was lost or was applied twice. */
 export async function underLoad(namespace: Namespace, options: LoadOptions, operation: () => Promise<unknown>): Promise<void> {
-  const load = spawnInside(namespace.script(`kubectl exec --stdin client -- node /tmp/load.cjs '${JSON.stringify(options)}'`));
+  const load = spawnInside(namespace.script(`kubectl exec --stdin client -- node /tmp/writers.cjs '${JSON.stringify(options)}'`));
   let stdout = '';
   let stderr = '';
   load.stdout.setEncoding('utf8').on('data', (text: string) => (stdout += text));
