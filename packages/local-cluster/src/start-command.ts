@@ -149,6 +149,8 @@ function readyText(options: StartOptions, webConsole: ConsoleHandle | null): str
   const zooKeeperLine = zooKeeper ? `  zookeeper ${addressesOf(options, 'zooKeeper').join(',')} (for ZooKeeper clients)\n` : '';
   const consoleLine = webConsole === null ? '' : `  console   ${webConsole.address}\n`;
   const where = basePort === defaultBasePort && replicas === 3 ? '' : `  export GROVE_ENDPOINTS=${endpoints}\n`;
+  // Suggest npx only if npm started this process. Elsewhere, npx is missing or would download an unrelated package named grove.
+  const grove = process.env['npm_execpath'] === undefined ? 'grove' : 'npx grove';
   return `
 Grove is ready: endpoints ${endpoints}
 
@@ -157,10 +159,10 @@ ${consoleLine}  data      ${dataDir}
 ${zooKeeperLine}
 Try next, in another shell:
 
-${where}  npx grove create /hello world
-  npx grove get /hello
-  npx grove watch /hello
-  npx grove status
+${where}  ${grove} create /hello world
+  ${grove} get /hello
+  ${grove} watch /hello
+  ${grove} status
 
 Ctrl-C stops ${replicas === 1 ? 'the replica' : 'all replicas'}.
 

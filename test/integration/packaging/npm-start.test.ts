@@ -193,7 +193,7 @@ describe('grove start', () => {
     try {
       let output = '';
       child.stdout.on('data', (piece: Buffer) => (output += piece.toString()));
-      await until('the next steps are printed', 30_000, () => output.includes('npx grove create /hello world'));
+      await until('the next steps are printed', 30_000, () => output.includes('grove create /hello world'));
       expect(output).toContain(`endpoints 127.0.0.1:${basePort + 11}\n`);
       expect(existsSync(join(directory, '.grove', 'replica-1'))).toBe(true);
       child.kill('SIGINT');
