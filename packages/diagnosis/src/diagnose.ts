@@ -138,7 +138,7 @@ function* unreachableReplicas({ asked, members, leader, heard }: ClusterOverview
         severity: 'problem',
         name: 'replica-down',
         problem: `${where} is unreachable: ${silence.reason}`,
-        remedy: `start the replica, or wait if it is restarting; the last lines of its log show why it exited${moveHint}`,
+        remedy: `restart the replica, unless it is already restarting; the last lines of its log show why it exited${moveHint}`,
         replicas,
       };
     }

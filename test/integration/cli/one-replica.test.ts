@@ -355,6 +355,8 @@ test(
         );
         // The replica itself gives up on the issuer after 5 s.
         expect(results.filter(({ code, seconds }) => code !== 1 || seconds >= 5)).toEqual([]);
+        const checked = await grove(cluster.endpoint(1), 'check', { GROVE_AUTH: `bearer:${parts.join('.')}` });
+        expect(checked).toEqual({ code: 1, out: '', err: expect.stringContaining('could not verify the token') as string });
       });
     } finally {
       for (const socket of sockets) socket.destroy();

@@ -1,5 +1,5 @@
 import { ErrorCode, GroveError, RelayError } from '@grove/client';
-import type { MembershipOptions, ReplicaCalls } from '@grove/client';
+import type { MembershipOptions, ReplicaCalls, ReplicaStatus } from '@grove/client';
 import type { ProbedReplica, ProbeFailure } from '@grove/diagnosis';
 import type { Context } from '../client/context';
 import { formatError } from '../errors/cli-error';
@@ -35,6 +35,9 @@ export async function probe(
   target: Pick<ProbedReplica, 'endpoint' | 'replica' | 'via'>,
 ): Promise<Probe> {
   const blank = { ...target, examination: null, silence: null, clockAheadMs: null, error: null };
+  const askStatus = (): Promise<ReplicaStatus | null> => calls.status(anonymousOptions(context)).catch(() => null);
+  // A replica that cannot reach a token's issuer fails or delays the call as if it were down. Only an anonymous call shows the difference.
+  const control = question === 'examine' && context.auth.some(({ scheme }) => scheme === 'bearer') ? askStatus() : null;
   const sentMs = Date.now();
   try {
     if (question === 'status') {
@@ -51,9 +54,11 @@ export async function probe(
       clockAheadMs: { least: clockMs - Date.now(), most: clockMs - sentMs },
     };
   } catch (error) {
-    const silence = probeFailureOf(context, error);
-    const isReachable = question === 'examine' && silence.kind !== 'down' && silence.kind !== 'hangs';
-    const status = isReachable ? await calls.status(anonymousOptions(context)).catch(() => null) : null;
+    const failure = probeFailureOf(context, error);
+    const seemsDown = failure.kind === 'down' || failure.kind === 'hangs';
+    const status = await (control ?? (question === 'examine' && !seemsDown ? askStatus() : null));
+    const silence: ProbeFailure =
+      seemsDown && status !== null ? { kind: 'refuses', reason: `the replica could not verify the token: ${failure.reason}` } : failure;
     return { ...blank, replica: status?.replica ?? target.replica, status, silence, error };
   }
 }
