@@ -35,7 +35,8 @@ const kubernetes = [
   {
     title: 'Kubernetes tests',
     args: [
-      ...['--selectProjects', 'kubernetes', '--runInBand', '--verbose'],
+      ...['--selectProjects', 'kubernetes', '--runInBand'],
+      ...['--reporters', 'default', '--reporters', join(repositoryRoot, '.config', 'progress-reporter.cjs')],
       ...['--testSequencer', join(repositoryRoot, '.config', 'name-order-sequencer.cjs'), '--testTimeout', String(15 * 60_000)],
     ],
   },
