@@ -74,7 +74,8 @@ export class Namespace {
 
   /** Returns the cluster ID that a pod reports, or "null" if it has none. */
   clusterId(pod = 'grove-0'): Promise<string> {
-    return this.run(`kubectl get --raw /api/v1/namespaces/${this.name}/pods/${pod}:7430/proxy/status | jq -r .clusterId`);
+    const program = "fetch('http://localhost:7430/status').then((response) => response.text()).then(console.log)";
+    return this.run(`kubectl exec ${pod} -- node -e "${program}" | jq -r .clusterId`);
   }
 
   nodeOf(pod: string): Promise<string> {
@@ -83,7 +84,7 @@ export class Namespace {
 
   private async describePods(): Promise<string> {
     const { stdout } = await this.attempt(`kubectl get pods,pvc --output wide
-      for pod in $(kubectl get pods --output name); do echo "$pod"; kubectl logs --tail=8 --request-timeout=3s "$pod" 2>&1 || true; done`);
+      for pod in $(kubectl get pods --output name); do echo "$pod"; kubectl logs --tail=5 --request-timeout=3s "$pod" 2>&1 || true; done`);
     return stdout;
   }
 }

@@ -10,5 +10,5 @@ kill_session() {
 
 trap kill_session EXIT
 trap 'exit 143' TERM
-bash -euo pipefail -c "$1" <&0 &
+bash --norc -euo pipefail -c "$1" <&0 &
 wait $!
