@@ -11,6 +11,8 @@ const NO_DATA = new Uint8Array(0);
 
 /** Returns a function that opens a Grove session for use as the source or target of a copy. */
 export function groveSides(context: Context, root: string): OpenSide {
+  /** The cluster of the previous session. A replacement session must not open in another cluster. */
+  let clusterId: string | null = null;
   return async () => {
     const client = await connect({
       endpoints: context.endpoints,
@@ -19,7 +21,9 @@ export function groveSides(context: Context, root: string): OpenSide {
       giveUpAfterMs: context.timeoutMs,
       auth: context.auth,
       ...context.connection,
+      ...(clusterId !== null && { clusterId, skipOtherClusters: true }),
     });
+    clusterId = client.clusterId;
     await client.sync();
     return new GroveSide(client, root);
   };
