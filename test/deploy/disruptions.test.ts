@@ -115,6 +115,7 @@ describe('pods that are replaced while DNS returns their previous addresses', ()
     ['a second signal', () => set.running.get(2)?.signal('SIGTERM')],
     ['a scale-down to zero', () => api.scale(0)],
     ['the deletion of the StatefulSet', () => api.delete()],
+    ['the deletion of the namespace', () => (api.namespacePhase = 'Terminating')],
     ['the deletion of the account', () => (api.behavior = 'forbids')],
   ])(
     'stop waiting after %s',
@@ -126,6 +127,7 @@ describe('pods that are replaced while DNS returns their previous addresses', ()
         expect(await ended).toEqual(graceful);
         // The last pod has no quorum to protect.
         api.behavior = 'answers';
+        api.namespacePhase = 'Active';
         api.scale(3);
         expect(await set.end(1)).toEqual(graceful);
       })(),

@@ -52,6 +52,7 @@ export class KubernetesApi {
   /** False emulates the Role of earlier releases, which covers only the StatefulSet. */
   mayReadPods = true;
   podDelayMs = 0;
+  namespacePhase: 'Active' | 'Terminating' = 'Active';
   /** The service account directory mounted into a pod: `token`, `ca.crt` and `namespace`. */
   readonly accountDir = mkdtempSync(join(tmpdir(), 'grove-account-'));
   private readonly sockets = new Set<Duplex>();
@@ -152,6 +153,8 @@ export class KubernetesApi {
   private respond(request: IncomingMessage, response: ServerResponse): void {
     const path = `/apis/apps/v1/namespaces/${this.namespace}/statefulsets/${this.statefulSet}`;
     if (request.headers.authorization !== `Bearer ${this.token}`) return status(response, 401, 'Unauthorized', 'Unauthorized');
+    if (request.url === `/api/v1/namespaces/${this.namespace}` && this.behavior === 'answers')
+      return json(response, 200, { kind: 'Namespace', apiVersion: 'v1', status: { phase: this.namespacePhase } });
     const [, pod] = new RegExp(`^/api/v1/namespaces/${this.namespace}/pods/(${this.statefulSet}-[0-8])$`).exec(request.url ?? '') ?? [];
     if (request.method !== 'GET' || (request.url !== path && pod === undefined)) return this.forbid(response);
     if (pod === undefined) this.requests += 1;

@@ -69,7 +69,7 @@ describe('the manifests', () => {
     expect(found).toMatchObject(members.map(({ id }) => ({ engine: { replica: id, initialMembers: members }, listenHost: '::' })));
   });
 
-  it('allow the pods to read only their own StatefulSet and its pods', () => {
+  it('allow the pods to read only their own StatefulSet, its pods and its namespace', () => {
     const { name } = set.metadata ?? {};
     const pod = set.spec?.template.spec;
     const binding = manifest('RoleBinding', 'grove');
@@ -82,6 +82,7 @@ describe('the manifests', () => {
     expect(manifest('Role', 'grove').rules).toEqual([
       { apiGroups: ['apps'], resources: ['statefulsets'], resourceNames: [name], verbs: ['get'] },
       { apiGroups: [''], resources: ['pods'], resourceNames: podsOf(set, 9).map(({ hostname }) => hostname), verbs: ['get'] },
+      { apiGroups: [''], resources: ['namespaces'], verbs: ['get'] },
     ]);
   });
 

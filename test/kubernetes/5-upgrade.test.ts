@@ -18,8 +18,11 @@ async function upgrade(namespace: Namespace): Promise<void> {
   const peerAddresses = "kubectl exec grove-0 -- grove --endpoints localhost:7410 --json member list | jq -c '[.members[].peerAddress]'";
   const before = await namespace.run(peerAddresses);
   expect(before).toContain('grove-2.grove-peers:7420');
+  await namespace.run(`rm -r ${namespace.directory}/deploy; cp -r deploy ${namespace.directory}
+    echo 'components: [overlays/superuser]' >> ${namespace.directory}/deploy/kubernetes/kustomization.yaml
+    ${manual('kustomize', 'Optional components')}`);
   await underLoad(namespace, {}, async () => {
-    await namespace.run(manual('kustomize', 'Upgrade from the manifests of 0.1.0', 0));
+    await namespace.run(manual('kustomize', 'Upgrade from the manifests of 0.1.0', 0), { cwd: namespace.directory });
     expect(await namespace.clusterId()).toBe('null');
     await namespace.run(manual('kustomize', 'Upgrade from the manifests of 0.1.0', 1));
     await namespace.settled(3);

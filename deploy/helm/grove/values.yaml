@@ -31,6 +31,7 @@ tls:
   # Default: NAME-peer-tls. The certificate must be valid for NAME-0.NAME-peers, NAME-1.NAME-peers and so on.
   peerSecret: ""
   # Also use mutual TLS between replicas. Stop the cluster before you enable or disable TLS between replicas.
+  # Without it, `grove check` and the console must reach every replica directly, which `kubectl port-forward` does not allow.
   peers: true
   # Additional DNS names for the client certificate that cert-manager issues.
   extraDnsNames: []

@@ -204,6 +204,7 @@ describe('a cluster whose advertised addresses lead to another cluster', () => {
       await client.close();
       expect(failures).toEqual([]);
       expect((await grove(own.endpoint(entry), 'status')).out.split(ownId)).toHaveLength(4);
+      expect(JSON.parse((await grove(own.endpoint(entry), '--json status')).out)).toMatchObject([{ endpoint: own.endpoint(entry) }]);
       expect((await grove(own.endpoint(entry), lineOf('snapshot inspect', 'DIR/backup', {}))).out).toContain(ownId);
       const { term, appliedIndex } = before;
       expect(await other.status(before.replica)).toMatchObject({ role: 'leader', term, appliedIndex });

@@ -138,7 +138,8 @@ groups:
           description: Their ephemeral znodes were deleted and their locks released. The clients crashed or could not reach any replica.
 
       - alert: GroveCertificateExpires
-        expr: grove_certificate_expiry_timestamp_seconds{job="grove"} - time() < 21 * 86400
+        # `unless` keeps the alert working for 0.1.0, which does not report the lifetime.
+        expr: grove_certificate_expiry_timestamp_seconds{job="grove"} - time() < 21 * 86400 unless grove_certificate_expiry_timestamp_seconds{job="grove"} - time() >= grove_certificate_lifetime_seconds{job="grove"} / 4
         for: 10m
         labels:
           severity: warning
@@ -147,10 +148,10 @@ groups:
           description: Renew the certificate files; the replica reloads them within seconds. If they are already renewed, check the replica's log for a reload error.
 
       - alert: GroveCertificateExpired
-        # Fires a day early, because new peer or client connections fail once the certificate expires.
-        expr: grove_certificate_expiry_timestamp_seconds{job="grove"} - time() < 86400
+        # Fires early, because new peer or client connections fail once the certificate expires.
+        expr: grove_certificate_expiry_timestamp_seconds{job="grove"} - time() < 86400 unless grove_certificate_expiry_timestamp_seconds{job="grove"} - time() >= grove_certificate_lifetime_seconds{job="grove"} / 10
         labels:
           severity: critical
         annotations:
-          summary: "The {{ $labels.certificate }} certificate of {{ $labels.instance }} has expired or expires within a day."
+          summary: "The {{ $labels.certificate }} certificate of {{ $labels.instance }} has expired or is about to expire."
           description: After expiry, existing connections keep working but new ones fail. Renew the certificate files, which needs no restart. Do not restart a replica first, or it will be unable to reach the leader.

@@ -1,5 +1,5 @@
 {{- $name := include "grove.name" . -}}
-# Lets a replica read the replica count of its own StatefulSet and the IP addresses of its pods. It has no other API access.
+# Lets a replica read the replica count of its own StatefulSet, the IP addresses of its pods and the state of its namespace.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -21,6 +21,10 @@ rules:
       {{- range until 9 }}
       - {{ $name }}-{{ . }}
       {{- end }}
+    verbs: [get]
+  # In a Role, this covers only the pod's own namespace. A terminating pod does not wait for its peers if the namespace is being deleted.
+  - apiGroups: [""]
+    resources: [namespaces]
     verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1

@@ -128,7 +128,7 @@ spec:
             summary: More than ten sessions expired within 5 minutes.
             description: Their ephemeral znodes were deleted and their locks released. The clients crashed or could not reach any replica.
         - alert: GroveCertificateExpires
-          expr: grove_certificate_expiry_timestamp_seconds{job="grove"} - time() < 21 * 86400
+          expr: grove_certificate_expiry_timestamp_seconds{job="grove"} - time() < 21 * 86400 unless grove_certificate_expiry_timestamp_seconds{job="grove"} - time() >= grove_certificate_lifetime_seconds{job="grove"} / 4
           for: 10m
           labels:
             severity: warning
@@ -136,11 +136,11 @@ spec:
             summary: The {{ $labels.certificate }} certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}.
             description: Renew the certificate files; the replica reloads them within seconds. If they are already renewed, check the replica's log for a reload error.
         - alert: GroveCertificateExpired
-          expr: grove_certificate_expiry_timestamp_seconds{job="grove"} - time() < 86400
+          expr: grove_certificate_expiry_timestamp_seconds{job="grove"} - time() < 86400 unless grove_certificate_expiry_timestamp_seconds{job="grove"} - time() >= grove_certificate_lifetime_seconds{job="grove"} / 10
           labels:
             severity: critical
           annotations:
-            summary: The {{ $labels.certificate }} certificate of {{ $labels.instance }} has expired or expires within a day.
+            summary: The {{ $labels.certificate }} certificate of {{ $labels.instance }} has expired or is about to expire.
             description: After expiry, existing connections keep working but new ones fail. Renew the certificate files, which needs no restart. Do not restart a replica first, or it will be unable to reach the leader.
 ---
 apiVersion: monitoring.coreos.com/v1

@@ -7,12 +7,13 @@ import { colored } from '../output/piece';
 import type { Piece } from '../output/piece';
 
 /**
- * Prints the status of every endpoint, followed by that of the other members. Returns exit code 1 if any endpoint did not respond. The other
- * members do not affect the exit code, because scripts use this command to test specific endpoints.
+ * Prints the status of every endpoint, followed by that of the other members. Returns exit code 1 if any endpoint did not respond. The
+ * other members affect neither the exit code nor the JSON output, because scripts use this command to test specific endpoints.
  */
 export async function status(context: Context): Promise<number> {
   const { endpoints, others } = await surveyCluster(context, 'status');
-  const added = others.filter((each) => each.status !== null || !context.endpoints.includes(each.endpoint));
+  const listed = context.output === 'json' ? [] : others;
+  const added = listed.filter((each) => each.status !== null || !context.endpoints.includes(each.endpoint));
   const rows = [...endpoints, ...added].map(({ endpoint, status: found, error, silence, via = null }) => ({
     endpoint,
     status: found,
@@ -22,7 +23,7 @@ export async function status(context: Context): Promise<number> {
   const hasRelayed = rows.some(({ status: found, via }) => found !== null && via !== null);
   const { terminal } = context;
   if (context.output === 'json') {
-    terminal.out(json(rows));
+    terminal.out(json(rows.map(({ endpoint, status: found, error }) => ({ endpoint, status: found, error }))));
   } else {
     const head = [
       'ENDPOINT',

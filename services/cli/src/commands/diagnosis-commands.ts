@@ -21,7 +21,7 @@ Checks for:
   - replicas that are down, hung, partitioned, lagging or diverged
   - frequent leader changes, and whether the cluster can tolerate another failure
   - slow or nearly full disks, memory pressure and CPU load
-  - clock skew and expiring certificates
+  - clock skew, expiring certificates, and missing TLS or access control
   - quotas, sessions, watches and connections near their limits
   - replicas that run different versions, and a feature level that can be raised (see \`grove member raise\`)
 It does not check for backups (see \`grove snapshot save\`).

@@ -15,9 +15,12 @@ export type ApiResult =
 
 /** Maximum size of the API response. A StatefulSet or a pod is typically tens of KiB, mostly `managedFields`. */
 const BODY_BYTES_MAX = 4 * 1024 * 1024;
-const GROUPS = { statefulsets: '/apis/apps/v1', pods: '/api/v1' } as const;
+const GROUPS = { statefulsets: '/apis/apps/v1', pods: '/api/v1', namespaces: '/api/v1' } as const;
 
-/** Reads one object in the pod's namespace from the Kubernetes API, with the pod's service account. Never rejects. */
+/**
+ * Reads one object in the pod's namespace from the Kubernetes API, with the pod's service account. Never rejects. For `namespaces`, it
+ * reads the pod's namespace itself and ignores `name`.
+ */
 export async function getObject(
   { api, accountDir }: Pick<StatefulSet, 'api' | 'accountDir'>,
   resource: keyof typeof GROUPS,
@@ -32,7 +35,8 @@ export async function getObject(
     return { type: 'failure', problem: `cannot read the pod's service account (${textOf(error)}); enable automountServiceAccountToken` };
   }
   const [token = '', ca = '', namespace = ''] = account.map((text) => text.trim());
-  const path = `${GROUPS[resource]}/namespaces/${encodeURIComponent(namespace)}/${resource}/${encodeURIComponent(name)}`;
+  const namespacePath = `${GROUPS[resource]}/namespaces/${encodeURIComponent(namespace)}`;
+  const path = resource === 'namespaces' ? namespacePath : `${namespacePath}/${resource}/${encodeURIComponent(name)}`;
   const headers = { authorization: `Bearer ${token}`, accept: 'application/json' };
   try {
     const { code, body } = await httpGet({ ...api, ...apiServerIdentity(api.host), path, ca, headers }, timeoutMs, BODY_BYTES_MAX);

@@ -84,12 +84,7 @@ export class CertificateManager {
     this.lastWarningMs.set(side, nowMs);
     const fields = { validUntil: timeText(endMs), setting: `--${side.side}-tls-cert` };
     if (isOver) this.logger.log('error', `the ${side.side} certificate has expired: ${consequence[side.side]}`, fields);
-    else
-      this.logger.log(
-        'warn',
-        `the ${side.side} certificate expires soon; replace its files (no restart is needed)`,
-        fields,
-      );
+    else this.logger.log('warn', `the ${side.side} certificate expires soon; replace its files (no restart is needed)`, fields);
   }
 }
 

@@ -15,7 +15,7 @@ export interface ExitFacts {
   readonly isReady: boolean;
   /** How long this replica has been without a leader, or null if it has one. */
   readonly leaderlessMs: number | null;
-  /** True if the StatefulSet is scaled to 0 or deleted, so no replica will return. */
+  /** True if the StatefulSet is scaled to 0, or it or its namespace is deleted, so no replica will return. */
   readonly isClusterStopping: boolean;
   /** The members, including this replica and excluding observers. */
   readonly members: readonly MemberState[];
@@ -36,7 +36,7 @@ export function decideExit({ replica, isReady, leaderlessMs, isClusterStopping, 
   const voters = members.filter(({ votes }) => votes);
   const self = voters.find((member) => member.replica === replica);
   if (self === undefined) return exit('this replica is not a voter');
-  if (isClusterStopping) return exit('the StatefulSet is scaled to 0 or deleted, or the pod has lost access to it');
+  if (isClusterStopping) return exit('the StatefulSet is scaled to 0 or is being deleted, or the pod has lost access to it');
   const isUp = ({ availability }: MemberState): boolean => availability !== 'down';
   if (leaderlessMs !== null && (leaderlessMs >= ELECTION_MS_MAX || !isMajority(voters, isUp))) return exit('the cluster has no quorum');
 

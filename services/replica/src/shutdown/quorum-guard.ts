@@ -3,6 +3,7 @@ import type { EngineStatus } from '@grove/engine';
 import { votersOf } from '@grove/raft';
 import type { Logger } from '@grove/telemetry';
 import { isPodAddress, type StatefulSet } from '../configuration/stateful-set';
+import { isNamespaceTerminating } from '../kubernetes/namespace-deletion';
 import { ReplicaCounter } from '../kubernetes/replica-count';
 import type { Availability } from '../peers/availability';
 import { decideExit, type ExitDecision, type MemberState } from './exit-decision';
@@ -103,10 +104,11 @@ export class QuorumGuard {
     const { replica, config } = deps.status();
     const voters = votersOf(config);
     const candidates = config.members.filter(({ id, observer }) => observer !== true || voters.includes(id));
-    const [availabilities] = await Promise.all([
+    const [availabilities, isNamespaceGone] = await Promise.all([
       Promise.all(
         candidates.map(async ({ id, peerAddress }) => (id === replica ? this.availability : deps.availabilityOf(id, peerAddress))),
       ),
+      statefulSet !== null && isNamespaceTerminating(statefulSet, API_TIMEOUT_MS),
       this.readDesiredCount(),
     ]);
     const members = candidates.map(({ id, peerAddress }, at): MemberState => ({
@@ -121,7 +123,7 @@ export class QuorumGuard {
       replica,
       isReady: deps.isReady(),
       leaderlessMs: this.leaderlessSinceMs === null ? null : nowMs - this.leaderlessSinceMs,
-      isClusterStopping: this.desiredCount === 0 || this.denials >= DENIALS_MIN,
+      isClusterStopping: isNamespaceGone || this.desiredCount === 0 || this.denials >= DENIALS_MIN,
       members,
     });
   }
