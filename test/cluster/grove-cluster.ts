@@ -34,7 +34,7 @@ export interface ReplicaStatus {
   readonly version: string;
   readonly pid: number;
   readonly ready: boolean;
-  readonly members: readonly { readonly id: number; readonly voter: boolean }[];
+  readonly members: readonly { readonly id: number; readonly voter: boolean; readonly clientAddress: string }[];
 }
 
 export interface GroveClusterOptions {

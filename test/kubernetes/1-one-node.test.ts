@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { repositoryRoot } from '../cluster/repository';
+import { inside } from './cluster/control';
 import { startClientPod, underLoad } from './load';
 import { manual } from './manual';
 import { report, useNamespace } from './namespace';
@@ -7,8 +8,8 @@ import { report, useNamespace } from './namespace';
 const namespace = useNamespace('one-node');
 
 // Only a cluster that was kept from an earlier run has more nodes.
-beforeAll(() => namespace.run("kubectl cordon --selector 'kubernetes.io/hostname!=node1'"));
-afterAll(() => namespace.run("kubectl uncordon --selector 'kubernetes.io/hostname!=node1'"));
+beforeAll(() => inside("kubectl cordon --selector 'kubernetes.io/hostname!=node1'"));
+afterAll(() => inside("kubectl uncordon --selector 'kubernetes.io/hostname!=node1'"));
 
 test('the defaults install on one node, accept a write and pass `helm test`', async () => {
   const [install, write, ...checks] = manual('kubernetes', 'Install').split('\n');

@@ -3,8 +3,11 @@
  * the clients are connected, and finally one line of JSON. The argument is the JSON form of `LoadOptions` in load.ts.
  */
 const { readFileSync } = require('node:fs');
+const { createRequire } = require('node:module');
 const { setTimeout: pause } = require('node:timers/promises');
-const { connect } = require('/usr/local/lib/node_modules/grovekeeper');
+
+// The package that is installed in the image.
+const { connect } = createRequire('/usr/local/lib/')('grovekeeper');
 
 const { name = 'grove', tls = false, json = false } = JSON.parse(process.argv[2]);
 let isStopping = false;

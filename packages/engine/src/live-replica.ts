@@ -12,7 +12,7 @@ import { BlockTimes } from './log/block-times';
 import { Forwarder } from './log/forwarder';
 import { SlowRequests } from './log/slow-requests';
 import { versionOf } from './membership/configuration-rules';
-import { levelBlockBody } from './membership/cluster-id';
+import { levelBlockBody } from './state/cluster-id';
 import { FeatureLevels } from './membership/feature-levels';
 import { MembershipService } from './membership/membership-service';
 import { PeerInbox } from './peer-inbox';

@@ -6,7 +6,7 @@ import { clusterIdText, encodeUtf8 } from '@grove/wire';
 import type { Lineage } from '@grove/wire';
 import { ApplyLoop, configText } from '../log/apply-loop';
 import type { ApplyEvents } from '../log/apply-loop';
-import { newClusterId } from '../membership/cluster-id';
+import { newClusterId } from './cluster-id';
 import type { EngineOptions } from '../options';
 import type { EnginePorts } from '../ports';
 import { Snapshots } from './snapshots';
