@@ -17,7 +17,7 @@ x-replica: &replica
   # The image is built locally, by the service grove-1. It is not in a registry.
   pull_policy: never
   restart: unless-stopped
-  # Must exceed GROVE_SHUTDOWN_TIMEOUT_MS (10 s by default).
+  # Must exceed GROVE_SHUTDOWN_QUORUM_WAIT_MS (0 by default) plus GROVE_SHUTDOWN_TIMEOUT_MS (10 s by default).
   stop_grace_period: 30s
   # A replica derives its data limit from this value.
   mem_limit: 2g

@@ -114,7 +114,12 @@ function supervise(options: StartOptions, terminal: StartTerminal): Promise<numb
     const replicas = replicaNumbers(options).map(
       (number) => new SupervisedReplica(number, setup, print, terminal.isInteractive, () => stop(2)),
     );
-    for (const signal of stopSignals) process.on(signal, () => stop(0));
+    for (const signal of stopSignals) {
+      process.on(signal, () => {
+        // A closing terminal sends SIGHUP, which is not a request to force a shutdown that is in progress.
+        if (signal !== 'SIGHUP' || stoppedAt === null) stop(0);
+      });
+    }
     for (const replica of replicas) replica.start();
     void Promise.all(replicas.map(({ ready }) => ready)).then(async () => {
       webConsole = await tryStartConsole(options);

@@ -32,3 +32,10 @@ describe('logger', () => {
     expect(error).toMatchObject({ level: 'error', message: 'disk failed', step: 'sync', error: { message: 'EIO' } });
   });
 });
+
+test('flush returns if the destination rejects every write, as a closed terminal does', () => {
+  const logger = createLogger('info', {}, openSync(__filename, 'r'));
+  logger.log('info', 'in progress');
+  logger.log('info', 'buffered');
+  expect(() => logger.flush()).not.toThrow();
+});

@@ -1,3 +1,4 @@
+import { writeSync } from 'node:fs';
 import pino from 'pino';
 
 export type LogLevelName = 'debug' | 'info' | 'warn' | 'error';
@@ -27,7 +28,14 @@ const backlogBytesMax = 4 * 1024 * 1024;
 export function createLogger(level: LogLevelName, base: LogFields, fd = 1): Logger {
   const destination = pino.destination({ dest: fd, sync: false, minLength: 0, maxLength: backlogBytesMax });
   // Keep serving if the reader closes the pipe (EPIPE).
-  destination.on('error', () => undefined);
+  let isFailing = false;
+  destination.on('error', () => (isFailing = true));
+  destination.on('write', () => (isFailing = false));
+  // flushSync, which pino also calls at exit, retries a failed write forever. After its terminal has closed, the process would never exit.
+  const flushSync = destination.flushSync.bind(destination);
+  destination.flushSync = () => {
+    if (!isFailing && isWritable(fd)) flushSync();
+  };
   let drops = 0;
   destination.on('drop', () => (drops += 1));
   const logger = pino(
@@ -57,4 +65,14 @@ export function createLogger(level: LogLevelName, base: LogFields, fd = 1): Logg
       }
     },
   };
+}
+
+/** Returns false if even an empty write fails, as it does on a terminal that has closed. */
+function isWritable(fd: number): boolean {
+  try {
+    writeSync(fd, '');
+    return true;
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'EAGAIN';
+  }
 }

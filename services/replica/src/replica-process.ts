@@ -4,9 +4,11 @@ import { readConfiguration } from './configuration/configuration';
 import { isSpare, runSparePod } from './kubernetes/spare-pod';
 import { preparePodVolume } from './kubernetes/pod-volume';
 import { Replica, type ReplicaDeps } from './lifecycle';
+import { tolerateClosedTerminal } from './process/closed-terminal';
 import { exitNow } from './process/exit-now';
 import { logConnectionCap, openFiles } from './process/open-files';
 import { unsupportedPlatformReason } from './process/platform-limits';
+import { STOP_SIGNALS, stopRequestHandler } from './process/stop-signals';
 import { inlineMore } from './process/v8-settings';
 import { version } from './version';
 
@@ -31,6 +33,7 @@ export function runReplica(deps: Omit<ReplicaDeps, 'exit'>): void {
     process.exitCode = 2;
     return;
   }
+  tolerateClosedTerminal();
   const { configuration } = result;
   const logger = createLogger(configuration.logLevel, { replica: configuration.engine.replica });
 
@@ -72,30 +75,25 @@ function onReady(): void {
 }
 
 function stopOnSignals(replica: Replica, timeoutMs: number, logger: Logger, fail: (message: string, error: unknown) => void): void {
-  let stopping = false;
-  const stop = (why: string): void => {
-    if (stopping && replica.endQuorumWait()) {
-      logger.log('info', `${why} received; no longer waiting for other voters`);
-      return;
-    }
-    if (stopping) {
-      logger.log('warn', `${why} received during shutdown; exiting immediately`);
+  const onTimeout = (): void => fail('failed to shut down gracefully', new Error(`graceful shutdown timed out after ${timeoutMs} ms`));
+  const request = stopRequestHandler({
+    logger,
+    shutDown: () => {
+      replica.stop(onTimeout).then(
+        () => {
+          logger.flush();
+          process.exit(0);
+        },
+        (error: unknown) => fail('failed to shut down gracefully', error),
+      );
+    },
+    endQuorumWait: () => replica.endQuorumWait(),
+    exitNow: () => {
       logger.flush();
       exitNow(1);
-    }
-    stopping = true;
-    logger.log('info', `${why} received`);
-    const onTimeout = (): void => fail('failed to shut down gracefully', new Error(`graceful shutdown timed out after ${timeoutMs} ms`));
-    replica.stop(onTimeout).then(
-      () => {
-        logger.flush();
-        process.exit(0);
-      },
-      (error: unknown) => fail('failed to shut down gracefully', error),
-    );
-  };
-  process.on('SIGTERM', () => stop('SIGTERM'));
-  process.on('SIGINT', () => stop('SIGINT'));
+    },
+  });
+  for (const signal of STOP_SIGNALS) process.on(signal, () => request(signal));
   // Shut down if the supervisor exits, because nothing else would stop this process.
-  if (process.connected) process.once('disconnect', () => stop('supervisor disconnect'));
+  if (process.connected) process.once('disconnect', () => request('supervisor disconnect'));
 }

@@ -3,6 +3,7 @@ import type { Configuration } from '../configuration/configuration';
 import { usableHost } from '../configuration/listen-host';
 import { PODS_MAX } from '../configuration/stateful-set';
 import { HttpEndpoints } from '../process/http';
+import { STOP_SIGNALS } from '../process/stop-signals';
 
 /** Returns true if this pod's replica ID (its ordinal plus one) exceeds the maximum cluster size. */
 export function isSpare({ statefulSet }: Configuration): boolean {
@@ -29,5 +30,5 @@ export function runSparePod({ statefulSet, listenHost, httpPort }: Configuration
       logger.failure('failed to start the spare pod', error instanceof Error ? error : new Error(String(error)));
       process.exitCode = 1;
     });
-  for (const signal of ['SIGTERM', 'SIGINT'] as const) process.once(signal, () => http.close());
+  for (const signal of STOP_SIGNALS) process.once(signal, () => http.close());
 }

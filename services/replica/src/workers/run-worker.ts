@@ -2,7 +2,9 @@ import { writeSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { clientPort } from '../grpc/client-port';
 import { ConnectFrontEnd } from '../json/connect-front-end';
+import { tolerateClosedTerminal } from '../process/closed-terminal';
 import { onContainedFault } from '../process/fault-scope';
+import { STOP_SIGNALS } from '../process/stop-signals';
 import { CallRelay } from './call-relay';
 import { HEARTBEAT_MS, FROM_REPLICA, SILENT_BEATS_MAX, TO_REPLICA, type WorkerCommand, type WorkerEvent } from './worker-protocol';
 
@@ -12,7 +14,8 @@ import { HEARTBEAT_MS, FROM_REPLICA, SILENT_BEATS_MAX, TO_REPLICA, type WorkerCo
  */
 export function runWorker(): void {
   // Ignore signals sent to the whole process group, because the replica needs its workers during graceful shutdown.
-  for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => undefined);
+  for (const signal of STOP_SIGNALS) process.on(signal, () => undefined);
+  tolerateClosedTerminal();
   process.on('disconnect', () => process.exit(0));
   process.once('message', serve);
 }
