@@ -41,6 +41,23 @@ export function overviewOf(probed: readonly ProbedReplica[], behind: readonly La
   return { asked: probed, members, leader, heard: caughtUp, behind };
 }
 
+/** Returns true if replicas respond, and all of them are waiting to bootstrap or join a cluster. */
+export function isBootstrapping({ asked }: ClusterOverview): boolean {
+  const responding = asked.filter(isResponding);
+  return responding.length > 0 && responding.every(({ status }) => status.term === 0 && status.appliedIndex === 0);
+}
+
+/** Returns the replica count for a summary line, such as "2 of 3 replicas are up". */
+export function replicaCountText({ asked, members }: ClusterOverview): string {
+  for (const { examination } of members.length === 0 ? asked : []) {
+    const { 'initial-members-count': count, 'initial-members-missing-count': missing } = examination?.figures ?? {};
+    if (count !== undefined && missing !== undefined) return `${count - missing} of ${count} initial members have started`;
+  }
+  const isCounted = (replica: number): boolean => members.length === 0 || members.some((member) => member.replica === replica);
+  const up = asked.filter((each) => isResponding(each) && isCounted(each.replica));
+  return `${up.length} of ${members.length || asked.length} replicas are up`;
+}
+
 /** Returns the highest commit index that any replica reports. */
 export function highestCommitIndex(probed: readonly ProbedReplica[]): number {
   return Math.max(0, ...probed.map(({ status }) => status?.commitIndex ?? 0));

@@ -1,7 +1,7 @@
 import type { Examination, ReplicaStatus } from '@grove/wire';
 import type { ProbedReplica, ProbeFailure } from './probed-replica';
 import { diagnoseCluster } from './diagnose';
-import { overviewOf, type ClusterFinding, type Lag } from './cluster-overview';
+import { overviewOf, replicaCountText, type ClusterFinding, type Lag } from './cluster-overview';
 
 const status: ReplicaStatus = {
   replica: 1,
@@ -177,4 +177,24 @@ test('a member that cannot be queried is reported as down only if the leader has
 test('reports a configured client address that fails, although its replica responds through a relay', () => {
   const relayed: ProbedReplica = { ...responding(3), via: 'h1:7410', clientPortFailure: { kind: 'down', reason: 'why' } };
   expect(found([responding(1), responding(2), relayed])).toEqual(['warning not-reached 3']);
+});
+
+test('during bootstrap, counts the initial members and advises neither a restart nor a higher feature level', () => {
+  const figures = { 'initial-members-count': 3, 'initial-members-missing-count': 1 };
+  const waiting = responding(1, { ...empty, featureLevel: 0, examination: { members: [], inStep: [], figures } });
+  expect(found([waiting])).toEqual(['problem no-leader']);
+  expect(replicaCountText(overviewOf([waiting]))).toBe('2 of 3 initial members have started');
+  expect(replicaCountText(overviewOf([...withoutThird(), silent(3)]))).toBe('2 of 3 replicas are up');
+  expect(diagnose([waiting, silent(null)]).find(({ name }) => name === 'replica-down')?.remedy).toMatch(/^start the replica/);
+});
+
+test.each([
+  [2, false, /^start replica 3,/],
+  [1, false, /^start replica 2, 3,/],
+  [2, true, /grove member add/],
+  [1, true, /grove member add/],
+])('with %i voters, more voters are advised only if the other members are observers (%s)', (voters, observer, expected) => {
+  const all = members(3).map((each) => (each.replica <= voters ? each : { ...each, voter: false, observer, incarnation: '' }));
+  const probed = all.map(({ replica, voter }) => (voter ? responding(replica, { examination: { members: all } }) : silent(replica)));
+  expect(diagnose(probed).find(({ name }) => name === 'no-spare' || name === 'single-replica')?.remedy).toMatch(expected);
 });

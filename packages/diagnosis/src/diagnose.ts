@@ -1,6 +1,6 @@
 import type { ClusterMember } from '@grove/wire';
 import { isResponding, type ProbedReplica } from './probed-replica';
-import type { ClusterFinding, ClusterOverview } from './cluster-overview';
+import { isBootstrapping, type ClusterFinding, type ClusterOverview } from './cluster-overview';
 import { LASTING_OUTAGE_MS, explainNoLeader } from './lost-quorum';
 
 /** Clock skew that triggers a warning. Znode timestamps and certificate expiry depend on wall clocks; sessions and elections do not. */
@@ -75,7 +75,8 @@ function peerOf(members: readonly ClusterMember[], replica: number): string {
 }
 
 /** Reports members that do not respond, and endpoints at which no replica responds. */
-function* unreachableReplicas({ asked, members, leader, heard }: ClusterOverview): Iterable<ClusterFinding> {
+function* unreachableReplicas(cluster: ClusterOverview): Iterable<ClusterFinding> {
+  const { asked, members, leader, heard } = cluster;
   const leaderReport = asked.find(({ replica }) => replica === leader)?.examination ?? null;
   for (const each of asked) {
     const { replica, endpoint, via } = each;
@@ -138,7 +139,10 @@ function* unreachableReplicas({ asked, members, leader, heard }: ClusterOverview
         severity: 'problem',
         name: 'replica-down',
         problem: `${where} is unreachable: ${silence.reason}`,
-        remedy: `restart the replica, unless it is already restarting; the last lines of its log show why it exited${moveHint}`,
+        remedy:
+          replica === null || isBootstrapping(cluster)
+            ? 'start the replica, or correct the address. If the replica was started and has exited, its log shows why'
+            : `restart the replica, unless it is already restarting; its log shows why it exited${moveHint}`,
         replicas,
       };
     }
@@ -156,15 +160,15 @@ function* faultTolerance(cluster: ClusterOverview): Iterable<ClusterFinding> {
   const isUnknown = (replica: number): boolean =>
     !hasLeaderReport && asked.some((each) => each.replica === replica && each.status === null && each.silence?.kind === 'unrelayed');
   const working = voters.filter(({ replica }) => follows(replica) || isUnknown(replica)).length;
+  const awaitVoters = joiningVotersRemedy(cluster);
   if (voters.length === 1) {
     yield {
       severity: 'note',
       name: 'single-replica',
       problem: 'the cluster has a single voter, so it has no fault tolerance and only one copy of the data',
       remedy:
-        cluster.members.length > 1
-          ? 'start the other members so that they become voters; a new member needs an empty --data-dir'
-          : 'this is fine for development. For production, add two replicas with unused IDs: `grove member add N=HOST:PEERPORT M=HOST:PEERPORT`',
+        awaitVoters ??
+        'this is fine for development. For production, add two replicas with unused IDs: `grove member add N=HOST:PEERPORT M=HOST:PEERPORT`',
       replicas: [],
     };
   } else if (working <= needed) {
@@ -175,10 +179,18 @@ function* faultTolerance(cluster: ClusterOverview): Iterable<ClusterFinding> {
       remedy:
         working < voters.length
           ? 'bring the missing voters back up, and do not restart any other voter until they are running'
-          : 'add a voter with `grove member add N=HOST:PEERPORT`. Three voters tolerate one failure, and five tolerate two',
+          : (awaitVoters ??
+            'add a voter with `grove member add N=HOST:PEERPORT`. Three voters tolerate one failure, and five tolerate two'),
       replicas: [],
     };
   }
+}
+
+/** Returns the remedy for too few voters if members are already due to become voters, and null otherwise. */
+function joiningVotersRemedy({ members }: ClusterOverview): string | null {
+  const joining = members.filter(({ voter, observer }) => !voter && observer !== true).map(({ replica }) => replica);
+  if (joining.length === 0) return null;
+  return `start replica ${joining.join(', ')}, or wait if it is running. A new member needs an empty --data-dir, and becomes a voter after it has caught up`;
 }
 
 /** Collects the findings that each replica reports about itself, and merges identical findings. */
@@ -221,7 +233,7 @@ function* clockSkew({ asked }: ClusterOverview): Iterable<ClusterFinding> {
   };
 }
 
-function* versions({ asked }: ClusterOverview): Iterable<ClusterFinding> {
+function* versions({ asked, leader }: ClusterOverview): Iterable<ClusterFinding> {
   const responding = asked.filter(isResponding);
   const known = [...new Set(responding.map(({ status }) => status.version))];
   if (known.length > 1) {
@@ -237,7 +249,8 @@ function* versions({ asked }: ClusterOverview): Iterable<ClusterFinding> {
   }
   const level = Math.max(...responding.map(({ status }) => status.featureLevel));
   const supported = Math.min(...responding.map(({ examination, status }) => examination?.featureLevelSupported ?? status.featureLevel));
-  if (responding.length === 0 || supported <= level) return;
+  // Raising the level needs a leader, and a cluster that is not bootstrapped yet has no level.
+  if (leader === 0 || supported <= level) return;
   yield {
     severity: 'note',
     name: 'level-not-raised',

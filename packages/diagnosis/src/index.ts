@@ -6,5 +6,5 @@ export { addSession, mergedSessions } from './known-sessions';
 export type { KnownSession } from './known-sessions';
 export { roundedRate, trafficRates } from './traffic-rates';
 export type { Rate, TrafficRates } from './traffic-rates';
-export { laggingReplicas, highestCommitIndex, overviewOf } from './cluster-overview';
+export { laggingReplicas, highestCommitIndex, overviewOf, replicaCountText } from './cluster-overview';
 export type { ClusterFinding, Lag, ClusterOverview } from './cluster-overview';

@@ -1,4 +1,4 @@
-import type { ClusterOverview } from './cluster-overview';
+import { isBootstrapping, type ClusterOverview } from './cluster-overview';
 import { isResponding } from './probed-replica';
 
 /**
@@ -11,9 +11,10 @@ export const LASTING_OUTAGE_MS = 5 * 60_000;
  * Explains why the cluster has no leader. Recovery can lose acknowledged writes, so the remedy mentions it only if too many voters have
  * lost their data, or if the outage has lasted too long to be a restart.
  */
-export function explainNoLeader({ asked, members }: ClusterOverview): { readonly problem: string; readonly remedy: string } {
+export function explainNoLeader(cluster: ClusterOverview): { readonly problem: string; readonly remedy: string } {
+  const { asked, members } = cluster;
   const responding = asked.filter(isResponding);
-  if (responding.every(({ status }) => status.term === 0 && status.appliedIndex === 0)) {
+  if (isBootstrapping(cluster)) {
     return {
       problem: 'there is no leader yet: the replicas that respond are waiting to bootstrap or join a cluster',
       remedy:

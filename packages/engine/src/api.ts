@@ -267,6 +267,8 @@ export interface EngineApi extends PeerEvents {
   readonly lineage: Lineage | null;
   /** True if the replica has found an existing cluster and is waiting to join it. The replica then does not bootstrap a new cluster. */
   readonly hasFoundCluster: boolean;
+  /** The initial members that must still start before this replica bootstraps a new cluster. Empty in every other state. */
+  readonly missingInitialMembers: readonly { readonly id: ReplicaId; readonly peerAddress: string }[];
   start(done: (error: Error | null) => void): void;
   openStream(sink: ClientSink, caller?: Caller, options?: StreamOptions): SessionStream;
   /**

@@ -494,6 +494,10 @@ export class Engine implements EngineApi {
     return this.bootstrap?.hasFoundCluster ?? false;
   }
 
+  get missingInitialMembers(): EngineOptions['initialMembers'] {
+    return this.bootstrap?.missingInitialMembers ?? [];
+  }
+
   transferLeadership(to: ReplicaId | null, done: (result: SessionResult<ReplicaId>) => void): void {
     transferLeadership(this.live, to, this.options, this.ports.clock, done);
   }

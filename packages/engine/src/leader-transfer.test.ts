@@ -31,7 +31,9 @@ test('transfers leadership to the requested voter, or to the most up-to-date vot
 
 test('a follower names the leader, and an invalid target is rejected', () => {
   const { cluster, leader, others } = running();
-  expect(transfer(cluster, others[0] ?? leader, null)).toBe(`this replica is not the leader; send the request to replica ${leader.id}`);
+  expect(transfer(cluster, others[0] ?? leader, null)).toBe(
+    `replica ${others[0]?.id} is not the leader; send the request to replica ${leader.id}`,
+  );
   expect(transfer(cluster, leader, 9)).toBe('cannot transfer leadership: replica 9 is not a voter');
   expect(transfer(cluster, leader, leader.id)).toBe(`replica ${leader.id} leads`);
   const alone = running(1);
@@ -41,6 +43,8 @@ test('a follower names the leader, and an invalid target is rejected', () => {
 test('reports an error if the target is down', () => {
   const { cluster, leader, others } = running();
   others[0]?.kill();
-  expect(transfer(cluster, leader, others[0]?.id ?? 0)).toMatch(/^leadership transfer timed out/);
+  expect(transfer(cluster, leader, others[0]?.id ?? 0)).toBe(
+    `leadership transfer timed out: replica ${others[0]?.id} did not respond, so replica ${leader.id} is still the leader`,
+  );
   expect(cluster.leader?.id).toBe(leader.id);
 });

@@ -29,7 +29,7 @@ export function transferLeadership(
     const leader = live?.leaderKnown ?? null;
     refuse(
       ErrorCode.BADARGUMENTS,
-      leader === null ? 'there is no leader' : `this replica is not the leader; send the request to replica ${leader}`,
+      leader === null ? 'there is no leader' : `replica ${replica} is not the leader; send the request to replica ${leader}`,
     );
     return;
   }
@@ -47,15 +47,19 @@ export function transferLeadership(
   }
   const deadlineMs = clock.nowMs() + DEADLINE_ELECTION_TIMEOUTS * electionTimeoutMsMax;
   live.consensus.step({ type: 'transferLeadership', to });
+  const obstacle = (): string => {
+    const responds = (to === null ? others : [to]).some((voter) => live.consensus.raft.isPeerActive(voter));
+    if (to === null) return responds ? 'no other voter took over in time' : 'no other voter responded';
+    return `replica ${to} ${responds ? 'did not take over in time' : 'did not respond'}`;
+  };
   const poll = (): void => {
     const leader = live.leaderKnown;
     if (leader !== null && leader !== replica) done({ ok: true, value: leader });
     else if (clock.nowMs() < deadlineMs) clock.setTimer(POLL_INTERVAL_MS, poll);
-    else
-      refuse(
-        ErrorCode.OPERATIONTIMEOUT,
-        `leadership transfer timed out: ${leader === replica ? 'this replica is still the leader' : 'an election is in progress'}`,
-      );
+    else {
+      const state = leader === replica ? `${obstacle()}, so replica ${replica} is still the leader` : 'an election is in progress';
+      refuse(ErrorCode.OPERATIONTIMEOUT, `leadership transfer timed out: ${state}`);
+    }
   };
   poll();
 }

@@ -9,6 +9,7 @@ import { addMemberCommands } from './commands/member-commands';
 import { addQuotaCommands } from './commands/quota-commands';
 import { addZnodeReadCommands, addZnodeWriteCommands } from './commands/znode-commands';
 import { addConsoleCommand } from './commands/console-command';
+import { explainFailedCall } from './client/connection-error';
 import { Interrupted, newContext } from './client/context';
 import type { Context, GlobalOptions } from './client/context';
 import { resolveCluster } from './client/resolve-cluster';
@@ -114,9 +115,13 @@ function addSubcommands(program: Command, invocation: Invocation): void {
     (handler, mode) =>
     async (...received) => {
       const resolved = mode === 'offline' ? context() : await resolveCluster(context());
-      // Commander passes the arguments, then the options, then the command itself.
-      const code = await handler(resolved, ...(received.slice(0, -1) as never[]));
-      if (typeof code === 'number') setExitCode(code);
+      try {
+        // Commander passes the arguments, then the options, then the command itself.
+        const code = await handler(resolved, ...(received.slice(0, -1) as never[]));
+        if (typeof code === 'number') setExitCode(code);
+      } catch (error) {
+        throw mode === 'offline' ? error : await explainFailedCall(resolved, error);
+      }
     };
 
   program.commandsGroup('Getting started:');

@@ -232,6 +232,8 @@ describe('a cluster whose advertised addresses lead to another cluster', () => {
       await untilFound(own.endpoint(entry), [`replica-hangs ${third}`, 'no-spare']);
       await own.kill(third);
       expect(await untilFound(own.endpoint(entry), [`replica-down ${third}`, 'no-spare'])).not.toContain('member move');
+      for (const line of ['status', 'sessions', 'top'])
+        expect((await grove(own.endpoint(entry), line)).err).toContain(`grove: replica ${third}: peer address`);
       expect(await grove(own.endpoint(entry), 'status')).toMatchObject({ code: 0, err: expect.stringContaining('ECONNREFUSED') as string });
       await own.kill(leader);
       expect(await untilFound(own.endpoint(entry), ['no-leader', `replica-down ${third}`, `replica-down ${leader}`])).not.toContain(
@@ -271,7 +273,7 @@ test(
 );
 
 test(
-  'grove check does not advise recovery while a cluster is bootstrapping',
+  'grove check names the missing member while a cluster is bootstrapping, and no command advises recovery or `grove start`',
   async () => {
     const cluster = await GroveCluster.make({ name: 'reach-bootstrap' });
     try {
@@ -281,6 +283,15 @@ test(
       const { err } = await grove(cluster.endpoint(1), '--timeout 1 ls /');
       expect(err).toContain('waiting to bootstrap');
       expect(remedies + err).not.toMatch(/recover|member move/);
+      for (const line of ['member list', 'member add 4=127.0.0.1:7424', 'member raise'])
+        expect(await grove(cluster.endpoint(1), `--timeout 1 ${line}`)).toEqual({ code: 1, out: '', err });
+
+      cluster.startReplica(2);
+      const report = async (): Promise<string> => (await grove(cluster.endpoint(1), '--timeout 1 check')).out;
+      await until('replica 2 is seen', WAIT_MS, async () => (await report()).includes('2 of 3 initial members have started'));
+      const out = await report();
+      expect(out).toMatch(/waiting for replica 3 \(127\.0\.0\.1:\d+\)/);
+      expect(out).not.toMatch(/waiting for replica 2|level-not-raised/);
     } finally {
       await cluster.close();
     }

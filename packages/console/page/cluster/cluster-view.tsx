@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import { isResponding, type ClusterOverview } from '@grove/diagnosis';
+import { replicaCountText, type ClusterOverview } from '@grove/diagnosis';
 import { ErrorNote } from '../components';
 import { Busiest } from './busiest';
 import { Charts } from './charts';
@@ -43,12 +43,10 @@ export function ClusterView(): JSX.Element {
   );
 }
 
-function healthSummary({ asked, members, leader }: ClusterOverview, isHealthy: boolean): string {
-  const count = members.length || asked.length;
-  const isCounted = (replica: number): boolean => members.length === 0 || members.some((member) => member.replica === replica);
-  const answering = asked.filter((each) => isResponding(each) && isCounted(each.replica)).length;
+function healthSummary(cluster: ClusterOverview, isHealthy: boolean): string {
+  const { leader } = cluster;
   const leads = leader === 0 ? 'there is no leader' : `replica ${leader} is the leader`;
-  return `${isHealthy ? 'The cluster is healthy' : 'The cluster has a problem'}: ${answering} of ${count} replicas are up, ${leads}`;
+  return `${isHealthy ? 'The cluster is healthy' : 'The cluster has a problem'}: ${replicaCountText(cluster)}, ${leads}`;
 }
 
 function Unreachable({ error }: { readonly error: unknown }): JSX.Element {

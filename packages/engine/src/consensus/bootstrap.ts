@@ -87,6 +87,15 @@ export class Bootstrap {
     return this.hasReceivedReply;
   }
 
+  /** The initial members that must still start before a new cluster is bootstrapped. Empty if this replica can only join a cluster. */
+  get missingInitialMembers(): EngineOptions['initialMembers'] {
+    return this.mayBootstrap ? this.unseenMembers() : [];
+  }
+
+  private unseenMembers(): EngineOptions['initialMembers'] {
+    return this.options.initialMembers.filter((member) => !this.seenMembers.has(member.id));
+  }
+
   stop(): void {
     this.finished = true;
     if (this.timer !== null) this.clock.clearTimer(this.timer);
@@ -110,9 +119,7 @@ export class Bootstrap {
     const nowMs = this.clock.nowMs();
     if (nowMs - this.lastLoggedMs >= LOG_INTERVAL_MS) {
       this.lastLoggedMs = nowMs;
-      const missing = this.options.initialMembers
-        .filter((member) => !this.seenMembers.has(member.id))
-        .map((member) => `${member.id} (${member.peerAddress})`);
+      const missing = this.unseenMembers().map((member) => `${member.id} (${member.peerAddress})`);
       const advice =
         this.options.isPod === true
           ? 'a new cluster needs all of its pods, and an existing cluster needs a leader to admit this pod'

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { laggingReplicas, highestCommitIndex, isResponding, diagnoseCluster, overviewOf } from '@grove/diagnosis';
+import { laggingReplicas, highestCommitIndex, isResponding, diagnoseCluster, overviewOf, replicaCountText } from '@grove/diagnosis';
 import type { ProbedReplica, ClusterFinding, Lag, ClusterOverview } from '@grove/diagnosis';
 import { unlessInterrupted } from '../client/context';
 import type { Context } from '../client/context';
@@ -62,14 +62,10 @@ function piecesOf({ severity, name, replicas, problem, remedy }: ClusterFinding)
 }
 
 function summaryLine(cluster: ClusterOverview, findings: readonly ClusterFinding[]): string {
-  const { asked, members } = cluster;
-  const isCounted = (replica: number | null): boolean => members.length === 0 || members.some((member) => member.replica === replica);
-  const responding = asked.filter((each) => isResponding(each) && isCounted(each.replica));
-  const count = members.length || asked.length;
   const leader = cluster.leader === 0 ? 'there is no leader' : `replica ${cluster.leader} is the leader`;
   // These two findings describe the configuration, which may be deliberate, and not the cluster's health.
   const verdict = findings.every(({ name }) => name === 'no-tls' || name === 'no-access-control') ? 'healthy: ' : '';
-  return `${verdict}${responding.length} of ${count} replicas are up, ${leader}\n`;
+  return `${verdict}${replicaCountText(cluster)}, ${leader}\n`;
 }
 
 function asJson(cluster: ClusterOverview, findings: readonly ClusterFinding[], isHealthy: boolean): unknown {

@@ -2,6 +2,7 @@ import type { KnownSession } from '@grove/diagnosis';
 import { checkPath, unlessInterrupted } from '../client/context';
 import type { Context } from '../client/context';
 import { probeAllReplicas } from '../diagnostics/probe-replicas';
+import { replicaLabel } from '../diagnostics/replica-label';
 import { CliError } from '../errors/cli-error';
 import { json, table } from '../output/format';
 import { knownSessions } from '../diagnostics/list-sessions';
@@ -17,8 +18,10 @@ export async function sessions(context: Context, path: string | undefined): Prom
   const { sessions: found, missing } = await unlessInterrupted(terminal, everySession(context, path));
   if (context.output === 'json') terminal.out(json(found.map(asJson)));
   else terminal.out(found.length === 0 ? 'no sessions\n' : table([HEAD, ...found.map(row)]));
-  for (const { endpoint, silence } of missing) {
-    terminal.note(`grove: ${endpoint}: ${silence?.reason ?? 'no response'}; for clients connected to this replica, only the host is shown`);
+  for (const each of missing) {
+    terminal.note(
+      `grove: ${replicaLabel(each)}: ${each.silence?.reason ?? 'no response'}; for clients connected to this replica, only the host is shown`,
+    );
   }
 }
 
@@ -28,7 +31,7 @@ async function everySession(context: Context, path: string | undefined): ReturnT
   const known = await knownSessions(context, probed, path === undefined ? {} : { owningBelow: path });
   if (known.missing.length === probed.length) {
     throw new CliError(
-      `could not list sessions from any replica: ${probed.map(({ endpoint, silence }) => `${endpoint} (${silence?.reason ?? 'no response'})`).join(', ')}`,
+      `could not list sessions from any replica: ${probed.map((each) => `${replicaLabel(each)} (${each.silence?.reason ?? 'no response'})`).join(', ')}`,
     );
   }
   return known;

@@ -1,6 +1,7 @@
 import type { ReplicaStatus } from '@grove/client';
 import type { Context } from '../client/context';
 import { surveyCluster } from '../diagnostics/probe-replicas';
+import { replicaLabel } from '../diagnostics/replica-label';
 import { formatError } from '../errors/cli-error';
 import { json, table } from '../output/format';
 import { colored } from '../output/piece';
@@ -14,11 +15,12 @@ export async function status(context: Context): Promise<number> {
   const { endpoints, others } = await surveyCluster(context, 'status');
   const listed = context.output === 'json' ? [] : others;
   const added = listed.filter((each) => each.status !== null || !context.endpoints.includes(each.endpoint));
-  const rows = [...endpoints, ...added].map(({ endpoint, status: found, error, silence, via = null }) => ({
+  const rows = [...endpoints, ...added].map(({ endpoint, replica, status: found, error, silence, via }) => ({
     endpoint,
+    label: replicaLabel({ endpoint, replica, ...(via !== undefined && { via }) }),
     status: found,
-    error: found !== null ? null : via === null ? formatError(error) : (silence?.reason ?? ''),
-    via,
+    error: found !== null ? null : via === undefined ? formatError(error) : (silence?.reason ?? ''),
+    via: via ?? null,
   }));
   const hasRelayed = rows.some(({ status: found, via }) => found !== null && via !== null);
   const { terminal } = context;
@@ -69,7 +71,7 @@ export async function status(context: Context): Promise<number> {
     );
     if (lines.length > 0) terminal.out(table([head, ...lines]));
   }
-  for (const { endpoint, error } of rows) if (error !== null) terminal.note(colored('red', 'grove:'), ` ${endpoint}: ${error}`);
+  for (const { label, error } of rows) if (error !== null) terminal.note(colored('red', 'grove:'), ` ${label}: ${error}`);
   return endpoints.every(({ silence }) => silence === null) ? 0 : 1;
 }
 

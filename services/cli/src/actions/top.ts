@@ -5,6 +5,7 @@ import type { Context } from '../client/context';
 import { probeOptions } from '../diagnostics/probe';
 import { probeAllReplicas } from '../diagnostics/probe-replicas';
 import { callProbed } from '../diagnostics/replica-calls';
+import { replicaLabel } from '../diagnostics/replica-label';
 import { CliError } from '../errors/cli-error';
 import { json, table } from '../output/format';
 import { requireSuperuser } from './check';
@@ -32,34 +33,35 @@ export async function top(context: Context, { count }: { readonly count: number 
     terminal.out('\n');
     terminal.out(table([['PATH', ...COLUMNS], ...shown.paths.map((rate) => [rate.name, ...columns(rate)])]));
   }
-  for (const { endpoint, reason } of missing) terminal.note(`grove: ${endpoint}: ${reason}; its traffic is not included`);
+  for (const { label, reason } of missing) terminal.note(`grove: ${label}: ${reason}; its traffic is not included`);
 }
 
 async function collectTraffic(context: Context): Promise<{
   readonly reports: readonly { readonly replica: number | null; readonly traffic: Traffic }[];
-  readonly missing: readonly { readonly endpoint: string; readonly reason: string }[];
+  readonly missing: readonly { readonly label: string; readonly reason: string }[];
 }> {
   const probed = await probeAllReplicas(context);
   requireSuperuser(probed);
   const reports: { replica: number | null; traffic: Traffic }[] = [];
-  const missing: { endpoint: string; reason: string }[] = [];
+  const missing: { label: string; reason: string }[] = [];
   await Promise.all(
     probed.map(async (each) => {
-      const { endpoint, replica, examination, silence } = each;
+      const { replica, examination, silence } = each;
+      const label = replicaLabel(each);
       if (examination === null) {
-        missing.push({ endpoint, reason: silence?.reason ?? 'no response' });
+        missing.push({ label, reason: silence?.reason ?? 'no response' });
         return;
       }
       try {
         reports.push({ replica, traffic: await callProbed(each, (calls) => calls.listTraffic(ROWS_PER_REPLICA, probeOptions(context))) });
       } catch (error) {
-        missing.push({ endpoint, reason: error instanceof Error ? error.message : String(error) });
+        missing.push({ label, reason: error instanceof Error ? error.message : String(error) });
       }
     }),
   );
   if (reports.length === 0)
     throw new CliError(
-      `could not get traffic statistics from any replica: ${missing.map(({ endpoint, reason }) => `${endpoint} (${reason})`).join(', ')}`,
+      `could not get traffic statistics from any replica: ${missing.map(({ label, reason }) => `${label} (${reason})`).join(', ')}`,
     );
   return { reports, missing };
 }

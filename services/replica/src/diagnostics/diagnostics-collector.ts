@@ -38,7 +38,7 @@ export class DiagnosticsCollector {
       status: statusReport(engine),
       findings: evaluateFindings(facts),
       clockMs: facts.nowMs,
-      figures: { ...buildFigures(facts), ...this.sampleOutages() },
+      figures: { ...buildFigures(facts), ...this.sampleOutages(), ...this.bootstrapFigures() },
       members: engine.status().config.members.map(({ id, ...member }) => ({ ...member, replica: id })),
       inStep: engine.diagnosis.caughtUpMembers(),
       featureLevelSupported: this.configuration.engine.featureLevel,
@@ -48,6 +48,12 @@ export class DiagnosticsCollector {
   stop(): void {
     this.counts.stop();
     clearInterval(this.outageSampler);
+  }
+
+  private bootstrapFigures(): Readonly<Record<string, number>> {
+    const missing = this.engine.missingInitialMembers.length;
+    if (missing === 0) return {};
+    return { 'initial-members-count': this.configuration.engine.initialMembers.length, 'initial-members-missing-count': missing };
   }
 
   private sampleOutages(): Readonly<Record<string, number>> {
@@ -75,6 +81,7 @@ export class DiagnosticsCollector {
     return {
       status,
       readiness: readinessChecks(status),
+      missingInitialMembers: engine.missingInitialMembers,
       nowMs: Date.now(),
       recent,
       differences,

@@ -18,6 +18,7 @@ const healthy: HealthInputs = {
     connections: 2_000,
   },
   readiness: [],
+  missingInitialMembers: [],
   nowMs,
   recent: { syncs: 40_000, slowSyncs: 12, syncP99Ms: 20, leaderChanges: 3, sessionsExpired: 10 },
   differences: 0,
@@ -58,6 +59,7 @@ test('a healthy replica under load has no findings', () => {
 });
 
 test.each<[string, Changes]>([
+  ['warning bootstrap-waiting', { missingInitialMembers: [{ id: 3, peerAddress: 'h3:7420' }] }],
   ['problem disk-hangs', { status: { diskWaitingMs: 5_000 } }],
   ['warning disk-slow', { recent: { ...healthy.recent, syncs: 400, slowSyncs: 5 } }],
   ['warning leader-unstable', { recent: { ...healthy.recent, leaderChanges: 4 } }],

@@ -1,4 +1,4 @@
-import type { EngineStatus } from '@grove/engine';
+import type { EngineApi, EngineStatus } from '@grove/engine';
 import type { CertificateExpiry } from '@grove/telemetry';
 import { Feature } from '@grove/tree';
 import type { Finding, QuotaUse, Severity } from '@grove/wire';
@@ -12,6 +12,7 @@ import type { Buckets, RecentCounts } from './recent-counts';
 export interface HealthInputs {
   readonly status: EngineStatus;
   readonly readiness: readonly ReadinessCheck[];
+  readonly missingInitialMembers: EngineApi['missingInitialMembers'];
   /** Unix time, in milliseconds. */
   readonly nowMs: number;
   readonly recent: RecentCounts;
@@ -75,13 +76,22 @@ type ReplicaFinding = Omit<Finding, 'ofCluster'>;
  */
 export function evaluateFindings(facts: HealthInputs): readonly Finding[] {
   const reportsClusterFindings = facts.status.role === 'leader' || facts.status.leader === 0;
-  const own = [serving, state, disk, processor, certificates, exposure, clients, memory].flatMap((check) => [...check(facts)]);
+  const own = [bootstrap, serving, state, disk, processor, certificates, exposure, clients, memory].flatMap((check) => [...check(facts)]);
   const ofAll = reportsClusterFindings
     ? [elections, clusterTime, refusedWrites, sessions, quotas].flatMap((check) => [...check(facts)])
     : [];
   const found = [...own.map((each) => ({ ...each, ofCluster: false })), ...ofAll.map((each) => ({ ...each, ofCluster: true }))];
   const order: readonly Severity[] = ['problem', 'warning', 'note'];
   return found.sort((one, other) => order.indexOf(one.severity) - order.indexOf(other.severity));
+}
+
+function bootstrap({ missingInitialMembers }: HealthInputs): Iterable<ReplicaFinding> {
+  return missingInitialMembers.map(({ id, peerAddress }) => ({
+    severity: 'warning',
+    name: 'bootstrap-waiting',
+    problem: `waiting for replica ${id} (${peerAddress}), because a new cluster needs all of its initial members`,
+    remedy: `start replica ${id} with the same --members. If it is running, check its log and the network between the peer ports`,
+  }));
 }
 
 /**

@@ -137,7 +137,7 @@ export class Relay {
 const ANONYMOUS: Caller = { identities: [] };
 const NEEDS_PEER_TLS = failureOutcome({
   kind: 'unsupported',
-  reason: 'the request is not relayed, because the client port uses TLS and the peer port does not (see --peer-tls-cert)',
+  reason: 'the request is not relayed, because the client port uses TLS and the peer port does not (see the --peer-tls-* settings)',
 });
 
 function failureOutcome(failure: RelayFailure): PeerRelayResponse {

@@ -19,6 +19,6 @@ test.each(['127.0.0.1', '127.0.42.3', '::1', '[::1]', 'localhost', '::ffff:127.0
   expect(exposuresOf({ ...plain, listenHost }, true)).toEqual([]);
 });
 
-test('the remedy names only the missing setting', () => {
-  expect(exposuresOf({ ...plain, client: tls.client }, false)[0]?.remedy).toMatch(/^set --peer-tls-cert \(/);
+test('the remedy names only the missing group of settings', () => {
+  expect(exposuresOf({ ...plain, client: tls.client }, false)[0]?.remedy).toMatch(/^enable TLS with the --peer-tls-\* settings /);
 });

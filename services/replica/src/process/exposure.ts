@@ -34,7 +34,7 @@ export function exposuresOf({ listenHost, client, peer }: ListenerSettings, poli
     exposures.push({
       name: 'no-tls',
       problem: `the replica listens beyond loopback without ${plain.join(' or ')} TLS, so others on the network can ${risk}`,
-      remedy: `set ${plain.map((side) => `--${side}-tls-cert`).join(' and ')} (with Helm, tls.mode), or keep the cluster on a trusted network`,
+      remedy: `enable TLS with the ${plain.map((side) => `--${side}-tls-*`).join(' and ')} settings (see docs/operations/tls.md; with Helm, tls.mode), or keep the cluster on a trusted network`,
     });
   }
   if (policyAllowsAnonymousWrites && !client.tlsRequire) {

@@ -215,6 +215,7 @@ export class FakeEngine implements EngineApi {
   }
 
   hasFoundCluster = false;
+  missingInitialMembers = [];
 
   transferLeadership(to: number | null, done: (result: SessionResult<number>) => void): void {
     done({ ok: true, value: to ?? 1 });
