@@ -92,6 +92,7 @@ export default tseslint.config(
           'clearInterval',
           'setImmediate',
           'fetch',
+          'AbortController',
           'AbortSignal',
           'performance',
         ].map((name) => [name, 'readonly']),

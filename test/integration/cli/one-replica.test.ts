@@ -155,7 +155,7 @@ describe('a cluster whose advertised addresses lead to another cluster', () => {
   ];
 
   function lineOf(name: string, args: string, values: Readonly<Record<string, string | number>>): string {
-    const filled = Object.entries({ DIR: own.directory, ...values }).reduce((text, [key, value]) => text.replace(key, String(value)), args);
+    const filled = Object.entries({ DIR: own.directory, ...values }).reduce((text, [key, value]) => text.replace(key, value), args);
     return `${name} ${filled}`.trim();
   }
 
