@@ -631,7 +631,7 @@ export async function connect(options: ConnectOptions): Promise<GroveClient> {
   const endpoints = parseEndpoints(options.endpoints);
   const startMs = performance.now();
   const credentials = channelCredentials(options);
-  const transport = new GrpcTransport(credentials);
+  const transport = new GrpcTransport(credentials, endpoints.length === 1);
   const ports: SessionPorts = { clock: nodeClock, random: nodeRandom, transport };
   const definedOptions = Object.entries(options).filter(([, value]) => value !== undefined);
   const core = new SessionCore({ ...defaultSessionOptions, ...Object.fromEntries(definedOptions), endpoints }, ports);

@@ -3,6 +3,7 @@ import { Metadata } from '@grpc/grpc-js';
 import type { ChannelCredentials, ServiceError } from '@grpc/grpc-js';
 import { CLUSTER_ID_METADATA } from '@grove/wire';
 import { asBuffer, identity, methods, openChannel, reasonOf, statusDetailsOf } from './grpc-channel';
+import { HedgedConnection } from './hedged-connection';
 import type { ClientConnection, ClientTransport, ConnectionEvents } from './session';
 import { SessionStream, hostAndPort } from './session-stream';
 import { tlsSettingsOf } from './tls';
@@ -18,16 +19,20 @@ export class GrpcTransport implements ClientTransport {
    */
   token: string | null = null;
 
-  constructor(private readonly credentials: ChannelCredentials | undefined) {}
+  /** @param isHedged Dial again while a dial gets no response. For a single endpoint, which may be a load balancer. */
+  constructor(
+    private readonly credentials: ChannelCredentials | undefined,
+    private readonly isHedged = false,
+  ) {}
 
   connect(endpoint: string, events: ConnectionEvents, clusterId?: string): ClientConnection {
     const address = hostAndPort(endpoint);
     const tls = this.credentials === undefined ? undefined : tlsSettingsOf(this.credentials);
     const metadata = this.token === null ? [] : [{ name: 'authorization', value: `Bearer ${this.token.trim()}` }];
     if (clusterId !== undefined) metadata.push({ name: CLUSTER_ID_METADATA, value: clusterId });
-    return address === null || tls === null
-      ? this.openWithGrpcJs(endpoint, events, metadata)
-      : new SessionStream(endpoint, address, tls, events, metadata);
+    if (address === null || tls === null) return this.openWithGrpcJs(endpoint, events, metadata);
+    const open = (streamEvents: ConnectionEvents): SessionStream => new SessionStream(endpoint, address, tls, streamEvents, metadata);
+    return this.isHedged ? new HedgedConnection(open, events) : open(events);
   }
 
   /**

@@ -28,6 +28,7 @@ const ignoredCall: CallEvents = { onMessage: () => undefined, onEnd: () => undef
  * for one frame exceeds the cost of processing all responses in that frame.
  */
 export class SessionStream implements ClientConnection {
+  private readonly socket: Socket;
   private readonly http2: Connection;
   private readonly call: ByteCall;
   private isClosed = false;
@@ -40,8 +41,9 @@ export class SessionStream implements ClientConnection {
     metadata: readonly HeaderField[] = [],
     method: string = methods.session,
   ) {
+    this.socket = tls === undefined ? connectTcp({ ...address, noDelay: true }) : openTlsSocket(address, tls);
     this.http2 = new Connection(
-      tls === undefined ? connectTcp({ ...address, noDelay: true }) : openTlsSocket(address, tls),
+      this.socket,
       'client',
       {
         receiveWindowBytes: RECEIVE_WINDOW_BYTES,
@@ -69,6 +71,10 @@ export class SessionStream implements ClientConnection {
       },
       metadata,
     );
+  }
+
+  onceConnected(listener: () => void): void {
+    this.socket.once('connect', listener);
   }
 
   send(frame: Uint8Array): void {
