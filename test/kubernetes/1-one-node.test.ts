@@ -41,7 +41,7 @@ test('commands need only a forwarded port', async () => {
   expect(output).toContain('3 of 3 replicas are up');
   for (const replica of [2, 3]) {
     await forwarded(`grove leader transfer ${replica}`);
-    expect(await namespace.grove('leader')).toContain(`grove-${replica - 1}.`);
+    expect(await namespace.grove('leader')).toContain(`replica ${replica} is the leader`);
   }
   expect(await forwarded('grove status; grove top; grove sessions; grove member list')).not.toMatch(/down|unreachable/i);
 });

@@ -48,8 +48,8 @@ test("a command from another namespace moves only the addressed cluster's leader
     underLoad(first, { json: true }, async () => {
       for (const replica of [2, 3]) {
         await second.grove(`--endpoints ${endpoint} leader transfer ${replica}`, 'client');
-        expect(await first.grove('leader')).toContain(`grove-${replica - 1}.grove-peers.${first.name}.svc`);
-        expect(await second.grove('leader')).toContain(`grove-0.grove-peers.${second.name}.svc`);
+        expect(await first.grove('leader')).toContain(`replica ${replica} is the leader`);
+        expect(await second.grove('leader')).toContain('replica 1 is the leader');
       }
     }),
   );

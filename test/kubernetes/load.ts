@@ -34,6 +34,7 @@ export async function startClientPod(namespace: Namespace): Promise<void> {
     name: 'client',
     image: `grove:${version}`,
     command: ['tini', '--', 'sleep', 'infinity'],
+    resources: { requests: { cpu: '100m' } },
     volumeMounts: ['token', 'tls'].map((name) => ({ name, mountPath: `/${name}` })),
     securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } },
   };
