@@ -29,6 +29,10 @@ step() { printf '==> %s\n' "$*"; }
 k() { kubectl ${namespace:+--namespace "$namespace"} "$@"; }
 field() { k get "$1" --output "jsonpath=$2"; }
 
+# The mount point of the data volume.
+VOLUME=/var/lib/grove
+UUID='[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}'
+
 namespace='' name='' replicas='' source='' value='' new_volume='' new_id='' confirmed=''
 # Changes that `on_exit` must undo or report.
 helper_pods='' stage=planning
@@ -59,7 +63,8 @@ parse_arguments() {
   [[ $replicas =~ ^[1-9]?$ ]] || fail '--replicas must be a number from 1 to 9' 2
   ordinal=0
   if [ "$source" = pod ]; then
-    [[ $value =~ ^(.+)-([0-8])$ ]] || fail "--from-pod requires a pod name such as grove-0, not $value" 2
+    value=${value#pod/}
+    [[ $value =~ ^([a-z0-9-]+)-([0-8])$ ]] || fail "--from-pod requires a pod name such as grove-0, not $value" 2
     [ "${name:=${BASH_REMATCH[1]}}" = "${BASH_REMATCH[1]}" ] || fail "$value is not a pod of the StatefulSet $name" 2
     ordinal=${BASH_REMATCH[2]}
     [ -z "$new_volume" ] || fail '--new-volume would delete the volume that --from-pod recovers' 2
@@ -75,18 +80,18 @@ numbered() {
   sed -n -E "s|^[^/]*/($2-[0-9]+)\$|\1|p" <<<"$all"
 }
 
-# Starts an idle pod from a pod template, and sets `pod` to its name. Usage: start_pod OBJECT TEMPLATE_PATH EXTRA_SPEC_FIELDS REMEDY
-# Each run uses a new name, so that it cannot see the result of an earlier run.
+# Starts an idle pod from the StatefulSet's pod template, and sets `pod` to its name. Each run uses a new name, so that it cannot see the
+# result of an earlier run. Usage: start_pod LABELS DATA_VOLUME_SOURCE EXTRA_SPEC_FIELDS REMEDY
 start_pod() {
-  local labels spec container patch
-  labels=$(field "$1" "{$2.metadata.labels}")
-  spec=$(field "$1" "{$2.spec}")
-  container=$(field "$1" "{$2.spec.containers[0].name}")
-  patch='{"spec": {'$3' "restartPolicy": "Never", "terminationGracePeriodSeconds": 1, "containers": [{"name": "'$container'",
-    "command": ["tini", "--", "sleep", "86400"], "args": null, "startupProbe": null, "livenessProbe": null}]}}'
+  local spec container patch
+  spec=$(field "$set_name" '{.spec.template.spec}')
+  container=$(field "$set_name" '{.spec.template.spec.containers[0].name}')
+  patch='{"spec": {'$3', "volumes": [{"name": "data", '$2'}], "restartPolicy": "Never", "terminationGracePeriodSeconds": 1,
+    "containers": [{"name": "'$container'", "command": ["tini", "--", "sleep", "86400"], "args": null,
+      "startupProbe": null, "livenessProbe": null, "resources": {"requests": {"cpu": "100m", "memory": "128Mi"}}}]}}'
   pod=$name-recovery-$RANDOM${RANDOM}x
   helper_pods+=" $pod"
-  printf '{"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "%s", "labels": %s}, "spec": %s}' "$pod" "$labels" "$spec" |
+  printf '{"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "%s", "labels": %s}, "spec": %s}' "$pod" "$1" "$spec" |
     kubectl patch --local --filename - --patch "$patch" --output json | k create --filename - >/dev/null
   if ! k wait "pod/$pod" --for=condition=PodScheduled --timeout=60s >/dev/null; then
     fail "cannot schedule the pod $pod: $(field "pod/$pod" '{.status.conditions[?(@.type=="PodScheduled")].message}')"$'\n'"$4"
@@ -97,37 +102,57 @@ start_pod() {
   fi
 }
 
-# The backup volume gets a pod of its own, because it may be on a different node from the data volume.
+claim_source() { printf '"persistentVolumeClaim": {"claimName": "%s"}' "$1"; }
+
+# Makes the backup available as `backup` in the pod `reader`, and verifies it while the replicas still run. The backup has a pod of its
+# own, because the backup volume may be on a different node from the data volume.
 open_backup() {
-  step 'Reading the backup volume'
-  start_pod "cronjob/$name-backup" .spec.jobTemplate.spec.template '' 'If the backup volume is lost, use --from-file.'
+  step 'Verifying the backup'
+  local labels='{"app.kubernetes.io/name": "grove-recover"}' anywhere='"affinity": null, "topologySpreadConstraints": null'
+  if [ "$source" = file ]; then
+    start_pod "$labels" '"emptyDir": {}' "$anywhere" 'Nothing was changed.'
+    backup=$VOLUME/upload.backup
+    k exec --stdin "$pod" -- sh -c "cat >$backup" <"$value"
+  else
+    k get "persistentvolumeclaim/$name-backup" >/dev/null || fail 'there is no backup volume; use --from-file'
+    start_pod "$labels" "$(claim_source "$name-backup")" "$anywhere" 'If the backup volume is lost, use --from-file.'
+    local backups
+    backups=$(k exec "$pod" -- find "$VOLUME" -maxdepth 1 -name '*.backup' -printf '%f\n' | sort)
+    [ -n "$backups" ] || fail 'the backup volume contains no backup; use --from-file'
+    [ "$value" != latest ] || value=$(tail -n 1 <<<"$backups")
+    grep -qxF -- "$value" <<<"$backups" || fail "there is no backup named $value. Choose one of:"$'\n'"$backups"
+    backup=$VOLUME/$value
+  fi
   reader=$pod
-  local backups
-  backups=$(k exec "$reader" -- find /backup -maxdepth 1 -name '*.backup' -printf '%f\n' | sort)
-  [ -n "$backups" ] || fail 'the backup volume contains no backup; use --from-file'
-  [ "$value" != latest ] || value=$(tail -n 1 <<<"$backups")
-  grep -qxF -- "$value" <<<"$backups" || fail "there is no backup named $value. Choose one of:"$'\n'"$backups"
-  k exec "$reader" -- grove snapshot verify "/backup/$value"
+  local summary backup_id running_id
+  summary=$(k exec "$reader" -- grove snapshot inspect "$backup") || fail "cannot use the backup $value; nothing was changed"
+  summary=${summary%%$'\n\n'*}
+  echo "$summary"
+  backup_id=$(grep '^cluster ID' <<<"$summary" | grep -oE "$UUID" || true)
+  running_id=$(k --request-timeout=10s exec "$name-0" -- grove --endpoints localhost:7410 status 2>/dev/null | grep -m 1 -oE "$UUID" || true)
+  if [ -n "$backup_id" ] && [ -n "$running_id" ] && [ "$backup_id" != "$running_id" ] && [ -z "$new_id" ]; then
+    echo "WARNING: the backup is of another cluster than the one that runs here ($running_id). If that other cluster still runs, cancel and add --new-cluster-id."
+  fi
 }
 
 plan() {
   local current claims
   current=$(field "$set_name" '{.spec.replicas}') || fail "cannot read $set_name; check --namespace and --name"
   [ "${replicas:=$current}" -gt 0 ] || fail "$set_name is scaled to 0; give the number of replicas to start with --replicas" 2
-  [ "$ordinal" -lt "$replicas" ] || fail "$value would not be among $replicas replicas; use --replicas $((ordinal + 1)) or more" 2
   claims=$(numbered persistentvolumeclaims "data-$name")
   has_claim=$(grep -x "$claim" <<<"$claims" || true)
   other_claims=$(grep -vx "$claim" <<<"$claims" | tr '\n' ' ' || true)
   if [ "$source" = pod ]; then
     [ -n "$has_claim" ] || fail "the claim $claim does not exist; choose another pod, or restore a backup"
+    [ "$ordinal" -lt "$replicas" ] || fail "$value would not be among $replicas replicas; use --replicas $((ordinal + 1)) or more" 2
     local running
     for running in $(numbered pods "$name"); do
       if k --request-timeout=10s exec "$running" -- grove --endpoints localhost:7410 --timeout 3 sync >/dev/null 2>&1; then
-        fail "the cluster has a quorum ($running reaches a leader), so it needs no recovery. Run: kubectl exec $running -- grove check"
+        fail "the cluster has a quorum ($running reaches a leader), so it needs no recovery. Run: kubectl ${namespace:+--namespace $namespace }exec $running -- grove check"
       fi
     done
   fi
-  [ "$source" != backup ] || open_backup
+  [ "$source" = pod ] || open_backup
   local deleted=${new_volume:+$has_claim }$other_claims
   cat <<PLAN
 
@@ -172,18 +197,18 @@ prepare_claim() {
 }
 
 recover() {
-  local remedy="If the volume $claim is lost, restore a backup with --new-volume." copy=/var/lib/grove/restore.backup
+  local remedy="If the volume $claim is lost, restore a backup with --new-volume."
   step "Recovering on the volume $claim"
+  local labels copy=$VOLUME/restore.backup status=0
+  labels=$(field "$set_name" '{.spec.template.metadata.labels}')
   # The replica derives its number from the host name.
-  start_pod "$set_name" .spec.template \
-    '"hostname": "'"$name-$ordinal"'", "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": "'"$claim"'"}}],' "$remedy"
-  if [ "$source" = pod ]; then
-    k exec "$pod" -- grove-replica recover ${new_id:+--new-cluster-id}
-  else
-    if [ "$source" = file ]; then cat -- "$value"; else k exec "$reader" -- cat "/backup/$value"; fi |
-      k exec --stdin "$pod" -- sh -c "cat >$copy"
-    k exec "$pod" -- sh -c "trap 'rm $copy' EXIT; grove-replica recover --from $copy ${new_id:+--new-cluster-id}"
-  fi
+  start_pod "$labels" "$(claim_source "$claim")" "\"hostname\": \"$name-$ordinal\"" "$remedy"
+  if [ "$source" = pod ]; then copy=''; else k exec "$reader" -- cat "$backup" | k exec --stdin "$pod" -- sh -c "cat >$copy"; fi
+  stage=recovering
+  # Exit code 9 tells a failed recovery, which changes nothing, from a lost connection, after which the outcome is unknown.
+  k exec "$pod" -- sh -c "trap 'rm -f $copy' EXIT; grove-replica recover ${copy:+--from $copy} ${new_id:+--new-cluster-id} || exit 9" || status=$?
+  [ "$status" != 9 ] || stage=stopped
+  [ "$status" = 0 ] || fail 'the recovery did not complete, and no other volume was deleted'
   stage=recovered
 }
 
@@ -221,6 +246,7 @@ on_exit() {
   local start="kubectl ${namespace:+--namespace $namespace }scale $set_name --replicas=$replicas"
   case $stage in
     stopped) echo "The replicas are stopped. Run this script again with --replicas $replicas, or start them with: $start" ;;
+    recovering) echo "$claim may already hold the new cluster. Do not start the replicas; run this script again with --replicas $replicas." ;;
     recovered) echo "$claim holds the new cluster. To finish, delete these claims if they still exist: $other_claims"$'\n'"Then run: $start" ;;
     started) echo "$claim holds the new cluster, but not all pods are ready yet. Do not recover again; check them with kubectl get pods." ;;
   esac >&2

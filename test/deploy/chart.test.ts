@@ -153,6 +153,8 @@ function brokenReferences(objects: readonly KubernetesObject[], existingSecrets:
     ['replicaCount=10', /replicaCount/],
     ['settings.log-levl=debug', /not a replica setting/],
     ['settings.client-port=1', /managed by the chart/],
+    ['settings.log-level=loud', /log-level/],
+    ['resources.limits.memory=512m', /memory/],
     ['fullnameOverride=1st', /starts with a letter/],
   ])('refuses %s', (setting, message) => {
     expect(() => renderChart([setting])).toThrow(message);

@@ -1,9 +1,8 @@
-import { join } from 'node:path';
-import { repositoryRoot } from '../cluster/repository';
 import { inside } from './cluster/control';
 import { startClientPod, underLoad } from './load';
 import { manual } from './manual';
 import { report, useNamespace } from './namespace';
+import { throughForwardedPort } from './port-forward';
 
 const namespace = useNamespace('one-node');
 
@@ -30,13 +29,7 @@ test('a rollout on one node fails no write', async () => {
 });
 
 test('commands need only a forwarded port', async () => {
-  const forwarded = (script: string): Promise<string> =>
-    namespace.run(`
-      grove() { ${process.execPath} ${join(repositoryRoot, 'services', 'cli', 'bin', 'grove.cjs')} "$@"; }
-      exec 3< <(${manual('kubernetes', 'From your machine', 0)})
-      read -r _ <&3
-      export GROVE_ENDPOINTS=127.0.0.1:7410
-      ${script}`);
+  const forwarded = (script: string): Promise<string> => throughForwardedPort(namespace, script);
   const output = await forwarded(manual('kubernetes', 'From your machine', 1));
   expect(output).toContain('3 of 3 replicas are up');
   for (const replica of [2, 3]) {

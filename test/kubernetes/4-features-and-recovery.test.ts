@@ -2,6 +2,7 @@ import { startNodes } from './cluster/control';
 import { startClientPod, underLoad } from './load';
 import { manual } from './manual';
 import { useNamespace } from './namespace';
+import { throughForwardedPort } from './port-forward';
 
 const namespace = useNamespace('features');
 const outside = useNamespace('outside');
@@ -46,6 +47,11 @@ describe('with every feature enabled', () => {
       expect(identities).toContain(`${namespace.name}/default`);
     }
     expect(await namespace.grove('--tls-server-name localhost get /hello')).toBe('first');
+  });
+
+  test('commands work through a forwarded port', async () => {
+    const script = manual('kubernetes', 'From your machine', 2) + manual('kubernetes', 'From your machine', 1);
+    expect(await throughForwardedPort(namespace, script)).toContain('3 of 3 replicas are up');
   });
 
   test('the ZooKeeper port answers over TLS', async () => {
@@ -125,7 +131,7 @@ describe('recovery from a backup', () => {
       await namespace.run(`kubectl uncordon ${node}`);
     }
     expect(await nodeOfClaim('data-grove-0')).not.toBe(node);
-    await namespace.run(restore, confirmed);
+    expect(await namespace.run(restore, confirmed)).toMatch(new RegExp(`${clusterId}[^]*^saved [^]*Stopping all replicas`, 'm'));
     await expectRecovered('first');
   });
 
@@ -135,6 +141,14 @@ describe('recovery from a backup', () => {
     await namespace.run('kubectl scale statefulset grove --replicas=0; kubectl delete pvc data-grove-0 data-grove-1 data-grove-2');
     await namespace.run(`${restore} --replicas 3`, confirmed);
     await expectRecovered('fourth');
+  });
+
+  test('refuses a truncated file before it stops anything', async () => {
+    const file = `${namespace.directory}/truncated.backup`;
+    const { code, stderr } = await namespace.attempt(`head -c -20 ${namespace.directory}/grove.backup > ${file}
+      deploy/kubernetes/recover.sh --from-file ${file} --yes`);
+    expect({ code, stderr }).toEqual({ code: 1, stderr: expect.stringContaining('nothing was changed') as string });
+    expect(await namespace.grove('get /hello')).toBe('fourth');
   });
 
   test('works from a local file onto a new volume', async () => {

@@ -40,7 +40,14 @@ export async function transferLeader(context: Context, to: number | undefined): 
 }
 
 async function leaderOf(context: Context): Promise<ProbedReplica> {
-  const leaders = (await probeAllReplicas(context, 'status')).filter(({ status }) => status?.role === 'leader');
+  const probed = await probeAllReplicas(context, 'status');
+  if (probed.every(({ status }) => status === null)) {
+    const reasons = probed.map(({ endpoint, silence }) => `${endpoint}: ${silence?.reason ?? 'no response'}`).join('; ');
+    throw new CliError(
+      `there is no leader among the endpoints, because none responded (${reasons}); check --endpoints and the TLS options`,
+    );
+  }
+  const leaders = probed.filter(({ status }) => status?.role === 'leader');
   // A deposed leader may not have noticed yet.
   const [found] = leaders.sort((one, other) => (other.status?.term ?? 0) - (one.status?.term ?? 0));
   if (found === undefined) throw new CliError('there is no leader, or the leader is unreachable; run `grove check`');

@@ -8,6 +8,13 @@ import { connectionOptions, relayPath } from './peer-protocol';
 /** The largest message that Grove's client accepts. */
 const RESPONSE_BYTES_MAX = 16 * 1024 * 1024;
 
+function causeOf({ code, message }: NodeJS.ErrnoException): string | undefined {
+  const isPlaintext = /wrong version number|packet length too long/.test(message);
+  return isPlaintext
+    ? 'that replica does not use peer TLS, but this one does; give all replicas the same --peer-tls-* settings'
+    : message || code;
+}
+
 /**
  * Calls the Relay RPC at a peer address, and passes the encoded response or the failure to `done`. Each call has its own connection, so
  * that a large response never delays a vote or a heartbeat.
@@ -31,7 +38,7 @@ export function callRelay(
   };
   const fail = (kind: RelayFailure['kind'], reason: string): void => finish({ kind, reason: `peer address ${address}: ${reason}` });
   const socket = dialPeer(address, settings);
-  socket.once('error', (error: NodeJS.ErrnoException) => (cause = error.message || (error.code ?? cause)));
+  socket.once('error', (error: NodeJS.ErrnoException) => (cause = causeOf(error) ?? cause));
   const connection = new Connection(socket, 'client', connectionOptions(settings, RESPONSE_BYTES_MAX, 0), {
     onCall: () => ({ onMessage: () => undefined, onEnd: () => undefined, onLost: () => undefined }),
     onClosed: () => fail('unreachable', cause),
