@@ -81,14 +81,14 @@ numbered() {
 }
 
 # Starts an idle pod from the StatefulSet's pod template, and sets `pod` to its name. Each run uses a new name, so that it cannot see the
-# result of an earlier run. Usage: start_pod LABELS DATA_VOLUME_SOURCE EXTRA_SPEC_FIELDS REMEDY
+# result of an earlier run. Usage: start_pod LABELS DATA_VOLUME_SOURCE SPEC_FIELDS REMEDY [CONTAINER_FIELDS]
 start_pod() {
   local spec container patch
   spec=$(field "$set_name" '{.spec.template.spec}')
   container=$(field "$set_name" '{.spec.template.spec.containers[0].name}')
   patch='{"spec": {'$3', "volumes": [{"name": "data", '$2'}], "restartPolicy": "Never", "terminationGracePeriodSeconds": 1,
     "containers": [{"name": "'$container'", "command": ["tini", "--", "sleep", "86400"], "args": null,
-      "startupProbe": null, "livenessProbe": null, "resources": {"requests": {"cpu": "100m", "memory": "128Mi"}}}]}}'
+      "startupProbe": null, "livenessProbe": null'${5:+, $5}'}]}}'
   pod=$name-recovery-$RANDOM${RANDOM}x
   helper_pods+=" $pod"
   printf '{"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "%s", "labels": %s}, "spec": %s}' "$pod" "$1" "$spec" |
@@ -109,13 +109,14 @@ claim_source() { printf '"persistentVolumeClaim": {"claimName": "%s"}' "$1"; }
 open_backup() {
   step 'Verifying the backup'
   local labels='{"app.kubernetes.io/name": "grove-recover"}' anywhere='"affinity": null, "topologySpreadConstraints": null'
+  local small='"resources": {"requests": {"cpu": "10m", "memory": "64Mi"}}'
   if [ "$source" = file ]; then
-    start_pod "$labels" '"emptyDir": {}' "$anywhere" 'Nothing was changed.'
+    start_pod "$labels" '"emptyDir": {}' "$anywhere" 'Nothing was changed.' "$small"
     backup=$VOLUME/upload.backup
     k exec --stdin "$pod" -- sh -c "cat >$backup" <"$value"
   else
     k get "persistentvolumeclaim/$name-backup" >/dev/null || fail 'there is no backup volume; use --from-file'
-    start_pod "$labels" "$(claim_source "$name-backup")" "$anywhere" 'If the backup volume is lost, use --from-file.'
+    start_pod "$labels" "$(claim_source "$name-backup")" "$anywhere" 'If the backup volume is lost, use --from-file.' "$small"
     local backups
     backups=$(k exec "$pod" -- find "$VOLUME" -maxdepth 1 -name '*.backup' -printf '%f\n' | sort)
     [ -n "$backups" ] || fail 'the backup volume contains no backup; use --from-file'
