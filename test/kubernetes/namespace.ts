@@ -27,8 +27,10 @@ export class Namespace {
       kubectl wait --for=create serviceaccount/default`);
   }
 
+  /** Waits only for the pods, because Kubernetes sleeps for half of their grace period before it removes the namespace itself. */
   async delete(): Promise<void> {
-    await this.run(`kubectl delete namespace ${this.name} --timeout=3m`);
+    await this.run(`kubectl delete namespace ${this.name} --wait=false`);
+    await this.waitFor('kubectl get pods --output name | wc -l', '0');
     rmSync(this.directory, { recursive: true });
   }
 
