@@ -139,7 +139,8 @@ function firstFrameOf(endpoint: string, frame: Buffer): Promise<string> {
 function endedCode(frame: Buffer): string {
   const NAMES: Readonly<Record<number, string>> = { [-5]: 'MARSHALLINGERROR', [-8]: 'BADARGUMENTS', [-112]: 'SESSIONEXPIRED' };
   const ENDED = Buffer.from([0x32]);
-  const at = frame.indexOf(ENDED);
+  // Skip the leading `cluster_id` (field 15), whose text can contain the same byte.
+  const at = frame.indexOf(ENDED, frame[0] === 0x7a ? 2 + (frame[1] ?? 0) : 0);
   const code = frame.subarray(at + 2);
   if (at < 0 || code[0] !== 0x08) return `not an end: ${frame.toString('hex')}`;
   let value = 0;
