@@ -27,6 +27,7 @@ const OPERATION_EXISTS = 32;
 const OPERATION_GET_DATA = 33;
 const OPERATION_GET_CHILDREN = 34;
 const ITEM_TAG = tag(1, BYTES);
+const CLUSTER_ID_TAG = tag(15, BYTES);
 const ITEM_STARTED = tag(1, BYTES);
 const ITEM_ANSWER = tag(2, BYTES);
 const ITEM_EVENT = tag(3, BYTES);
@@ -203,6 +204,8 @@ class GroveConnection implements LoadConnection {
     let failures = 0;
     let watchEvents = 0;
     const reader = new FrameReader(frame);
+    // The cluster ID precedes the items in the first frame. Its tag and its length take one byte each.
+    if (frame[0] === CLUSTER_ID_TAG) reader.at = 2 + (frame[1] ?? 0);
     while (reader.more) {
       if (reader.varint() !== ITEM_TAG) throw new Error('a server frame contains an unexpected field; expected only items');
       const itemEnd = reader.varint() + reader.at;

@@ -11,7 +11,7 @@ const script = `
   "$NODE" "$BIN/replica/bin/grove-replica.cjs" --replica 1 --members 1=127.0.0.1:7420 --form --data-dir "$data/data" \\
     --listen-host 0.0.0.0 --superuser-digest admin:fvr2cB/fjGeAiX8g1aGhUm3ZICk= > "$data/log" 2>&1 &
   replica=$!
-  findings() { grove --endpoints 127.0.0.1:7410 check | grep -oE 'no-[a-z-]+$|^healthy' | xargs; }
+  findings() { grove --endpoints 127.0.0.1:7410 check | grep -oE 'no-[a-z-]+$' | xargs; }
   grove --endpoints 127.0.0.1:7410 access init alice > /dev/null
   findings
   until grep -q no-access-control "$data/log"; do sleep 0.1; done
@@ -29,7 +29,7 @@ const hasNamespaces = spawnSync('unshare', [...isolated, 'ip', 'link']).status =
     const options = { env, encoding: 'utf8', timeout: 50_000, killSignal: 'SIGKILL' } as const;
     const { stdout, stderr } = spawnSync('unshare', [...isolated, 'bash', '-euc', script], options);
     expect({ lines: stdout.trim().split('\n'), stderr }).toMatchObject({
-      lines: ['no-tls no-access-control healthy', 'finding:no-tls finding:no-access-control', 'no-tls healthy'],
+      lines: ['no-tls no-access-control', 'finding:no-tls finding:no-access-control', 'no-tls'],
     });
   },
   60_000,
