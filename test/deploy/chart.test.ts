@@ -128,7 +128,8 @@ function brokenReferences(objects: readonly KubernetesObject[], existingSecrets:
     for (const { spec } of ofKind<IService>(own, 'Service')) expect(labels).not.toMatchObject(spec?.selector ?? {});
     expect(labels).not.toMatchObject(ofKind<INetworkPolicy>(own, 'NetworkPolicy')[0]?.spec?.podSelector?.matchLabels ?? {});
     expect(new Set([...own, ...other].map(({ kind, metadata }) => `${kind}/${metadata.name}`)).size).toBe(own.length * 2);
-    expect(JSON.stringify(ofKind(other, 'PrometheusRule')).match(/job=\\"[^\\]*/g)).not.toContain('job=\\"grove');
+    const jobs = JSON.stringify(ofKind(other, 'PrometheusRule')).match(/(?<=job=\\")[^\\]*/g);
+    expect([...new Set(jobs)]).toEqual(['prod/other-grove']);
   });
 
   it('has no NetworkPolicy rule without sources, which would allow everyone', () => {

@@ -31,9 +31,20 @@ function rendered(enabled: readonly string[], hasBackup: boolean): KubernetesObj
 (hasKubectl ? describe : describe.skip)('the Kustomize components (need kubectl)', () => {
   it.each([...components.map((name) => [name]), components])('%s: renders valid objects, with and without backups', (...enabled) => {
     for (const hasBackup of [false, true]) {
-      const objects = rendered(enabled, hasBackup).filter(isBuiltIn);
-      expect(objects.flatMap((object) => schemaViolation({ file: enabled.join(), object }) ?? [])).toEqual([]);
-      expect(objects).not.toEqual(enabled.includes('monitoring') ? [] : rendered([], hasBackup));
+      const objects = rendered(enabled, hasBackup);
+      expect(objects.filter(isBuiltIn).flatMap((object) => schemaViolation({ file: enabled.join(), object }) ?? [])).toEqual([]);
+      expect(objects).not.toEqual(rendered([], hasBackup));
+    }
+  });
+
+  it('keep the file names of the released components', () => {
+    const released = {
+      'cert-manager': ['authorities.yaml', 'certificates.yaml', 'service.yaml', 'stateful-set.yaml'],
+      monitoring: ['prometheus-rule.yaml', 'service-monitor.yaml'],
+      'network-policy': ['network-policy.yaml'],
+    };
+    for (const [name, files] of Object.entries(released)) {
+      expect(readdirSync(join(directory, 'overlays', name))).toEqual(expect.arrayContaining(files));
     }
   });
 

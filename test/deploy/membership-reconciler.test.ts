@@ -12,7 +12,7 @@ interface FakeEngine extends EngineApi {
   membership: SessionResult<Membership>;
   readonly membershipCalls: { readonly change: MembershipChange | null }[];
 }
-// eslint-disable-next-line @typescript-eslint/no-require-imports -- what only the replica's tests use is not built
+// eslint-disable-next-line @typescript-eslint/no-require-imports -- the replica's test kits are not compiled
 const { FakeEngine } = require('../../services/replica/src/testing/fake-engine.testkit') as { FakeEngine: new () => FakeEngine };
 
 const member = (replica: number, host = `grove-${replica - 1}.grove-peers`): Membership['members'][number] => ({

@@ -32,6 +32,18 @@ function namespaceReplacements(objects) {
   return targets.length === 0 ? [] : [{ source: { kind: 'ConfigMap', name: 'grove-namespace', fieldPath: 'data.namespace' }, targets }];
 }
 
+/**
+ * Returns the name of the file that holds an object, or its patch. Scripts can apply these files directly, so the names must not change.
+ * @param {import('./render.mjs').KubernetesObject} object
+ * @returns {string}
+ */
+function fileOf({ kind, metadata, spec }) {
+  if (kind === 'Issuer' || spec?.isCA === true) return 'authorities.yaml';
+  if (kind === 'Certificate') return 'certificates.yaml';
+  const suffix = metadata.name === 'grove-peers' ? '-peers' : '';
+  return `${kind.replace(/(?<=.)[A-Z]/g, '-$&').toLowerCase()}${suffix}.yaml`;
+}
+
 /** @returns {Generator<[path: string, documents: object[]]>} */
 export function* componentFiles() {
   for (const [name, { setting, baseline = backupSettings }] of Object.entries(components)) {
@@ -44,15 +56,16 @@ export function* componentFiles() {
       const patch = patchBetween(previous, object);
       if (previous === undefined) added.push(object);
       else if (patch !== undefined) {
-        const path = `${kind.toLowerCase()}-${metadata.name}.yaml`;
+        const path = fileOf(object);
         // A patch with a target is ignored if the target does not exist, as with the optional CronJob.
         patches.push({ path, target: { kind, name: metadata.name } });
         yield [`overlays/${name}/${path}`, [{ apiVersion, kind, metadata: { name: metadata.name }, ...patch }]];
       }
     }
-    if (added.length > 0) yield [`overlays/${name}/resources.yaml`, added];
+    const files = [...new Set(added.map(fileOf))];
+    for (const file of files) yield [`overlays/${name}/${file}`, added.filter((object) => fileOf(object) === file)];
     const replacements = namespaceReplacements(added);
-    const resources = [...(added.length > 0 ? ['resources.yaml'] : []), ...(replacements.length > 0 ? ['namespace.yaml'] : [])];
+    const resources = [...files, ...(replacements.length > 0 ? ['namespace.yaml'] : [])];
     const lists = Object.entries({ resources, patches, replacements }).filter(([, list]) => list.length > 0);
     const component = { apiVersion: 'kustomize.config.k8s.io/v1alpha1', kind: 'Component', ...Object.fromEntries(lists) };
     yield [`overlays/${name}/kustomization.yaml`, [component]];

@@ -5,7 +5,8 @@ import { parseAllDocuments } from 'yaml';
 import { repositoryRoot } from '../setup.mjs';
 
 /**
- * @typedef {{ apiVersion: string, kind: string, metadata: Record<string, any>, [field: string]: any }} KubernetesObject
+ * @typedef {{ name: string, namespace?: string, labels: Record<string, string>, annotations?: Record<string, string> }} Metadata
+ * @typedef {{ apiVersion: string, kind: string, metadata: Metadata, spec?: Record<string, unknown>, subjects?: { namespace?: string }[] }} KubernetesObject
  * @typedef {{ template: string, object: KubernetesObject }} Rendered
  */
 

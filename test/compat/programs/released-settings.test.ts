@@ -40,7 +40,7 @@ const TOGETHER: readonly (readonly string[])[] = [
 ];
 const alone = ({ flag }: Setting): boolean => !TOGETHER.slice(1).flat().includes(flag);
 
-// eslint-disable-next-line @typescript-eslint/no-require-imports -- what only the replica's tests use is not built
+// eslint-disable-next-line @typescript-eslint/no-require-imports -- the replica's test kits are not compiled
 const { TestAuthority, writeTempFiles } = require('../../../services/replica/src/testing/certificates.testkit') as Certificates;
 const authority = new TestAuthority('CN=authority');
 const { cert, key } = authority.issue('CN=replica');

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { RunningConsole } from '../../browser/running-console';
 import { withCluster } from '../../cluster/with-cluster';
 
-// eslint-disable-next-line @typescript-eslint/no-require-imports -- what only the replica's tests use is not built
+// eslint-disable-next-line @typescript-eslint/no-require-imports -- the replica's test kits are not compiled
 const { TestAuthority } = require('../../../services/replica/src/testing/certificates.testkit') as {
   TestAuthority: new (subject: string) => {
     readonly cert: Buffer;

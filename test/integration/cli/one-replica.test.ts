@@ -13,7 +13,7 @@ import { until } from '../../cluster/until';
 import { withCluster } from '../../cluster/with-cluster';
 import { ReleasedFile, releasedProgram } from '../../compat/release';
 
-// eslint-disable-next-line @typescript-eslint/no-require-imports -- what only the replica's tests use is not built
+// eslint-disable-next-line @typescript-eslint/no-require-imports -- the replica's test kits are not compiled
 const { TestAuthority } = require('../../../services/replica/src/testing/certificates.testkit') as {
   TestAuthority: new (subject: string) => {
     readonly cert: Buffer;

@@ -15,7 +15,7 @@ interface Authority {
   readonly cert: Buffer;
   issue(subject: string, ca?: Buffer, validity?: { readonly until?: Date }): Issued;
 }
-// eslint-disable-next-line @typescript-eslint/no-require-imports -- what only the replica's tests use is not built
+// eslint-disable-next-line @typescript-eslint/no-require-imports -- the replica's test kits are not compiled
 const { TestAuthority } = require('../../../services/replica/src/testing/certificates.testkit') as {
   TestAuthority: new (subject: string) => Authority;
 };

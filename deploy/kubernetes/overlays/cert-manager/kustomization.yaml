@@ -2,18 +2,19 @@
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:
-  - resources.yaml
+  - authorities.yaml
+  - certificates.yaml
   - namespace.yaml
 patches:
-  - path: service-grove.yaml
+  - path: service.yaml
     target:
       kind: Service
       name: grove
-  - path: statefulset-grove.yaml
+  - path: stateful-set.yaml
     target:
       kind: StatefulSet
       name: grove
-  - path: cronjob-grove-backup.yaml
+  - path: cron-job.yaml
     target:
       kind: CronJob
       name: grove-backup

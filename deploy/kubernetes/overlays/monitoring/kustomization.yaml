@@ -2,4 +2,5 @@
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:
-  - resources.yaml
+  - prometheus-rule.yaml
+  - service-monitor.yaml

@@ -2,7 +2,7 @@
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 patches:
-  - path: statefulset-grove.yaml
+  - path: stateful-set.yaml
     target:
       kind: StatefulSet
       name: grove

@@ -40,7 +40,7 @@ export function decideExit({ replica, isReady, leaderlessMs, isClusterStopping, 
   const isUp = ({ availability }: MemberState): boolean => availability !== 'down';
   if (leaderlessMs !== null && (leaderlessMs >= ELECTION_MS_MAX || !isMajority(voters, isUp))) return exit('the cluster has no quorum');
 
-  // Of the replicas that wait, the one with the highest ID exits first. A replica that is not ready or is scaled away need not queue,
+  // Waiting replicas exit in descending order of their IDs. A replica that is not ready or is scaled away does not wait for its turn,
   // because no other replica relies on it.
   const precedes = (member: MemberState): boolean => isReady && !self.isScaledAway && member.replica > replica;
   const stays = (member: MemberState): boolean =>

@@ -142,28 +142,3 @@ spec:
           annotations:
             summary: The {{ $labels.certificate }} certificate of {{ $labels.instance }} has expired or is about to expire.
             description: After expiry, existing connections keep working but new ones fail. Renew the certificate files, which needs no restart. Do not restart a replica first, or it will be unable to reach the leader.
----
-apiVersion: monitoring.coreos.com/v1
-kind: ServiceMonitor
-metadata:
-  name: grove
-  labels:
-    app.kubernetes.io/name: grove
-    app.kubernetes.io/instance: grove
-    app.kubernetes.io/part-of: grove
-spec:
-  selector:
-    matchLabels:
-      app.kubernetes.io/name: grove
-      app.kubernetes.io/instance: grove
-  endpoints:
-    - port: http
-      interval: 15s
-      relabelings:
-        - action: replace
-          targetLabel: job
-          replacement: grove
-        - action: replace
-          sourceLabels:
-            - __meta_kubernetes_pod_name
-          targetLabel: instance
