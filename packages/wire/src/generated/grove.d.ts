@@ -2874,6 +2874,9 @@ export namespace grove {
       /** DeleteRequest subtree */
       subtree?: boolean | null;
 
+      /** DeleteRequest expectedMzxid */
+      expectedMzxid?: number | Long | null;
+
       /** DeleteRequest call */
       call?: grove.v1.ICallOptions | null;
     }
@@ -2894,6 +2897,9 @@ export namespace grove {
 
       /** DeleteRequest subtree. */
       public subtree: boolean;
+
+      /** DeleteRequest expectedMzxid. */
+      public expectedMzxid?: number | Long | null;
 
       /** DeleteRequest call. */
       public call?: grove.v1.ICallOptions | null;
@@ -3251,6 +3257,300 @@ export namespace grove {
        * @throws {$protobuf.util.ProtocolError} If required fields are missing
        */
       public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.SetDataResponse;
+    }
+
+    /** Properties of a PutRequest. */
+    interface IPutRequest {
+      /** PutRequest path */
+      path?: string | null;
+
+      /** PutRequest data */
+      data?: Uint8Array | null;
+
+      /** PutRequest acl */
+      acl?: grove.v1.IAcl[] | null;
+
+      /** PutRequest parents */
+      parents?: boolean | null;
+
+      /** PutRequest expectedMzxid */
+      expectedMzxid?: number | Long | null;
+
+      /** PutRequest call */
+      call?: grove.v1.ICallOptions | null;
+    }
+
+    /** Represents a PutRequest. */
+    class PutRequest implements IPutRequest {
+      /**
+       * Constructs a new PutRequest.
+       * @param [properties] Properties to set
+       */
+      constructor(properties?: grove.v1.IPutRequest);
+
+      /** PutRequest path. */
+      public path: string;
+
+      /** PutRequest data. */
+      public data: Uint8Array;
+
+      /** PutRequest acl. */
+      public acl: grove.v1.IAcl[];
+
+      /** PutRequest parents. */
+      public parents: boolean;
+
+      /** PutRequest expectedMzxid. */
+      public expectedMzxid?: number | Long | null;
+
+      /** PutRequest call. */
+      public call?: grove.v1.ICallOptions | null;
+
+      /**
+       * Encodes the specified PutRequest message. Does not implicitly {@link grove.v1.PutRequest.verify|verify} messages.
+       * @param message PutRequest message or plain object to encode
+       * @param [writer] Writer to encode to
+       * @returns Writer
+       */
+      public static encode(message: grove.v1.IPutRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+      /**
+       * Decodes a PutRequest message from the specified reader or buffer.
+       * @param reader Reader or buffer to decode from
+       * @param [length] Message length if known beforehand
+       * @returns PutRequest
+       * @throws {Error} If the payload is not a reader or valid buffer
+       * @throws {$protobuf.util.ProtocolError} If required fields are missing
+       */
+      public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.PutRequest;
+    }
+
+    /** Properties of a PutResponse. */
+    interface IPutResponse {
+      /** PutResponse stat */
+      stat?: grove.v1.IStat | null;
+
+      /** PutResponse created */
+      created?: boolean | null;
+
+      /** PutResponse zxid */
+      zxid?: number | Long | null;
+    }
+
+    /** Represents a PutResponse. */
+    class PutResponse implements IPutResponse {
+      /**
+       * Constructs a new PutResponse.
+       * @param [properties] Properties to set
+       */
+      constructor(properties?: grove.v1.IPutResponse);
+
+      /** PutResponse stat. */
+      public stat?: grove.v1.IStat | null;
+
+      /** PutResponse created. */
+      public created: boolean;
+
+      /** PutResponse zxid. */
+      public zxid: number | Long;
+
+      /**
+       * Encodes the specified PutResponse message. Does not implicitly {@link grove.v1.PutResponse.verify|verify} messages.
+       * @param message PutResponse message or plain object to encode
+       * @param [writer] Writer to encode to
+       * @returns Writer
+       */
+      public static encode(message: grove.v1.IPutResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+      /**
+       * Decodes a PutResponse message from the specified reader or buffer.
+       * @param reader Reader or buffer to decode from
+       * @param [length] Message length if known beforehand
+       * @returns PutResponse
+       * @throws {Error} If the payload is not a reader or valid buffer
+       * @throws {$protobuf.util.ProtocolError} If required fields are missing
+       */
+      public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.PutResponse;
+    }
+
+    /** Properties of a GetSubtreeRequest. */
+    interface IGetSubtreeRequest {
+      /** GetSubtreeRequest path */
+      path?: string | null;
+
+      /** GetSubtreeRequest pageSize */
+      pageSize?: number | null;
+
+      /** GetSubtreeRequest pageToken */
+      pageToken?: Uint8Array | null;
+
+      /** GetSubtreeRequest withoutData */
+      withoutData?: boolean | null;
+
+      /** GetSubtreeRequest maxDepth */
+      maxDepth?: number | null;
+
+      /** GetSubtreeRequest call */
+      call?: grove.v1.ICallOptions | null;
+    }
+
+    /** Represents a GetSubtreeRequest. */
+    class GetSubtreeRequest implements IGetSubtreeRequest {
+      /**
+       * Constructs a new GetSubtreeRequest.
+       * @param [properties] Properties to set
+       */
+      constructor(properties?: grove.v1.IGetSubtreeRequest);
+
+      /** GetSubtreeRequest path. */
+      public path: string;
+
+      /** GetSubtreeRequest pageSize. */
+      public pageSize: number;
+
+      /** GetSubtreeRequest pageToken. */
+      public pageToken: Uint8Array;
+
+      /** GetSubtreeRequest withoutData. */
+      public withoutData: boolean;
+
+      /** GetSubtreeRequest maxDepth. */
+      public maxDepth: number;
+
+      /** GetSubtreeRequest call. */
+      public call?: grove.v1.ICallOptions | null;
+
+      /**
+       * Encodes the specified GetSubtreeRequest message. Does not implicitly {@link grove.v1.GetSubtreeRequest.verify|verify} messages.
+       * @param message GetSubtreeRequest message or plain object to encode
+       * @param [writer] Writer to encode to
+       * @returns Writer
+       */
+      public static encode(message: grove.v1.IGetSubtreeRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+      /**
+       * Decodes a GetSubtreeRequest message from the specified reader or buffer.
+       * @param reader Reader or buffer to decode from
+       * @param [length] Message length if known beforehand
+       * @returns GetSubtreeRequest
+       * @throws {Error} If the payload is not a reader or valid buffer
+       * @throws {$protobuf.util.ProtocolError} If required fields are missing
+       */
+      public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.GetSubtreeRequest;
+    }
+
+    /** Properties of a SubtreeNode. */
+    interface ISubtreeNode {
+      /** SubtreeNode path */
+      path?: string | null;
+
+      /** SubtreeNode data */
+      data?: Uint8Array | null;
+
+      /** SubtreeNode stat */
+      stat?: grove.v1.IStat | null;
+
+      /** SubtreeNode noData */
+      noData?: boolean | null;
+
+      /** SubtreeNode unreadable */
+      unreadable?: boolean | null;
+    }
+
+    /** Represents a SubtreeNode. */
+    class SubtreeNode implements ISubtreeNode {
+      /**
+       * Constructs a new SubtreeNode.
+       * @param [properties] Properties to set
+       */
+      constructor(properties?: grove.v1.ISubtreeNode);
+
+      /** SubtreeNode path. */
+      public path: string;
+
+      /** SubtreeNode data. */
+      public data: Uint8Array;
+
+      /** SubtreeNode stat. */
+      public stat?: grove.v1.IStat | null;
+
+      /** SubtreeNode noData. */
+      public noData: boolean;
+
+      /** SubtreeNode unreadable. */
+      public unreadable: boolean;
+
+      /**
+       * Encodes the specified SubtreeNode message. Does not implicitly {@link grove.v1.SubtreeNode.verify|verify} messages.
+       * @param message SubtreeNode message or plain object to encode
+       * @param [writer] Writer to encode to
+       * @returns Writer
+       */
+      public static encode(message: grove.v1.ISubtreeNode, writer?: $protobuf.Writer): $protobuf.Writer;
+
+      /**
+       * Decodes a SubtreeNode message from the specified reader or buffer.
+       * @param reader Reader or buffer to decode from
+       * @param [length] Message length if known beforehand
+       * @returns SubtreeNode
+       * @throws {Error} If the payload is not a reader or valid buffer
+       * @throws {$protobuf.util.ProtocolError} If required fields are missing
+       */
+      public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.SubtreeNode;
+    }
+
+    /** Properties of a GetSubtreeResponse. */
+    interface IGetSubtreeResponse {
+      /** GetSubtreeResponse nodes */
+      nodes?: grove.v1.ISubtreeNode[] | null;
+
+      /** GetSubtreeResponse nextPageToken */
+      nextPageToken?: Uint8Array | null;
+
+      /** GetSubtreeResponse cursor */
+      cursor?: Uint8Array | null;
+
+      /** GetSubtreeResponse zxid */
+      zxid?: number | Long | null;
+    }
+
+    /** Represents a GetSubtreeResponse. */
+    class GetSubtreeResponse implements IGetSubtreeResponse {
+      /**
+       * Constructs a new GetSubtreeResponse.
+       * @param [properties] Properties to set
+       */
+      constructor(properties?: grove.v1.IGetSubtreeResponse);
+
+      /** GetSubtreeResponse nodes. */
+      public nodes: grove.v1.ISubtreeNode[];
+
+      /** GetSubtreeResponse nextPageToken. */
+      public nextPageToken: Uint8Array;
+
+      /** GetSubtreeResponse cursor. */
+      public cursor: Uint8Array;
+
+      /** GetSubtreeResponse zxid. */
+      public zxid: number | Long;
+
+      /**
+       * Encodes the specified GetSubtreeResponse message. Does not implicitly {@link grove.v1.GetSubtreeResponse.verify|verify} messages.
+       * @param message GetSubtreeResponse message or plain object to encode
+       * @param [writer] Writer to encode to
+       * @returns Writer
+       */
+      public static encode(message: grove.v1.IGetSubtreeResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+      /**
+       * Decodes a GetSubtreeResponse message from the specified reader or buffer.
+       * @param reader Reader or buffer to decode from
+       * @param [length] Message length if known beforehand
+       * @returns GetSubtreeResponse
+       * @throws {Error} If the payload is not a reader or valid buffer
+       * @throws {$protobuf.util.ProtocolError} If required fields are missing
+       */
+      public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.GetSubtreeResponse;
     }
 
     /** Properties of a GetChildrenRequest. */
@@ -5364,6 +5664,9 @@ export namespace grove {
       /** Request addAuth */
       addAuth?: grove.v1.IAddAuthRequest | null;
 
+      /** Request put */
+      put?: grove.v1.IPutRequest | null;
+
       /** Request exists */
       exists?: grove.v1.IExistsRequest | null;
 
@@ -5405,6 +5708,9 @@ export namespace grove {
 
       /** Request listQuotas */
       listQuotas?: grove.v1.IListQuotasRequest | null;
+
+      /** Request getSubtree */
+      getSubtree?: grove.v1.IGetSubtreeRequest | null;
     }
 
     /** Represents a Request. */
@@ -5454,6 +5760,9 @@ export namespace grove {
       /** Request addAuth. */
       public addAuth?: grove.v1.IAddAuthRequest | null;
 
+      /** Request put. */
+      public put?: grove.v1.IPutRequest | null;
+
       /** Request exists. */
       public exists?: grove.v1.IExistsRequest | null;
 
@@ -5496,6 +5805,9 @@ export namespace grove {
       /** Request listQuotas. */
       public listQuotas?: grove.v1.IListQuotasRequest | null;
 
+      /** Request getSubtree. */
+      public getSubtree?: grove.v1.IGetSubtreeRequest | null;
+
       /** Request operation. */
       public operation?:
         | 'create'
@@ -5507,6 +5819,7 @@ export namespace grove {
         | 'setQuota'
         | 'removeQuota'
         | 'addAuth'
+        | 'put'
         | 'exists'
         | 'getData'
         | 'getChildren'
@@ -5520,7 +5833,8 @@ export namespace grove {
         | 'multiRead'
         | 'checkWatches'
         | 'whoAmI'
-        | 'listQuotas';
+        | 'listQuotas'
+        | 'getSubtree';
 
       /**
        * Encodes the specified Request message. Does not implicitly {@link grove.v1.Request.verify|verify} messages.
@@ -5969,6 +6283,9 @@ export namespace grove {
       /** Answer addAuth */
       addAuth?: grove.v1.IAddAuthResponse | null;
 
+      /** Answer put */
+      put?: grove.v1.IPutResponse | null;
+
       /** Answer exists */
       exists?: grove.v1.IExistsResponse | null;
 
@@ -6010,6 +6327,9 @@ export namespace grove {
 
       /** Answer listQuotas */
       listQuotas?: grove.v1.IListQuotasResponse | null;
+
+      /** Answer getSubtree */
+      getSubtree?: grove.v1.IGetSubtreeResponse | null;
     }
 
     /** Represents an Answer. */
@@ -6062,6 +6382,9 @@ export namespace grove {
       /** Answer addAuth. */
       public addAuth?: grove.v1.IAddAuthResponse | null;
 
+      /** Answer put. */
+      public put?: grove.v1.IPutResponse | null;
+
       /** Answer exists. */
       public exists?: grove.v1.IExistsResponse | null;
 
@@ -6104,6 +6427,9 @@ export namespace grove {
       /** Answer listQuotas. */
       public listQuotas?: grove.v1.IListQuotasResponse | null;
 
+      /** Answer getSubtree. */
+      public getSubtree?: grove.v1.IGetSubtreeResponse | null;
+
       /** Answer result. */
       public result?:
         | 'create'
@@ -6115,6 +6441,7 @@ export namespace grove {
         | 'setQuota'
         | 'removeQuota'
         | 'addAuth'
+        | 'put'
         | 'exists'
         | 'getData'
         | 'getChildren'
@@ -6128,7 +6455,8 @@ export namespace grove {
         | 'multiRead'
         | 'checkWatches'
         | 'whoAmI'
-        | 'listQuotas';
+        | 'listQuotas'
+        | 'getSubtree';
 
       /**
        * Encodes the specified Answer message. Does not implicitly {@link grove.v1.Answer.verify|verify} messages.

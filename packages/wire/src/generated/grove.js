@@ -3936,6 +3936,7 @@ $root.grove = (function () {
       DeleteRequest.prototype.path = '';
       DeleteRequest.prototype.version = null;
       DeleteRequest.prototype.subtree = false;
+      DeleteRequest.prototype.expectedMzxid = null;
       DeleteRequest.prototype.call = null;
 
       var $oneOfFields;
@@ -3946,6 +3947,12 @@ $root.grove = (function () {
         set: $util.oneOfSetter($oneOfFields),
       });
 
+      // Virtual OneOf for proto3 optional field
+      Object.defineProperty(DeleteRequest.prototype, '_expectedMzxid', {
+        get: $util.oneOfGetter(($oneOfFields = ['expectedMzxid'])),
+        set: $util.oneOfSetter($oneOfFields),
+      });
+
       DeleteRequest.encode = function encode(message, writer, q) {
         if (!writer) writer = $Writer.create();
         if (q === undefined) q = 0;
@@ -3953,6 +3960,8 @@ $root.grove = (function () {
         if (message.path != null && Object.hasOwnProperty.call(message, 'path')) writer.uint32(10).string(message.path);
         if (message.version != null && Object.hasOwnProperty.call(message, 'version')) writer.uint32(16).int32(message.version);
         if (message.subtree != null && Object.hasOwnProperty.call(message, 'subtree')) writer.uint32(24).bool(message.subtree);
+        if (message.expectedMzxid != null && Object.hasOwnProperty.call(message, 'expectedMzxid'))
+          writer.uint32(32).int64(message.expectedMzxid);
         if (message.call != null && Object.hasOwnProperty.call(message, 'call'))
           $root.grove.v1.CallOptions.encode(message.call, writer.uint32(122).fork(), q + 1).ldelim();
         return writer;
@@ -3985,6 +3994,10 @@ $root.grove = (function () {
             }
             case 3: {
               message.subtree = reader.bool();
+              break;
+            }
+            case 4: {
+              message.expectedMzxid = reader.int64();
               break;
             }
             case 15: {
@@ -4473,6 +4486,406 @@ $root.grove = (function () {
       };
 
       return SetDataResponse;
+    })();
+
+    v1.PutRequest = (function () {
+      function PutRequest(properties) {
+        this.acl = [];
+        if (properties)
+          for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+            if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
+      }
+
+      PutRequest.prototype.path = '';
+      PutRequest.prototype.data = $util.newBuffer([]);
+      PutRequest.prototype.acl = $util.emptyArray;
+      PutRequest.prototype.parents = false;
+      PutRequest.prototype.expectedMzxid = null;
+      PutRequest.prototype.call = null;
+
+      var $oneOfFields;
+
+      // Virtual OneOf for proto3 optional field
+      Object.defineProperty(PutRequest.prototype, '_expectedMzxid', {
+        get: $util.oneOfGetter(($oneOfFields = ['expectedMzxid'])),
+        set: $util.oneOfSetter($oneOfFields),
+      });
+
+      PutRequest.encode = function encode(message, writer, q) {
+        if (!writer) writer = $Writer.create();
+        if (q === undefined) q = 0;
+        if (q > $util.recursionLimit) throw Error('max depth exceeded');
+        if (message.path != null && Object.hasOwnProperty.call(message, 'path')) writer.uint32(10).string(message.path);
+        if (message.data != null && Object.hasOwnProperty.call(message, 'data')) writer.uint32(18).bytes(message.data);
+        if (message.acl != null && message.acl.length)
+          for (var i = 0; i < message.acl.length; ++i) $root.grove.v1.Acl.encode(message.acl[i], writer.uint32(26).fork(), q + 1).ldelim();
+        if (message.parents != null && Object.hasOwnProperty.call(message, 'parents')) writer.uint32(32).bool(message.parents);
+        if (message.expectedMzxid != null && Object.hasOwnProperty.call(message, 'expectedMzxid'))
+          writer.uint32(40).int64(message.expectedMzxid);
+        if (message.call != null && Object.hasOwnProperty.call(message, 'call'))
+          $root.grove.v1.CallOptions.encode(message.call, writer.uint32(122).fork(), q + 1).ldelim();
+        return writer;
+      };
+
+      PutRequest.decode = function decode(reader, length, error, long) {
+        if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
+        if (long === undefined) long = 0;
+        if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
+        var end, message;
+        if (length === undefined) end = reader.len;
+        else {
+          end = reader.pos + length;
+          if (end > reader.len) throw RangeError('index out of range');
+          length = reader.len;
+          reader.len = end;
+        }
+        message = new $root.grove.v1.PutRequest();
+        while (reader.pos < end) {
+          var tag = reader.uint32();
+          if (tag === error) break;
+          switch (tag >>> 3) {
+            case 1: {
+              message.path = reader.string();
+              break;
+            }
+            case 2: {
+              message.data = reader.bytes();
+              break;
+            }
+            case 3: {
+              if (!(message.acl && message.acl.length)) message.acl = [];
+              message.acl.push($root.grove.v1.Acl.decode(reader, reader.uint32(), undefined, long + 1));
+              break;
+            }
+            case 4: {
+              message.parents = reader.bool();
+              break;
+            }
+            case 5: {
+              message.expectedMzxid = reader.int64();
+              break;
+            }
+            case 15: {
+              message.call = $root.grove.v1.CallOptions.decode(reader, reader.uint32(), undefined, long + 1);
+              break;
+            }
+            default:
+              reader.skipType(tag & 7, long);
+              break;
+          }
+        }
+        if (length !== undefined) {
+          if (reader.pos !== end) throw RangeError('index out of range');
+          reader.len = length;
+        }
+        return message;
+      };
+
+      return PutRequest;
+    })();
+
+    v1.PutResponse = (function () {
+      function PutResponse(properties) {
+        if (properties)
+          for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+            if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
+      }
+
+      PutResponse.prototype.stat = null;
+      PutResponse.prototype.created = false;
+      PutResponse.prototype.zxid = $util.Long ? $util.Long.fromBits(0, 0, false) : 0;
+
+      PutResponse.encode = function encode(message, writer, q) {
+        if (!writer) writer = $Writer.create();
+        if (q === undefined) q = 0;
+        if (q > $util.recursionLimit) throw Error('max depth exceeded');
+        if (message.stat != null && Object.hasOwnProperty.call(message, 'stat'))
+          $root.grove.v1.Stat.encode(message.stat, writer.uint32(10).fork(), q + 1).ldelim();
+        if (message.created != null && Object.hasOwnProperty.call(message, 'created')) writer.uint32(16).bool(message.created);
+        if (message.zxid != null && Object.hasOwnProperty.call(message, 'zxid')) writer.uint32(120).int64(message.zxid);
+        return writer;
+      };
+
+      PutResponse.decode = function decode(reader, length, error, long) {
+        if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
+        if (long === undefined) long = 0;
+        if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
+        var end, message;
+        if (length === undefined) end = reader.len;
+        else {
+          end = reader.pos + length;
+          if (end > reader.len) throw RangeError('index out of range');
+          length = reader.len;
+          reader.len = end;
+        }
+        message = new $root.grove.v1.PutResponse();
+        while (reader.pos < end) {
+          var tag = reader.uint32();
+          if (tag === error) break;
+          switch (tag >>> 3) {
+            case 1: {
+              message.stat = $root.grove.v1.Stat.decode(reader, reader.uint32(), undefined, long + 1);
+              break;
+            }
+            case 2: {
+              message.created = reader.bool();
+              break;
+            }
+            case 15: {
+              message.zxid = reader.int64();
+              break;
+            }
+            default:
+              reader.skipType(tag & 7, long);
+              break;
+          }
+        }
+        if (length !== undefined) {
+          if (reader.pos !== end) throw RangeError('index out of range');
+          reader.len = length;
+        }
+        return message;
+      };
+
+      return PutResponse;
+    })();
+
+    v1.GetSubtreeRequest = (function () {
+      function GetSubtreeRequest(properties) {
+        if (properties)
+          for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+            if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
+      }
+
+      GetSubtreeRequest.prototype.path = '';
+      GetSubtreeRequest.prototype.pageSize = 0;
+      GetSubtreeRequest.prototype.pageToken = $util.newBuffer([]);
+      GetSubtreeRequest.prototype.withoutData = false;
+      GetSubtreeRequest.prototype.maxDepth = 0;
+      GetSubtreeRequest.prototype.call = null;
+
+      GetSubtreeRequest.encode = function encode(message, writer, q) {
+        if (!writer) writer = $Writer.create();
+        if (q === undefined) q = 0;
+        if (q > $util.recursionLimit) throw Error('max depth exceeded');
+        if (message.path != null && Object.hasOwnProperty.call(message, 'path')) writer.uint32(10).string(message.path);
+        if (message.pageSize != null && Object.hasOwnProperty.call(message, 'pageSize')) writer.uint32(16).int32(message.pageSize);
+        if (message.pageToken != null && Object.hasOwnProperty.call(message, 'pageToken')) writer.uint32(26).bytes(message.pageToken);
+        if (message.withoutData != null && Object.hasOwnProperty.call(message, 'withoutData')) writer.uint32(32).bool(message.withoutData);
+        if (message.maxDepth != null && Object.hasOwnProperty.call(message, 'maxDepth')) writer.uint32(40).int32(message.maxDepth);
+        if (message.call != null && Object.hasOwnProperty.call(message, 'call'))
+          $root.grove.v1.CallOptions.encode(message.call, writer.uint32(122).fork(), q + 1).ldelim();
+        return writer;
+      };
+
+      GetSubtreeRequest.decode = function decode(reader, length, error, long) {
+        if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
+        if (long === undefined) long = 0;
+        if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
+        var end, message;
+        if (length === undefined) end = reader.len;
+        else {
+          end = reader.pos + length;
+          if (end > reader.len) throw RangeError('index out of range');
+          length = reader.len;
+          reader.len = end;
+        }
+        message = new $root.grove.v1.GetSubtreeRequest();
+        while (reader.pos < end) {
+          var tag = reader.uint32();
+          if (tag === error) break;
+          switch (tag >>> 3) {
+            case 1: {
+              message.path = reader.string();
+              break;
+            }
+            case 2: {
+              message.pageSize = reader.int32();
+              break;
+            }
+            case 3: {
+              message.pageToken = reader.bytes();
+              break;
+            }
+            case 4: {
+              message.withoutData = reader.bool();
+              break;
+            }
+            case 5: {
+              message.maxDepth = reader.int32();
+              break;
+            }
+            case 15: {
+              message.call = $root.grove.v1.CallOptions.decode(reader, reader.uint32(), undefined, long + 1);
+              break;
+            }
+            default:
+              reader.skipType(tag & 7, long);
+              break;
+          }
+        }
+        if (length !== undefined) {
+          if (reader.pos !== end) throw RangeError('index out of range');
+          reader.len = length;
+        }
+        return message;
+      };
+
+      return GetSubtreeRequest;
+    })();
+
+    v1.SubtreeNode = (function () {
+      function SubtreeNode(properties) {
+        if (properties)
+          for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+            if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
+      }
+
+      SubtreeNode.prototype.path = '';
+      SubtreeNode.prototype.data = $util.newBuffer([]);
+      SubtreeNode.prototype.stat = null;
+      SubtreeNode.prototype.noData = false;
+      SubtreeNode.prototype.unreadable = false;
+
+      SubtreeNode.encode = function encode(message, writer, q) {
+        if (!writer) writer = $Writer.create();
+        if (q === undefined) q = 0;
+        if (q > $util.recursionLimit) throw Error('max depth exceeded');
+        if (message.path != null && Object.hasOwnProperty.call(message, 'path')) writer.uint32(10).string(message.path);
+        if (message.data != null && Object.hasOwnProperty.call(message, 'data')) writer.uint32(18).bytes(message.data);
+        if (message.stat != null && Object.hasOwnProperty.call(message, 'stat'))
+          $root.grove.v1.Stat.encode(message.stat, writer.uint32(26).fork(), q + 1).ldelim();
+        if (message.noData != null && Object.hasOwnProperty.call(message, 'noData')) writer.uint32(32).bool(message.noData);
+        if (message.unreadable != null && Object.hasOwnProperty.call(message, 'unreadable')) writer.uint32(40).bool(message.unreadable);
+        return writer;
+      };
+
+      SubtreeNode.decode = function decode(reader, length, error, long) {
+        if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
+        if (long === undefined) long = 0;
+        if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
+        var end, message;
+        if (length === undefined) end = reader.len;
+        else {
+          end = reader.pos + length;
+          if (end > reader.len) throw RangeError('index out of range');
+          length = reader.len;
+          reader.len = end;
+        }
+        message = new $root.grove.v1.SubtreeNode();
+        while (reader.pos < end) {
+          var tag = reader.uint32();
+          if (tag === error) break;
+          switch (tag >>> 3) {
+            case 1: {
+              message.path = reader.string();
+              break;
+            }
+            case 2: {
+              message.data = reader.bytes();
+              break;
+            }
+            case 3: {
+              message.stat = $root.grove.v1.Stat.decode(reader, reader.uint32(), undefined, long + 1);
+              break;
+            }
+            case 4: {
+              message.noData = reader.bool();
+              break;
+            }
+            case 5: {
+              message.unreadable = reader.bool();
+              break;
+            }
+            default:
+              reader.skipType(tag & 7, long);
+              break;
+          }
+        }
+        if (length !== undefined) {
+          if (reader.pos !== end) throw RangeError('index out of range');
+          reader.len = length;
+        }
+        return message;
+      };
+
+      return SubtreeNode;
+    })();
+
+    v1.GetSubtreeResponse = (function () {
+      function GetSubtreeResponse(properties) {
+        this.nodes = [];
+        if (properties)
+          for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+            if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
+      }
+
+      GetSubtreeResponse.prototype.nodes = $util.emptyArray;
+      GetSubtreeResponse.prototype.nextPageToken = $util.newBuffer([]);
+      GetSubtreeResponse.prototype.cursor = $util.newBuffer([]);
+      GetSubtreeResponse.prototype.zxid = $util.Long ? $util.Long.fromBits(0, 0, false) : 0;
+
+      GetSubtreeResponse.encode = function encode(message, writer, q) {
+        if (!writer) writer = $Writer.create();
+        if (q === undefined) q = 0;
+        if (q > $util.recursionLimit) throw Error('max depth exceeded');
+        if (message.nodes != null && message.nodes.length)
+          for (var i = 0; i < message.nodes.length; ++i)
+            $root.grove.v1.SubtreeNode.encode(message.nodes[i], writer.uint32(10).fork(), q + 1).ldelim();
+        if (message.nextPageToken != null && Object.hasOwnProperty.call(message, 'nextPageToken'))
+          writer.uint32(18).bytes(message.nextPageToken);
+        if (message.cursor != null && Object.hasOwnProperty.call(message, 'cursor')) writer.uint32(26).bytes(message.cursor);
+        if (message.zxid != null && Object.hasOwnProperty.call(message, 'zxid')) writer.uint32(120).int64(message.zxid);
+        return writer;
+      };
+
+      GetSubtreeResponse.decode = function decode(reader, length, error, long) {
+        if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
+        if (long === undefined) long = 0;
+        if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
+        var end, message;
+        if (length === undefined) end = reader.len;
+        else {
+          end = reader.pos + length;
+          if (end > reader.len) throw RangeError('index out of range');
+          length = reader.len;
+          reader.len = end;
+        }
+        message = new $root.grove.v1.GetSubtreeResponse();
+        while (reader.pos < end) {
+          var tag = reader.uint32();
+          if (tag === error) break;
+          switch (tag >>> 3) {
+            case 1: {
+              if (!(message.nodes && message.nodes.length)) message.nodes = [];
+              message.nodes.push($root.grove.v1.SubtreeNode.decode(reader, reader.uint32(), undefined, long + 1));
+              break;
+            }
+            case 2: {
+              message.nextPageToken = reader.bytes();
+              break;
+            }
+            case 3: {
+              message.cursor = reader.bytes();
+              break;
+            }
+            case 15: {
+              message.zxid = reader.int64();
+              break;
+            }
+            default:
+              reader.skipType(tag & 7, long);
+              break;
+          }
+        }
+        if (length !== undefined) {
+          if (reader.pos !== end) throw RangeError('index out of range');
+          reader.len = length;
+        }
+        return message;
+      };
+
+      return GetSubtreeResponse;
     })();
 
     v1.GetChildrenRequest = (function () {
@@ -7489,6 +7902,7 @@ $root.grove = (function () {
       Request.prototype.setQuota = null;
       Request.prototype.removeQuota = null;
       Request.prototype.addAuth = null;
+      Request.prototype.put = null;
       Request.prototype.exists = null;
       Request.prototype.getData = null;
       Request.prototype.getChildren = null;
@@ -7503,6 +7917,7 @@ $root.grove = (function () {
       Request.prototype.checkWatches = null;
       Request.prototype.whoAmI = null;
       Request.prototype.listQuotas = null;
+      Request.prototype.getSubtree = null;
 
       var $oneOfFields;
 
@@ -7518,6 +7933,7 @@ $root.grove = (function () {
             'setQuota',
             'removeQuota',
             'addAuth',
+            'put',
             'exists',
             'getData',
             'getChildren',
@@ -7532,6 +7948,7 @@ $root.grove = (function () {
             'checkWatches',
             'whoAmI',
             'listQuotas',
+            'getSubtree',
           ]),
         ),
         set: $util.oneOfSetter($oneOfFields),
@@ -7563,6 +7980,8 @@ $root.grove = (function () {
           $root.grove.v1.RemoveQuotaRequest.encode(message.removeQuota, writer.uint32(186).fork(), q + 1).ldelim();
         if (message.addAuth != null && Object.hasOwnProperty.call(message, 'addAuth'))
           $root.grove.v1.AddAuthRequest.encode(message.addAuth, writer.uint32(194).fork(), q + 1).ldelim();
+        if (message.put != null && Object.hasOwnProperty.call(message, 'put'))
+          $root.grove.v1.PutRequest.encode(message.put, writer.uint32(202).fork(), q + 1).ldelim();
         if (message.exists != null && Object.hasOwnProperty.call(message, 'exists'))
           $root.grove.v1.ExistsRequest.encode(message.exists, writer.uint32(258).fork(), q + 1).ldelim();
         if (message.getData != null && Object.hasOwnProperty.call(message, 'getData'))
@@ -7591,6 +8010,8 @@ $root.grove = (function () {
           $root.grove.v1.WhoAmIRequest.encode(message.whoAmI, writer.uint32(354).fork(), q + 1).ldelim();
         if (message.listQuotas != null && Object.hasOwnProperty.call(message, 'listQuotas'))
           $root.grove.v1.ListQuotasRequest.encode(message.listQuotas, writer.uint32(362).fork(), q + 1).ldelim();
+        if (message.getSubtree != null && Object.hasOwnProperty.call(message, 'getSubtree'))
+          $root.grove.v1.GetSubtreeRequest.encode(message.getSubtree, writer.uint32(370).fork(), q + 1).ldelim();
         return writer;
       };
 
@@ -7663,6 +8084,10 @@ $root.grove = (function () {
               message.addAuth = $root.grove.v1.AddAuthRequest.decode(reader, reader.uint32(), undefined, long + 1);
               break;
             }
+            case 25: {
+              message.put = $root.grove.v1.PutRequest.decode(reader, reader.uint32(), undefined, long + 1);
+              break;
+            }
             case 32: {
               message.exists = $root.grove.v1.ExistsRequest.decode(reader, reader.uint32(), undefined, long + 1);
               break;
@@ -7722,6 +8147,10 @@ $root.grove = (function () {
             }
             case 45: {
               message.listQuotas = $root.grove.v1.ListQuotasRequest.decode(reader, reader.uint32(), undefined, long + 1);
+              break;
+            }
+            case 46: {
+              message.getSubtree = $root.grove.v1.GetSubtreeRequest.decode(reader, reader.uint32(), undefined, long + 1);
               break;
             }
             default:
@@ -8303,6 +8732,7 @@ $root.grove = (function () {
       Answer.prototype.setQuota = null;
       Answer.prototype.removeQuota = null;
       Answer.prototype.addAuth = null;
+      Answer.prototype.put = null;
       Answer.prototype.exists = null;
       Answer.prototype.getData = null;
       Answer.prototype.getChildren = null;
@@ -8317,6 +8747,7 @@ $root.grove = (function () {
       Answer.prototype.checkWatches = null;
       Answer.prototype.whoAmI = null;
       Answer.prototype.listQuotas = null;
+      Answer.prototype.getSubtree = null;
 
       var $oneOfFields;
 
@@ -8332,6 +8763,7 @@ $root.grove = (function () {
             'setQuota',
             'removeQuota',
             'addAuth',
+            'put',
             'exists',
             'getData',
             'getChildren',
@@ -8346,6 +8778,7 @@ $root.grove = (function () {
             'checkWatches',
             'whoAmI',
             'listQuotas',
+            'getSubtree',
           ]),
         ),
         set: $util.oneOfSetter($oneOfFields),
@@ -8379,6 +8812,8 @@ $root.grove = (function () {
           $root.grove.v1.RemoveQuotaResponse.encode(message.removeQuota, writer.uint32(186).fork(), q + 1).ldelim();
         if (message.addAuth != null && Object.hasOwnProperty.call(message, 'addAuth'))
           $root.grove.v1.AddAuthResponse.encode(message.addAuth, writer.uint32(194).fork(), q + 1).ldelim();
+        if (message.put != null && Object.hasOwnProperty.call(message, 'put'))
+          $root.grove.v1.PutResponse.encode(message.put, writer.uint32(202).fork(), q + 1).ldelim();
         if (message.exists != null && Object.hasOwnProperty.call(message, 'exists'))
           $root.grove.v1.ExistsResponse.encode(message.exists, writer.uint32(258).fork(), q + 1).ldelim();
         if (message.getData != null && Object.hasOwnProperty.call(message, 'getData'))
@@ -8407,6 +8842,8 @@ $root.grove = (function () {
           $root.grove.v1.WhoAmIResponse.encode(message.whoAmI, writer.uint32(354).fork(), q + 1).ldelim();
         if (message.listQuotas != null && Object.hasOwnProperty.call(message, 'listQuotas'))
           $root.grove.v1.ListQuotasResponse.encode(message.listQuotas, writer.uint32(362).fork(), q + 1).ldelim();
+        if (message.getSubtree != null && Object.hasOwnProperty.call(message, 'getSubtree'))
+          $root.grove.v1.GetSubtreeResponse.encode(message.getSubtree, writer.uint32(370).fork(), q + 1).ldelim();
         return writer;
       };
 
@@ -8483,6 +8920,10 @@ $root.grove = (function () {
               message.addAuth = $root.grove.v1.AddAuthResponse.decode(reader, reader.uint32(), undefined, long + 1);
               break;
             }
+            case 25: {
+              message.put = $root.grove.v1.PutResponse.decode(reader, reader.uint32(), undefined, long + 1);
+              break;
+            }
             case 32: {
               message.exists = $root.grove.v1.ExistsResponse.decode(reader, reader.uint32(), undefined, long + 1);
               break;
@@ -8542,6 +8983,10 @@ $root.grove = (function () {
             }
             case 45: {
               message.listQuotas = $root.grove.v1.ListQuotasResponse.decode(reader, reader.uint32(), undefined, long + 1);
+              break;
+            }
+            case 46: {
+              message.getSubtree = $root.grove.v1.GetSubtreeResponse.decode(reader, reader.uint32(), undefined, long + 1);
               break;
             }
             default:
