@@ -9207,6 +9207,9 @@ export namespace grove {
       /** FollowHoldersRequest limit */
       limit?: number | null;
 
+      /** FollowHoldersRequest heartbeatIntervalMs */
+      heartbeatIntervalMs?: number | null;
+
       /** FollowHoldersRequest call */
       call?: grove.v1.ICallOptions | null;
     }
@@ -9224,6 +9227,9 @@ export namespace grove {
 
       /** FollowHoldersRequest limit. */
       public limit: number;
+
+      /** FollowHoldersRequest heartbeatIntervalMs. */
+      public heartbeatIntervalMs: number;
 
       /** FollowHoldersRequest call. */
       public call?: grove.v1.ICallOptions | null;

@@ -12807,6 +12807,7 @@ $root.grove = (function () {
 
       FollowHoldersRequest.prototype.path = '';
       FollowHoldersRequest.prototype.limit = 0;
+      FollowHoldersRequest.prototype.heartbeatIntervalMs = 0;
       FollowHoldersRequest.prototype.call = null;
 
       FollowHoldersRequest.encode = function encode(message, writer, q) {
@@ -12815,6 +12816,8 @@ $root.grove = (function () {
         if (q > $util.recursionLimit) throw Error('max depth exceeded');
         if (message.path != null && Object.hasOwnProperty.call(message, 'path')) writer.uint32(10).string(message.path);
         if (message.limit != null && Object.hasOwnProperty.call(message, 'limit')) writer.uint32(16).int32(message.limit);
+        if (message.heartbeatIntervalMs != null && Object.hasOwnProperty.call(message, 'heartbeatIntervalMs'))
+          writer.uint32(24).int32(message.heartbeatIntervalMs);
         if (message.call != null && Object.hasOwnProperty.call(message, 'call'))
           $root.grove.v1.CallOptions.encode(message.call, writer.uint32(122).fork(), q + 1).ldelim();
         return writer;
@@ -12843,6 +12846,10 @@ $root.grove = (function () {
             }
             case 2: {
               message.limit = reader.int32();
+              break;
+            }
+            case 3: {
+              message.heartbeatIntervalMs = reader.int32();
               break;
             }
             case 15: {
