@@ -6,8 +6,17 @@ import { withCluster } from '../../cluster/with-cluster';
 
 const FILE_LIMIT = 256;
 const CONNECTIONS_PER_PORT = 300;
+const BATCH = 50;
 const launcher = ['sh', '-c', `ulimit -n ${FILE_LIMIT} && exec "$@"`, 'sh'];
 const onLinux = process.platform === 'linux' ? test : test.skip;
+
+function silentConnections(address: string): Socket[] {
+  return Array.from({ length: CONNECTIONS_PER_PORT }, () =>
+    dial(Number(address.split(':').pop()), '127.0.0.1')
+      .on('error', () => undefined)
+      .resume(),
+  );
+}
 
 onLinux.each([0, 1])(
   'a replica with %i workers keeps writing while clients open more connections than its open-file limit',
@@ -17,19 +26,17 @@ onLinux.each([0, 1])(
     await withCluster(options, async (cluster) => {
       const client = await connect({ endpoints: cluster.endpoints() });
       const addresses = [cluster.endpoint(1), ...cluster.zooKeeperEndpoints(), cluster.peerAddress(1), cluster.httpUrl(1, '')];
-      const sockets: Socket[] = addresses.flatMap((address) =>
-        Array.from({ length: CONNECTIONS_PER_PORT }, () =>
-          dial(Number(address.split(':').pop()), '127.0.0.1')
-            .on('error', () => undefined)
-            .resume(),
-        ),
-      );
+      const sockets: Socket[] = [];
+      const open = (): number => sockets.filter(({ destroyed }) => !destroyed).length;
       try {
-        const open = (): number => sockets.filter(({ destroyed }) => !destroyed).length;
-        await until('the excess connections are closed', 10_000, () => open() < FILE_LIMIT);
-        // Write enough to create new log segments and snapshots, which need file descriptors.
-        for (let n = 0; n < 250; n++) await client.create(`/n${n}`, Buffer.alloc(100_000, n));
-        expect(open()).toBeGreaterThan(50);
+        // Write enough to create new log segments and snapshots, which need file descriptors. The replica closes a silent connection after
+        // a few seconds, so each batch of writes starts with new connections that take the free descriptors again.
+        for (let first = 0; first < 250; first += BATCH) {
+          sockets.push(...addresses.flatMap(silentConnections));
+          await until('the excess connections are closed', 10_000, () => open() < FILE_LIMIT);
+          expect(open()).toBeGreaterThan(50);
+          for (let n = first; n < first + BATCH; n++) await client.create(`/n${n}`, Buffer.alloc(100_000, n));
+        }
       } finally {
         for (const socket of sockets) socket.destroy();
         await client.close();
