@@ -24,6 +24,7 @@ exports.layouts = [
       'peers',
       'grpc',
       'json',
+      'nodes-api',
       'workers',
       'recipes',
       'diagnostics',
