@@ -1,0 +1,138 @@
+package grove
+
+import (
+	"cmp"
+	"context"
+	"crypto/tls"
+	"log/slog"
+	"math"
+	"net"
+	"net/netip"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+
+	pb "grovekeeper.example/grove/grovev1"
+)
+
+// Config configures a [Client]. The zero value connects to the cluster that the environment describes.
+type Config struct {
+	// Endpoints lists replicas as host:port, in the order in which they are tried. An entry can be a comma-separated
+	// list. One endpoint is enough if it is a load balancer or a DNS name for all replicas.
+	//
+	// If Endpoints is nil, the client reads the same environment variables as the grove command: GROVE_ENDPOINTS
+	// (default: ports 7411 to 7413 of 127.0.0.1), GROVE_CLUSTER_ID, GROVE_AUTH, GROVE_AUTH_FILE, GROVE_TOKEN_FILE,
+	// GROVE_TLS_CA, GROVE_TLS_CERT, GROVE_TLS_KEY and GROVE_TLS_SERVER_NAME. A cluster ID, TLS settings or credentials
+	// in Config take precedence. If Endpoints is set, the environment is ignored.
+	Endpoints []string
+	// ClusterID is the UUID of the expected cluster. Default: the cluster that the client reaches first.
+	ClusterID string
+	// TLS enables TLS. Set its Certificates for mutual TLS. Default: plaintext, also for credentials.
+	TLS *tls.Config
+	// Username and Password authenticate a user of the access policy.
+	Username, Password string
+	// Token is a bearer token.
+	Token string
+	// TokenFunc returns the current bearer token. It is called concurrently, before every request, so it should cache
+	// the token.
+	TokenFunc func(context.Context) (string, error)
+	// Credentials lists further credentials as SCHEME:CREDENTIAL, such as digest:USER:PASSWORD.
+	Credentials []string
+	// SessionTimeout is how long sessions, locks and registrations outlive a client that has crashed or is cut off. The
+	// server clamps it, by default to between 4 and 40 s. Default: the server's default, normally 10 s.
+	SessionTimeout time.Duration
+	// RetryTimeout limits how long a request is retried, unless its context ends earlier. Established watches and queued
+	// lock requests are retried without a limit. Default: 30 s.
+	RetryTimeout time.Duration
+	// Logger receives warnings about failures in the background, such as a cache that has lost access. Default:
+	// [slog.Default].
+	Logger *slog.Logger
+}
+
+var (
+	hostPattern       = regexp.MustCompile(`^[\w.-]+$`)
+	clusterIDPattern  = regexp.MustCompile(`^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)
+	credentialPattern = regexp.MustCompile(`(?s)^(?:(?:digest|password):[^:]+:.*|bearer:.+)$`)
+)
+
+// resolve returns a validated copy with the environment and the defaults applied.
+func (c Config) resolve(getenv func(string) string) (Config, error) {
+	var err error
+	if c.Endpoints == nil {
+		if c, err = c.withEnvironment(getenv); err != nil {
+			return c, err
+		}
+	}
+	if c.Endpoints, err = parseEndpoints(c.Endpoints); err != nil {
+		return c, err
+	}
+	c.ClusterID = strings.ToLower(c.ClusterID)
+	switch {
+	case c.ClusterID != "" && !clusterIDPattern.MatchString(c.ClusterID):
+		return c, newError(ErrBadArguments, "", "invalid cluster ID %q; use the UUID that `grove status` shows", c.ClusterID)
+	case (c.Username == "") != (c.Password == "") || strings.Contains(c.Username, ":"):
+		return c, newError(ErrBadArguments, "", "set Username and Password together, and use a name without a colon")
+	case c.Token != "" && c.TokenFunc != nil:
+		return c, newError(ErrBadArguments, "", "set either Token or TokenFunc, not both")
+	}
+	for name, d := range map[string]time.Duration{"SessionTimeout": c.SessionTimeout, "RetryTimeout": c.RetryTimeout} {
+		if d != 0 && d < time.Millisecond {
+			return c, newError(ErrBadArguments, "", "%s is %v; use at least 1 ms, for example 10*time.Second", name, d)
+		}
+	}
+	for _, credential := range c.Credentials {
+		if !credentialPattern.MatchString(credential) {
+			// The message omits the credential, which is a secret.
+			return c, newError(ErrBadArguments, "",
+				"a credential is malformed; use password:USER:PASSWORD, digest:USER:PASSWORD or bearer:TOKEN")
+		}
+	}
+	c.RetryTimeout = cmp.Or(c.RetryTimeout, 30*time.Second)
+	c.Logger = cmp.Or(c.Logger, slog.Default())
+	return c, nil
+}
+
+// fixedCredentials returns all credentials except the result of TokenFunc.
+func (c Config) fixedCredentials() []*pb.Credential {
+	var all []*pb.Credential
+	add := func(scheme, secret string) {
+		all = append(all, &pb.Credential{Scheme: scheme, Credential: []byte(secret)})
+	}
+	if c.Username != "" {
+		add("password", c.Username+":"+c.Password)
+	}
+	if c.Token != "" {
+		add("bearer", c.Token)
+	}
+	for _, credential := range c.Credentials {
+		scheme, secret, _ := strings.Cut(credential, ":")
+		add(scheme, secret)
+	}
+	return all
+}
+
+func parseEndpoints(entries []string) ([]string, error) {
+	var endpoints []string
+	for endpoint := range strings.SplitSeq(strings.Join(entries, ","), ",") {
+		if endpoint = strings.TrimSpace(endpoint); endpoint == "" {
+			continue
+		}
+		host, port, splitErr := net.SplitHostPort(endpoint)
+		number, portErr := strconv.ParseUint(port, 10, 16)
+		_, ipErr := netip.ParseAddr(host)
+		if splitErr != nil || portErr != nil || number == 0 || (ipErr != nil && !hostPattern.MatchString(host)) {
+			return nil, newError(ErrBadArguments, "", "invalid endpoint %q; use host:port, for example 127.0.0.1:7411", endpoint)
+		}
+		endpoints = append(endpoints, endpoint)
+	}
+	if len(endpoints) == 0 {
+		return nil, newError(ErrBadArguments, "", "the list of endpoints is empty; add at least one host:port")
+	}
+	return endpoints, nil
+}
+
+// millis converts a duration for a 32-bit field of the protocol.
+func millis(d time.Duration) int32 { return int32(min(d.Milliseconds(), math.MaxInt32)) }
+
+func fromMillis[T int32 | int64](ms T) time.Duration { return time.Duration(ms) * time.Millisecond }

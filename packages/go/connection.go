@@ -1,0 +1,84 @@
+package grove
+
+import (
+	"context"
+	"crypto/tls"
+	"net/url"
+	"strings"
+	"sync/atomic"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/credentials"
+	"google.golang.org/grpc/credentials/insecure"
+
+	pb "grovekeeper.example/grove/grovev1"
+)
+
+const (
+	// maxReceiveBytes fits a watch event with the new and the previous data at the largest configurable size.
+	maxReceiveBytes = 130 << 20
+	// shuffleAddresses makes a new connection to a DNS name start with a random address, not with the one that failed.
+	shuffleAddresses = `{"loadBalancingConfig":[{"pick_first":{"shuffleAddressList":true}}]}`
+)
+
+// connection is a gRPC channel on which a replica has responded.
+type connection struct {
+	endpoint string
+	channel  *grpc.ClientConn
+	tree     pb.CoordinationServiceClient
+	recipes  pb.RecipeServiceClient
+	// info is the replica's description at the time of the dial.
+	info *pb.GetServerInfoResponse
+	// users counts the calls in progress, plus one while this is the pool's current connection.
+	users   atomic.Int32
+	probing atomic.Bool
+}
+
+// dial opens a new connection and waits for the replica's first response. The caller must release the connection.
+func dial(ctx context.Context, endpoint string, tlsConfig *tls.Config) (*connection, *Error) {
+	transport := insecure.NewCredentials()
+	if tlsConfig != nil {
+		transport = credentials.NewTLS(tlsConfig)
+	}
+	conn := &connection{endpoint: endpoint}
+	channel, err := grpc.NewClient("dns:///"+url.PathEscape(endpoint),
+		grpc.WithTransportCredentials(transport),
+		grpc.WithNoProxy(),
+		grpc.WithDisableServiceConfig(),
+		grpc.WithDefaultServiceConfig(shuffleAddresses),
+		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(maxReceiveBytes)),
+		grpc.WithUnaryInterceptor(conn.limitRequestSize))
+	if err != nil {
+		return nil, newError(ErrBadArguments, "", "cannot use endpoint %s", endpoint).causedBy(err)
+	}
+	conn.channel, conn.tree, conn.recipes = channel, pb.NewCoordinationServiceClient(channel), pb.NewRecipeServiceClient(channel)
+	conn.users.Store(1)
+	if conn.info, err = conn.tree.GetServerInfo(ctx, &pb.GetServerInfoRequest{}); err != nil {
+		conn.release()
+		failure := decodeError(err, endpoint, "")
+		if failure.Code == ErrConnectionLoss && strings.Contains(failure.Message, "server preface") {
+			failure.Message += " (check whether the replica requires TLS or a client certificate)"
+		}
+		return nil, failure
+	}
+	return conn, nil
+}
+
+// limitRequestSize rejects a request that the replica would reject, before it is sent.
+func (c *connection) limitRequestSize(ctx context.Context, method string, request, response any, channel *grpc.ClientConn,
+	invoke grpc.UnaryInvoker, options ...grpc.CallOption) error {
+	if limit := c.info.GetMaxFrameBytes(); limit > 0 {
+		options = append(options, grpc.MaxCallSendMsgSize(int(limit)))
+	}
+	return invoke(ctx, method, request, response, channel, options...)
+}
+
+// retain adds a user. The caller must already be a user.
+func (c *connection) retain() { c.users.Add(1) }
+
+// release closes the connection after its last user.
+func (c *connection) release() {
+	if c.users.Add(-1) == 0 {
+		c.channel.Close()
+	}
+}

@@ -1,0 +1,135 @@
+package grove
+
+import (
+	"context"
+	"crypto/rand"
+	"time"
+
+	pb "grovekeeper.example/grove/grovev1"
+)
+
+const (
+	// queueWait is how long one Hold request blocks on the server while the caller is queued.
+	queueWait = time.Second
+	// holdAttemptTimeout is how long a replica has to respond, beyond the time that a request may block.
+	holdAttemptTimeout = time.Second
+)
+
+// hold is the client's side of one lock node. It is used by one goroutine at a time.
+type hold struct {
+	client  *Client
+	path    string
+	id      string
+	kind    pb.HoldKind
+	permits int32
+	data    []byte
+
+	// mayExist is true from the first request until the server reports that the lock node is gone.
+	mayExist bool
+	token    int64
+	znode    string
+	// validity is the length of the last grant, and validUntil its end on the monotonic clock.
+	validity   time.Duration
+	validUntil time.Time
+}
+
+func newHold(c *Client, path string, o *options) *hold {
+	return &hold{client: c, path: path, id: rand.Text(), kind: o.holdKind, permits: o.permits, data: o.holderData}
+}
+
+func (h *hold) request(call *pb.CallOptions) *pb.HoldRequest {
+	return &pb.HoldRequest{
+		Path: h.path, Id: h.id, Kind: h.kind, Permits: h.permits, Data: h.data, Token: h.token,
+		TimeoutMs: millis(h.client.config.SessionTimeout), Call: call,
+	}
+}
+
+// send creates or renews the lock node, and waits on the server for at most wait.
+func (h *hold) send(ctx context.Context, kind callKind, wait time.Duration) (response *pb.HoldResponse, err error) {
+	var sent time.Time
+	timeout := wait + holdAttemptTimeout
+	if h.validity > 0 {
+		timeout = min(holdAttemptTimeout, h.validity/4)
+	}
+	err = h.client.invoke(ctx, call{kind, h.path, timeout}, func(ctx context.Context, conn *connection, call *pb.CallOptions) (err error) {
+		request := h.request(call)
+		request.WaitMs = max(millis(wait), 1)
+		h.mayExist, sent = true, time.Now()
+		response, err = conn.recipes.Hold(ctx, request)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	if response.State == pb.HoldState_HOLD_STATE_LOST {
+		h.mayExist = false
+		return response, nil
+	}
+	h.token, h.znode = response.Token, response.Znode
+	h.client.observe(h.token)
+	if response.ValidMs > 0 {
+		h.validity = fromMillis(response.ValidMs)
+		h.validUntil = sent.Add(h.validity)
+	}
+	return response, nil
+}
+
+// renewalInterval leaves time for several failovers within one grant.
+func (h *hold) renewalInterval() time.Duration { return min(time.Second, h.validity/5) }
+
+// acquire waits until the lock is held. After an error, the caller must call release.
+func (h *hold) acquire(ctx context.Context, maxWait *time.Duration) error {
+	start := time.Now()
+	// The first request has a time limit, like any other. Once the caller is queued, it waits through outages.
+	kind := idempotent
+	for losses := 0; ; kind = background {
+		wait := queueWait
+		if maxWait != nil {
+			wait, kind = min(wait, max(*maxWait-time.Since(start), 0)), idempotent
+		}
+		response, err := h.send(ctx, kind, wait)
+		if err != nil {
+			return err
+		}
+		switch response.State {
+		case pb.HoldState_HOLD_STATE_HELD:
+			// A grant that arrives late, for example after a process pause, is renewed before it is used.
+			if time.Until(h.validUntil) > h.validity/3 {
+				return nil
+			}
+		case pb.HoldState_HOLD_STATE_LOST:
+			// The caller has not used the lock yet, so it can safely join the queue again.
+			h.renewID()
+			sleep(ctx, backoff(losses))
+			losses++
+		default:
+			if maxWait != nil && time.Since(start) >= *maxWait {
+				return newError(ErrLockBusy, h.path, "others still hold the lock after %v", *maxWait)
+			}
+		}
+	}
+}
+
+// renewID prepares a new lock node after the previous one was lost.
+func (h *hold) renewID() { h.id, h.token, h.validity = rand.Text(), 0, 0 }
+
+// release deletes the lock node. The server also invalidates the ID, so a request still in transit creates no node.
+func (h *hold) release() {
+	if !h.mayExist {
+		return
+	}
+	c := h.client
+	err := c.invoke(c.ctx, call{cleanup, h.path, holdAttemptTimeout}, func(ctx context.Context, conn *connection, call *pb.CallOptions) error {
+		request := h.request(call)
+		request.Release, request.Data = true, nil
+		_, err := conn.recipes.Hold(ctx, request)
+		return err
+	})
+	if err != nil && (h.token != 0 || codeOf(err).isTransient()) {
+		c.config.Logger.Warn("grove: could not release a lock node, which will expire instead", "path", h.path, "error", err)
+	}
+	if err == nil {
+		// The response has no zxid, so only a linearizable read is certain to see the deletion.
+		c.grants.Add(1)
+	}
+}

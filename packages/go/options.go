@@ -1,0 +1,244 @@
+package grove
+
+import (
+	"slices"
+	"time"
+
+	pb "grovekeeper.example/grove/grovev1"
+)
+
+// Each operation has its own option type, so that an option that does not apply is a compile error.
+type (
+	// CreateOption configures [Client.Create].
+	CreateOption interface {
+		option
+		create()
+	}
+	// PutOption configures [Client.Put].
+	PutOption interface {
+		option
+		put()
+	}
+	// DeleteOption configures [Client.Delete].
+	DeleteOption interface {
+		option
+		delete()
+	}
+	// ReadOption configures a read.
+	ReadOption interface {
+		option
+		read()
+	}
+	// WatchOption configures [Client.Watch].
+	WatchOption interface {
+		option
+		watch()
+	}
+	// CacheOption configures [Client.Cache].
+	CacheOption interface {
+		option
+		cache()
+	}
+	// LockOption configures [Client.Lock].
+	LockOption interface {
+		option
+		lock()
+	}
+	// NewNodeOption configures a znode that [Client.Create], [Client.Put] or [Client.Update] creates.
+	NewNodeOption interface {
+		CreateOption
+		PutOption
+	}
+	// VersionOption makes a write conditional on a version.
+	VersionOption interface {
+		DeleteOption
+		version()
+	}
+	// MzxidOption makes [Client.Put] or [Client.Delete] conditional on an mzxid.
+	MzxidOption interface {
+		PutOption
+		DeleteOption
+	}
+	// RecursiveOption extends [Client.Delete] or [Client.Watch] to a subtree.
+	RecursiveOption interface {
+		DeleteOption
+		WatchOption
+	}
+)
+
+type option interface{ apply(*options) }
+
+// setter implements every option type. The result type of each constructor restricts where the option can be used.
+type setter func(*options)
+
+func (s setter) apply(o *options) { s(o) }
+func (setter) create()            {}
+func (setter) put()               {}
+func (setter) delete()            {}
+func (setter) read()              {}
+func (setter) watch()             {}
+func (setter) cache()             {}
+func (setter) lock()              {}
+func (setter) version()           {}
+
+type options struct {
+	// problem describes an invalid option.
+	problem string
+
+	nodeKind            pb.NodeKind
+	session             *Session
+	ttl                 time.Duration
+	acl                 []*pb.Acl
+	sequential, parents bool
+	version             *int32
+	mzxid               *int64
+	recursive           bool
+
+	linearizable bool
+	minZxid      int64
+	pageSize     int32
+
+	withData, withPreviousData bool
+	cursor                     Cursor
+	types                      []pb.EventType
+	onChange                   func(Change)
+
+	holdKind   pb.HoldKind
+	permits    int32
+	holderData []byte
+	maxWait    *time.Duration
+}
+
+func collect[O option](list []O) *options {
+	o := &options{}
+	for _, each := range list {
+		each.apply(o)
+	}
+	return o
+}
+
+func (o *options) validate(path string) error {
+	if o.problem != "" {
+		return newError(ErrBadArguments, path, "%s", o.problem)
+	}
+	return nil
+}
+
+func (o *options) setNodeKind(kind pb.NodeKind) {
+	if o.nodeKind != 0 {
+		o.problem = "use only one of Ephemeral, Container and TTL"
+	}
+	o.nodeKind = kind
+}
+
+func (o *options) setHoldKind(kind pb.HoldKind) {
+	if o.holdKind != 0 {
+		o.problem = "use only one of ForReading, ForWriting and Permits"
+	}
+	o.holdKind = kind
+}
+
+// Ephemeral creates a znode that is deleted when the session ends.
+func Ephemeral(session *Session) CreateOption {
+	return setter(func(o *options) {
+		o.setNodeKind(pb.NodeKind_NODE_KIND_EPHEMERAL)
+		if o.session = session; session == nil {
+			o.problem = "Ephemeral requires a session from NewSession"
+		}
+	})
+}
+
+// Container creates a znode that is deleted some time after its last child.
+func Container() CreateOption {
+	return setter(func(o *options) { o.setNodeKind(pb.NodeKind_NODE_KIND_CONTAINER) })
+}
+
+// TTL creates a znode that is deleted if it has no children and has not been modified for ttl.
+func TTL(ttl time.Duration) CreateOption {
+	return setter(func(o *options) { o.setNodeKind(pb.NodeKind_NODE_KIND_TTL); o.ttl = ttl })
+}
+
+// Sequential appends an increasing ten-digit number to the name.
+func Sequential() CreateOption { return setter(func(o *options) { o.sequential = true }) }
+
+// Parents also creates missing parents, as empty persistent znodes.
+func Parents() NewNodeOption { return setter(func(o *options) { o.parents = true }) }
+
+// WithACL sets the ACL of a new znode. Without this option, everyone has all permissions.
+func WithACL(acl ...ACL) NewNodeOption {
+	return setter(func(o *options) {
+		if o.acl = encodeACL(acl); len(acl) == 0 {
+			o.problem = "WithACL requires at least one entry"
+		}
+	})
+}
+
+// IfVersion makes the operation fail with [ErrBadVersion] unless the znode has this version. Without a condition, a
+// write applies to any version. As in ZooKeeper, -1 also matches any version.
+func IfVersion(version int32) VersionOption { return setter(func(o *options) { o.version = &version }) }
+
+// IfMzxid makes the write fail with [ErrBadVersion] unless the znode has this [Stat.Mzxid]. Unlike [IfVersion], it also
+// detects a znode that was deleted and created again. Below feature level 4, the write fails with [ErrUnimplemented].
+func IfMzxid(mzxid int64) MzxidOption { return setter(func(o *options) { o.mzxid = &mzxid }) }
+
+// IfAbsent makes [Client.Put] fail with [ErrBadVersion] if the znode exists.
+func IfAbsent() PutOption { return IfMzxid(-1) }
+
+// Recursive includes all descendants.
+func Recursive() RecursiveOption { return setter(func(o *options) { o.recursive = true }) }
+
+// Linearizable makes a read see every write that completed before it began, at the cost of a round trip to the leader.
+func Linearizable() ReadOption { return setter(func(o *options) { o.linearizable = true }) }
+
+// MinZxid makes a read see at least the write with this zxid.
+func MinZxid(zxid int64) ReadOption { return setter(func(o *options) { o.minZxid = zxid }) }
+
+// PageSize limits how many znodes one request of a paged read returns. It does not limit the result.
+func PageSize(znodes int32) ReadOption { return setter(func(o *options) { o.pageSize = znodes }) }
+
+// WithData includes the new data and [Stat] in events.
+func WithData() WatchOption { return setter(func(o *options) { o.withData = true }) }
+
+// WithPreviousData includes the previous data in events.
+func WithPreviousData() WatchOption { return setter(func(o *options) { o.withPreviousData = true }) }
+
+// FromCursor reports the changes after a cursor. An empty cursor starts at the current state.
+func FromCursor(cursor Cursor) WatchOption {
+	return setter(func(o *options) { o.cursor = slices.Clone(cursor) })
+}
+
+// OnlyTypes reports only these types of events.
+func OnlyTypes(types ...EventType) WatchOption {
+	return setter(func(o *options) {
+		for _, t := range types {
+			o.types = append(o.types, pb.EventType(t))
+		}
+	})
+}
+
+// OnChange calls fn for each znode of the initial load, before [Client.Cache] returns, and then for each change. The
+// calls are sequential, and the cache is not updated while fn runs.
+func OnChange(fn func(Change)) CacheOption { return setter(func(o *options) { o.onChange = fn }) }
+
+// ForReading acquires the shared side of a read-write lock.
+func ForReading() LockOption {
+	return setter(func(o *options) { o.setHoldKind(pb.HoldKind_HOLD_KIND_READ) })
+}
+
+// ForWriting acquires the exclusive side of a read-write lock.
+func ForWriting() LockOption {
+	return setter(func(o *options) { o.setHoldKind(pb.HoldKind_HOLD_KIND_WRITE) })
+}
+
+// Permits acquires one permit of a semaphore that admits this many holders. All callers should pass the same number.
+func Permits(permits int32) LockOption {
+	return setter(func(o *options) { o.setHoldKind(pb.HoldKind_HOLD_KIND_SEMAPHORE); o.permits = permits })
+}
+
+// HolderData stores data that describes the caller, such as its host name, in the lock node.
+func HolderData(data []byte) LockOption {
+	return setter(func(o *options) { o.holderData = slices.Clone(data) })
+}
+
+// MaxWait fails with [ErrLockBusy] if others still hold the lock after d. MaxWait(0) only takes a lock that is free.
+func MaxWait(d time.Duration) LockOption { return setter(func(o *options) { o.maxWait = &d }) }

@@ -1,0 +1,246 @@
+package grove
+
+import (
+	"cmp"
+	"context"
+	cryptorand "crypto/rand"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"google.golang.org/grpc/metadata"
+
+	pb "grovekeeper.example/grove/grovev1"
+)
+
+const (
+	defaultAttemptTimeout = 2 * time.Second
+	maxAttemptTimeout     = 16 * time.Second
+	// cleanupTimeout limits the release of a lock node or session. After that, it is left to expire.
+	cleanupTimeout = 3 * time.Second
+	requestIDBytes = 16
+)
+
+// callKind selects how long a request is retried.
+type callKind int
+
+const (
+	// idempotent requests are retried for Config.RetryTimeout.
+	idempotent callKind = iota
+	// deduplicated requests carry a request ID, and are retried only while the cluster retains that ID.
+	deduplicated
+	// background requests keep something alive, and are retried until their context ends.
+	background
+	// cleanup requests outlive their context and the client. They stop early if no replica accepts connections.
+	cleanup
+)
+
+type call struct {
+	kind callKind
+	path string
+	// attemptTimeout is how long the first attempt may take before the client fails over. 0 selects the default.
+	attemptTimeout time.Duration
+}
+
+// attempt sends a request once. options contains the credentials and the client's latest zxid.
+type attempt func(ctx context.Context, conn *connection, options *pb.CallOptions) error
+
+// invoke runs send until it succeeds or fails permanently, failing over after each transient error.
+func (c *Client) invoke(ctx context.Context, call call, send attempt) error {
+	ctx, cancel := c.callContext(ctx, call.kind)
+	defer cancel()
+	r := retrier{client: c, call: call, timeout: cmp.Or(call.attemptTimeout, defaultAttemptTimeout)}
+	var last *Error
+	for failures := 0; !hasEnded(ctx); failures++ {
+		failure, canRetry := r.try(ctx, send, failures)
+		if failure == nil {
+			return nil
+		}
+		if !canRetry {
+			return r.outcome(failure)
+		}
+		if last == nil || !hasEnded(ctx) {
+			last = failure
+		}
+		pause := backoff(failures)
+		// The delay that one replica requests does not apply to the others, unless the cluster is overloaded.
+		if failure.Code == ErrThrottled || failures >= len(c.config.Endpoints) {
+			pause = max(pause, failure.RetryAfter)
+		}
+		sleep(ctx, pause)
+	}
+	failure := contextError(ctx, call.path)
+	if failure.Code == ErrOperationTimeout && last != nil {
+		failure.Err, failure.RetryAfter = timeoutError{last}, last.RetryAfter
+	}
+	return r.outcome(failure)
+}
+
+// timeoutError is a timeout that also matches the last failure before it.
+type timeoutError struct{ last *Error }
+
+func (e timeoutError) Is(target error) bool {
+	// A timeout alone must not claim that a write may have been applied.
+	return target == context.DeadlineExceeded || (target == e.last.Code && target != ErrOutcomeUnknown)
+}
+
+func (e timeoutError) Error() string {
+	return "deadline exceeded; last error: " + e.last.Code.Error() + ": " + e.last.Message
+}
+
+// callContext adds the time limit for a kind of call, and ends the context when the client is closed.
+func (c *Client) callContext(ctx context.Context, kind callKind) (context.Context, context.CancelFunc) {
+	if kind == cleanup {
+		return context.WithTimeout(context.WithoutCancel(ctx), cleanupTimeout)
+	}
+	ctx, cancel := bind(ctx, c.ctx)
+	if kind == background {
+		return ctx, cancel
+	}
+	limit := c.config.RetryTimeout
+	if kind == deduplicated && c.requestIDRetention > 0 {
+		limit = min(limit, c.requestIDRetention/2)
+	}
+	ctx, cancelTimeout := context.WithTimeout(ctx, limit)
+	return ctx, func() { cancelTimeout(); cancel() }
+}
+
+// retrier is the state that the attempts of one call share.
+type retrier struct {
+	client  *Client
+	call    call
+	timeout time.Duration
+	// mayHaveApplied is true if an attempt was sent and its outcome is unknown.
+	mayHaveApplied bool
+}
+
+func (r *retrier) try(ctx context.Context, send attempt, failures int) (failure *Error, canRetry bool) {
+	c := r.client
+	credentials, failure := c.credentials(ctx)
+	if failure != nil {
+		// A token source that has worked before can recover, and a lock or watch should survive that.
+		if r.call.kind == background && !hasEnded(ctx) {
+			c.config.Logger.Warn("grove: retrying after the token source failed", "error", failure)
+		}
+		return failure, r.call.kind == background || hasEnded(ctx)
+	}
+	conn, failure := c.pool.acquire(ctx)
+	if failure != nil {
+		return failure, failure.Code.isTransient() && r.call.kind != cleanup
+	}
+	defer conn.release()
+	attemptCtx, cancel := context.WithTimeout(c.withClusterID(ctx), r.timeout)
+	defer cancel()
+	err := send(attemptCtx, conn, &pb.CallOptions{Credentials: credentials, MinZxid: c.zxid.Load()})
+	if err == nil {
+		return nil, false
+	}
+	failure = decodeError(err, conn.endpoint, r.call.path)
+	c.observe(failure.Zxid)
+	switch {
+	case failure.Code == ErrThrottled:
+		// The shortage may be specific to this replica, but reconnecting every time would add to the load.
+		if failures%4 == 3 {
+			c.pool.retire(conn)
+		}
+	case failure.Code == ErrWrongCluster || failure.Code == ErrTLS:
+		// The address now leads elsewhere. The next search decides whether any endpoint is still usable.
+		c.pool.retire(conn)
+	case failure.Code.isTransient():
+		r.mayHaveApplied = true
+		if !hasEnded(ctx) {
+			c.pool.retire(conn)
+		} else if ctx.Err() != context.Canceled {
+			// Without this check, a caller whose deadlines are shorter than an attempt would never leave a hung replica.
+			c.pool.probe(conn)
+		}
+		if hasEnded(attemptCtx) {
+			r.timeout = min(2*r.timeout, maxAttemptTimeout)
+		}
+	default:
+		return failure, false
+	}
+	return failure, true
+}
+
+// outcome returns the final error. A failure that a replica reports without looking up the request ID says nothing
+// about earlier attempts of a write.
+func (r *retrier) outcome(failure *Error) error {
+	switch failure.Code {
+	case ErrOperationTimeout, ErrCanceled, ErrClosed, ErrTLS, ErrWrongCluster, ErrAuthFailed, ErrNoAuth, ErrSessionExpired,
+		ErrUnimplemented:
+		if r.call.kind == deduplicated && r.mayHaveApplied {
+			return newError(ErrOutcomeUnknown, r.call.path, "the write may have been applied; read the znode to find out").
+				causedBy(failure)
+		}
+	}
+	return failure
+}
+
+func (c *Client) credentials(ctx context.Context) ([]*pb.Credential, *Error) {
+	if c.config.TokenFunc == nil {
+		return c.fixedCredentials, nil
+	}
+	token, err := c.config.TokenFunc(ctx)
+	if err != nil {
+		return nil, newError(ErrAuthFailed, "", "cannot get a token").causedBy(err)
+	}
+	return append(slices.Clip(c.fixedCredentials), &pb.Credential{Scheme: "bearer", Credential: []byte(token)}), nil
+}
+
+// withClusterID replaces the outgoing metadata. Metadata that the caller meant for another service, such as its
+// authorization, must not reach Grove.
+func (c *Client) withClusterID(ctx context.Context) context.Context {
+	md := metadata.MD{}
+	if id := c.pool.expectedCluster(); id != "" {
+		md.Set("grove-cluster-id", id)
+	}
+	return metadata.NewOutgoingContext(ctx, md)
+}
+
+type response interface{ GetZxid() int64 }
+
+type sender[R response] func(context.Context, *connection, *pb.CallOptions) (R, error)
+
+func unary[R response](ctx context.Context, c *Client, call call, send sender[R]) (result R, err error) {
+	err = c.invoke(ctx, call, func(ctx context.Context, conn *connection, options *pb.CallOptions) (err error) {
+		result, err = send(ctx, conn, options)
+		return err
+	})
+	if err == nil {
+		c.observe(result.GetZxid())
+	}
+	return result, err
+}
+
+// read sends a read that sees at least what the client has already seen.
+func read[R response](ctx context.Context, c *Client, path string, o *options, send sender[R]) (R, error) {
+	grants := c.grants.Load()
+	result, err := unary(ctx, c, call{path: path}, func(ctx context.Context, conn *connection, call *pb.CallOptions) (R, error) {
+		call.MinZxid = max(call.MinZxid, o.minZxid)
+		if o.linearizable || grants > c.grantsSynced.Load() {
+			call.Consistency = pb.Consistency_CONSISTENCY_LINEARIZABLE
+		}
+		return send(ctx, conn, call)
+	})
+	if err == nil {
+		raise(&c.grantsSynced, grants)
+	}
+	return result, err
+}
+
+// write sends a write that takes effect at most once.
+func write[R response](ctx context.Context, c *Client, path string, send sender[R]) (R, error) {
+	id := make([]byte, requestIDBytes)
+	cryptorand.Read(id)
+	return unary(ctx, c, call{kind: deduplicated, path: path}, func(ctx context.Context, conn *connection, call *pb.CallOptions) (R, error) {
+		call.RequestId = id
+		return send(ctx, conn, call)
+	})
+}
+
+// backoff returns the pause after a number of earlier failures, with jitter.
+func backoff(failures int) time.Duration {
+	limit := min(10*time.Millisecond<<min(failures, 6), 500*time.Millisecond)
+	return limit/2 + rand.N(limit/2)
+}

@@ -1,0 +1,75 @@
+package main
+
+import (
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"os"
+	"sync"
+	"time"
+
+	"grovekeeper.example/grove"
+)
+
+// client adds the one session that the driver protocol assumes.
+type client struct {
+	*grove.Client
+	id      int64
+	mu      sync.Mutex
+	session *grove.Session
+}
+
+func open(ctx context.Context, r *request) (*grove.Client, error) {
+	config := grove.Config{
+		Endpoints: r.Endpoints, ClusterID: r.ClusterID, Username: r.User, Password: r.Password, Token: r.Token,
+		SessionTimeout: time.Duration(r.SessionTimeoutMs) * time.Millisecond,
+	}
+	if r.TLS != nil {
+		ca, err := os.ReadFile(r.TLS.CAFile)
+		if err != nil {
+			return nil, err
+		}
+		config.TLS = &tls.Config{RootCAs: x509.NewCertPool(), ServerName: r.TLS.ServerName}
+		config.TLS.RootCAs.AppendCertsFromPEM(ca)
+		if r.TLS.CertFile != "" {
+			pair, err := tls.LoadX509KeyPair(r.TLS.CertFile, r.TLS.KeyFile)
+			if err != nil {
+				return nil, err
+			}
+			config.TLS.Certificates = []tls.Certificate{pair}
+		}
+	}
+	return grove.Connect(ctx, config)
+}
+
+func connect(ctx context.Context, r *request) (object, error) {
+	c, err := open(ctx, r)
+	if err != nil {
+		return nil, err
+	}
+	handles.Store(r.ID, &client{Client: c, id: r.ID})
+	if c.ClusterID() == "" {
+		return object{"clusterId": nil}, nil
+	}
+	return object{"clusterId": c.ClusterID()}, nil
+}
+
+func (c *client) ownSession(ctx context.Context) (*grove.Session, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.session != nil {
+		return c.session, nil
+	}
+	session, err := c.NewSession(ctx)
+	if err != nil {
+		return nil, err
+	}
+	c.session = session
+	go func() {
+		if <-session.Done(); !errors.Is(session.Err(), grove.ErrClosed) {
+			emit(object{"handle": c.id, "event": "sessionLost"})
+		}
+	}()
+	return session, nil
+}
