@@ -1,0 +1,1 @@
+"""The client logic. It runs on one background event loop, and serves both the blocking and the asyncio API."""

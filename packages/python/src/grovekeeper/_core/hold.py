@@ -1,0 +1,230 @@
+"""Locks and service registrations, on top of the Hold RPC."""
+
+from __future__ import annotations
+
+import asyncio
+import math
+import secrets
+from collections.abc import Callable
+
+from .._errors import DataTooLargeError, GroveError, LockLostError, NoNodeError, WaitTimeoutError
+from .._proto import coordination_pb2 as pb
+from .._proto import recipe_pb2 as recipe
+from .connection import ATTEMPT_TIMEOUT, TRANSIENT, Connection
+from .lease import EXPIRED, Lease
+from .resource import Resource
+from .runtime import log, now
+
+_REGISTER_RETRY = 2.0
+
+
+class _LockNode:
+    """One attempt to acquire a lock. Its ID is never reused after the lock node is lost."""
+
+    def __init__(self, connection: Connection, template: recipe.HoldRequest) -> None:
+        self._connection = connection
+        self.request = recipe.HoldRequest()
+        self.request.CopyFrom(template)
+        self.request.id = secrets.token_hex(16)
+        self.timeout = template.timeout_ms / 1000
+        self.sent_at = 0.0
+        self.answered = False
+        self._attempt_timeout = min(ATTEMPT_TIMEOUT, self.timeout / 5)
+
+    @property
+    def renewal_interval(self) -> float:
+        return min(1.0, self.timeout / 8)
+
+    async def hold(self, deadline: float, wait: float = 0) -> recipe.HoldResponse:
+        """Creates or renews the lock node. While it is queued, the server responds after `wait` seconds."""
+        self.request.wait_ms = max(1, round(wait * 1000))
+        response = await self._call(deadline, self._attempt_timeout + wait)
+        self.request.token = response.token or self.request.token
+        self.answered = True
+        return response
+
+    async def release(self) -> None:
+        self.request.release = True
+        self.request.ClearField("data")
+        await self._call(now() + self.timeout, min(1.0, self._attempt_timeout))
+
+    async def _call(self, deadline: float, attempt_timeout: float) -> recipe.HoldResponse:
+        return await self._connection.call(
+            "Hold",
+            self.request,
+            recipe.HoldResponse,
+            deadline,
+            attempt_timeout=attempt_timeout,
+            on_send=self._note_send,
+        )
+
+    def _note_send(self) -> None:
+        self.sent_at = now()
+
+
+class LockKeeper(Resource):
+    """Acquires a lock, and renews it until it is released or lost."""
+
+    def __init__(self, connection: Connection, template: recipe.HoldRequest, wait: float) -> None:
+        super().__init__(connection, template.path)
+        self._template = template
+        self._wait = wait
+        self._node = _LockNode(connection, template)
+        self._lease = Lease(-math.inf)
+        self._released = False
+        self.token = 0
+        self.znode = ""
+        self.on_loss: Callable[[], None] | None = None
+
+    @property
+    def start_timeout(self) -> float:
+        """The limit for `start`. A short wait is extended, so that the cluster has time to report a free lock."""
+        return max(self._wait + 0.25, ATTEMPT_TIMEOUT)
+
+    @property
+    def held(self) -> bool:
+        return self._lease.end_reason() is None
+
+    def loss(self) -> LockLostError | None:
+        """Returns the error to raise if the lock ended other than by its release. Safe in any thread."""
+        reason = self._lease.end_reason()
+        if reason is None or self._released:
+            return None
+        return LockLostError(f"the lock was lost: {reason}. Stop the work that it protects", self.path)
+
+    def start_timed_out(self) -> GroveError:
+        cause = "another caller holds it" if self._node.answered else "no replica responded"
+        return WaitTimeoutError(f"the lock was not acquired within {self._wait:g} s, because {cause}", self.path)
+
+    async def run(self) -> None:
+        await self._acquire()
+        reason = "its renewal was interrupted"
+        try:
+            reason = await self._renew_until_lost()
+        except TRANSIENT:
+            reason = EXPIRED
+        except GroveError as error:
+            reason = f"its renewal was rejected ({error})"
+        finally:
+            self._end(reason)
+        log.warning("the lock %r was lost: %s", self.path, reason)
+
+    async def release(self, verify: bool, wait: float) -> None:
+        if verify and self.held:
+            await self._verify()
+        if self.held:
+            self._released = True
+        await self.close(wait)
+
+    def on_stop(self, reason: str) -> None:
+        self._end(reason)
+
+    async def clean_up(self) -> None:
+        await self._node.release()
+
+    async def _acquire(self) -> None:
+        give_up_at = now() + self._wait
+        while True:
+            node = self._node
+            response = await node.hold(math.inf, min(node.renewal_interval, max(0, give_up_at - now())))
+            if response.state == recipe.HOLD_STATE_LOST:
+                self._node = _LockNode(self.connection, self._template)
+                await asyncio.sleep(0.05)
+            elif response.state == recipe.HOLD_STATE_QUEUED:
+                if now() >= give_up_at:
+                    raise self.start_timed_out()
+            elif node.sent_at + response.valid_ms / 1000 - now() > node.timeout / 4:
+                # A grant that arrives with less validity than this is renewed before the caller sees it.
+                break
+        self._lease = Lease(node.sent_at + response.valid_ms / 1000)
+        self.token, self.znode = response.token, response.znode
+        self.connection.saw(response.token)
+        self.connection.saw_grant()
+        self.ready = True
+        self.notify()
+
+    async def _renew_until_lost(self) -> str:
+        node = self._node
+        while True:
+            await asyncio.sleep(min(node.renewal_interval, (self._lease.valid_until - now()) / 4))
+            if not self.held:
+                return EXPIRED
+            response = await node.hold(self._lease.valid_until)
+            if response.state != recipe.HOLD_STATE_HELD:
+                return response.reason or "it is no longer first in the queue"
+            self._lease.extend(node.sent_at + response.valid_ms / 1000)
+
+    async def _verify(self) -> None:
+        """Detects a deletion of the lock node since the last renewal, which the release itself does not report."""
+        request = pb.ExistsRequest(path=self.znode, call=pb.CallOptions(consistency=pb.CONSISTENCY_LINEARIZABLE))
+        deadline = min(now() + 1, self._lease.valid_until)
+        try:
+            await self.connection.read("Exists", request, pb.ExistsResponse, deadline)
+        except NoNodeError:
+            self._end("its lock node was deleted")
+        except GroveError as error:
+            log.info("could not verify the lock %r before releasing it: %s", self.path, error)
+
+    def _end(self, reason: str) -> None:
+        self._lease.end(reason)
+        self.notify()
+        callback, self.on_loss = self.on_loss, None
+        if callback is not None and not self._released:
+            callback()
+
+
+class InstanceKeeper(Resource):
+    """Keeps a service instance registered, and registers it again whenever its lock node is lost."""
+
+    def __init__(self, connection: Connection, template: recipe.HoldRequest) -> None:
+        super().__init__(connection, template.path)
+        self._template = template
+        self._node = _LockNode(connection, template)
+        self._wanted = 0
+        self._stored = 0
+        self.znode: str | None = None
+
+    async def run(self) -> None:
+        while True:
+            try:
+                await self._renew()
+            except GroveError as error:
+                if not self.ready:
+                    raise
+                if self.error is None:
+                    log.warning("cannot keep the instance of %r registered, and will retry: %s", self.path, error)
+                self.error, self.znode = error, None
+                self.notify()
+                await asyncio.sleep(_REGISTER_RETRY)
+
+    async def update(self, data: bytes, deadline: float) -> None:
+        if self.stopped:
+            self.raise_error()
+        if len(data) > self.connection.info.max_data_bytes:
+            raise DataTooLargeError("", self.path)
+        self._template.data = data
+        self._wanted += 1
+        wanted = self._wanted
+        self.notify()
+        await self.wait(lambda: self._stored >= wanted, deadline - now())
+
+    def on_stop(self, reason: str) -> None:
+        self.znode = None
+
+    async def clean_up(self) -> None:
+        await self._node.release()
+
+    async def _renew(self) -> None:
+        wanted = self._wanted
+        self._node.request.data = self._template.data
+        response = await self._node.hold(math.inf)
+        if response.state == recipe.HOLD_STATE_LOST:
+            log.info("registering the instance of %r again: %s", self.path, response.reason)
+            self.znode = None
+            self._node = _LockNode(self.connection, self._template)
+            await asyncio.sleep(0.05)
+            return
+        self.connection.saw(response.token)
+        self.znode, self.error, self.ready, self._stored = response.znode, None, True, wanted
+        self.notify()
+        await self.until(lambda: self._wanted > wanted, self._node.renewal_interval)

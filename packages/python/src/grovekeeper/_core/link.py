@@ -1,0 +1,156 @@
+"""One gRPC channel to one endpoint.
+
+The link uses gRPC's thread-based API, because `grpc.aio` does not work reliably if a process uses it from two event
+loops, and the application may use it on its own loop.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import queue
+import threading
+from collections.abc import Iterator
+from typing import Any
+
+import grpc
+
+from .._errors import ConnectionLossError
+from .._settings import LoadedTls
+from .._version import __version__
+from .runtime import done_within
+from .status import error_of
+
+Metadata = tuple[tuple[str, str], ...]
+
+_OPTIONS: list[tuple[str, Any]] = [
+    # A server can be configured for 64 MiB of data per znode, and an event can carry the old and the new data.
+    ("grpc.max_receive_message_length", 160 << 20),
+    # An error repeats its path, of up to 16 KiB, in the message and in the details.
+    ("grpc.max_metadata_size", 256 << 10),
+    # A new channel must open a new connection, to any address of a DNS name, without an earlier channel's backoff.
+    ("grpc.use_local_subchannel_pool", 1),
+    ("grpc.service_config", '{"loadBalancingConfig":[{"pick_first":{"shuffleAddressList":true}}]}'),
+    ("grpc.service_config_disable_resolution", 1),
+    # Replicas are on the internal network.
+    ("grpc.enable_http_proxy", 0),
+    ("grpc.primary_user_agent", f"grovekeeper-python/{__version__}"),
+]
+
+
+def _method_path(method: str) -> str:
+    service = "RecipeService" if method in ("Hold", "FollowHolders") else "CoordinationService"
+    return f"/grove.v1.{service}/{method}"
+
+
+def _resolve(future: asyncio.Future[Any], value: object) -> None:
+    if not future.done():
+        future.set_result(value)
+
+
+class Link:
+    """A channel that is never reused after a failure. It closes when it is retired and its last call has ended."""
+
+    def __init__(self, endpoint: str, tls: LoadedTls | None) -> None:
+        self.endpoint = endpoint
+        self._calls = 0
+        self._retired = False
+        target = f"dns:///{endpoint}"
+        if tls is None:
+            self._channel = grpc.insecure_channel(target, _OPTIONS)
+        else:
+            name = [("grpc.ssl_target_name_override", tls.server_name)] if tls.server_name else []
+            credentials = grpc.ssl_channel_credentials(tls.ca, tls.key, tls.cert)
+            self._channel = grpc.secure_channel(target, credentials, _OPTIONS + name)
+
+    def retire(self) -> None:
+        if not self._retired:
+            self._retired = True
+            self._close_if_unused()
+
+    async def unary(self, method: str, request: bytes, metadata: Metadata, timeout: float, path: str) -> bytes:
+        loop = asyncio.get_running_loop()
+        finished = loop.create_future()
+
+        def on_done(_: object) -> None:
+            loop.call_soon_threadsafe(_resolve, finished, None)
+
+        with self._in_use(path):
+            stub: grpc.UnaryUnaryMultiCallable[bytes, bytes] = self._channel.unary_unary(_method_path(method))
+            try:
+                call = stub.future(request, timeout=timeout, metadata=metadata)
+                call.add_done_callback(on_done)
+                try:
+                    await finished
+                finally:
+                    call.cancel()
+                return call.result()
+            except grpc.RpcError as failure:
+                raise error_of(failure, self.endpoint, path) from None
+
+    @contextlib.contextmanager
+    def stream(self, method: str, request: bytes, metadata: Metadata, path: str) -> Iterator[Stream]:
+        with self._in_use(path):
+            stub: grpc.UnaryStreamMultiCallable[bytes, bytes] = self._channel.unary_stream(_method_path(method))
+            call = stub(request, metadata=metadata)
+            stream = Stream(call, self.endpoint, path)
+            try:
+                yield stream
+            finally:
+                call.cancel()
+                stream.close()
+
+    @contextlib.contextmanager
+    def _in_use(self, path: str) -> Iterator[None]:
+        if self._retired and self._calls == 0:
+            raise ConnectionLossError(f"the connection to {self.endpoint} was closed", path)
+        self._calls += 1
+        try:
+            yield
+        finally:
+            self._calls -= 1
+            self._close_if_unused()
+
+    def _close_if_unused(self) -> None:
+        if self._retired and self._calls == 0:
+            # Closing waits for gRPC's polling thread, which must not delay the renewals on the event loop.
+            threading.Thread(target=self._channel.close, name="grovekeeper-close", daemon=True).start()
+
+
+class Stream:
+    """Reads a server stream in its own thread, one message per request, so that flow control limits the backlog."""
+
+    def __init__(self, call: Iterator[bytes], endpoint: str, path: str) -> None:
+        self._endpoint = endpoint
+        self._path = path
+        self._loop = asyncio.get_running_loop()
+        self._requests: queue.SimpleQueue[asyncio.Future[bytes | Exception] | None] = queue.SimpleQueue()
+        self._pending: asyncio.Future[bytes | Exception] | None = None
+        threading.Thread(target=self._serve, args=(call,), name="grovekeeper-stream", daemon=True).start()
+
+    async def read(self, timeout: float) -> bytes | None:
+        """Returns the next message, or None if none arrives in time. Raises the error that ended the stream."""
+        if self._pending is None:
+            self._pending = self._loop.create_future()
+            self._requests.put(self._pending)
+        # If this process was paused, the timer fires before the reader thread has run. The second wait lets it run.
+        if not await done_within(self._pending, timeout) and not await done_within(self._pending, 0.05):
+            return None
+        outcome, self._pending = self._pending.result(), None
+        if isinstance(outcome, grpc.RpcError):
+            raise error_of(outcome, self._endpoint, self._path)
+        if isinstance(outcome, Exception):
+            raise ConnectionLossError(f"{self._endpoint} ended the stream", self._path)
+        return outcome
+
+    def close(self) -> None:
+        self._requests.put(None)
+
+    def _serve(self, call: Iterator[bytes]) -> None:
+        while (request := self._requests.get()) is not None:
+            outcome: bytes | Exception
+            try:
+                outcome = next(call)
+            except Exception as error:
+                outcome = error
+            self._loop.call_soon_threadsafe(_resolve, request, outcome)

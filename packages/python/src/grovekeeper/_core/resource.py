@@ -1,0 +1,112 @@
+"""The life cycle of everything that works in the background: sessions, watches, caches and locks."""
+
+from __future__ import annotations
+
+import asyncio
+import copy
+import math
+from collections.abc import Callable
+
+from .._errors import ClosedError, GroveError, OperationTimeoutError, WaitTimeoutError
+from .connection import Connection
+from .runtime import done_within, log, now
+
+
+class Resource:
+    """Other threads may read the attributes. Methods run on the background loop unless they say otherwise."""
+
+    def __init__(self, connection: Connection, path: str) -> None:
+        self.connection = connection
+        self.path = path
+        self.ready = False
+        self.error: GroveError | None = None
+        self.stopped = False
+        self._waiters: set[asyncio.Future[None]] = set()
+        self._task: asyncio.Task[None] | None = None
+        self._cleanup: asyncio.Task[None] | None = None
+
+    async def run(self) -> None:
+        """Does the background work. It sets `ready` once the resource is usable, and a GroveError ends it."""
+        raise NotImplementedError
+
+    async def clean_up(self) -> None:
+        """Releases what the resource holds in the cluster."""
+
+    def on_stop(self, reason: str) -> None:
+        """Invalidates the resource. This precedes `clean_up`."""
+
+    def start_timed_out(self) -> GroveError:
+        return OperationTimeoutError("no replica responded in time; check that the cluster is available", self.path)
+
+    async def start(self, deadline: float) -> None:
+        self.connection.resources.add(self)
+        self._task = asyncio.create_task(self._run())
+        if not await self.until(lambda: self.ready or self.error is not None, deadline - now()):
+            raise self.start_timed_out()
+        if not self.ready:
+            self.raise_error()
+
+    def stop(self, reason: str) -> asyncio.Task[None]:
+        if self._cleanup is None:
+            self.stopped = True
+            if self._task is not None:
+                self._task.cancel()
+            self.on_stop(reason)
+            self.error = ClosedError(reason, self.path)
+            self.notify()
+            self._cleanup = asyncio.create_task(self._stop())
+        return self._cleanup
+
+    async def close(self, wait: float) -> None:
+        """Stops the resource, and waits at most `wait` seconds for the cleanup, which then continues."""
+        await done_within(self.stop("it was closed"), wait)
+
+    def raise_error(self) -> None:
+        """Raises a copy of `error`, if it is set, so that tracebacks do not accumulate. Safe in any thread."""
+        if (error := self.error) is not None:
+            raise copy.copy(error) from error.__cause__
+
+    def notify(self) -> None:
+        for waiter in self._waiters:
+            if not waiter.done():
+                waiter.set_result(None)
+
+    async def until(self, condition: Callable[[], bool], timeout: float = math.inf) -> bool:
+        """Waits until `condition` holds after a `notify`. Returns False after the timeout."""
+        deadline = now() + timeout
+        while not condition():
+            waiter = asyncio.get_running_loop().create_future()
+            self._waiters.add(waiter)
+            try:
+                if not await done_within(waiter, deadline - now()):
+                    return condition()
+            finally:
+                self._waiters.discard(waiter)
+        return True
+
+    async def wait(self, condition: Callable[[], bool], timeout: float) -> None:
+        """Waits until `condition` holds. Raises the resource's error, or WaitTimeoutError."""
+        if not await self.until(lambda: condition() or self.error is not None, timeout):
+            raise WaitTimeoutError("the wait timed out", self.path)
+        if not condition():
+            self.raise_error()
+
+    async def _run(self) -> None:
+        try:
+            await self.run()
+        except GroveError as error:
+            self.error = error
+        except Exception as error:
+            self.error = GroveError(f"internal error: {error!r}", self.path)
+            self.error.__cause__ = error
+        self.notify()
+
+    async def _stop(self) -> None:
+        try:
+            if self._task is not None:
+                await done_within(self._task, math.inf)
+                await self.clean_up()
+        except GroveError as error:
+            log.info("the cleanup of %r failed, so it is left to expire: %s", self.path, error)
+        finally:
+            self.connection.resources.discard(self)

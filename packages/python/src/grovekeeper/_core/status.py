@@ -1,0 +1,64 @@
+"""Conversion of gRPC failures into Grove's exceptions."""
+
+from __future__ import annotations
+
+import re
+
+import grpc
+
+from .. import _errors as errors
+from .._proto import status_pb2
+
+_TLS_FAILURE = re.compile(
+    r"CERTIFICATE_VERIFY_FAILED|WRONG_VERSION_NUMBER|_ALERT_|not in peer certificate|Verification Check failed"
+    r"|Failed to create (secure|security)|Empty update",
+    re.IGNORECASE,
+)
+_NOT_CONNECTED = re.compile(r"failed to connect to all addresses|DNS resolution failed|errors resolving")
+
+
+def was_never_sent(error: errors.GroveError) -> bool:
+    """Returns True if gRPC failed the call because it had no connection."""
+    return isinstance(error, errors.ConnectionLossError) and _NOT_CONNECTED.search(error.detail) is not None
+
+
+def error_of(failure: grpc.RpcError, endpoint: str, path: str) -> errors.GroveError:
+    message = failure.details() or ""
+    for key, value in failure.trailing_metadata() or ():  # type: ignore[misc]
+        if key == "grpc-status-details-bin":  # type: ignore[has-type]
+            error = _from_details(status_pb2.Status.FromString(value), message, path)  # type: ignore[has-type]
+            if error is not None:
+                return error
+    detail = f"{endpoint}: {message}"
+    match failure.code():
+        case grpc.StatusCode.UNAVAILABLE if _TLS_FAILURE.search(message):
+            return errors.TlsError(f"{detail}; check the CA bundle, the server name and the client certificate")
+        case grpc.StatusCode.DEADLINE_EXCEEDED:
+            return errors.OperationTimeoutError(f"{endpoint} did not respond in time", path)
+        case grpc.StatusCode.UNIMPLEMENTED:
+            return errors.UnimplementedError(f"{detail}; upgrade the cluster, or check the endpoint", path)
+        case grpc.StatusCode.UNAUTHENTICATED:
+            return errors.AuthFailedError(detail, path)
+        case grpc.StatusCode.PERMISSION_DENIED:
+            return errors.NoAuthError(detail, path)
+        case grpc.StatusCode.INVALID_ARGUMENT:
+            return errors.BadArgumentsError(detail, path)
+        case grpc.StatusCode.RESOURCE_EXHAUSTED if "larger than max" in message:
+            return errors.DataTooLargeError(detail, path)
+    return errors.ConnectionLossError(detail, path)
+
+
+def _from_details(status: status_pb2.Status, message: str, path: str) -> errors.GroveError | None:
+    details = {detail.type_url.rpartition("/")[2]: detail.value for detail in status.details}
+    info = status_pb2.ErrorInfo.FromString(details.get("google.rpc.ErrorInfo", b""))
+    if info.domain != "grove":
+        return None
+    # The server starts its message with the error name and the path, which the exception adds itself.
+    for prefix in (info.reason, info.metadata.get("path", "")):
+        message = message.removeprefix(prefix).removeprefix(": ")
+    error = errors.error_for(info.reason, message, info.metadata.get("path") or path)
+    error.zxid = int(info.metadata.get("zxid") or 0)
+    error.part = int(info.metadata["part"]) if "part" in info.metadata else None
+    delay = status_pb2.RetryInfo.FromString(details.get("google.rpc.RetryInfo", b"")).retry_delay
+    error.retry_after = delay.seconds + delay.nanos / 1e9
+    return error

@@ -1,0 +1,187 @@
+"""The arguments of `connect`, and the environment variables that supply their defaults."""
+
+from __future__ import annotations
+
+import codecs
+import os
+import re
+from collections.abc import Callable, Iterable, Mapping
+from dataclasses import dataclass, field
+from pathlib import Path
+
+from ._arguments import checked_duration
+
+File = str | os.PathLike[str]
+Token = str | Callable[[], str]
+
+_DEFAULT_ENDPOINTS = "127.0.0.1:7411,127.0.0.1:7412,127.0.0.1:7413"
+_ENDPOINT = re.compile(r"(?:\[[0-9a-fA-F:.]+\]|(?!\d+:)[\w.-]+):(\d{1,5})", re.ASCII)
+_UUID = re.compile(r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}")
+_CREDENTIAL = re.compile(r"(?:password|digest):[^:]+:.*|bearer:.+", re.DOTALL)
+
+
+@dataclass(frozen=True, kw_only=True)
+class Tls:
+    """TLS settings. Each certificate or key is the name of a PEM file, or PEM data as bytes."""
+
+    ca: File | bytes | None = None
+    """The CA bundle for verifying replicas. Default: the public CAs that gRPC trusts."""
+    cert: File | bytes | None = None
+    """The client certificate, for mutual TLS. Requires `key`."""
+    key: File | bytes | None = field(default=None, repr=False)
+    """The unencrypted private key of `cert`."""
+    server_name: str | None = None
+    """The name to verify in the replicas' certificates. Default: the endpoint's host."""
+
+
+@dataclass(frozen=True)
+class LoadedTls:
+    ca: bytes | None
+    cert: bytes | None
+    key: bytes | None = field(repr=False)
+    server_name: str | None
+
+
+@dataclass(frozen=True)
+class Settings:
+    endpoints: list[str]
+    cluster_id: str | None
+    credentials: list[tuple[str, str]] = field(repr=False)
+    """Pairs of a scheme and a secret."""
+    token_source: Callable[[], str] | None
+    tls: LoadedTls | None
+    timeout: float
+    session_timeout: float
+
+
+def resolve_settings(
+    endpoints: str | Iterable[str] | None,
+    *,
+    cluster_id: str | None = None,
+    user: str | None = None,
+    password: str | None = None,
+    token: Token | None = None,
+    auth: Iterable[str] = (),
+    tls: Tls | None = None,
+    timeout: float,
+    session_timeout: float,
+) -> Settings:
+    """Validates the arguments. The environment is read only without `endpoints`: its secrets belong to its cluster."""
+    environment = {name: value for name, value in os.environ.items() if value} if endpoints is None else {}
+    if isinstance(auth, str):
+        raise TypeError("auth must be a list of 'SCHEME:CREDENTIAL' strings, not one string")
+    entries = [*auth, *_password_entry(user, password)]
+    if isinstance(token, str):
+        entries.append(f"bearer:{token.strip()}")
+    elif token is not None and not callable(token):
+        raise TypeError("token must be a str, or a function that returns the current token")
+    token_source = token if callable(token) else None
+    if not entries and token_source is None:
+        entries, token_source = _credentials_from(environment)
+    return Settings(
+        endpoints=parse_endpoints(
+            environment.get("GROVE_ENDPOINTS", _DEFAULT_ENDPOINTS) if endpoints is None else endpoints
+        ),
+        cluster_id=_parse_cluster_id(environment.get("GROVE_CLUSTER_ID") if cluster_id is None else cluster_id),
+        credentials=[_parse_credential(entry) for entry in entries],
+        token_source=token_source,
+        tls=_load_tls(_tls_from(environment) if tls is None else tls),
+        timeout=checked_duration("timeout", timeout),
+        session_timeout=checked_duration("session_timeout", session_timeout),
+    )
+
+
+def parse_endpoints(endpoints: str | Iterable[str]) -> list[str]:
+    entries = [endpoints] if isinstance(endpoints, str) else list(endpoints)
+    if not all(isinstance(entry, str) for entry in entries):
+        raise TypeError("endpoints must be 'host:port' strings")
+    addresses = [address.strip() for entry in entries for address in entry.split(",") if address.strip()]
+    if not addresses:
+        raise ValueError("endpoints is empty; pass at least one host:port")
+    for address in addresses:
+        match = _ENDPOINT.fullmatch(address)
+        if match is None or not 0 < int(match[1]) < 65536:
+            raise ValueError(f"{address!r} is not a valid endpoint; use host:port, for example 127.0.0.1:7411")
+    return list(dict.fromkeys(addresses))
+
+
+def _parse_cluster_id(cluster_id: str | None) -> str | None:
+    if cluster_id is None:
+        return None
+    if not _UUID.fullmatch(str(cluster_id).lower()):
+        raise ValueError(f"{cluster_id!r} is not a cluster ID; use the UUID that `grove status` shows")
+    return str(cluster_id).lower()
+
+
+def _password_entry(user: str | None, password: str | None) -> list[str]:
+    if user is None and password is None:
+        return []
+    if not isinstance(user, str) or not isinstance(password, str):
+        raise TypeError("user and password must both be given, as str")
+    return [f"password:{user}:{password}"]
+
+
+def _parse_credential(entry: str) -> tuple[str, str]:
+    if not _CREDENTIAL.fullmatch(entry):
+        # The message omits the entry, because it may be a secret.
+        raise ValueError(
+            "a credential is empty or malformed; use password:USER:PASSWORD, digest:USER:PASSWORD or bearer:TOKEN"
+        )
+    scheme, _, secret = entry.partition(":")
+    return scheme, secret
+
+
+def _credentials_from(environment: Mapping[str, str]) -> tuple[list[str], Callable[[], str] | None]:
+    entries = environment.get("GROVE_AUTH", "").split()
+    if "GROVE_AUTH_FILE" in environment:
+        lines = re.split(r"[\r\n]+", _read_text(environment["GROVE_AUTH_FILE"]))
+        entries += [line.strip() for line in lines if line.strip()]
+    token_file = environment.get("GROVE_TOKEN_FILE")
+    if token_file is None:
+        return entries, None
+    _read_text(token_file)
+    return entries, lambda: _read_text(token_file)
+
+
+def _tls_from(environment: Mapping[str, str]) -> Tls | None:
+    values = {name: environment.get(f"GROVE_TLS_{name.upper()}") for name in ("ca", "cert", "key", "server_name")}
+    return Tls(**values) if any(values.values()) else None
+
+
+def _load_tls(tls: Tls | None) -> LoadedTls | None:
+    if tls is None:
+        return None
+    if not isinstance(tls, Tls):
+        raise TypeError("tls must be a grovekeeper.Tls, such as Tls() or Tls(ca='ca.crt')")
+    if (tls.cert is None) != (tls.key is None):
+        raise ValueError("the TLS cert and key must be set together")
+    return LoadedTls(
+        _load_pem("ca", tls.ca, b"CERTIFICATE"),
+        _load_pem("cert", tls.cert, b"CERTIFICATE"),
+        _load_pem("key", tls.key, b"PRIVATE KEY"),
+        tls.server_name,
+    )
+
+
+def _load_pem(name: str, source: File | bytes | None, label: bytes) -> bytes | None:
+    if source is None:
+        return None
+    if isinstance(source, str) and "-----BEGIN" in source:
+        raise TypeError(f"the TLS {name} is PEM data in a str; pass it as bytes, or pass a file name")
+    pem = source if isinstance(source, bytes) else _read_text(source).encode()
+    if label + b"-----" not in pem or re.search(rb"BEGIN ENCRYPTED|4,ENCRYPTED", pem):
+        raise ValueError(f"the TLS {name} contains no unencrypted PEM {label.decode().lower()}")
+    return pem + b"\n"
+
+
+def _read_text(file: File) -> str:
+    """Reads a UTF-8 or UTF-16 file without its byte order mark and surrounding whitespace."""
+    content = Path(file).read_bytes()
+    is_utf16 = content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
+    try:
+        text = content.decode("utf-16" if is_utf16 else "utf-8-sig").strip()
+    except UnicodeDecodeError:
+        raise ValueError(f"{file} is not a text file; save it as UTF-8") from None
+    if not text:
+        raise ValueError(f"{file} is empty")
+    return text

@@ -1,0 +1,13 @@
+"""The asyncio API. Result types and exceptions are in `grovekeeper`.
+
+    async with grovekeeper.aio.connect("127.0.0.1:7411") as client:
+        await client.put("/greeting", "hello")
+
+Use a function that returns a closable object either with `async with`, or with `await` and a later `close()`.
+"""
+
+from ._client import Client, connect
+from ._handles import Lock, Registration, Session, Watch
+from ._views import Cache, Discovery, Observer
+
+__all__ = ["Cache", "Client", "Discovery", "Lock", "Observer", "Registration", "Session", "Watch", "connect"]

@@ -1,0 +1,106 @@
+"""How the asyncio API waits for the background loop. `_blocking/_bridge.py` is its counterpart."""
+
+from __future__ import annotations
+
+import asyncio
+import concurrent.futures
+import contextlib
+import functools
+import sys
+from collections.abc import Callable, Coroutine, Generator
+from contextlib import AbstractAsyncContextManager
+from types import TracebackType
+from typing import Any, Generic, ParamSpec, TypeVar
+
+from .._core.hold import LockKeeper
+from .._types import Data
+
+P = ParamSpec("P")
+T = TypeVar("T")
+H = TypeVar("H", bound=AbstractAsyncContextManager[Any, None])
+
+UpdatedData = Data | Coroutine[Any, Any, Data]
+
+
+async def wait(future: concurrent.futures.Future[T]) -> T:
+    return await asyncio.wrap_future(future)
+
+
+async def sleep(seconds: float) -> None:
+    await asyncio.sleep(seconds)
+
+
+async def resolve(value: UpdatedData) -> Data:
+    """Returns the result of a callback, which may be a coroutine function."""
+    return await value if isinstance(value, Coroutine) else value
+
+
+class Opening(Coroutine[Any, Any, H], Generic[H]):
+    """A coroutine that returns a closable object, and that also works directly with `async with`."""
+
+    def __init__(self, coroutine: Coroutine[Any, Any, H]) -> None:
+        self._coroutine = coroutine
+
+    def __await__(self) -> Generator[Any, None, H]:
+        return self._coroutine.__await__()
+
+    def send(self, value: Any) -> Any:
+        return self._coroutine.send(value)
+
+    def throw(self, *arguments: Any) -> Any:
+        return self._coroutine.throw(*arguments)
+
+    def close(self) -> None:
+        self._coroutine.close()
+
+    async def __aenter__(self) -> H:
+        self._opened = await self._coroutine
+        await self._opened.__aenter__()
+        return self._opened
+
+    async def __aexit__(
+        self, kind: type[BaseException] | None, error: BaseException | None, traceback: TracebackType | None
+    ) -> None:
+        await self._opened.__aexit__(kind, error, traceback)
+
+
+def opener(function: Callable[P, Coroutine[Any, Any, H]]) -> Callable[P, Opening[H]]:
+    @functools.wraps(function)
+    def open_(*arguments: P.args, **options: P.kwargs) -> Opening[H]:
+        return Opening(function(*arguments, **options))
+
+    return open_
+
+
+class BodyGuard:
+    """Cancels the current task when a lock is lost, until `finish` is called."""
+
+    def __init__(self, keeper: LockKeeper) -> None:
+        task = asyncio.current_task()
+        assert task is not None
+        self._task = task
+        self._active = True
+        self._cancelled = False
+        if sys.version_info >= (3, 11):
+            self._earlier_cancellations = task.cancelling()
+        keeper.on_loss = self._on_loss
+        if keeper.loss() is not None:
+            self._on_loss()
+
+    def finish(self, error: BaseException | None) -> bool:
+        """Returns True if `error` is the guard's own cancellation, and nobody else has cancelled the task."""
+        self._active = False
+        if not self._cancelled:
+            return False
+        if sys.version_info >= (3, 11) and self._task.uncancel() > self._earlier_cancellations:
+            return False
+        return isinstance(error, asyncio.CancelledError)
+
+    def _on_loss(self) -> None:
+        # The application's loop may be closed already.
+        with contextlib.suppress(RuntimeError):
+            self._task.get_loop().call_soon_threadsafe(self._cancel)
+
+    def _cancel(self) -> None:
+        if self._active and not self._cancelled:
+            self._cancelled = self._task.cancel()

@@ -1,0 +1,222 @@
+"""The client and `connect`."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from types import TracebackType
+
+from .._arguments import checked_data, checked_duration, checked_path, checked_wait
+from .._conversion import encode_event_types
+from .._core.connection import Connection
+from .._core.hold import InstanceKeeper, LockKeeper
+from .._core.mirrors import HolderMirror, SubtreeMirror
+from .._core.runtime import now
+from .._core.session import SessionKeeper
+from .._core.watch import EventBuffer
+from .._proto import coordination_pb2 as pb
+from .._proto import recipe_pb2 as recipe
+from .._settings import Tls, Token, resolve_settings
+from .._types import Data, EventType, Holder
+from ._bridge import opener, wait
+from ._handles import Lock, Registration, Session, Watch
+from ._tree import Tree
+from ._views import Cache, Discovery, Observer
+
+
+class Client(Tree):
+    """A thread-safe connection to a cluster, which fails over between replicas. Returned by `connect`.
+
+    Each write takes effect exactly once. A call is retried for `timeout` seconds, by default the `timeout` of
+    `connect`. A write then raises OutcomeUnknownError, and a read raises ConnectionLossError or OperationTimeoutError.
+
+    A read never returns a state older than one that this client has seen. With `linearizable=True`, it also sees
+    every write that any client has completed. With `min_zxid`, it sees at least the write with that zxid.
+    """
+
+    @property
+    def cluster_id(self) -> str | None:
+        """The ID of the cluster, or None if the cluster has none yet."""
+        return self._connection.cluster_id
+
+    @property
+    def endpoint(self) -> str:
+        """The endpoint that the next call uses."""
+        return self._connection.endpoint
+
+    @opener
+    async def session(self, *, timeout: float | None = None) -> Session:
+        """Opens a session for ephemeral znodes, and keeps it alive until it is closed."""
+        keeper = SessionKeeper(self._connection, self._connection.settings.session_timeout)
+        return await Session(keeper)._start(self._connection.deadline(timeout))
+
+    @opener
+    async def watch(
+        self,
+        path: str,
+        *,
+        recursive: bool = False,
+        cursor: bytes | None = None,
+        types: Iterable[EventType] = (),
+        with_data: bool = False,
+        with_previous_data: bool = False,
+        timeout: float | None = None,
+    ) -> Watch:
+        """Watches a znode, which need not exist. Every change after this call returns is reported.
+
+        Args:
+            recursive: Also report changes to descendants.
+            cursor: Resume from the cursor of an event, a watch or a subtree. Raises CompactedError if it is too old.
+            types: The event types to report. Default: all.
+            with_data: Include the new data and Stat in events.
+            with_previous_data: Include the previous data in events.
+            timeout: The limit for establishing the watch, which then resumes after outages of any length.
+        """
+        request = pb.WatchRequest(
+            path=checked_path(path),
+            recursive=recursive,
+            start_cursor=cursor,
+            types=encode_event_types(types),
+            with_data=with_data,
+            with_previous_data=with_previous_data,
+        )
+        return await Watch(EventBuffer(self._connection, request))._start(self._connection.deadline(timeout))
+
+    @opener
+    async def cache(self, path: str, *, timeout: float | None = None) -> Cache:
+        """Loads a subtree, which need not exist, and keeps the copy up to date."""
+        mirror = SubtreeMirror(self._connection, checked_path(path))
+        return await Cache(mirror)._start(self._connection.deadline(timeout))
+
+    @opener
+    async def lock(self, path: str, *, data: Data = b"", timeout: float | None = None) -> Lock:
+        """Acquires an exclusive lock, which is not reentrant. Callers are served in order.
+
+        Args:
+            data: Describes this caller to others.
+            timeout: Raise WaitTimeoutError after this many seconds; 0 tries once. Default: wait without a limit.
+        """
+        return await self._acquire(self._hold_request(path, recipe.HOLD_KIND_EXCLUSIVE, data), timeout)
+
+    @opener
+    async def read_lock(self, path: str, *, data: Data = b"", timeout: float | None = None) -> Lock:
+        """Acquires a lock that is shared with other readers and excludes `write_lock`. See `lock`."""
+        return await self._acquire(self._hold_request(path, recipe.HOLD_KIND_READ, data), timeout)
+
+    @opener
+    async def write_lock(self, path: str, *, data: Data = b"", timeout: float | None = None) -> Lock:
+        """Acquires a lock that excludes readers and other writers. See `lock`."""
+        return await self._acquire(self._hold_request(path, recipe.HOLD_KIND_WRITE, data), timeout)
+
+    @opener
+    async def semaphore(self, path: str, permits: int, *, data: Data = b"", timeout: float | None = None) -> Lock:
+        """Acquires one of `permits` permits. All callers should pass the same number. See `lock`."""
+        request = self._hold_request(path, recipe.HOLD_KIND_SEMAPHORE, data)
+        request.permits = permits
+        return await self._acquire(request, timeout)
+
+    @opener
+    async def campaign(self, path: str, data: Data = b"", *, timeout: float | None = None) -> Lock:
+        """Waits until this caller is the leader of an election. Observers see `data`. See `lock`."""
+        return await self._acquire(self._hold_request(path, recipe.HOLD_KIND_EXCLUSIVE, data), timeout)
+
+    @opener
+    async def observe(self, path: str, *, timeout: float | None = None) -> Observer:
+        """Follows the leader of an election without taking part in it."""
+        mirror = HolderMirror(self._connection, checked_path(path), limit=1)
+        return await Observer(mirror)._start(self._connection.deadline(timeout))
+
+    async def leader(self, path: str, *, timeout: float | None = None) -> Holder | None:
+        """Returns the current leader of an election, or None if there is none."""
+        deadline = self._connection.deadline(timeout)
+        mirror = HolderMirror(self._connection, checked_path(path), limit=1)
+        await self.sync(timeout=timeout)
+        async with await Observer(mirror)._start(deadline) as observer:
+            return observer.leader
+
+    @opener
+    async def register(self, path: str, data: Data = b"", *, timeout: float | None = None) -> Registration:
+        """Registers an instance of the service at `path`, until the registration or the client is closed."""
+        keeper = InstanceKeeper(self._connection, self._hold_request(path, recipe.HOLD_KIND_INSTANCE, data))
+        return await Registration(keeper)._start(self._connection.deadline(timeout))
+
+    @opener
+    async def discover(self, path: str, *, timeout: float | None = None) -> Discovery:
+        """Loads the instances of the service at `path`, and keeps the list up to date."""
+        mirror = HolderMirror(self._connection, checked_path(path), limit=0)
+        return await Discovery(mirror)._start(self._connection.deadline(timeout))
+
+    async def close(self) -> None:
+        """Ends every call and wait, and releases all locks, registrations and sessions. Waits at most 3 s."""
+        if not self._scope.inherited:
+            await wait(self._scope.shielded(self._connection.close()))
+
+    async def __aenter__(self) -> Client:
+        return self
+
+    async def __aexit__(
+        self, kind: type[BaseException] | None, error: BaseException | None, traceback: TracebackType | None
+    ) -> None:
+        await self.close()
+
+    def _hold_request(self, path: str, kind: recipe.HoldKind, data: Data) -> recipe.HoldRequest:
+        timeout_ms = round(self._connection.granted_timeout(self._connection.settings.session_timeout) * 1000)
+        return recipe.HoldRequest(path=checked_path(path), kind=kind, data=checked_data(data), timeout_ms=timeout_ms)
+
+    async def _acquire(self, request: recipe.HoldRequest, timeout: float | None) -> Lock:
+        keeper = LockKeeper(self._connection, request, checked_wait(timeout))
+        return await Lock(keeper)._start(now() + keeper.start_timeout)
+
+
+@opener
+async def connect(
+    endpoints: str | Iterable[str] | None = None,
+    *,
+    cluster_id: str | None = None,
+    user: str | None = None,
+    password: str | None = None,
+    token: Token | None = None,
+    auth: Iterable[str] = (),
+    tls: Tls | None = None,
+    timeout: float = 30,
+    connect_timeout: float = 10,
+    session_timeout: float = 10,
+) -> Client:
+    """Connects to a cluster, and verifies the cluster ID and the credentials.
+
+    Args:
+        endpoints: `host:port` addresses, as a list or separated by commas. If omitted, the endpoints, cluster ID,
+            credentials and TLS settings default to the `GROVE_*` variables of the `grove` command.
+        cluster_id: Refuse replicas of any other cluster. Default: the cluster that responds first.
+        user: The user name that goes with `password`.
+        token: A bearer token, or a function that returns the current one. The function runs in a background thread,
+            every few seconds while the client is in use, and after the cluster has rejected a token.
+        auth: Further credentials, such as `"digest:USER:PASSWORD"`.
+        tls: TLS settings. Without them, all traffic is unencrypted, including credentials.
+        timeout: Seconds for which a call is retried, unless it has its own `timeout`.
+        connect_timeout: Seconds for which `connect` waits for a replica.
+        session_timeout: Seconds without contact after which the client's sessions, locks and registrations expire.
+            The server clamps the value, by default to between 4 and 40.
+
+    Raises:
+        ConnectionLossError, AuthFailedError, TlsError or WrongClusterError.
+    """
+    checked_duration("connect_timeout", connect_timeout)
+    settings = resolve_settings(
+        endpoints,
+        cluster_id=cluster_id,
+        user=user,
+        password=password,
+        token=token,
+        auth=auth,
+        tls=tls,
+        timeout=timeout,
+        session_timeout=session_timeout,
+    )
+    connection = Connection(settings)
+    client = Client(connection)
+    try:
+        await wait(connection.scope.submit(connection.open(connect_timeout)))
+    except BaseException:
+        await client.close()
+        raise
+    return client

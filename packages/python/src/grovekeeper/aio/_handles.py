@@ -1,0 +1,222 @@
+"""Sessions, watches, locks and registrations."""
+
+from __future__ import annotations
+
+from types import TracebackType
+from typing import Any, Generic, TypeVar
+
+from .._arguments import checked_data, checked_wait
+from .._core.hold import InstanceKeeper, LockKeeper
+from .._core.resource import Resource
+from .._core.runtime import now
+from .._core.session import SessionKeeper
+from .._core.watch import EventBuffer
+from .._errors import ClosedError, GroveError, LockLostError
+from .._proto import coordination_pb2 as pb
+from .._types import Data, Event
+from ._bridge import BodyGuard, wait
+
+R = TypeVar("R", bound=Resource)
+H = TypeVar("H", bound="Handle[Any]")
+
+CLOSE_WAIT = 3.0
+"""Seconds that closing waits for the cluster. The cleanup then continues in the background."""
+ABORT_WAIT = 1.0
+"""The same limit while an error or an interruption is on its way to the caller."""
+
+
+class Handle(Generic[R]):
+    """A thread-safe object that works in the background until it or its client is closed."""
+
+    def __init__(self, resource: R) -> None:
+        self._resource = resource
+        self._scope = resource.connection.scope
+
+    async def _start(self: H, deadline: float) -> H:
+        try:
+            await wait(self._scope.submit(self._resource.start(deadline)))
+        except BaseException:
+            await self._close(ABORT_WAIT)
+            raise
+        return self
+
+    async def _close(self, limit: float) -> None:
+        if not self._scope.inherited:
+            await wait(self._scope.shielded(self._resource.close(limit)))
+
+    async def close(self) -> None:
+        """Stops the background work and releases what the object holds. Waits at most 3 s for the cluster."""
+        await self._close(CLOSE_WAIT)
+
+    async def __aenter__(self: H) -> H:
+        return self
+
+    async def __aexit__(
+        self, kind: type[BaseException] | None, error: BaseException | None, traceback: TracebackType | None
+    ) -> None:
+        await self._close(CLOSE_WAIT if error is None else ABORT_WAIT)
+
+
+class Session(Handle[SessionKeeper]):
+    """A session, which owns ephemeral znodes. Closing it deletes them. Returned by `Client.session`."""
+
+    @property
+    def id(self) -> int:
+        """The session ID, as in `Stat.owner_session_id`."""
+        return self._resource.id
+
+    @property
+    def timeout(self) -> float:
+        """The timeout that the server granted, in seconds."""
+        return self._resource.timeout
+
+    @property
+    def alive(self) -> bool:
+        """True if the ephemeral znodes are certain not to have expired. False during an outage, and after the end."""
+        return self._resource.alive
+
+    @property
+    def error(self) -> GroveError | None:
+        """Why the session has ended, such as SessionExpiredError or ClosedError; None until then."""
+        return self._resource.error
+
+    async def wait_ended(self, timeout: float | None = None) -> bool:
+        """Waits until the session has expired or was closed. Returns False after `timeout` seconds."""
+        keeper, limit = self._resource, checked_wait(timeout)
+        try:
+            return await wait(self._scope.submit(keeper.until(lambda: keeper.error is not None, limit)))
+        except ClosedError:
+            return True
+
+    async def ephemerals(self, prefix: str = "/", *, timeout: float | None = None) -> list[str]:
+        """Returns the sorted paths of the session's ephemeral znodes that start with `prefix`."""
+        connection = self._resource.connection
+        request = pb.GetEphemeralsRequest(prefix=prefix, call=self._call_options())
+        call = connection.read("GetEphemerals", request, pb.GetEphemeralsResponse, connection.deadline(timeout))
+        return sorted((await wait(self._scope.submit(call))).paths)
+
+    def _call_options(self) -> pb.CallOptions:
+        return pb.CallOptions(session_id=self.id, session_secret=self._resource.secret)
+
+
+class Watch(Handle[EventBuffer]):
+    """An iterator over changes, each reported once and in order. Returned by `Client.watch`.
+
+    Iteration ends when the watch or its client is closed. It raises CompactedError if the watch has fallen behind the
+    retained history, and NoAuthError or AuthFailedError if access was lost.
+    """
+
+    @property
+    def cursor(self) -> bytes:
+        """The position after the last event that was returned. Pass it to `Client.watch` to resume."""
+        return self._resource.cursor
+
+    async def next(self, timeout: float | None = None) -> Event:
+        """Returns the next event. Raises WaitTimeoutError after `timeout` seconds; the watch remains usable."""
+        deadline = now() + checked_wait(timeout)
+        while (event := self._resource.take()) is None:
+            await wait(self._scope.submit(self._resource.fill(deadline - now())))
+        return event
+
+    def __aiter__(self) -> Watch:
+        return self
+
+    async def __anext__(self) -> Event:
+        try:
+            return await self.next()
+        except ClosedError:
+            raise StopAsyncIteration from None
+
+
+class Lock(Handle[LockKeeper]):
+    """A lock, semaphore permit or leadership that has been acquired. It is renewed in the background.
+
+    Leaving its block releases it, and raises LockLostError if it was lost. With asyncio, a loss also cancels the block.
+    A lost lock is never restored.
+    """
+
+    _guard: BodyGuard | None = None
+
+    @property
+    def path(self) -> str:
+        """The path of the lock."""
+        return self._resource.path
+
+    @property
+    def token(self) -> int:
+        """The fencing token. Send it with every write to the protected resource, which must reject smaller tokens."""
+        return self._resource.token
+
+    @property
+    def znode(self) -> str:
+        """The lock node. A `multi` that includes `op.check(lock.znode)` is applied only while the lock exists."""
+        return self._resource.znode
+
+    @property
+    def held(self) -> bool:
+        """True if the lock is valid now. Each access reads the clock, so the result is correct after a pause."""
+        return self._resource.held
+
+    def check(self) -> None:
+        """Raises LockLostError unless the lock is valid now. Call it before each step of the protected work."""
+        if not self.held:
+            raise self._resource.loss() or LockLostError("the lock was already released", self.path)
+
+    async def wait_lost(self, timeout: float | None = None) -> bool:
+        """Waits until the lock is no longer held. Returns False if it is still held after `timeout` seconds."""
+        keeper, limit = self._resource, checked_wait(timeout)
+        try:
+            return await wait(self._scope.submit(keeper.until(lambda: not keeper.held, limit)))
+        except ClosedError:
+            return True
+
+    async def release(self) -> None:
+        """Releases the lock. Raises LockLostError if it was lost. If the cluster is unreachable, the lock expires."""
+        await self._release(verify=True)
+        if (loss := self._resource.loss()) is not None:
+            raise loss
+
+    async def close(self) -> None:
+        """Releases the lock like `release`, but does not report a loss."""
+        await self._release(verify=False)
+
+    async def _release(self, verify: bool) -> None:
+        if not self._scope.inherited:
+            await wait(self._scope.shielded(self._resource.release(verify, CLOSE_WAIT if verify else ABORT_WAIT)))
+
+    async def __aenter__(self) -> Lock:
+        if self._guard is not None:
+            raise RuntimeError("a Lock can be entered only once; acquire a new one from the client")
+        self._guard = BodyGuard(self._resource)
+        return self
+
+    async def __aexit__(
+        self, kind: type[BaseException] | None, error: BaseException | None, traceback: TracebackType | None
+    ) -> None:
+        ended_by_loss = self._guard is not None and self._guard.finish(error)
+        await self._release(verify=error is None)
+        loss = self._resource.loss()
+        if loss is None or isinstance(error, LockLostError):
+            return
+        # KeyboardInterrupt, SystemExit and the application's own cancellations take precedence over the loss.
+        if error is None or ended_by_loss or isinstance(error, Exception):
+            raise loss from error
+
+
+class Registration(Handle[InstanceKeeper]):
+    """A service instance. It is registered again whenever its znode is lost. Returned by `Client.register`."""
+
+    @property
+    def znode(self) -> str | None:
+        """The instance's znode; None while the instance is known not to be registered."""
+        return self._resource.znode
+
+    @property
+    def error(self) -> GroveError | None:
+        """Why the cluster rejects the registration, such as NoAuthError; otherwise None. The client keeps trying."""
+        return self._resource.error
+
+    async def update(self, data: Data, *, timeout: float | None = None) -> None:
+        """Replaces the instance's data. After a WaitTimeoutError, the client still stores the data when it can."""
+        deadline = self._resource.connection.deadline(timeout)
+        await wait(self._scope.submit(self._resource.update(checked_data(data), deadline)))

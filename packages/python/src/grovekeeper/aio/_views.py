@@ -1,0 +1,120 @@
+"""Local views that follow the cluster: a subtree cache, service discovery and the leader of an election."""
+
+from __future__ import annotations
+
+from collections.abc import AsyncIterator, Callable
+from typing import Generic, TypeVar
+
+from .._arguments import checked_path, checked_wait
+from .._core.mirrors import HolderMirror, Mirror, SubtreeMirror
+from .._core.runtime import now
+from .._errors import ClosedError, GroveError
+from .._types import Holder, Znode
+from ._bridge import wait
+from ._handles import Handle
+
+M = TypeVar("M", bound=Mirror)
+V = TypeVar("V")
+
+
+class View(Handle[M], Generic[M, V]):
+    """A local copy that is updated in the background.
+
+    During an outage, reads return the last known state. While the cluster denies access, reads raise that error; they
+    work again once access is restored.
+    """
+
+    def _value(self) -> V:
+        raise NotImplementedError
+
+    def _readable(self) -> M:
+        if self._scope.inherited:
+            raise RuntimeError("this view was created before fork(); call connect() in the child process")
+        self._resource.raise_error()
+        return self._resource
+
+    @property
+    def live(self) -> bool:
+        """True if the view is receiving changes. False while it may be stale."""
+        return self._resource.live
+
+    @property
+    def error(self) -> GroveError | None:
+        """The error that reads currently raise, or None."""
+        return self._resource.error
+
+    async def wait_for(self, condition: Callable[[V], object], timeout: float | None = None) -> V:
+        """Returns the value as soon as `condition(value)` is true. Raises WaitTimeoutError after `timeout` seconds."""
+        deadline = now() + checked_wait(timeout)
+        while True:
+            revision, value = self._resource.revision, self._value()
+            if condition(value):
+                return value
+            await self._wait_past(revision, deadline - now())
+
+    async def __aiter__(self) -> AsyncIterator[V]:
+        """Yields the value now and after changes, until the view is closed. A slow consumer skips to the latest."""
+        try:
+            while True:
+                revision = self._resource.revision
+                yield self._value()
+                await self._wait_past(revision, checked_wait(None))
+        except ClosedError:
+            return
+
+    async def _wait_past(self, revision: int, timeout: float) -> None:
+        mirror = self._resource
+        await wait(self._scope.submit(mirror.wait(lambda: mirror.revision > revision, timeout)))
+
+
+class Cache(View[SubtreeMirror, dict[str, Znode]]):
+    """A copy of a subtree, whose value is `snapshot()`. Returned by `Client.cache`.
+
+    The fields of a cached Stat that describe children or the ACL are not kept up to date.
+    """
+
+    def get(self, path: str) -> Znode | None:
+        """Returns the znode at an absolute path, or None if it does not exist or is not readable."""
+        return self._readable().get(self._inside(path))
+
+    def children(self, path: str | None = None) -> list[Znode]:
+        """Returns the children of a znode, sorted by name. Default: the children of the cache's root."""
+        parent = self._resource.path if path is None else self._inside(path)
+        return sorted(self._readable().children(parent), key=lambda node: node.path)
+
+    def snapshot(self) -> dict[str, Znode]:
+        """Returns all znodes by path. Later changes do not affect the result."""
+        return self._readable().snapshot()
+
+    def _value(self) -> dict[str, Znode]:
+        return self.snapshot()
+
+    def _inside(self, path: str) -> str:
+        root = self._resource.path
+        if checked_path(path) != root and not path.startswith(root.rstrip("/") + "/"):
+            raise ValueError(f"{path} is outside the cached subtree {root}")
+        return path
+
+
+class Discovery(View[HolderMirror, list[Holder]]):
+    """The instances of a service, whose value is `instances`. Returned by `Client.discover`."""
+
+    @property
+    def instances(self) -> list[Holder]:
+        """The registered instances, oldest first."""
+        return list(self._readable().holders)
+
+    def _value(self) -> list[Holder]:
+        return self.instances
+
+
+class Observer(View[HolderMirror, Holder | None]):
+    """The state of an election, whose value is `leader`. Returned by `Client.observe`."""
+
+    @property
+    def leader(self) -> Holder | None:
+        """The current leader, or None if there is none."""
+        return next(iter(self._readable().holders), None)
+
+    def _value(self) -> Holder | None:
+        return self.leader

@@ -1,0 +1,44 @@
+"""pytest fixtures for Grove. pytest loads this plugin in every run, so it imports gRPC only when a fixture is used."""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Iterator
+from typing import TYPE_CHECKING
+
+import pytest
+
+if TYPE_CHECKING:
+    from grovekeeper import Client
+    from grovekeeper.testing import Replica
+
+
+@pytest.fixture(scope="session")
+def grove_settings() -> dict[str, str | int]:
+    """The settings of `grove_replica`, by flag name. Override this fixture in conftest.py to change them."""
+    return {}
+
+
+@pytest.fixture(scope="session")
+def grove_replica(grove_settings: dict[str, str | int]) -> Iterator[Replica]:
+    """A real Grove replica that all tests share. Pass its `endpoints` to `connect`."""
+    from grovekeeper.testing import start_replica
+
+    with start_replica(settings=grove_settings) as replica:
+        yield replica
+
+
+@pytest.fixture
+def grove_client(grove_replica: Replica) -> Iterator[Client]:
+    """A blocking client for `grove_replica`. After the test, it is closed and all znodes and quotas are deleted."""
+    from grovekeeper import NoNodeError, connect
+
+    with connect(grove_replica.endpoints) as client:
+        yield client
+    with connect(grove_replica.endpoints) as cleaner:
+        for usage in cleaner.list_quotas():
+            cleaner.remove_quota(usage.path)
+        for name in cleaner.children("/"):
+            if name != "zookeeper":
+                with contextlib.suppress(NoNodeError):
+                    cleaner.delete(f"/{name}", subtree=True)

@@ -1,0 +1,56 @@
+from __future__ import annotations
+
+import os
+from pathlib import Path
+
+import pytest
+
+from grovekeeper._settings import Settings, parse_endpoints, resolve_settings
+
+
+@pytest.fixture(autouse=True)
+def clean_environment(monkeypatch: pytest.MonkeyPatch) -> None:
+    for name in [name for name in os.environ if name.startswith("GROVE_")]:
+        monkeypatch.delenv(name)
+
+
+def settings(endpoints: str | None = None) -> Settings:
+    return resolve_settings(endpoints, timeout=1, session_timeout=1)
+
+
+@pytest.mark.parametrize(
+    "text", ["", "host", "7411", "1:7411", "host:0", "host:65536", "http://host:1", "a b:1", "::1:1"]
+)
+def test_malformed_endpoints_are_rejected(text: str) -> None:
+    with pytest.raises(ValueError, match="host:port"):
+        parse_endpoints(text)
+
+
+def test_endpoints_are_split_and_trimmed() -> None:
+    assert parse_endpoints(["a:1, [::1]:2,", "a:1"]) == ["a:1", "[::1]:2"]
+
+
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])
+def test_secret_files_are_read_as_people_save_them(
+    encoding: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    for variable, text in {"GROVE_AUTH_FILE": "password:bob:a b\r\n\r\n", "GROVE_TOKEN_FILE": "abc\r\n"}.items():
+        (tmp_path / variable).write_bytes(text.encode(encoding))
+        monkeypatch.setenv(variable, str(tmp_path / variable))
+    resolved = settings()
+    assert resolved.credentials == [("password", "bob:a b")]
+    assert resolved.token_source is not None
+    assert resolved.token_source() == "abc"
+
+
+def test_explicit_endpoints_do_not_receive_credentials_from_the_environment(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("GROVE_AUTH", "password:bob:secret")
+    assert settings("other:1").credentials == []
+    assert "secret" not in repr(settings())
+
+
+def test_a_malformed_credential_is_not_echoed(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("GROVE_AUTH", "hunter2")
+    with pytest.raises(ValueError, match="malformed") as raised:
+        settings()
+    assert "hunter2" not in str(raised.value)

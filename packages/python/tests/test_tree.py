@@ -1,0 +1,120 @@
+from __future__ import annotations
+
+import pickle
+from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
+from typing import Any
+
+import pytest
+
+import grovekeeper
+from grovekeeper import Acl, Client, Permission, Quota, Znode, op
+
+
+def test_errors_have_a_class_and_a_path_and_survive_pickling(client: Client) -> None:
+    with pytest.raises(grovekeeper.NoNodeError) as raised:
+        client.get("/missing")
+    error = pickle.loads(pickle.dumps(raised.value))
+    assert (error.code, error.path, error.zxid) == ("NONODE", "/missing", raised.value.zxid)
+    assert str(error).startswith("NONODE: /missing: The znode does not exist")
+
+
+def test_an_error_for_the_longest_path_keeps_its_class(client: Client) -> None:
+    with pytest.raises(grovekeeper.NoNodeError):
+        client.get("/" + "é" * 8000)
+
+
+def test_multi_is_atomic_and_names_the_failing_part(client: Client) -> None:
+    with pytest.raises(grovekeeper.NoNodeError) as raised:
+        client.multi([op.create("/a"), op.check("/b")])
+    assert (raised.value.part, raised.value.path, client.exists("/a")) == (1, "/b", None)
+    results = client.multi([op.create("/a", "é"), op.get("/a"), op.children("/a"), op.check("/a"), op.delete("/a")])
+    assert isinstance(results[1], Znode)
+    assert (results[1].text, results[2:]) == ("é", [[], None, 1])
+
+
+def test_multi_read_reports_each_failure(client: Client) -> None:
+    stat = client.create("/a").stat
+    found, missing = client.multi_read([op.exists("/a"), op.get("/b")])
+    assert found == stat
+    assert isinstance(missing, grovekeeper.NoNodeError)
+
+
+def test_listings_return_every_page(client: Client) -> None:
+    client.multi([op.create("/many"), *(op.create(f"/many/{n}", str(n)) for n in range(25))])
+    assert sorted(int(node.text) for node in client.iter_children("/many", page_size=4)) == list(range(25))
+    assert len(client.get_subtree("/many", page_size=4).nodes) == 26
+    assert client.count_descendants("/many") == len(client.children("/many")) == 25
+
+
+def test_threads_lose_no_update(client: Client) -> None:
+    with ThreadPoolExecutor(4) as pool:
+        list(pool.map(lambda _: client.update("/n", lambda old: str(int(old.text) + 1 if old else 1)), range(24)))
+    assert client.get("/n").json() == 24
+
+
+def test_delete_checks_the_mzxid(client: Client, monkeypatch: pytest.MonkeyPatch) -> None:
+    mzxid = client.create("/a").stat.mzxid
+    with pytest.raises(grovekeeper.BadVersionError):
+        client.delete("/a", expected_mzxid=mzxid - 1)
+
+    async def old_info(_: float) -> object:
+        return client._connection.info
+
+    client._connection.info.feature_level = 3
+    monkeypatch.setattr(client._connection, "refresh_info", old_info)
+    with pytest.raises(grovekeeper.UnimplementedError):
+        client.delete("/a", expected_mzxid=mzxid)
+    with pytest.raises(grovekeeper.UnimplementedError):
+        client.multi([op.delete("/a", expected_mzxid=mzxid)])
+
+
+@pytest.mark.parametrize("excess", [1, 10 << 20])
+def test_data_beyond_the_limit_is_refused(client: Client, excess: int) -> None:
+    largest = bytes(client.server_info().max_data_bytes)
+    client.create("/big", largest)
+    assert client.get("/big").data == largest
+    with pytest.raises(grovekeeper.DataTooLargeError):
+        client.set("/big", largest + bytes(excess))
+
+
+def test_a_full_quota_rejects_a_lock_and_leaves_no_node(client: Client) -> None:
+    client.create("/q")
+    client.set_quota("/q", Quota(count_hard=1))
+    assert [usage.quota for usage in client.list_quotas("/q")] == [Quota(count_hard=1)]
+    with pytest.raises(grovekeeper.QuotaExceededError):
+        client.lock("/q")
+    assert client.children("/q") == []
+
+
+def test_acls_are_enforced(client: Client) -> None:
+    acl = [Acl("world", "anyone", Permission.READ | Permission.ADMIN)]
+    client.create("/a", acl=acl)
+    assert client.get_acl("/a").acl == acl
+    with pytest.raises(grovekeeper.NoAuthError):
+        client.set("/a", "x")
+
+
+@pytest.mark.parametrize(
+    "call",
+    [
+        lambda c: c.create("/a", 5),
+        lambda c: c.create("/a", None),
+        lambda c: c.create(b"/a"),
+        lambda c: c.create("/a", ephemeral=True),
+        lambda c: c.create("/a", container=True, ttl=1),
+        lambda c: c.create("/a", acl=[]),
+        lambda c: c.delete("/a", subtree="false"),
+        lambda c: c.get("/a", linearizable="no"),
+        lambda c: c.get("/a", timeout=float("nan")),
+        lambda c: c.lock("/a", timeout=-1),
+        lambda c: c.set_quota("/a", Quota(count_hard=0)),
+        lambda c: c.watch("/a", types="created"),
+        lambda c: c.multi_read([op.create("/a")]),
+        lambda c: c.update("/a", lambda _: None),
+    ],
+)
+def test_invalid_arguments_change_nothing(client: Client, call: Callable[[Any], object]) -> None:
+    with pytest.raises((TypeError, ValueError)):
+        call(client)
+    assert client.exists("/a") is None

@@ -1,0 +1,260 @@
+"""The conformance driver of the Python client. See ../README.md for its arguments and messages."""
+
+from __future__ import annotations
+
+import asyncio
+import concurrent.futures
+import contextlib
+import functools
+import json
+import sys
+from collections.abc import Coroutine
+from dataclasses import dataclass
+from typing import Any
+
+import grovekeeper
+
+import messages
+from messages import Json, data_of, emit, encode, result_json, seconds, stat_json
+from styles import Asyncio, Blocking, Granted
+
+
+@dataclass
+class HeldLock:
+    lock: Any
+    block: asyncio.Task[None]
+    release: Granted
+
+
+class Driver:
+    def __init__(self, style: Blocking | Asyncio) -> None:
+        self._style = style
+        self._call = style.call
+        self._clients: dict[int, Any] = {}
+        self._sessions: dict[int, asyncio.Task[Any]] = {}
+        self._handles: dict[int, Any] = {}
+        self._requests: dict[int, asyncio.Task[Any]] = {}
+        self._background: set[asyncio.Task[Any]] = set()
+
+    async def serve(self) -> None:
+        while line := await Blocking().call(sys.stdin.buffer.readline):
+            request = json.loads(line)
+            self._requests[request["id"]] = task = asyncio.create_task(self._perform(request))
+            task.add_done_callback(functools.partial(self._respond, request["id"]))
+        await asyncio.gather(*(self._call(client.close) for client in self._clients.values()))
+
+    def _respond(self, number: int, task: asyncio.Task[Json]) -> None:
+        del self._requests[number]
+        if task.cancelled():
+            emit({"id": number, "error": {"name": "CANCELLED", "message": "the task was cancelled"}})
+        elif (error := task.exception()) is not None:
+            emit({"id": number, "error": messages.error_json(error)})
+        else:
+            emit({"id": number, "result": task.result()})
+
+    def _spawn(self, coroutine: Coroutine[Any, Any, Any]) -> asyncio.Task[Any]:
+        task = asyncio.create_task(coroutine)
+        self._background.add(task)
+        task.add_done_callback(lambda _: task.cancelled() or task.exception())
+        return task
+
+    async def _perform(self, request: Json) -> Json:
+        match request["op"]:
+            case "connect":
+                client = await self._call(self._style.connect, **messages.connect_options(request))
+                self._clients[request["id"]] = client
+                return {"clusterId": client.cluster_id}
+            case "cancel":
+                if request["request"] in self._requests:
+                    self._requests[request["request"]].cancel()
+                return {}
+            case "close":
+                await self._call(self._clients[request["client"]].close)
+                return {}
+            case "watch" | "cache" | "discover" | "register" | "lock":
+                return await self._open(self._clients[request["client"]], request)
+        if "handle" in request:
+            return await self._use(self._handles[request["handle"]], request["op"])
+        return await self._tree(self._clients[request["client"]], request)
+
+    async def _session(self, request: Json) -> Any:
+        """Returns the client's one session if the request needs it, because the protocol has no explicit sessions."""
+        parts = request.get("parts", [request])
+        if request["op"] != "getEphemerals" and all(part.get("kind") != "ephemeral" for part in parts):
+            return None
+        number = request["client"]
+
+        async def report_loss(session: Any) -> None:
+            await self._call(session.wait_ended)
+            if session.error is not None and not isinstance(session.error, grovekeeper.ClosedError):
+                emit({"handle": number, "event": "sessionLost"})
+
+        async def open_session() -> Any:
+            session = await self._call(self._clients[number].session, timeout=seconds(request))
+            self._spawn(report_loss(session))
+            return session
+
+        if number not in self._sessions:
+            self._sessions[number] = self._spawn(open_session())
+        return await asyncio.shield(self._sessions[number])
+
+    async def _tree(self, client: Any, request: Json) -> Json:
+        call = functools.partial(self._call, timeout=seconds(request))
+        read = functools.partial(
+            call, linearizable=request.get("linearizable", False), min_zxid=request.get("minZxid", 0)
+        )
+        path, version, session = request.get("path"), request.get("version"), await self._session(request)
+        match request["op"]:
+            case "getData":
+                return result_json(await read(client.get, path))
+            case "exists":
+                stat = await read(client.exists, path)
+                return {"stat": stat and stat_json(stat)}
+            case "getChildren":
+                return {"children": await read(client.children, path)}
+            case "getSubtree":
+                subtree = await read(client.get_subtree, path, page_size=request.get("pageSize", 0))
+                return {"nodes": [result_json(n) for n in subtree.nodes.values()], "cursor": encode(subtree.cursor)}
+            case "countDescendants":
+                return {"count": await read(client.count_descendants, path)}
+            case "create":
+                options = messages.create_options(request, session)
+                return result_json(await call(client.create, path, data_of(request), **options))
+            case "setData":
+                return result_json(await call(client.set, path, data_of(request), version=version))
+            case "put":
+                options = {"parents": request.get("parents", False), "expected_mzxid": request.get("expectedMzxid")}
+                put = await call(client.put, path, data_of(request), **options)
+                return {"stat": stat_json(put.stat), "created": put.created}
+            case "increment":
+                node = await call(client.update, path, lambda old: str(int(old.text) + 1 if old else 1))
+                return {"value": int(node.text)}
+            case "delete":
+                await call(client.delete, path, version=version, subtree=request.get("subtree", False))
+            case "multi":
+                results = await call(client.multi, [messages.operation_of(part, session) for part in request["parts"]])
+                return {"results": [result_json(result) for result in results]}
+            case "sync":
+                await call(client.sync)
+            case "getEphemerals":
+                return {"paths": await call(session.ephemerals, request["prefix"])}
+            case "getAcl":
+                found = await call(client.get_acl, path)
+                acl = [{"scheme": e.scheme, "id": e.id, "permissions": int(e.permissions)} for e in found.acl]
+                return {"acl": acl, "stat": stat_json(found.stat)}
+            case "setAcl":
+                acl_version = request.get("aversion")
+                return result_json(await call(client.set_acl, path, messages.acl_of(request), aversion=acl_version))
+            case "whoAmI":
+                return {"identities": [{"scheme": i.scheme, "id": i.id} for i in await call(client.who_am_i)]}
+            case "setQuota":
+                quota = grovekeeper.Quota(count_hard=request.get("countHard"), bytes_hard=request.get("bytesHard"))
+                await call(client.set_quota, path, quota)
+            case "listQuotas":
+                return {"quotas": [messages.quota_json(usage) for usage in await call(client.list_quotas, path)]}
+            case "removeQuota":
+                await call(client.remove_quota, path)
+            case "leader":
+                leader = await call(client.leader, path)
+                return {"leader": leader and {"data": encode(leader.data), "token": leader.token}}
+            case other:
+                raise ValueError(f"unknown operation {other}")
+        return {}
+
+    async def _open(self, client: Any, request: Json) -> Json:
+        call = functools.partial(self._call, timeout=seconds(request))
+        number, path = request["id"], request["path"]
+        match request["op"]:
+            case "watch":
+                options = {"recursive": request.get("recursive", False), "cursor": data_of(request, "cursor") or None}
+                self._handles[number] = await call(client.watch, path, with_data=True, **options)
+                self._spawn(self._report_events(number))
+            case "cache":
+                self._handles[number] = cache = await call(client.cache, path)
+                self._spawn(self._report_cache_changes(number, cache.snapshot()))
+            case "discover":
+                self._handles[number] = await call(client.discover, path)
+            case "register":
+                self._handles[number] = await call(client.register, path, data_of(request))
+            case _:
+                return await self._lock(client, request)
+        return {}
+
+    async def _lock(self, client: Any, request: Json) -> Json:
+        kind = request.get("kind", "exclusive")
+        method = {
+            "exclusive": client.lock,
+            "read": client.read_lock,
+            "write": client.write_lock,
+            "semaphore": functools.partial(client.semaphore, permits=request.get("permits")),
+            "leader": client.campaign,
+        }[kind]
+        acquire = functools.partial(method, request["path"], data=data_of(request), timeout=seconds(request))
+        granted: Granted = concurrent.futures.Future()
+        release: Granted = concurrent.futures.Future()
+        block = self._spawn(self._style.hold(request["id"], acquire, granted, release))
+        try:
+            await asyncio.wait([block, asyncio.wrap_future(granted)], return_when=asyncio.FIRST_COMPLETED)
+        except asyncio.CancelledError:
+            block.cancel()
+            await asyncio.wait([block])
+            raise
+        if not granted.done():
+            await block
+        lock = granted.result()
+        self._handles[request["id"]] = HeldLock(lock, block, release)
+        return {"token": lock.token, "znode": lock.znode}
+
+    async def _use(self, handle: Any, operation: str) -> Json:
+        match operation:
+            case "cached":
+                return {"nodes": {path: encode(node.data) for path, node in handle.snapshot().items()}}
+            case "instances":
+                return {"instances": [encode(instance.data) for instance in handle.instances]}
+            case "held":
+                return {"held": handle.lock.held, "token": handle.lock.token}
+            case "release" if isinstance(handle, HeldLock):
+                if not handle.release.done():
+                    handle.release.set_result(None)
+                await handle.block
+            case "release" | "stop":
+                await self._call(handle.close)
+            case _:
+                raise ValueError(f"unknown operation {operation}")
+        return {}
+
+    async def _report_events(self, number: int) -> None:
+        def report(event: grovekeeper.Event) -> None:
+            change = {"type": event.type, "path": event.path, "zxid": event.zxid, "data": encode(event.data)}
+            emit({"handle": number, "event": "change", **change, "cursor": encode(event.cursor)})
+
+        try:
+            await self._style.each(self._handles[number], report)
+        except grovekeeper.GroveError as error:
+            emit({"handle": number, "event": "failed", "error": messages.error_json(error)})
+
+    async def _report_cache_changes(self, number: int, known: dict[str, grovekeeper.Znode]) -> None:
+        def report(nodes: dict[str, grovekeeper.Znode]) -> None:
+            nonlocal known
+            for path in {**known, **nodes}:
+                old, new = known.get(path), nodes.get(path)
+                if (old and old.stat.mzxid) != (new and new.stat.mzxid):
+                    emit({"handle": number, "event": "cacheChange", "path": path, "data": new and encode(new.data)})
+            known = nodes
+
+        await self._style.each(self._handles[number], report)
+
+
+def main() -> int:
+    style = Blocking() if sys.argv[1] == "blocking" else Asyncio()
+    if len(sys.argv) == 2:
+        asyncio.run(Driver(style).serve())
+        return 0
+    with contextlib.suppress(KeyboardInterrupt):
+        style.hold_until_interrupted(messages.connect_options(json.loads(sys.argv[3])), sys.argv[4])
+    emit({"event": "interrupted"})
+    return 130
+
+
+if __name__ == "__main__":
+    sys.exit(main())
