@@ -39,11 +39,15 @@ func run(ctx context.Context, address []byte) error {
 	}
 	return client.Lead(ctx, "/leaders/web", address, func(ctx context.Context, _ *grove.Lock) error {
 		fmt.Println("leading; instances:", len(peers.Instances()))
-		return client.WithLock(ctx, "/locks/report", func(ctx context.Context, lock *grove.Lock) error {
+		err := client.WithLock(ctx, "/locks/report", func(ctx context.Context, lock *grove.Lock) error {
 			fmt.Println("writing the report with fencing token", lock.Token())
 			_, err := client.Update(ctx, "/reports", increment)
 			return err
 		})
+		if err == nil {
+			<-ctx.Done() // lead until Ctrl-C or the loss of the leadership
+		}
+		return err
 	})
 }
 

@@ -1,0 +1,245 @@
+package grove_test
+
+// These tests use a real replica. They cover what the conformance scenarios, which all clients share, cannot express.
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"slices"
+	"testing"
+	"time"
+
+	"grovekeeper.example/grove"
+)
+
+// setUp returns a client and a subtree for one test.
+func setUp(t *testing.T) (context.Context, *grove.Client, string) {
+	t.Parallel()
+	ctx := within(t, time.Minute)
+	client := must(grove.Connect(ctx, grove.Config{Endpoints: replica.Endpoints, Logger: slog.New(slog.DiscardHandler)}))
+	t.Cleanup(func() { client.Close() })
+	return ctx, client, must(client.Create(ctx, "/"+t.Name(), nil, grove.Sequential())).Path
+}
+
+func TestConditionsAndErrorDetails(t *testing.T) {
+	ctx, client, root := setUp(t)
+	path := root + "/a"
+	first := must(client.Put(ctx, path, nil, grove.IfAbsent()))
+	expect(t, errorOf(client.Put(ctx, path, nil, grove.IfAbsent())), grove.ErrBadVersion)
+	must(client.Set(ctx, path, nil))
+	expect(t, errorOf(client.Set(ctx, path, nil, grove.IfVersion(0))), grove.ErrBadVersion)
+	expect(t, client.Delete(ctx, path, grove.IfMzxid(first.Stat.Mzxid)), grove.ErrBadVersion)
+	_, err := client.Multi(ctx, grove.OpCheck(root), grove.OpDelete(path, grove.IfMzxid(first.Stat.Mzxid)))
+	if e, _ := errors.AsType[*grove.Error](err); e == nil || e.Code != grove.ErrBadVersion || e.Part != 1 || e.Path != path {
+		t.Fatalf("got %#v", err)
+	}
+	results := must(client.MultiRead(ctx, []grove.Op{grove.OpChildren(root), grove.OpGet(root + "/b"), grove.OpStat(path)}))
+	expect(t, results[1].Err, grove.ErrNoNode)
+	if !slices.Equal(results[0].Children, []string{"a"}) || results[2].Stat.Version != 1 {
+		t.Fatalf("got %+v", results)
+	}
+	expect(t, client.Delete(ctx, path, grove.IfMzxid(results[2].Stat.Mzxid)), nil)
+}
+
+func TestInvalidRequestsFailWithoutRetries(t *testing.T) {
+	ctx, client, root := setUp(t)
+	for code, errs := range map[grove.Code][]error{
+		grove.ErrBadArguments: {
+			errorOf(client.Create(ctx, root+"/a", nil, grove.Ephemeral(nil))),
+			errorOf(client.Create(ctx, root+"/a", nil, grove.Container(), grove.TTL(time.Hour))),
+			errorOf(client.Create(ctx, root+"/a", nil, grove.WithACL())),
+			errorOf(client.Create(ctx, root+"/\xff", nil)),
+			errorOf(client.Watch(ctx, root+"/\xff")),
+			errorOf(client.Watch(ctx, root, grove.FromCursor([]byte("x")))),
+			errorOf(client.Cache(ctx, "relative")),
+			errorOf(client.Multi(ctx, grove.Op{})),
+			errorOf(client.MultiRead(ctx, []grove.Op{grove.OpDelete(root)})),
+			errorOf(client.Lock(ctx, root, grove.Permits(0))),
+		},
+		grove.ErrDataTooLarge: {
+			errorOf(client.Set(ctx, root, make([]byte, 2<<20))),
+			errorOf(client.Set(ctx, root, make([]byte, 20<<20))),
+		},
+	} {
+		for i, err := range errs {
+			if e, _ := errors.AsType[*grove.Error](err); e == nil || e.Code != code {
+				t.Errorf("case %d: got %v, want %v", i, err, code)
+			}
+		}
+	}
+}
+
+func TestUpdateDistinguishesMissingFromEmpty(t *testing.T) {
+	ctx, client, root := setUp(t)
+	for _, wantMissing := range []bool{true, false} {
+		must(client.Update(ctx, root+"/a/b", func(current []byte) ([]byte, error) {
+			if (current == nil) != wantMissing {
+				t.Errorf("got %#v", current)
+			}
+			return nil, nil
+		}, grove.Parents()))
+	}
+	refusal := errors.New("refused")
+	expect(t, errorOf(client.Update(ctx, root, func([]byte) ([]byte, error) { return nil, refusal })), refusal)
+}
+
+func TestChildNodesReadsAllPages(t *testing.T) {
+	ctx, client, root := setUp(t)
+	for i := range 5 {
+		must(client.Create(ctx, fmt.Sprint(root, "/", i), []byte(fmt.Sprint(root, "/", i))))
+	}
+	count := 0
+	for node, err := range client.ChildNodes(ctx, root, grove.PageSize(2)) {
+		if count++; err != nil || string(node.Data) != node.Path {
+			t.Fatalf("got %+v, %v", node, err)
+		}
+	}
+	if count != 5 {
+		t.Fatalf("got %d children", count)
+	}
+}
+
+func TestSessionOutlivesItsContextUntilClosed(t *testing.T) {
+	ctx, client, root := setUp(t)
+	opening, cancel := context.WithCancel(ctx)
+	session := must(client.NewSession(opening))
+	cancel()
+	must(client.Multi(ctx, grove.OpCreate(root+"/a", nil, grove.Ephemeral(session))))
+	if !session.Valid() || len(must(session.Ephemerals(ctx, root))) != 1 {
+		t.Fatal("the session is not usable")
+	}
+	session.Close()
+	expect(t, session.Err(), grove.ErrClosed)
+	if session.Valid() || must(client.Exists(ctx, root+"/a")) != nil {
+		t.Fatal("the session is still open")
+	}
+}
+
+func TestWatcherSurvivesTheEndOfANextContext(t *testing.T) {
+	ctx, client, root := setUp(t)
+	watcher := must(client.Watch(ctx, root, grove.WithData(), grove.WithPreviousData(), grove.OnlyTypes(grove.EventDataChanged)))
+	expect(t, errorOf(watcher.Next(within(t, time.Millisecond))), context.DeadlineExceeded)
+	must(client.Create(ctx, root+"/a", nil))
+	must(client.Set(ctx, root, []byte("1")))
+	must(client.Set(ctx, root, []byte("2")))
+	must(watcher.Next(ctx))
+	resumed := must(client.Watch(ctx, root, grove.FromCursor(watcher.Cursor())))
+	if event := must(watcher.Next(ctx)); string(event.PreviousData) != "1" || must(resumed.Next(ctx)).Zxid != event.Zxid {
+		t.Fatalf("got %+v", event)
+	}
+	client.Close()
+	expect(t, errorOf(watcher.Next(ctx)), grove.ErrClosed)
+}
+
+func TestCacheAppliesEveryPartOfAMulti(t *testing.T) {
+	ctx, client, root := setUp(t)
+	cache := must(client.Cache(ctx, root))
+	path := root + "/a"
+	must(client.Multi(ctx, grove.OpCreate(path, []byte("1")), grove.OpDelete(path), grove.OpCreate(path, nil), grove.OpSet(path, []byte("2"))))
+	expect(t, cache.Wait(ctx, func() bool { node, _ := cache.Get(path); return string(node.Data) == "2" }), nil)
+	cache.Close()
+	expect(t, cache.Wait(ctx, func() bool { return false }), grove.ErrClosed)
+}
+
+func TestCacheFollowsAccessChanges(t *testing.T) {
+	ctx, client, root := setUp(t)
+	path := must(client.Create(ctx, root+"/a", nil)).Path
+	cache := must(client.Cache(ctx, root))
+	grant := func(path string, permissions grove.Permissions) {
+		must(client.SetACL(ctx, path, []grove.ACL{{Scheme: "world", ID: "anyone", Permissions: permissions}}))
+	}
+	grant(path, grove.PermAdmin)
+	eventually(t, func() bool { return len(cache.Children(root)) == 0 })
+	grant(root, grove.PermAdmin)
+	eventually(t, func() bool { return errors.Is(cache.Err(), grove.ErrNoAuth) && len(cache.Nodes()) == 0 })
+	grant(path, grove.PermAll)
+	grant(root, grove.PermAll)
+	eventually(t, func() bool { return cache.Err() == nil && len(cache.Nodes()) == 2 })
+}
+
+func TestWithLockReportsALossThatTheCallbackMissed(t *testing.T) {
+	ctx, client, root := setUp(t)
+	err := client.WithLock(ctx, root, func(ctx context.Context, lock *grove.Lock) error { return client.Delete(ctx, lock.Node()) })
+	expect(t, err, grove.ErrLockLost)
+}
+
+func TestLossCancelsTheHolderWithItsCause(t *testing.T) {
+	ctx, client, root := setUp(t)
+	err := client.WithLock(ctx, root, func(held context.Context, lock *grove.Lock) error {
+		derived, cancel := context.WithCancel(held)
+		defer cancel()
+		expect(t, client.Delete(ctx, lock.Node()), nil)
+		<-derived.Done()
+		expect(t, context.Cause(derived), grove.ErrLockLost)
+		return errorOf(client.Set(held, root, nil))
+	})
+	if expect(t, err, grove.ErrLockLost); errors.Is(err, context.Canceled) {
+		t.Fatalf("%v could be mistaken for Ctrl-C", err)
+	}
+}
+
+func TestAbandonedLocksLeaveNoNode(t *testing.T) {
+	ctx, client, root := setUp(t)
+	// Some of these deadlines pass during the first request.
+	for i := range 30 {
+		client.WithLock(within(t, time.Duration(i)*200*time.Microsecond), root, func(context.Context, *grove.Lock) error { return nil })
+	}
+	func() {
+		defer func() { recover() }()
+		client.WithLock(ctx, root, func(context.Context, *grove.Lock) error { panic("failure") })
+	}()
+	holder := must(client.Lock(ctx, root, grove.MaxWait(0)))
+	expect(t, errorOf(client.Lock(ctx, root, grove.MaxWait(0))), grove.ErrLockBusy)
+	expect(t, holder.Unlock(), nil)
+	expect(t, holder.Unlock(), nil)
+	if left := must(client.Children(ctx, root)); len(left) > 0 {
+		t.Fatalf("left behind: %v", left)
+	}
+}
+
+func TestCloseInsideTheCallbackEndsTheLock(t *testing.T) {
+	ctx, client, root := setUp(t)
+	err := client.WithLock(ctx, root, func(context.Context, *grove.Lock) error { return client.Close() })
+	expect(t, err, grove.ErrLockLost, grove.ErrClosed)
+	if left := must(replica.Connect(t).Children(ctx, root)); len(left) > 0 {
+		t.Fatalf("left behind: %v", left)
+	}
+}
+
+func TestLeadCampaignsAgainAfterALoss(t *testing.T) {
+	ctx, client, root := setUp(t)
+	observer := must(client.ObserveLeader(ctx, root))
+	var tokens []int64
+	err := client.Lead(ctx, root, []byte("me"), func(_ context.Context, lock *grove.Lock) error {
+		expect(t, observer.Wait(ctx, func() bool { leader := observer.Leader(); return leader != nil && leader.Token == lock.Token() }), nil)
+		if tokens = append(tokens, lock.Token()); len(tokens) == 1 {
+			return client.Delete(ctx, lock.Node())
+		}
+		return nil
+	})
+	if err != nil || len(tokens) != 2 || tokens[1] <= tokens[0] || must(client.Leader(ctx, root)) != nil {
+		t.Fatalf("got %v, %v", tokens, err)
+	}
+}
+
+func TestRegistrationReturnsWithItsLatestData(t *testing.T) {
+	ctx, client, root := setUp(t)
+	discovery := must(client.Discover(ctx, root))
+	registration := must(client.Register(ctx, root, []byte("old")))
+	expect(t, registration.Update(ctx, []byte("new")), nil)
+	first := registration.Node()
+	must(client.Multi(ctx, grove.OpDelete(first), grove.OpCreate(root+"/static/nested", nil, grove.Parents())))
+	expect(t, client.SetQuota(ctx, root, grove.Quota{CountHard: 3}), nil)
+	eventually(t, func() bool {
+		return errors.Is(registration.Err(), grove.ErrQuotaExceeded) || registration.Node() != first
+	})
+	expect(t, client.RemoveQuota(ctx, root), nil)
+	expect(t, discovery.Wait(ctx, func() bool {
+		instances := discovery.Instances()
+		return len(instances) == 2 && instances[0].Path != first && string(instances[1].Data) == "new"
+	}), nil)
+	registration.Close()
+	expect(t, discovery.Wait(ctx, func() bool { return len(discovery.Instances()) == 1 }), nil)
+}
