@@ -166,7 +166,12 @@ func contextError(ctx context.Context, path string) *Error {
 	cause := context.Cause(ctx)
 	switch {
 	case codeOf(cause) == ErrClosed:
-		return newError(ErrClosed, path, "%s", cause.(*Error).Message)
+		e, _ := errors.AsType[*Error](cause)
+		return newError(ErrClosed, path, "%s", e.Message)
+	case codeOf(cause) == ErrLockLost:
+		// The result must not match context.Canceled, which callers commonly ignore.
+		e, _ := errors.AsType[*Error](cause)
+		return e
 	case ctx.Err() != context.Canceled:
 		return newError(ErrOperationTimeout, path, "").causedBy(context.DeadlineExceeded)
 	case errors.Is(cause, context.Canceled):

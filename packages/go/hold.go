@@ -80,12 +80,18 @@ func (h *hold) renewalInterval() time.Duration { return min(time.Second, h.valid
 // acquire waits until the lock is held. After an error, the caller must call release.
 func (h *hold) acquire(ctx context.Context, maxWait *time.Duration) error {
 	start := time.Now()
+	if maxWait != nil {
+		// The margin lets a replica answer, so that only an outage ends with a timeout instead of ErrLockBusy.
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithDeadline(ctx, start.Add(max(*maxWait, 0)).Add(defaultAttemptTimeout))
+		defer cancel()
+	}
 	// The first request has a time limit, like any other. Once the caller is queued, it waits through outages.
 	kind := idempotent
 	for losses := 0; ; kind = background {
 		wait := queueWait
 		if maxWait != nil {
-			wait, kind = min(wait, max(*maxWait-time.Since(start), 0)), idempotent
+			wait = min(wait, max(*maxWait-time.Since(start), 0))
 		}
 		response, err := h.send(ctx, kind, wait)
 		if err != nil {

@@ -53,11 +53,11 @@ func (c *Client) WithLock(ctx context.Context, path string, fn func(context.Cont
 func (l *Lock) run(fn func(context.Context, *Lock) error) (err error) {
 	defer func() {
 		switch lost := l.Unlock(); {
-		case lost == nil || errors.Is(err, lost):
-		case err == nil || err == context.Canceled:
+		case lost == nil:
+		case err == nil || errors.Is(err, context.Canceled) && !errors.Is(err, ErrOutcomeUnknown):
 			// The cancellation is only a symptom, and callers commonly ignore context.Canceled.
 			err = lost
-		default:
+		case !errors.Is(err, lost):
 			err = errors.Join(lost, err)
 		}
 	}()

@@ -241,4 +241,5 @@ func HolderData(data []byte) LockOption {
 }
 
 // MaxWait fails with [ErrLockBusy] if others still hold the lock after d. MaxWait(0) only takes a lock that is free.
+// If the cluster does not respond, the call fails with [ErrOperationTimeout] 2 s after d.
 func MaxWait(d time.Duration) LockOption { return setter(func(o *options) { o.maxWait = &d }) }

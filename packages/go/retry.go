@@ -145,6 +145,7 @@ func (r *retrier) try(ctx context.Context, send attempt, failures int) (failure 
 		}
 	case failure.Code == ErrWrongCluster || failure.Code == ErrTLS:
 		// The address now leads elsewhere. The next search decides whether any endpoint is still usable.
+		r.mayHaveApplied = r.mayHaveApplied || failure.Code == ErrTLS
 		c.pool.retire(conn)
 	case failure.Code.isTransient():
 		r.mayHaveApplied = true
@@ -168,7 +169,7 @@ func (r *retrier) try(ctx context.Context, send attempt, failures int) (failure 
 func (r *retrier) outcome(failure *Error) error {
 	switch failure.Code {
 	case ErrOperationTimeout, ErrCanceled, ErrClosed, ErrTLS, ErrWrongCluster, ErrAuthFailed, ErrNoAuth, ErrSessionExpired,
-		ErrUnimplemented:
+		ErrUnimplemented, ErrLockLost:
 		if r.call.kind == deduplicated && r.mayHaveApplied {
 			return newError(ErrOutcomeUnknown, r.call.path, "the write may have been applied; read the znode to find out").
 				causedBy(failure)

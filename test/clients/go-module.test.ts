@@ -128,7 +128,10 @@ const missing = missingPrerequisite();
       await client.create('/config', 'one');
       const counted = new Promise((resolve) => void client.addWatch('/reports', resolve));
       await client.sync();
-      const child = spawn(join(project, 'service'), { env: { GROVE_ENDPOINTS: cluster.endpoint(1) }, stdio: ['ignore', 'pipe', 'inherit'] });
+      const child = spawn(join(project, 'service'), {
+        env: { GROVE_ENDPOINTS: cluster.endpoint(1) },
+        stdio: ['ignore', 'pipe', 'inherit'],
+      });
       try {
         const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
         const next = async (): Promise<unknown> => (await lines.next()).value;
@@ -143,7 +146,7 @@ const missing = missingPrerequisite();
         child.kill('SIGINT');
         expect(await once(child, 'exit')).toEqual([0, null]);
         const left = await Promise.all(['/services/web', '/leaders/web', '/locks/report'].map((path) => client.exists(path)));
-        expect(left.map((found) => found?.stat.numChildren ?? 0)).toEqual([0, 0, 0]);
+        expect(left.map((stat) => stat?.numChildren ?? 0)).toEqual([0, 0, 0]);
       } finally {
         child.kill('SIGKILL');
         await client.close();
