@@ -38,10 +38,8 @@ import {
   unaryKinds,
   visitBlockBody,
   visitSessionRequest,
-  visitSessionResponse,
-} from '@grove/wire';
+  visitSessionResponse, decodeCursor, encodeCursor } from '@grove/wire';
 import { blockCodec, decodeConfig, LOG_ORIGIN, openBlock, openChunk } from '@grove/storage';
-import { decodeCursor, encodeCursor } from '@grove/engine/dist/watches/cursor';
 import { decodeAppendMessage, decodeControlMessage, decodeSnapshotMessage } from '@grove/engine/dist/consensus/peer-codec';
 import { randomValues } from '@grove/wire/dist/testing/random-values';
 import { expectThat, type Target } from './target';

@@ -143,6 +143,7 @@ export class ClientServices implements ConnectionHost, UnaryServices {
       this.shortage,
       (path) => this.currentTree.dataLength(path),
       (path) => this.currentTree.lookup(path) !== null,
+      () => this.currentTree.featureLevel,
     );
     this.freshness = new Freshness(barrier, SILENT_ELECTION_TIMEOUTS * options.electionTimeoutMsMax);
     this.readTurn = new ReadBudget(wantFlush);

@@ -6,6 +6,7 @@ export { SUPER_IDENTITY } from './authentication/caller';
 export { Engine } from './engine';
 export { beginRecoveredCluster, readDataDir, savedStateLoader } from './state/new-cluster';
 export type { RescuedState, RescuedDataDir } from './state/new-cluster';
+export { bookmarkIntervalMs } from './watches/watch-streams';
 export type { Inspection } from './inspection';
 export type { AuditedOperation, Principal } from '@grove/tree';
 export { CREATED_PARENTS_MAX } from '@grove/tree';

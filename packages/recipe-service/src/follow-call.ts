@@ -1,4 +1,4 @@
-import type { PartSink, TimerHandle } from '@grove/engine';
+import { bookmarkIntervalMs, type PartSink, type TimerHandle } from '@grove/engine';
 import { encodeHoldersList, type FollowHoldersRequest } from '@grove/wire';
 import type { RecipeServiceDeps } from './deps';
 import { childOf, type DetailedList, type PathQueue, type QueueListener } from './path-queue';
@@ -11,11 +11,6 @@ import type { Failure, Result, CallerAuth } from './ports';
  */
 const SEND_INTERVAL_MS_MIN = 100;
 const HOLDERS_PER_MS = 5;
-/**
- * The maximum interval between two responses. The list of holders is resent at this interval, which serves as a heartbeat and delivers any
- * changes to the data of the lock nodes.
- */
-const SEND_INTERVAL_MS_MAX = 5_000;
 const BACKLOG_POLL_MS = 500;
 const NO_BYTES = new Uint8Array(0);
 
@@ -76,7 +71,9 @@ export class FollowCall implements QueueListener {
 
   private sendIfDue(): void {
     if (this.isDone || this.isReading || this.queue === null) return;
-    const dueInMs = this.sentMs + (this.hasChanges ? this.gapMs : SEND_INTERVAL_MS_MAX) - this.deps.ports.clock.nowMs();
+    // An unchanged list is resent as a heartbeat, which also delivers any changes to the data of the lock nodes.
+    const heartbeatMs = Math.max(this.gapMs, bookmarkIntervalMs(this.request.heartbeatIntervalMs ?? 0));
+    const dueInMs = this.sentMs + (this.hasChanges ? this.gapMs : heartbeatMs) - this.deps.ports.clock.nowMs();
     if (dueInMs > 0 || this.sink.backlogBytes() > 0) {
       this.scheduleSend(Math.max(dueInMs, this.sink.backlogBytes() > 0 ? BACKLOG_POLL_MS : 0));
       return;

@@ -30,6 +30,10 @@ export const Feature = {
   revisedMessages: 4,
   /** The cluster has a random ID, which the log block that raises the level carries. */
   clusterId: 4,
+  /** The put operation creates or updates a znode. */
+  put: 4,
+  /** A delete may require that the znode has a given mzxid. */
+  expectedMzxid: 4,
 } as const;
 
 /** The highest feature level that this version supports. Levels 0 and 1 both mean the first release. */

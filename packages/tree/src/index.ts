@@ -15,6 +15,7 @@ export {
 } from './tree-limits';
 export { QUOTAS_MAX } from './state/quota-table';
 export { ACL_EVALUATED_BYTES_MAX } from './operations/access-check';
+export { zxidOfPreviousPage } from './operations/subtree-token';
 export { ACL_ENTRIES_MAX } from './state/acl-table';
 export { IDENTITIES_MAX, IDENTITY_BYTES_MAX } from './state/identity';
 export { REQUEST_IDS_MAX, REQUEST_ID_BYTES, REQUEST_ID_BYTES_MAX, REQUEST_ID_KEPT_MS } from './state/request-ids';

@@ -23,10 +23,12 @@ export const STORED_ANSWER_BYTES_MAX = 8 * 1024 * 1024;
  * have a response that is much larger than its request.
  */
 export const ALL_STORED_ANSWER_BYTES_MAX = 512 * 1024 * 1024;
-/** Maximum size of a page of children. A page with a single child may be larger. */
+/** Maximum size of a page of children or of a subtree. A page with a single znode may be larger. */
 export const PAGE_BYTES_MAX = 512 * 1024;
-/** Maximum number of children per page, even if the request asks for more. Encoding a full page takes a few milliseconds. */
+/** Maximum number of znodes per page, even if the request asks for more. Encoding a full page takes a few milliseconds. */
 export const PAGE_CHILDREN_MAX = 10_000;
+/** Maximum number of siblings that one page of a subtree passes over to find its position after the token's znode was deleted. */
+export const PAGE_SEARCH_STEPS_MAX = 50_000;
 /** Maximum size of a list result. Leaves room for the response and frame fields within the 3 MiB limit on client messages. */
 export const LIST_BYTES_MAX = 3 * 1024 * 1024 - 1024;
 /** A container that never had a child is deleted after this many milliseconds. By default, ZooKeeper never deletes such a container. */

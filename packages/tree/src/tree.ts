@@ -562,6 +562,8 @@ export class Tree implements TreeApi {
     this.access.begin(session?.identities ?? NO_IDENTITIES, entry.caller);
     this.state.quotas.warnsOnly = entry.quotaWarnsOnly === true && this.state.featureLevel >= Feature.quotaWarnsOnly;
     let code = this.decoder.decode(entry.buffer, entry.operationStart, entry.operationEnd);
+    // Executing a put changes `operation.field` to create or setData.
+    const isPut = operation.field === OperationField.put;
     if (code === ErrorCode.OK) {
       switch (operation.field) {
         case OperationField.multi:
@@ -596,7 +598,9 @@ export class Tree implements TreeApi {
     outcome.code = code;
     encoder.begin(zxid, code, commands.reason);
     if (code === ErrorCode.OK) {
-      if (operation.field === OperationField.setData || operation.field === OperationField.setAcl) {
+      if (isPut) {
+        encoder.putResult(OperationField.put, commands.row, operation.field === OperationField.create);
+      } else if (operation.field === OperationField.setData || operation.field === OperationField.setAcl) {
         encoder.statResult(operation.field, commands.row);
       } else if (operation.field === OperationField.create) {
         encoder.createResult(OperationField.create, commands.row);

@@ -99,6 +99,9 @@ export class FakeTree {
         return this.quotas.delete(operation.path) ? { code: 0, result: { type: 'removeQuota' } } : { code: ErrorCode.NONODE };
       case 'listQuotas':
         return this.listQuotas(operation.path);
+      case 'put':
+      case 'getSubtree':
+        return { code: ErrorCode.UNIMPLEMENTED };
       case 'removeWatches':
       case 'checkWatches':
         return this.watcher(operation, sessionId);

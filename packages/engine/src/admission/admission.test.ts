@@ -19,6 +19,7 @@ const admission = new Admission(
   pressure,
   (path) => (path === '/a' ? 100 : 0),
   () => false,
+  () => 4,
 );
 
 function refusal(operation: Operation, outstanding = 0): number {

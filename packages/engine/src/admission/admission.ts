@@ -1,3 +1,4 @@
+import { Feature } from '@grove/tree';
 import { ByteReader, ErrorCode, OperationField, decodeUtf8 } from '@grove/wire';
 import { fixedLimits } from '../defaults';
 import type { Forwarder } from '../log/forwarder';
@@ -23,7 +24,9 @@ const RETRY_AFTER_PRESSURE_MS = 5000;
 const TOO_MANY_OUTSTANDING = 'too many outstanding requests';
 
 /** Protobuf field numbers within the messages that carry data or ACLs. */
-const Field = { path: 1, sequential: 4, data: 2, setAclEntries: 2, createAclEntries: 6, parts: 1, partCreate: 1, partSetData: 3 } as const;
+const Field = { path: 1, sequential: 4, data: 2, setAclEntries: 2, putAclEntries: 3, createAclEntries: 6, deleteExpectedMzxid: 4, parts: 1 } as const;
+/** The operations whose content is checked inside a multi, indexed by their field number in MultiPart. */
+const PART_OPERATIONS: readonly number[] = [0, OperationField.create, OperationField.delete, OperationField.setData];
 /** Protobuf key of the `call` field, which holds the options of a unary call. */
 const CALL_OPTIONS_KEY = 15 * 8 + 2;
 /** Number of digits that a sequential create appends to its path. */
@@ -52,6 +55,7 @@ export class Admission {
     /** Returns the current data size of a znode, in bytes. */
     private readonly dataSizeOf: (path: string) => number,
     private readonly exists: (path: string) => boolean,
+    private readonly featureLevel: () => number,
   ) {}
 
   /** True if the queue of writes that are forwarded to the leader has capacity for another write. */
@@ -71,8 +75,9 @@ export class Admission {
    */
   refusal(field: number, buffer: Uint8Array, start: number, end: number, outstanding: number, waits = false): number {
     const { limits, pressure } = this;
+    if (field === OperationField.put && this.featureLevel() < Feature.put) return ErrorCode.UNIMPLEMENTED;
     if (outstanding >= limits.maxOutstandingRequests || !(waits || this.hasCapacity)) return ErrorCode.THROTTLEDOP;
-    if (pressure.refused !== 0 && grows(pressure.refused, field, buffer.subarray(start, end), this.dataSizeOf))
+    if (pressure.refused !== 0 && grows(pressure.refused, field, buffer.subarray(start, end), this.dataSizeOf, this.exists))
       return waits ? ErrorCode.QUOTAEXCEEDED : ErrorCode.THROTTLEDOP;
     if (end - start > limits.maxFrameBytes) return ErrorCode.DATATOOLARGE;
     const reader = this.reader.reset(buffer, start, end);
@@ -130,8 +135,7 @@ export class Admission {
           reader.skip();
           continue;
         }
-        const part = reader.key >>> 3;
-        const field = part === Field.partCreate ? OperationField.create : part === Field.partSetData ? OperationField.setData : 0;
+        const field = PART_OPERATIONS[reader.key >>> 3] ?? 0;
         const contentEnd = reader.enter();
         const code = this.contentRefusal(field, reader);
         if (code !== 0) return code;
@@ -143,8 +147,9 @@ export class Admission {
   }
 
   private contentRefusal(field: number, reader: ByteReader): number {
-    const carriesData = field === OperationField.create || field === OperationField.setData;
-    const aclField = field === OperationField.create ? Field.createAclEntries : field === OperationField.setAcl ? Field.setAclEntries : 0;
+    const mayCreate = field === OperationField.create || field === OperationField.put;
+    const carriesData = mayCreate || field === OperationField.setData;
+    const aclField = aclFieldOf(field);
     let aclEntries = 0;
     let pathStart = 0;
     let pathEnd = 0;
@@ -157,7 +162,7 @@ export class Admission {
         reader.position += length;
         continue;
       }
-      if (field === OperationField.create && reader.key === Field.path * 8 + 2) {
+      if (mayCreate && reader.key === Field.path * 8 + 2) {
         const length = reader.length();
         pathStart = reader.position;
         pathEnd = pathStart + length;
@@ -168,6 +173,9 @@ export class Admission {
         sequential = reader.boolean();
         continue;
       }
+      if (field === OperationField.delete && reader.key === Field.deleteExpectedMzxid * 8 && this.featureLevel() < Feature.expectedMzxid) {
+        return ErrorCode.UNIMPLEMENTED;
+      }
       if (aclField !== 0 && reader.key === aclField * 8 + 2) {
         aclEntries += 1;
         if (aclEntries > fixedLimits.maxAclEntries) return ErrorCode.INVALIDACL;
@@ -175,8 +183,8 @@ export class Admission {
       reader.skip();
     }
     if (pathEnd - pathStart + (sequential ? SEQUENCE_BYTES : 0) <= this.limits.maxPathBytes) return 0;
-    // The path is too long. If the znode already exists, admit the create anyway so that it fails with NODEEXISTS. Any parents that the
-    // create adds have shorter paths, so they need no check.
+    // The path is too long. If the znode already exists, admit the write anyway: a create fails with NODEEXISTS, and a put updates the
+    // znode. Any parents that the write adds have shorter paths, so they need no check.
     return !sequential && this.exists(decodeUtf8(reader.buffer, pathStart, pathEnd) ?? '') ? 0 : ErrorCode.BADARGUMENTS;
   }
 
@@ -190,6 +198,8 @@ export class Admission {
         return `the request exceeds a limit: a new path can have at most ${limits.maxPathBytes} bytes (--path-max-bytes), a multi can have at most ${limits.maxMultiParts} operations (--multi-max-parts), and only unary calls accept \`call\` options`;
       case ErrorCode.INVALIDACL:
         return `an ACL can have at most ${fixedLimits.maxAclEntries} entries`;
+      case ErrorCode.UNIMPLEMENTED:
+        return `put and expected_mzxid require feature level ${Feature.put}; upgrade all replicas, then run grove member raise`;
       case ErrorCode.THROTTLEDOP:
         return this.pressure.refused === 0 ? TOO_MANY_OUTSTANDING : this.pressure.reason;
       default:
@@ -203,6 +213,13 @@ export class Admission {
     const full = Math.min(1, this.forwarder.pendingBytes / Math.max(1, this.limits.maxPendingBytes));
     return Math.round(RETRY_AFTER_MS_MIN + full * (RETRY_AFTER_MS_MAX - RETRY_AFTER_MS_MIN));
   }
+}
+
+/** Returns the field number of the ACL entries in an operation's message, or 0 if it has none. */
+function aclFieldOf(field: number): number {
+  if (field === OperationField.create) return Field.createAclEntries;
+  if (field === OperationField.put) return Field.putAclEntries;
+  return field === OperationField.setAcl ? Field.setAclEntries : 0;
 }
 
 const EMPTY = new Uint8Array(0);

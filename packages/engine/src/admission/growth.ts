@@ -7,7 +7,7 @@ const NEVER_GROWS: ReadonlySet<number> = new Set([
   OperationField.addAuth,
   OperationField.removeQuota,
 ]);
-const MAY_GROW: ReadonlySet<number> = new Set([OperationField.setData, OperationField.multi]);
+const MAY_GROW: ReadonlySet<number> = new Set([OperationField.setData, OperationField.put, OperationField.multi]);
 
 /**
  * Returns true if a write would increase the use of an exhausted resource (`exhausted` is a bit set). Replacing data with data of the same
@@ -15,11 +15,12 @@ const MAY_GROW: ReadonlySet<number> = new Set([OperationField.setData, Operation
  *
  * This function is called only under resource pressure, so the cost of decoding the operation is acceptable.
  */
-export function grows(exhausted: number, field: number, operation: Uint8Array, lengthOf: (path: string) => number): boolean {
+export function grows(exhausted: number, field: number, operation: Uint8Array, lengthOf: (path: string) => number, exists: (path: string) => boolean): boolean {
   if (NEVER_GROWS.has(field)) return false;
   const decoded = MAY_GROW.has(field) ? decodeOperation(operation) : null;
   const replaces = (path: string, data: Uint8Array): boolean => (exhausted & Shortage.disk) === 0 && data.length <= lengthOf(path);
   if (decoded?.type === 'setData') return !replaces(decoded.path, decoded.data);
+  if (decoded?.type === 'put') return !exists(decoded.path) || !replaces(decoded.path, decoded.data);
   if (decoded?.type !== 'multi') return true;
   return decoded.parts.some((part) => part.type === 'create' || (part.type === 'setData' && !replaces(part.path, part.data)));
 }

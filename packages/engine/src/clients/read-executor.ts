@@ -1,8 +1,7 @@
 import type { ReadOutcome } from '@grove/tree';
-import { ErrorCode, OperationField } from '@grove/wire';
+import { ErrorCode, OperationField, WHOLE_ZXID, encodeCursor } from '@grove/wire';
 import type { SessionResponseBuilder } from '@grove/wire';
 import { readWork } from '../reads/read-budget';
-import { WHOLE_ZXID, encodeCursor } from '../watches/cursor';
 import { Replay } from '../watches/watch-rearm';
 import type { Emit } from '../watches/watch-rearm';
 import type { ReadingConnection, SessionWatcher } from './connection-roles';

@@ -1,5 +1,6 @@
+import { zxidOfPreviousPage } from '@grove/tree';
 import type { Outcome, ReadCaller } from '@grove/tree';
-import { EntryKind, ErrorCode, OperationField, SessionResponseBuilder, encodeSessionAuthenticated, visitSessionRequest } from '@grove/wire';
+import { EntryKind, ErrorCode, OperationField, SessionResponseBuilder, encodeSessionAuthenticated, visitSessionRequest, encodeCursor } from '@grove/wire';
 import type { EncodedEventDetails, RequestView, SessionRequestVisitor } from '@grove/wire';
 import { isWrite } from '../admission/admission';
 import type { CallerResult } from '../authentication/caller';
@@ -8,7 +9,6 @@ import { withoutUnsetLimits } from '../admission/quota-limits';
 import { fixedLimits } from '../defaults';
 import type { EntryOwner } from '../log/forwarder';
 import type { Caller, ClientSink, SessionStream, StreamOptions } from '../api';
-import { encodeCursor } from '../watches/cursor';
 import { detailsBytes } from '../watches/event-details';
 import { ClientBacklog } from './client-backlog';
 import type { AuthenticatingConnection, ReadingConnection } from './connection-roles';
@@ -326,6 +326,10 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
       return;
     }
     this.host.shares.count(request.operationField, frame, request.operationStart, request.operationEnd, this.sessionId, this.caller);
+    if (request.operationField === OperationField.getSubtree) {
+      // The previous page may have been read on another replica.
+      request.minZxid = Math.max(request.minZxid, zxidOfPreviousPage(frame, request.operationStart, request.operationEnd));
+    }
     if (this.phase === 'readOnly') this.takeReadOnly(frame, request);
     else if (request.operationField === OperationField.addAuth) this.takeCredential(frame, request);
     else if (isWrite(request.operationField)) this.takeWrite(frame, request);
@@ -446,7 +450,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
       this.builder.failure(requestId, refusedAt, outcome.code, admission.reason(outcome.code), admission.retryAfterMs());
     } else if (outcome.code === ErrorCode.AUTHFAILED)
       this.builder.failure(requestId, zxidOf(outcome.answer), outcome.code, this.authFailureMessage, 0);
-    else if (wasRefused && outcome.code === ErrorCode.BADARGUMENTS)
+    else if (wasRefused && (outcome.code === ErrorCode.BADARGUMENTS || outcome.code === ErrorCode.UNIMPLEMENTED))
       this.builder.failure(requestId, zxidOf(outcome.answer), outcome.code, this.host.admission.reason(outcome.code), 0);
     else this.builder.answer(requestId, outcome.answer);
     this.host.markDirty(this);

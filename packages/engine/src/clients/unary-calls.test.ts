@@ -55,6 +55,7 @@ function setUp(sessions: { sessionSecretMatches?: () => boolean; session?: () =>
       { refused: 0, reason: '' },
       () => 0,
       () => false,
+      () => 4,
     ),
     requestMemory: new RequestMemory(defaultEngineOptions.maxBacklogBytes),
     logins: new Authenticator(

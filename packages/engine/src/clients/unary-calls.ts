@@ -1,4 +1,4 @@
-import { openerMarkers } from '@grove/tree';
+import { openerMarkers, zxidOfPreviousPage } from '@grove/tree';
 import type { Outcome, ReadCaller, ReadOutcome, TreeApi } from '@grove/tree';
 import { ByteWriter, EntryKind, ErrorCode, OperationField, closeOperation, encodeSessionOpened } from '@grove/wire';
 import { isWrite } from '../admission/admission';
@@ -52,6 +52,7 @@ const readFields = new Set<number>([
   OperationField.exists,
   OperationField.getData,
   OperationField.getChildren,
+  OperationField.getSubtree,
   OperationField.getAcl,
   OperationField.getAllChildrenNumber,
   OperationField.getEphemerals,
@@ -190,26 +191,7 @@ export class UnaryCalls implements EntryOwner {
     const { host } = this;
     host.shares.count(field, call.operation, 0, call.operation.length, call.sessionId, call.caller);
     if (isWrite(field) && field !== OperationField.close && field !== OperationField.addAuth) {
-      const refusal = host.admission.refusal(field, call.operation, 0, call.operation.length, 0);
-      if (refusal !== 0) {
-        fail(refusal, host.admission.reason(refusal), refusal === ErrorCode.THROTTLEDOP ? host.admission.retryAfterMs() : 0);
-        return;
-      }
-      host.countWrite();
-      this.submit(
-        {
-          kind: EntryKind.command,
-          sessionId: call.sessionId,
-          operation: field === OperationField.setQuota ? withoutUnsetLimits(call.operation) : call.operation,
-          requestId: call.requestId ?? NO_BYTES,
-          caller: identities,
-        },
-        (_zxid, outcome) => {
-          host.countAnswer();
-          done(outcome.answer.slice());
-        },
-        fail,
-      );
+      this.write(call, field, identities, done, fail);
       return;
     }
     if (readFields.has(field)) {
@@ -218,7 +200,9 @@ export class UnaryCalls implements EntryOwner {
         fail(refusal, host.admission.reason(refusal));
         return;
       }
-      this.whenFresh(call, fail, () => {
+      // The previous page of a subtree may have been read on a replica that is ahead of this one.
+      const isBehind = field === OperationField.getSubtree && zxidOfPreviousPage(call.operation, 0, call.operation.length) > host.tree().appliedZxid;
+      this.whenFresh(isBehind ? { ...call, linearizable: true } : call, fail, () => {
         // The session may have ended since its secret was verified.
         if (call.sessionId !== 0 && host.tree().session(call.sessionId) === undefined) {
           fail(ErrorCode.SESSIONEXPIRED, SESSION_NOT_FOUND);
@@ -242,6 +226,35 @@ export class UnaryCalls implements EntryOwner {
       return;
     }
     fail(ErrorCode.UNIMPLEMENTED, 'this operation is not supported as a unary call');
+  }
+
+  private write(call: UnaryCall, field: number, identities: readonly string[], done: (answer: AnswerBytes) => void, fail: Fail, isCaughtUp = false): void {
+ const { host } = this;
+      const refusal = host.admission.refusal(field, call.operation, 0, call.operation.length, 0);
+      if (refusal === ErrorCode.UNIMPLEMENTED && !isCaughtUp) {
+        // A replica that has just started or is lagging may not have applied the cluster's feature level yet.
+        this.whenFresh(LINEARIZABLE, fail, () => this.write(call, field, identities, done, fail, true));
+        return;
+      }
+      if (refusal !== 0) {
+        fail(refusal, host.admission.reason(refusal), refusal === ErrorCode.THROTTLEDOP ? host.admission.retryAfterMs() : 0);
+        return;
+      }
+      host.countWrite();
+      this.submit(
+        {
+          kind: EntryKind.command,
+          sessionId: call.sessionId,
+          operation: field === OperationField.setQuota ? withoutUnsetLimits(call.operation) : call.operation,
+          requestId: call.requestId ?? NO_BYTES,
+          caller: identities,
+        },
+        (_zxid, outcome) => {
+          host.countAnswer();
+          done(outcome.answer.slice());
+        },
+        fail,
+      );
   }
 
   /** Runs `then` in this tick if the read budget allows, otherwise in a later tick. */

@@ -1,8 +1,7 @@
 import { EventType, WatchTable } from '@grove/tree';
 import type { ChangeRecord, EventTypeNumber, TreeApi } from '@grove/tree';
-import { POLICY_PATH } from '@grove/wire';
+import { POLICY_PATH, WHOLE_ZXID, encodeCursor } from '@grove/wire';
 import type { SessionWatcher } from '../clients/connection-roles';
-import { WHOLE_ZXID, encodeCursor } from '../watches/cursor';
 import { detailsBytes } from '../watches/event-details';
 import { mayReceive, isVisible, visibleDetails } from '../watches/event-visibility';
 

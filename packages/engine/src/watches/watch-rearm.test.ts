@@ -1,7 +1,6 @@
 import { Tree, WatchTable } from '@grove/tree';
 import type { Outcome, WatchKind } from '@grove/tree';
-import { encodeOperation, ErrorCode } from '@grove/wire';
-import { decodeCursor, encodeCursor } from './cursor';
+import { encodeOperation, ErrorCode, decodeCursor, encodeCursor } from '@grove/wire';
 import { isAtOrBelow, parentOf, rearm, replay } from './watch-rearm';
 
 test.each([

@@ -1,10 +1,9 @@
 import { EventType, Visibility, WatchTable } from '@grove/tree';
 import type { ChangeRecord, EventTypeNumber, ReadCaller, TreeApi, WatchTableApi } from '@grove/tree';
-import { ErrorCode, POLICY_PATH } from '@grove/wire';
+import { ErrorCode, POLICY_PATH, WHOLE_ZXID, decodeCursor } from '@grove/wire';
 import type { EncodedEventDetails } from '@grove/wire';
 import { readWork } from '../reads/read-budget';
 import type { ReadBudget } from '../reads/read-budget';
-import { WHOLE_ZXID, decodeCursor } from './cursor';
 import { detailsBytes } from './event-details';
 import { mayReceive, isVisible, visibleDetails, withoutValues } from './event-visibility';
 import type { SetWatches } from './watch-requests';

@@ -1,13 +1,12 @@
 import { Tree } from '@grove/tree';
 import type { Outcome } from '@grove/tree';
-import { decodeWatchResponse, encodeOperation, ErrorCode } from '@grove/wire';
+import { decodeWatchResponse, encodeOperation, ErrorCode, encodeCursor } from '@grove/wire';
 import type { Operation } from '@grove/wire';
 import { CallerIdentities } from '../authentication/caller';
 import { Authenticator } from '../authentication/authenticator';
 import { defaultEngineOptions } from '../defaults';
 import type { Clock } from '../ports';
 import { ReadBarrier } from '../reads/read-barrier';
-import { encodeCursor } from './cursor';
 import { WatchStreams } from './watch-streams';
 
 /** Size of the change history: enough for three changes with two-byte paths. */

@@ -1,12 +1,11 @@
 import { RequestedValues, textBytes } from '@grove/tree';
 import type { ChangeRecord, ReadCaller, TreeApi } from '@grove/tree';
-import { ByteWriter, ErrorCode, writeWatchEvent } from '@grove/wire';
+import { ByteWriter, ErrorCode, writeWatchEvent, WHOLE_ZXID, decodeCursor, encodeCursor } from '@grove/wire';
 import type { CallerResult } from '../authentication/caller';
 import type { Authenticator } from '../authentication/authenticator';
 import type { WatchCall, WatchSink } from '../api';
 import { FRESH_WAIT_MS, NOT_FRESH, RETRY_AFTER_MS } from '../reads/freshness';
 import type { ReadBarrier } from '../reads/read-barrier';
-import { WHOLE_ZXID, decodeCursor, encodeCursor } from './cursor';
 import { mayReceive, isVisible, visibleDetails } from './event-visibility';
 import { StreamBacklog } from './stream-backlog';
 import type { WatchBudget } from './watch-budget';
@@ -420,7 +419,8 @@ function advanceToApplied(stream: Stream, tree: TreeApi): void {
   stream.ordinal = WHOLE_ZXID;
 }
 
-function bookmarkIntervalMs(requestedMs: number): number {
+/** Returns the maximum interval between two responses of a stream, given the interval that the client requested. */
+export function bookmarkIntervalMs(requestedMs: number): number {
   const { byDefault, least, most } = BOOKMARK_INTERVAL_MS;
   return requestedMs <= 0 ? byDefault : Math.min(most, Math.max(least, requestedMs));
 }

@@ -49,3 +49,8 @@ export function writeInt32(bytes: Uint8Array, position: number, value: number): 
   bytes[position++] = 1;
   return position;
 }
+
+/** Returns the encoded size of a length-delimited protobuf field with a one-byte tag. An empty field is omitted. */
+export function fieldBytes(length: number): number {
+  return length === 0 ? 0 : 1 + varintBytes(length) + length;
+}

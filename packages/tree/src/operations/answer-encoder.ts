@@ -127,6 +127,14 @@ export class AnswerEncoder {
     this.putStat(1);
   }
 
+  /** Writes PutResponse{stat, created}. */
+  putResult(field: number, row: number, created: boolean): void {
+    this.encodeStat(row);
+    this.fieldHeader(field, this.statLength + (created ? 4 : 2));
+    this.putStat(1);
+    this.length = numberField(this.bytes, this.length, 0x10, created ? 1 : 0);
+  }
+
   /** Writes DeleteResponse{deleted}, or GetAllChildrenNumberResponse{count}, which has the same encoding. */
   numberResult(field: number, value: number): void {
     this.fieldHeader(field, value === 0 ? 0 : 1 + numberBytes(value));

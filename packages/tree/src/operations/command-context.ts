@@ -28,6 +28,8 @@ export interface CreationContext extends CommandContext {
 
 export interface DeletionContext extends CommandContext {
   readonly undo: UndoLog | null;
+  readonly featureLevel: number;
+  checkMzxid(expected: number, row: number): number;
   versionMatches(expected: number, version: number): boolean;
   remove(row: number): void;
   endRemovals(): void;

@@ -1,4 +1,4 @@
-import { ErrorCode, OperationField } from '@grove/wire';
+import { ErrorCode, MZXID_ABSENT, OperationField } from '@grove/wire';
 import { Feature } from '../feature-level';
 import { PathScan } from '../memory/path-scan';
 import { Field, NumberField } from '../memory/znode-columns';
@@ -26,8 +26,8 @@ const VERSION_ANY = -1;
 const PATH_BYTES_MAX = 1024 * 1024 - 1;
 
 /**
- * Executes create, delete, setData, and the check and read operations of a multi. Validates each operation in the same order as ZooKeeper
- * 3.9.5. Methods return an error code. On success, `row` is the znode that was created, changed or found.
+ * Executes create, delete, setData, put, and the check and read operations of a multi. Validates each operation in the same order as
+ * ZooKeeper 3.9.5. Methods return an error code. On success, `row` is the znode that was created, changed or found.
  *
  * All validation runs before any state is changed.
  */
@@ -127,6 +127,8 @@ export class CommandExecutor implements CreationContext, DeletionContext {
         return this.creation.create(buffer, operation, session);
       case OperationField.delete:
         return this.deletion.delete(buffer, operation);
+      case OperationField.put:
+        return this.featureLevel >= Feature.put ? this.put(buffer, operation, session) : ErrorCode.UNIMPLEMENTED;
       case CHECK_FIELD:
         return this.check(buffer, operation);
       case CHECK_NOT_EXISTS_FIELD:
@@ -208,6 +210,10 @@ export class CommandExecutor implements CreationContext, DeletionContext {
     if (!this.versionMatches(operation.version, this.store.columns.get(row, Field.version))) {
       return ErrorCode.BADVERSION;
     }
+    const mzxidFault = operation.expectedMzxid === null ? ErrorCode.OK : this.checkMzxid(operation.expectedMzxid, row);
+    if (mzxidFault !== ErrorCode.OK) {
+      return mzxidFault;
+    }
     if (row === this.access.policyZnode.row) {
       const policy = this.parsePolicyData(buffer, operation);
       if (typeof policy === 'string') {
@@ -217,6 +223,49 @@ export class CommandExecutor implements CreationContext, DeletionContext {
     }
     this.replaceData(row, buffer, dataStart, dataEnd, this.wantsNoData(operation));
     return ErrorCode.OK;
+  }
+
+  /**
+   * Executes a put as a create or a setData, and changes `operation.field` accordingly. The whole request is validated before that choice,
+   * so that a validation error does not reveal whether the znode exists.
+   */
+  private put(buffer: Uint8Array, operation: Operation, session: Session | null): number {
+    const { pathStart, pathEnd, expectedMzxid } = operation;
+    if (!this.isValidPath(buffer, pathStart, pathEnd, false)) {
+      return this.badArguments('invalid path');
+    }
+    if (expectedMzxid !== null && expectedMzxid < MZXID_ABSENT) {
+      return this.badArguments('the expected mzxid must be at least 0, or -1 for a znode that does not exist');
+    }
+    const dataFault = this.validateData(operation);
+    if (dataFault !== ErrorCode.OK) {
+      return dataFault;
+    }
+    if (!this.creation.readAcl(buffer, operation)) {
+      return ErrorCode.INVALIDACL;
+    }
+    if (expectedMzxid === null ? this.store.index.find(buffer, pathStart, pathEnd, this.scan.hash) === 0 : expectedMzxid === MZXID_ABSENT) {
+      operation.field = OperationField.create;
+      const code = this.creation.create(buffer, operation, session);
+      return code === ErrorCode.NODEEXISTS ? this.badVersion('expected no znode, but the znode exists') : code;
+    }
+    operation.field = OperationField.setData;
+    const code = this.setData(buffer, operation);
+    return code === ErrorCode.NONODE ? this.badVersion(`expected mzxid ${expectedMzxid ?? 0}, but the znode does not exist`) : code;
+  }
+
+  /** Compares a znode's mzxid and returns an error code. The comparison reveals the mzxid, so it requires READ permission. */
+  checkMzxid(expected: number, row: number): number {
+    if (!this.access.rules.allowsRow(row, Permission.read) || !this.access.allows(row, Permission.read)) {
+      return ErrorCode.NOAUTH;
+    }
+    const found = this.store.columns.getNumber(row, NumberField.mzxid);
+    return found === expected ? ErrorCode.OK : this.badVersion(`expected mzxid ${expected}, but the znode has mzxid ${found}`);
+  }
+
+  private badVersion(reason: string): number {
+    this.reason = reason;
+    return ErrorCode.BADVERSION;
   }
 
   /** Parses the data of a create or setData as an access policy. Returns the policy or an error message. */

@@ -100,10 +100,7 @@ export class OperationDecoder {
       return 0;
     }
     this.varint();
-    if (this.high >= 0x80000000) {
-      return this.high === 0xffffffff && this.low === 0xffffffff ? -1 : -2;
-    }
-    const value = this.high * 0x100000000 + this.low;
+    const value = this.signed();
     if (value > SAFE_INTEGER_MAX) {
       this.failed = true;
     }
@@ -240,6 +237,15 @@ export class OperationDecoder {
       case Slot.noData:
         operation.noData = truth;
         return;
+      case Slot.expectedMzxid:
+        operation.expectedMzxid = this.signed();
+        return;
+      case Slot.withoutData:
+        operation.withoutData = truth;
+        return;
+      case Slot.maxDepth:
+        operation.maxDepth = this.low | 0;
+        return;
       default:
     }
   }
@@ -311,6 +317,12 @@ export class OperationDecoder {
     }
     this.partCount += 1;
     return part.field === 0 ? ErrorCode.UNIMPLEMENTED : ErrorCode.OK;
+  }
+
+  /** Returns the last varint as an int64. Any value below -1 is returned as -2. */
+  private signed(): number {
+    if (this.high < 0x80000000) return this.high * 0x100000000 + this.low;
+    return this.high === 0xffffffff && this.low === 0xffffffff ? -1 : -2;
   }
 
   private tag(): number {

@@ -21,17 +21,22 @@ export const Slot = {
   withData: 13,
   withStat: 14,
   noData: 15,
+  expectedMzxid: 16,
+  withoutData: 17,
+  maxDepth: 18,
 } as const;
 
 /** The `Slot` into which each field of a message is decoded, indexed by field number. */
 export type Shape = readonly number[];
 
 const CREATE_SHAPE: Shape = [0, Slot.path, Slot.data, Slot.kind, Slot.sequential, Slot.ttl, Slot.acl, Slot.parents, Slot.noData];
-const DELETE_SHAPE: Shape = [0, Slot.path, Slot.version, Slot.subtree];
+const DELETE_SHAPE: Shape = [0, Slot.path, Slot.version, Slot.subtree, Slot.expectedMzxid];
 const SET_DATA_SHAPE: Shape = [0, Slot.path, Slot.data, Slot.version, Slot.noData];
+const PUT_SHAPE: Shape = [0, Slot.path, Slot.data, Slot.acl, Slot.parents, Slot.expectedMzxid];
 const CHECK_SHAPE: Shape = [0, Slot.path, Slot.version];
 const READ_SHAPE: Shape = [0, Slot.path, Slot.watch];
 const CHILDREN_SHAPE: Shape = [0, Slot.path, Slot.watch, Slot.pageSize, Slot.pageToken, Slot.withData, Slot.withStat];
+const SUBTREE_SHAPE: Shape = [0, Slot.path, Slot.pageSize, Slot.pageToken, Slot.withoutData, Slot.maxDepth];
 const SET_ACL_SHAPE: Shape = [0, Slot.path, Slot.acl, Slot.version];
 const SET_QUOTA_SHAPE: Shape = [0, Slot.path, Slot.data];
 const PATH_SHAPE: Shape = [0, Slot.path];
@@ -41,6 +46,7 @@ export const SHAPES = new Map<number, Shape>([
   [OperationField.create, CREATE_SHAPE],
   [OperationField.delete, DELETE_SHAPE],
   [OperationField.setData, SET_DATA_SHAPE],
+  [OperationField.put, PUT_SHAPE],
   [OperationField.close, []],
   [OperationField.setAcl, SET_ACL_SHAPE],
   [OperationField.setQuota, SET_QUOTA_SHAPE],
@@ -48,6 +54,7 @@ export const SHAPES = new Map<number, Shape>([
   [OperationField.exists, READ_SHAPE],
   [OperationField.getData, READ_SHAPE],
   [OperationField.getChildren, CHILDREN_SHAPE],
+  [OperationField.getSubtree, SUBTREE_SHAPE],
   [OperationField.sync, PATH_SHAPE],
   [OperationField.getAcl, PATH_SHAPE],
   [OperationField.getAllChildrenNumber, PATH_SHAPE],

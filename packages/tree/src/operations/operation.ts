@@ -39,6 +39,10 @@ export class Operation {
   withStat = false;
   /** True if the request asks for null data rather than empty data. */
   noData = false;
+  /** The expected mzxid, or null for any. Any value below -1 is stored as -2. Values above 2^53 lose precision. */
+  expectedMzxid: number | null = null;
+  withoutData = false;
+  maxDepth = 0;
 
   reset(field: number): void {
     this.field = field;
@@ -62,5 +66,8 @@ export class Operation {
     this.withData = false;
     this.withStat = false;
     this.noData = false;
+    this.expectedMzxid = null;
+    this.withoutData = false;
+    this.maxDepth = 0;
   }
 }

@@ -1,5 +1,5 @@
 import { RecordReader, RecordWriter } from '../memory/record-codec';
-import { varintBytes } from '../memory/varint';
+import { fieldBytes } from '../memory/varint';
 import { Field, NumberField, RowKind } from '../memory/znode-columns';
 import type { ZnodeStore } from '../state/znode-store';
 import { LIST_BYTES_MAX, PAGE_BYTES_MAX, PAGE_CHILDREN_MAX } from '../tree-limits';
@@ -204,8 +204,4 @@ function readToken(bytes: Uint8Array): Token | null {
   } catch {
     return null;
   }
-}
-
-function fieldBytes(length: number): number {
-  return length === 0 ? 0 : 1 + varintBytes(length) + length;
 }

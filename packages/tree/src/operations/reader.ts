@@ -13,6 +13,7 @@ import type { Operation } from './operation';
 import type { OperationAudit } from './operation-audit';
 import type { OperationDecoder } from './operation-decoder';
 import { PagedChildren } from './paged-children';
+import { PagedSubtree } from './paged-subtree';
 import type { QuotaOperations } from './quota-operations';
 
 const NO_IDENTITIES: readonly string[] = [];
@@ -26,6 +27,7 @@ const COST_PER_PART = 8;
 export class Reader {
   private readonly results = new MultiResults();
   private readonly pages: PagedChildren;
+  private readonly subtrees: PagedSubtree;
   /** Error message that accompanies the error code. */
   private reason = '';
   private rows = 0;
@@ -43,6 +45,7 @@ export class Reader {
     private readonly audit: OperationAudit,
   ) {
     this.pages = new PagedChildren(state.store, access);
+    this.subtrees = new PagedSubtree(state, access, commands, encoder);
   }
 
   read(buffer: Uint8Array, start: number, end: number, out: ReadOutcome, caller: ReadCaller): void {
@@ -77,6 +80,8 @@ export class Reader {
       case OperationField.getChildren:
       case OperationField.getAllChildrenNumber:
         return this.readZnode(buffer, operation);
+      case OperationField.getSubtree:
+        return this.subtree(buffer, operation);
       case OperationField.sync:
         this.encoder.emptyResult(operation.field);
         return ErrorCode.OK;
@@ -147,6 +152,13 @@ export class Reader {
     }
     encoder.rawResult(field, pages.bytes, pages.length);
     return ErrorCode.OK;
+  }
+
+  private subtree(buffer: Uint8Array, operation: Operation): number {
+    const code = this.subtrees.read(buffer, operation);
+    this.reason = this.subtrees.reason;
+    this.rows = this.subtrees.rows;
+    return code;
   }
 
   /** Lists the session's ephemeral znodes whose paths start with the prefix. As in ZooKeeper, this is a plain string prefix. */

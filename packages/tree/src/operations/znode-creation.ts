@@ -60,8 +60,7 @@ export class ZnodeCreation {
     if (dataFault !== ErrorCode.OK) {
       return dataFault;
     }
-    if (this.aclRequest.read(buffer, operation) !== ErrorCode.OK) {
-      commands.reason = this.aclRequest.reason;
+    if (!this.readAcl(buffer, operation)) {
       return ErrorCode.INVALIDACL;
     }
     // The name of a sequential znode is not known yet, so check the access policy against its parent's path first.
@@ -152,6 +151,15 @@ export class ZnodeCreation {
       this.access.policyZnode.set(row, policy);
     }
     return ErrorCode.OK;
+  }
+
+  /** Parses the operation's ACL. If the ACL is invalid, sets the error message and returns false. */
+  readAcl(buffer: Uint8Array, operation: Operation): boolean {
+    if (this.aclRequest.read(buffer, operation) === ErrorCode.OK) {
+      return true;
+    }
+    this.commands.reason = this.aclRequest.reason;
+    return false;
   }
 
   /** Parses the initial access policy, or returns an ErrorCode. The policy names superusers, so only a superuser may create it. */

@@ -1,4 +1,5 @@
 import { ErrorCode } from '@grove/wire';
+import { Feature } from '../feature-level';
 import { Field } from '../memory/znode-columns';
 import { SubtreeFlag } from '../policy/grants';
 import { POLICY_IN_MULTI } from '../policy/policy-znode';
@@ -34,6 +35,11 @@ export class ZnodeDeletion {
     if (!commands.isValidPath(buffer, pathStart, pathEnd, false)) {
       return commands.badArguments('invalid path');
     }
+    // Below the feature level, the field is unknown to some replicas, so all replicas must ignore it.
+    const expectedMzxid = commands.featureLevel >= Feature.expectedMzxid ? operation.expectedMzxid : null;
+    if (expectedMzxid !== null && expectedMzxid < 0) {
+      return commands.badArguments('the expected mzxid of a delete must not be negative; omit it to accept any mzxid');
+    }
     // Deny the delete if the policy hides or protects a descendant. Otherwise NOTEMPTY or the deletion count would reveal that descendant.
     const needed = operation.subtree ? Permission.delete | Permission.read : Permission.delete;
     if ((this.access.rules.at(buffer, pathStart, pathEnd) & (needed | SubtreeFlag.protectedBelow)) !== needed) {
@@ -55,6 +61,10 @@ export class ZnodeDeletion {
     }
     if (!commands.versionMatches(operation.version, columns.get(row, Field.version))) {
       return ErrorCode.BADVERSION;
+    }
+    const mzxidFault = expectedMzxid === null ? ErrorCode.OK : commands.checkMzxid(expectedMzxid, row);
+    if (mzxidFault !== ErrorCode.OK) {
+      return mzxidFault;
     }
     if (row === this.access.policyZnode.row) {
       // Deleting the access policy removes all access rules. As a safeguard, the delete must be a standalone operation with an explicit

@@ -33,8 +33,8 @@ export class RuleCheck {
   /** Work spent on filtering out hidden znodes since `begin`, counted in znodes. The value is the same on every replica. */
   steps = 0;
   private grants: Grants | null = null;
-  /** The visible children that the current iteration has not reached yet, oldest first. */
-  private remainingVisible: number[] | null = null;
+  /** For each unreadable parent, the visible children that the current iteration has not reached yet, oldest first. */
+  private remainingVisible: Map<number, number[]> | null = null;
 
   constructor(private readonly store: ZnodeStore) {}
 
@@ -42,6 +42,7 @@ export class RuleCheck {
     this.grants = grants;
     this.mayHide = false;
     this.steps = 0;
+    this.remainingVisible = null;
   }
 
   /** Returns the `Permission` and `SubtreeFlag` bits for the path bytes[start, end). */
@@ -84,6 +85,11 @@ export class RuleCheck {
     return this.visibleFrom(child);
   }
 
+  /** Like `firstVisible` for the first child of `parent`, but the iterations over the children of its ancestors can continue afterwards. */
+  firstVisibleChild(parent: number): number {
+    return this.visibleFrom(this.store.columns.get(parent, Field.firstChild));
+  }
+
   nextVisible(child: number): number {
     return this.visibleFrom(this.store.columns.get(child, Field.nextSibling));
   }
@@ -107,9 +113,11 @@ export class RuleCheck {
     const byAge = (one: number, other: number): number =>
       columns.getNumber(one, NumberField.czxid) - columns.getNumber(other, NumberField.czxid) ||
       columns.get(one, Field.createOrdinal) - columns.get(other, Field.createOrdinal);
-    this.remainingVisible ??= this.rowsOf(this.exceptionsBelow(parent, false)).sort(byAge);
-    let next = this.remainingVisible.at(-1);
-    for (; next !== undefined && byAge(next, hidden) > 0; next = this.remainingVisible.at(-1)) this.remainingVisible.pop();
+    this.remainingVisible ??= new Map();
+    const remaining = this.remainingVisible.get(parent) ?? this.rowsOf(this.exceptionsBelow(parent, false)).sort(byAge);
+    this.remainingVisible.set(parent, remaining);
+    let next = remaining.at(-1);
+    for (; next !== undefined && byAge(next, hidden) > 0; next = remaining.at(-1)) remaining.pop();
     return next ?? 0;
   }
 

@@ -9,6 +9,7 @@ export const OperationField = {
   setQuota: 22,
   removeQuota: 23,
   addAuth: 24,
+  put: 25,
   exists: 32,
   getData: 33,
   getChildren: 34,
@@ -23,4 +24,5 @@ export const OperationField = {
   checkWatches: 43,
   whoAmI: 44,
   listQuotas: 45,
+  getSubtree: 46,
 } as const;

@@ -3,7 +3,7 @@ import { readAcl, readCredential } from './acl';
 import { OperationField } from './operation-field';
 import { ByteReader } from '../encoding/byte-reader';
 import type { CreateOperation, DeleteOperation, GetChildrenOperation, MultiPart, Operation, ReadPart } from './operation';
-import type { SetAclOperation, SetDataOperation } from './operation';
+import type { GetSubtreeOperation, PutOperation, SetAclOperation, SetDataOperation } from './operation';
 import type { Quota } from './quota';
 import { readQuota } from './quota';
 import { NodeKindNumber, nodeKindOf } from './stat';
@@ -73,13 +73,32 @@ function readDelete(reader: ByteReader): DeleteOperation {
   let path = '';
   let version: number | null = null;
   let subtree = false;
+  let expectedMzxid: number | null = null;
   while (reader.next()) {
     if (reader.key === ((1 << 3) | 2)) path = reader.string();
     else if (reader.key === 2 << 3) version = reader.int32();
     else if (reader.key === 3 << 3) subtree = reader.boolean();
+    else if (reader.key === 4 << 3) expectedMzxid = reader.integer();
     else reader.skip();
   }
-  return { type: 'delete', path, version: version === -1 ? null : version, ...(subtree && { subtree }) };
+  return { type: 'delete', path, version: version === -1 ? null : version, ...(subtree && { subtree }), ...(expectedMzxid !== null && { expectedMzxid }) };
+}
+
+function readPut(reader: ByteReader): PutOperation {
+  let path = '';
+  let data = reader.buffer.subarray(0, 0);
+  const acl: Acl[] = [];
+  let parents = false;
+  let expectedMzxid: number | null = null;
+  while (reader.next()) {
+    if (reader.key === ((1 << 3) | 2)) path = reader.string();
+    else if (reader.key === ((2 << 3) | 2)) data = reader.bytes();
+    else if (reader.key === ((3 << 3) | 2)) acl.push(readAcl(reader));
+    else if (reader.key === 4 << 3) parents = reader.boolean();
+    else if (reader.key === 5 << 3) expectedMzxid = reader.integer();
+    else reader.skip();
+  }
+  return { type: 'put', path, data, ...(acl.length > 0 && { acl }), ...(parents && { parents }), ...(expectedMzxid !== null && { expectedMzxid }) };
 }
 
 function readSetData(reader: ByteReader): SetDataOperation {
@@ -184,6 +203,30 @@ function readGetChildren(reader: ByteReader): GetChildrenOperation {
   };
 }
 
+function readGetSubtree(reader: ByteReader): GetSubtreeOperation {
+  let path = '';
+  let pageSize = 0;
+  let pageToken = reader.buffer.subarray(0, 0);
+  let withoutData = false;
+  let maxDepth = 0;
+  while (reader.next()) {
+    if (reader.key === ((1 << 3) | 2)) path = reader.string();
+    else if (reader.key === 2 << 3) pageSize = reader.int32();
+    else if (reader.key === ((3 << 3) | 2)) pageToken = reader.bytes();
+    else if (reader.key === 4 << 3) withoutData = reader.boolean();
+    else if (reader.key === 5 << 3) maxDepth = reader.int32();
+    else reader.skip();
+  }
+  return {
+    type: 'getSubtree',
+    path,
+    ...(pageSize !== 0 && { pageSize }),
+    ...(pageToken.length > 0 && { pageToken }),
+    ...(withoutData && { withoutData }),
+    ...(maxDepth !== 0 && { maxDepth }),
+  };
+}
+
 function readSetAcl(reader: ByteReader): SetAclOperation {
   let path = '';
   const acl: Acl[] = [];
@@ -229,6 +272,8 @@ function readBody(field: number, reader: ByteReader): Operation | null {
       return readDelete(reader);
     case OperationField.setData:
       return readSetData(reader);
+    case OperationField.put:
+      return readPut(reader);
     case OperationField.multi:
       return { type: 'multi', parts: readParts(reader, multiPartReaders) };
     case OperationField.close:
@@ -248,6 +293,8 @@ function readBody(field: number, reader: ByteReader): Operation | null {
       return { type: 'getData', ...readPathAndWatch(reader) };
     case OperationField.getChildren:
       return readGetChildren(reader);
+    case OperationField.getSubtree:
+      return readGetSubtree(reader);
     case OperationField.sync:
       return { type: 'sync', path: readPath(reader) };
     case OperationField.addWatch:

@@ -37,6 +37,24 @@ export interface DeleteOperation {
   readonly version: number | null;
   /** If true, all descendants of the znode are also deleted. */
   readonly subtree?: boolean;
+  /** The `mzxid` that the znode must have. Requires READ on the znode, and feature level 4. */
+  readonly expectedMzxid?: number;
+}
+
+/** The `expectedMzxid` of a put that requires that the znode does not exist. */
+export const MZXID_ABSENT = -1;
+
+/** Replaces the data of a znode, or creates a persistent znode if none exists. Requires feature level 4. */
+export interface PutOperation {
+  readonly type: 'put';
+  readonly path: string;
+  readonly data: Uint8Array;
+  /** The ACL of a new znode. If absent or empty, `world:anyone` has all permissions. An existing znode keeps its ACL. */
+  readonly acl?: readonly Acl[];
+  /** If true, missing parent znodes are also created. */
+  readonly parents?: boolean;
+  /** The `mzxid` that the znode must have, which requires READ on the znode, or `MZXID_ABSENT`. */
+  readonly expectedMzxid?: number;
 }
 
 export interface SetDataOperation {
@@ -84,6 +102,18 @@ export interface GetChildrenOperation {
   readonly withStat?: boolean;
 }
 
+export interface GetSubtreeOperation {
+  readonly type: 'getSubtree';
+  readonly path: string;
+  /** The maximum number of znodes per page. If absent, the server's limit applies. */
+  readonly pageSize?: number;
+  /** The previous page's `nextPageToken`; absent for the first page. */
+  readonly pageToken?: Uint8Array;
+  readonly withoutData?: boolean;
+  /** The number of levels to return below the root. If absent, all levels are returned. */
+  readonly maxDepth?: number;
+}
+
 export interface SetAclOperation {
   readonly type: 'setAcl';
   readonly path: string;
@@ -96,6 +126,7 @@ export type Operation =
   | CreateOperation
   | DeleteOperation
   | SetDataOperation
+  | PutOperation
   | { readonly type: 'multi'; readonly parts: readonly MultiPart[] }
   | { readonly type: 'close' }
   | SetAclOperation
@@ -105,6 +136,7 @@ export type Operation =
   | { readonly type: 'exists'; readonly path: string; readonly watch: boolean }
   | { readonly type: 'getData'; readonly path: string; readonly watch: boolean }
   | GetChildrenOperation
+  | GetSubtreeOperation
   | { readonly type: 'sync'; readonly path: string }
   | { readonly type: 'getAcl'; readonly path: string }
   | { readonly type: 'getAllChildrenNumber'; readonly path: string }
@@ -181,6 +213,7 @@ function writePart(writer: ByteWriter, field: number, part: MultiPart): void {
       writer.stringField(1, part.path);
       if (part.version !== null) writer.presentIntegerField(2, part.version);
       writer.booleanField(3, part.subtree ?? false);
+      if (part.expectedMzxid !== undefined) writer.presentIntegerField(4, part.expectedMzxid);
       break;
     case 'setData':
       writer.stringField(1, part.path);
@@ -226,6 +259,20 @@ function writeBody(writer: ByteWriter, operation: Exclude<Operation, { readonly 
       if (operation.pageToken !== undefined) writer.bytesField(4, operation.pageToken);
       writer.booleanField(5, operation.withData ?? false);
       writer.booleanField(6, operation.withStat ?? false);
+      break;
+    case 'getSubtree':
+      writer.stringField(1, operation.path);
+      writer.integerField(2, operation.pageSize ?? 0);
+      if (operation.pageToken !== undefined) writer.bytesField(3, operation.pageToken);
+      writer.booleanField(4, operation.withoutData ?? false);
+      writer.integerField(5, operation.maxDepth ?? 0);
+      break;
+    case 'put':
+      writer.stringField(1, operation.path);
+      writer.bytesField(2, operation.data);
+      for (const acl of operation.acl ?? []) writeAcl(writer, 3, acl);
+      writer.booleanField(4, operation.parents ?? false);
+      if (operation.expectedMzxid !== undefined) writer.presentIntegerField(5, operation.expectedMzxid);
       break;
     case 'setAcl':
       writer.stringField(1, operation.path);

@@ -45,6 +45,8 @@ export interface FollowHoldersRequest {
   readonly path: string;
   /** The maximum number of lock holders to list. 0 means no limit. */
   readonly limit: number;
+  /** The maximum interval between responses. If absent, the server's default applies. */
+  readonly heartbeatIntervalMs?: number;
   readonly minZxid: number;
   readonly credentials: readonly Credential[];
 }
@@ -159,6 +161,7 @@ export function encodeFollowHoldersRequest(request: FollowHoldersRequest): Uint8
   const writer = new ByteWriter(128);
   writer.stringField(1, request.path);
   writer.integerField(2, request.limit);
+  writer.integerField(3, request.heartbeatIntervalMs ?? 0);
   writeCredentials(writer, request.credentials, request.minZxid);
   return writer.take();
 }
@@ -167,16 +170,18 @@ export function encodeFollowHoldersRequest(request: FollowHoldersRequest): Uint8
 export function decodeFollowHoldersRequest(bytes: Uint8Array): FollowHoldersRequest | null {
   let path = '';
   let limit = 0;
+  let heartbeatIntervalMs = 0;
   let minZxid = 0;
   let credentials: readonly Credential[] = [];
   const reader = new ByteReader(bytes);
   while (reader.next()) {
     if (reader.key === ((1 << 3) | 2)) path = reader.string();
     else if (reader.key === 2 << 3) limit = reader.int32();
+    else if (reader.key === 3 << 3) heartbeatIntervalMs = reader.int32();
     else if (reader.key === ((CALL_FIELD << 3) | 2)) ({ credentials, minZxid } = readCall(reader));
     else reader.skip();
   }
-  return reader.failed ? null : { path, limit, minZxid, credentials };
+  return reader.failed ? null : { path, limit, ...(heartbeatIntervalMs !== 0 && { heartbeatIntervalMs }), minZxid, credentials };
 }
 
 export function encodeHoldersList({ holders, count, zxid }: HoldersList): Uint8Array {

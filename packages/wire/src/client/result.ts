@@ -34,6 +34,31 @@ export interface GetChildrenResult {
   readonly nextPageToken?: Uint8Array;
 }
 
+/** A znode of a subtree. */
+export interface SubtreeNode {
+  /** The absolute path. */
+  readonly path: string;
+  /** The znode's data. Empty if it was not requested or the znode is unreadable. */
+  readonly data: Uint8Array;
+  /** The znode's Stat. Null if the znode is unreadable. */
+  readonly stat: Stat | null;
+  /** True if the znode's data is null rather than empty. */
+  readonly noData?: true;
+  /** True if the caller lacks READ on the znode. */
+  readonly unreadable?: true;
+}
+
+/** One page of a subtree. */
+export interface GetSubtreeResult {
+  readonly type: 'getSubtree';
+  /** The znodes of this page. A parent precedes its children. */
+  readonly nodes: readonly SubtreeNode[];
+  /** The token for requesting the next page. Absent on the last page. */
+  readonly nextPageToken?: Uint8Array;
+  /** The position of the first page, from which a watch continues without a gap. */
+  readonly cursor: Uint8Array;
+}
+
 export type ReadPartSuccess =
   | { readonly type: 'exists'; readonly stat: Stat }
   /** `noData` is true if the znode's data is null rather than empty. */
@@ -69,6 +94,8 @@ export type EmptyResultType =
 
 export type OperationResult =
   | MultiPartSuccess
+  | { readonly type: 'put'; readonly stat: Stat; readonly created: boolean }
+  | GetSubtreeResult
   | { readonly type: 'multi'; readonly results: readonly MultiPartResult[] }
   | { readonly type: 'setAcl'; readonly stat: Stat }
   | { readonly type: 'getAcl'; readonly acl: readonly Acl[]; readonly stat: Stat }
@@ -184,6 +211,49 @@ function readChildrenResult(reader: ByteReader): GetChildrenResult {
   };
 }
 
+function readPutResult(reader: ByteReader): ResultOf<'put'> {
+  let stat: Stat | null = null;
+  let created = false;
+  while (reader.next()) {
+    if (reader.key === ((1 << 3) | 2)) stat = readNested(reader);
+    else if (reader.key === 2 << 3) created = reader.boolean();
+    else reader.skip();
+  }
+  return { type: 'put', stat: stat ?? emptyStat(reader), created };
+}
+
+function readSubtreeNode(reader: ByteReader): SubtreeNode {
+  let path = '';
+  let data: Uint8Array | null = null;
+  let stat: Stat | null = null;
+  let noData = false;
+  let unreadable = false;
+  const outer = reader.enter();
+  while (reader.next()) {
+    if (reader.key === ((1 << 3) | 2)) path = reader.string();
+    else if (reader.key === ((2 << 3) | 2)) data = reader.bytes();
+    else if (reader.key === ((3 << 3) | 2)) stat = readNested(reader);
+    else if (reader.key === 4 << 3) noData = reader.boolean();
+    else if (reader.key === 5 << 3) unreadable = reader.boolean();
+    else reader.skip();
+  }
+  reader.leave(outer);
+  return { path, data: data ?? reader.buffer.subarray(0, 0), stat, ...(noData && { noData }), ...(unreadable && { unreadable }) };
+}
+
+function readSubtreeResult(reader: ByteReader): GetSubtreeResult {
+  const nodes: SubtreeNode[] = [];
+  let nextPageToken = reader.buffer.subarray(0, 0);
+  let cursor = nextPageToken;
+  while (reader.next()) {
+    if (reader.key === ((1 << 3) | 2)) nodes.push(readSubtreeNode(reader));
+    else if (reader.key === ((2 << 3) | 2)) nextPageToken = reader.bytes();
+    else if (reader.key === ((3 << 3) | 2)) cursor = reader.bytes();
+    else reader.skip();
+  }
+  return { type: 'getSubtree', nodes, ...(nextPageToken.length > 0 && { nextPageToken }), cursor };
+}
+
 function readAclResult(reader: ByteReader): ResultOf<'getAcl'> {
   const acl: Acl[] = [];
   let stat: Stat | null = null;
@@ -257,6 +327,10 @@ export function readResult(type: OperationType, reader: ByteReader): OperationRe
       return readDataResult(reader);
     case 'getChildren':
       return readChildrenResult(reader);
+    case 'put':
+      return readPutResult(reader);
+    case 'getSubtree':
+      return readSubtreeResult(reader);
     case 'multi':
       return { type, results: readList(reader, (inner) => readPartResult(inner, multiPartTypes)) };
     case 'multiRead':
@@ -324,6 +398,15 @@ export function writeResult(writer: ByteWriter, field: number, result: Operation
       for (const child of result.entries ?? []) writeChild(writer, 3, child);
       if (result.nextPageToken !== undefined) writer.bytesField(4, result.nextPageToken);
       break;
+    case 'put':
+      writeStat(writer, 1, result.stat);
+      writer.booleanField(2, result.created);
+      break;
+    case 'getSubtree':
+      for (const node of result.nodes) writeSubtreeNode(writer, 1, node);
+      if (result.nextPageToken !== undefined) writer.bytesField(2, result.nextPageToken);
+      writer.bytesField(3, result.cursor);
+      break;
     case 'multi':
       for (const part of result.results) writePartResult(writer, part, multiPartTypes);
       break;
@@ -357,6 +440,16 @@ function writeChild(writer: ByteWriter, field: number, child: Child): void {
   if (child.stat !== null) writeStat(writer, 2, child.stat);
   writer.bytesField(3, child.data);
   writer.booleanField(4, child.noData === true);
+  writer.endMessage(begin);
+}
+
+function writeSubtreeNode(writer: ByteWriter, field: number, node: SubtreeNode): void {
+  const begin = writer.beginMessage(field);
+  writer.stringField(1, node.path);
+  writer.bytesField(2, node.data);
+  if (node.stat !== null) writeStat(writer, 3, node.stat);
+  writer.booleanField(4, node.noData === true);
+  writer.booleanField(5, node.unreadable === true);
   writer.endMessage(begin);
 }
 

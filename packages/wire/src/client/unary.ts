@@ -32,6 +32,8 @@ export const unaryKinds = [
   'setQuota',
   'removeQuota',
   'listQuotas',
+  'put',
+  'getSubtree',
 ] as const satisfies readonly OperationType[];
 
 export type UnaryKind = (typeof unaryKinds)[number];

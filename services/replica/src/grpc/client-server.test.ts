@@ -247,6 +247,8 @@ describe('client server', () => {
       'SetQuota',
       'RemoveQuota',
       'ListQuotas',
+      'Put',
+      'GetSubtree',
       'OpenSession',
       'KeepAlive',
       'CloseSession',

@@ -21,6 +21,8 @@ const kinds: { readonly [Kind in UnaryKind as Capitalize<Kind>]: Kind } = {
   SetQuota: 'setQuota',
   RemoveQuota: 'removeQuota',
   ListQuotas: 'listQuotas',
+  Put: 'put',
+  GetSubtree: 'getSubtree',
 };
 
 /**

@@ -1,4 +1,5 @@
-import { ByteReader, ByteWriter } from '@grove/wire';
+import { ByteReader } from '../encoding/byte-reader';
+import { ByteWriter } from '../encoding/byte-writer';
 
 const CURSOR_VERSION = 1;
 /**
