@@ -6,7 +6,7 @@
  */
 import { spawnSync } from 'node:child_process';
 import { ensureInstalled, ensureNodeVersion, repositoryRoot } from './setup.mjs';
-import { bufArguments, node, protoBaseline, tool } from './tools.mjs';
+import { bufArguments, node, protoBaseline, tool, toolMissingExitCode } from './tools.mjs';
 
 ensureNodeVersion();
 await ensureInstalled();
@@ -17,6 +17,8 @@ const steps = [
   node('.config/scripts/lock-file.mjs'),
   node('.config/scripts/reference/main.mjs'),
   node('.config/scripts/manifests/main.mjs'),
+  node('.config/scripts/languages/main.mjs', 'python', '--fix'),
+  node('.config/scripts/languages/main.mjs', 'go', '--fix'),
   node(tool('eslint', 'bin/eslint.js'), '--config', '.config/eslint.config.mjs', '--fix', '.'),
   node(
     tool('prettier', 'bin/prettier.cjs'),
@@ -37,6 +39,6 @@ if (process.argv.includes('--accept-proto')) {
 let failed = 0;
 for (const [command, ...args] of steps) {
   const { status } = spawnSync(command, args, { cwd: repositoryRoot, stdio: 'inherit' });
-  if (status !== 0) failed += 1;
+  if (status !== 0 && status !== toolMissingExitCode) failed += 1;
 }
 process.exitCode = failed === 0 ? 0 : 1;

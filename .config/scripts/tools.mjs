@@ -8,6 +8,9 @@ import { repositoryRoot } from './setup.mjs';
  */
 export const protoBaseline = '.config/proto-baseline.binpb';
 
+/** The exit code of a check that was skipped because a tool is not installed. */
+export const toolMissingExitCode = 77;
+
 /** Returns the command line that runs a script with the current Node binary. */
 export function node(...args) {
   return [process.execPath, ...args];

@@ -2,12 +2,13 @@
  * `npm run verify`: runs every check that needs no replica. It continues after a failure and prints a summary. Unlike `npm run fix`, it
  * does not change any tracked file.
  *
+ * The checks of Python and Go code are skipped if the language is not installed. `--no-skips` counts that as a failure.
  * `--summary FILE` writes `{ passed, failed }` to FILE, for .ci/run.
  */
 import { spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { ensureInstalled, ensureNodeVersion, repositoryRoot, SetupError } from './setup.mjs';
-import { bufArguments, node, protoBaseline, tool } from './tools.mjs';
+import { bufArguments, node, protoBaseline, tool, toolMissingExitCode } from './tools.mjs';
 
 const checks = [
   {
@@ -50,16 +51,20 @@ const checks = [
   { name: 'reference pages are current', command: node('.config/scripts/reference/main.mjs', '--check') },
   { name: 'no install scripts (package-lock.json)', command: node('.config/scripts/lock-file.mjs', '--check') },
   { name: 'table of scenarios is current', command: node('.config/scripts/scenario-table.mjs', '--check') },
+  { name: 'Python (ruff, mypy, stubs are current)', command: node('.config/scripts/languages/main.mjs', 'python') },
+  { name: 'Go (gofmt, go vet, staticcheck, stubs are current)', command: node('.config/scripts/languages/main.mjs', 'go') },
 ];
 
+/** Resolves with `ok`, `skipped` or `FAILED`. */
 function run(command) {
+  const maySkip = !process.argv.includes('--no-skips');
   return new Promise((resolve) => {
     const child = spawn(command[0], command.slice(1), { cwd: repositoryRoot, stdio: ['ignore', 'inherit', 'inherit'] });
     child.once('error', (error) => {
       console.error(error.message);
-      resolve(false);
+      resolve('FAILED');
     });
-    child.once('exit', (code) => resolve(code === 0));
+    child.once('exit', (code) => resolve(code === 0 ? 'ok' : code === toolMissingExitCode && maySkip ? 'skipped' : 'FAILED'));
   });
 }
 
@@ -71,8 +76,8 @@ async function main() {
     for (const { name, command } of some) {
       console.log(`── ${name}`);
       const startedAt = performance.now();
-      const passed = await run(command);
-      results.push({ passed, line: `${passed ? 'ok    ' : 'FAILED'}  ${name}, ${((performance.now() - startedAt) / 1000).toFixed(1)} s` });
+      const outcome = await run(command);
+      results.push({ outcome, line: `${outcome.padEnd(7)}  ${name}, ${((performance.now() - startedAt) / 1000).toFixed(1)} s` });
       console.log(results.at(-1).line);
     }
   };
@@ -82,11 +87,11 @@ async function main() {
     runInTurn(afterBuild.filter((check) => check.inParallel)),
     runInTurn(afterBuild.filter((check) => !check.inParallel)),
   ]);
-  const failed = results.filter((result) => !result.passed).length;
+  const [passed, failed] = ['ok', 'FAILED'].map((outcome) => results.filter((result) => result.outcome === outcome).length);
   console.log(`\n${results.map((result) => result.line).join('\n')}`);
   if (failed > 0) console.log('\n`npm run fix` fixes formatting, some lint errors and generated files.');
   const summaryAt = process.argv.indexOf('--summary');
-  if (summaryAt > 0) writeFileSync(process.argv[summaryAt + 1], JSON.stringify({ passed: results.length - failed, failed }));
+  if (summaryAt > 0) writeFileSync(process.argv[summaryAt + 1], JSON.stringify({ passed, failed }));
   process.exitCode = failed === 0 ? 0 : 1;
 }
 

@@ -4,7 +4,7 @@ import logging
 import sys
 import time
 
-from kazoo.client import KazooClient, TransactionRequest
+from kazoo.client import KazooClient
 from kazoo.exceptions import KazooException
 from kazoo.security import make_digest_acl
 
@@ -63,7 +63,7 @@ attempt(client.get_children, "/", watch=seen)
 attempt(client.exists, "/nowhere", watch=seen)
 try:
     client.create("/cut-the-connection", b"")
-except Exception:  # noqa: BLE001: any outcome is acceptable
+except Exception:  # Any outcome is acceptable
     pass
 time.sleep(1)
 attempt(client.retry, client.exists, "/nowhere")

@@ -31,7 +31,7 @@ const (
 // raw is a gRPC codec that passes bytes through unchanged.
 type raw struct{}
 
-func (raw) Name() string                     { return "proto" }
+func (raw) Name() string                        { return "proto" }
 func (raw) Marshal(message any) ([]byte, error) { return *message.(*[]byte), nil }
 func (raw) Unmarshal(bytes []byte, message any) error {
 	*message.(*[]byte) = append([]byte(nil), bytes...)

@@ -1,0 +1,45 @@
+/**
+ * Lints and type-checks the code in one language other than TypeScript: `node .config/scripts/languages/main.mjs go|python [--fix]`.
+ * With `--fix`, it formats the code and regenerates the stubs instead. Exits with `toolMissingExitCode` if the language is not installed.
+ */
+import { spawnSync } from 'node:child_process';
+import { repositoryRoot, SetupError } from '../setup.mjs';
+import { toolMissingExitCode } from '../tools.mjs';
+import * as go from './go.mjs';
+import * as python from './python.mjs';
+
+/**
+ * @typedef {object} Step
+ * @property {string[]} command
+ * @property {string} [directory] The working directory. Default: the repository root.
+ * @property {boolean} [mustBeSilent] The command reports problems through its output instead of its exit code.
+ */
+
+/**
+ * Runs a step and prints its output if it fails.
+ * @param {Step} step
+ * @returns {boolean} True if the step succeeded.
+ */
+function run({ command: [file, ...args], directory = repositoryRoot, mustBeSilent = false }) {
+  const { status, stdout, stderr, error } = spawnSync(file, args, { cwd: directory, encoding: 'utf8' });
+  if (status === 0 && !(mustBeSilent && stdout !== '')) return true;
+  console.error(`\`${[file, ...args].join(' ')}\` failed:\n${error?.message ?? stdout + stderr}`);
+  return false;
+}
+
+const language = { go, python }[process.argv[2]];
+if (language === undefined) throw new Error('Usage: main.mjs go|python [--fix]');
+const missing = language.missingTool();
+if (missing !== null) {
+  console.log(`Skipped, because it needs ${missing}.`);
+  process.exitCode = toolMissingExitCode;
+} else {
+  try {
+    const steps = process.argv.includes('--fix') ? language.fixes() : language.checks();
+    process.exitCode = steps.map(run).every(Boolean) ? 0 : 1;
+  } catch (error) {
+    if (!(error instanceof SetupError)) throw error;
+    console.error(error.message);
+    process.exitCode = 1;
+  }
+}

@@ -1,0 +1,62 @@
+/** The checks and fixes for Python code. The tools are installed once, into a virtual environment under `.grove/`. */
+import { spawnSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { repositoryRoot, SetupError } from '../setup.mjs';
+
+const project = join(repositoryRoot, 'packages', 'python');
+const requirements = join(project, 'requirements-dev.txt');
+const generator = join(project, 'scripts', 'generate.py');
+/** Code that follows the package's own rules. The programs that test other projects' clients are checked for errors only. */
+const strict = ['--config', join(project, 'pyproject.toml'), project, 'test/clients/conformance/python'];
+const others = ['--isolated', '--select', 'E4,E7,E9,F', '--exclude', 'test/clients/conformance', 'test', 'packages/zookeeper-wire'];
+
+/** @returns {string | null} */
+export function missingTool() {
+  const probe = 'import ensurepip, sys, venv; sys.exit(sys.version_info < (3, 10))';
+  return spawnSync('python3', ['-c', probe]).status === 0 ? null : 'Python 3.10 or newer, with the venv module';
+}
+
+/** @returns {import('./main.mjs').Step[]} */
+export function checks() {
+  const python = pythonWithTools();
+  return [
+    { command: [python, '-m', 'ruff', 'check', '--no-cache', ...strict] },
+    { command: [python, '-m', 'ruff', 'check', '--no-cache', ...others] },
+    { command: [python, '-m', 'ruff', 'format', '--no-cache', '--check', ...strict] },
+    { command: [python, '-m', 'mypy', '--cache-dir', join(repositoryRoot, '.grove', 'mypy')], directory: project },
+    { command: [python, generator, '--check'], directory: project },
+  ];
+}
+
+/** @returns {import('./main.mjs').Step[]} */
+export function fixes() {
+  const python = pythonWithTools();
+  return [
+    { command: [python, '-m', 'ruff', 'check', '--no-cache', '--fix', ...strict] },
+    { command: [python, '-m', 'ruff', 'format', '--no-cache', ...strict] },
+    { command: [python, generator], directory: project },
+  ];
+}
+
+/**
+ * Returns the interpreter of the environment. The tests use the same directory (test/clients/python-environment.ts).
+ * @returns {string}
+ */
+function pythonWithTools() {
+  const version = createHash('sha256').update(readFileSync(requirements)).digest('hex').slice(0, 12);
+  const directory = join(repositoryRoot, '.grove', `python-${version}`);
+  const python = join(directory, 'bin', 'python');
+  const complete = join(directory, 'complete');
+  if (existsSync(complete)) return python;
+  rmSync(directory, { recursive: true, force: true });
+  for (const [file, ...args] of [
+    ['python3', '-m', 'venv', directory],
+    [python, '-m', 'pip', 'install', '--quiet', '--disable-pip-version-check', '-r', requirements],
+  ]) {
+    if (spawnSync(file, args, { stdio: 'inherit' }).status !== 0) throw new SetupError(`Could not install the tools in ${requirements}.`);
+  }
+  writeFileSync(complete, '');
+  return python;
+}
