@@ -16,6 +16,7 @@ import { withFatalExceptions, withScopedCallbacks } from './engine-boundary';
 import { engineObserver } from './engine-observer';
 import { ClientServer } from './grpc/client-server';
 import { ConnectFrontEnd } from './json/connect-front-end';
+import { withNodesApi } from './nodes-api/nodes-front-end';
 import { readNamespace } from './kubernetes/api-request';
 import { ClientAddresses } from './kubernetes/client-address';
 import { MembershipReconciler } from './kubernetes/membership-reconciler';
@@ -240,7 +241,7 @@ export class Replica {
     this.connectFrontEnd = new ConnectFrontEnd(configuration.client.browserOrigins, (reason) =>
       logger.log('warn', 'the JSON conversion thread exited unexpectedly', { reason }),
     );
-    this.clientServer.serveNonGrpc(this.connectFrontEnd.take);
+    this.clientServer.serveNonGrpc(withNodesApi(configuration.client.browserOrigins, this.connectFrontEnd.take));
     this.clientServer.hold();
     this.heldSinceMs = this.clock.nowMs();
     const clientPort = await this.clientServer.listen(listenHost, configuration.clientPort);

@@ -44,7 +44,7 @@ testWithCurl(
         watch.stdout.on('data', (bytes: Buffer) => (lines += bytes.toString()));
         await until('the watch is live', 10_000, () => lines.includes('\n'));
 
-        const { stdout } = await run('bash', ['-c', here(exampleUnder('Read and write'))]);
+        const { stdout } = await run('bash', ['-c', here(exampleUnder('JSON calls'))]);
         const responses = stdout.trimEnd().split('\n');
         expect(responses).toHaveLength(4);
         expect(JSON.parse(responses[1] ?? '')).toMatchObject({
@@ -58,7 +58,7 @@ testWithCurl(
           .flatMap((line) => (JSON.parse(line) as { events: { type: string }[] }).events.map(({ type }) => type));
         expect(events).toEqual(['EVENT_TYPE_NODE_CREATED', 'EVENT_TYPE_NODE_DATA_CHANGED', 'EVENT_TYPE_NODE_DELETED']);
 
-        const failed = await run('bash', ['-c', here(exampleUnder('Errors'))]);
+        const failed = await run('bash', ['-c', here(exampleUnder('Errors of JSON calls'))]);
         expect(JSON.parse(failed.stdout)).toMatchObject({ code: 'not_found', details: [{ debug: { reason: 'NONODE' } }] });
       } finally {
         watch.kill();

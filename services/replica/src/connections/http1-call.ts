@@ -44,12 +44,13 @@ export class Http1Call implements ByteCall, MessageEvents {
     this.reader = new MessageReader(messageBytesMax, preallocatedBytesMax, this, this.unfinished);
   }
 
-  /** Returns the request headers, including HTTP/2 pseudo-headers. */
+  /** Returns the request headers, including HTTP/2 pseudo-headers and `:version`, which is `1.0` or `1.1`. */
   headers(): Headers {
-    const { method = '', url = '', headers, socket } = this.request;
+    const { method = '', url = '', httpVersion, headers, socket } = this.request;
     const fields = new Map([
       [':method', method],
       [':path', url],
+      [':version', httpVersion],
       [':scheme', socket instanceof TLSSocket ? 'https' : 'http'],
       [':authority', headers.host ?? ''],
     ]);

@@ -163,7 +163,7 @@ export class GrpcServer {
     const caller = callerOf(socket);
     const connection: Connection = new Connection(socket, 'server', this.options, {
       onCall: (byteCall, headers, isCut) => {
-        if (!isGrpc.test(headers.get('content-type') ?? '')) return this.other({ call: byteCall, headers, isCut, isHttp1: false, caller });
+        if (!isGrpcCall(headers)) return this.other({ call: byteCall, headers, isCut, isHttp1: false, caller });
         const call = new GrpcCall(byteCall, withHeaders(caller, headers), this.callDeps);
         const path = headers.get(':path') ?? '';
         if (isCut) call.fail({ code: GrpcStatus.RESOURCE_EXHAUSTED, details: 'the request metadata is too large' });
@@ -176,6 +176,11 @@ export class GrpcServer {
     // If shutdown began while this connection was still in its handshake, drain the connection now.
     if (this.isClosing) connection.drain();
   }
+}
+
+/** The plain HTTP API under /v1/ accepts a body of any content type. */
+function isGrpcCall(headers: Headers): boolean {
+  return isGrpc.test(headers.get('content-type') ?? '') && headers.get(':path')?.startsWith('/v1/') !== true;
 }
 
 /** Adds what a call's headers state about its caller. */

@@ -269,7 +269,7 @@ describe('JSON over HTTP', () => {
       const { status, headers, body } = await send(`${service}/GetData`, null, {}, 'GET');
       expect([status, headers['allow'], headers['x-content-type-options']]).toEqual([405, 'POST', 'nosniff']);
       expect(body.toString()).toMatch(
-        /^Use POST, for example: curl .*http:\/\/127\.0\.0\.1:\d+\/grove\.v1\.CoordinationService\/GetChildren\n$/,
+        /\/v1\/nodes\/PATH.* use POST, for example: curl .*http:\/\/127\.0\.0\.1:\d+\/grove\.v1\.CoordinationService\/GetChildren\n$/,
       );
     });
 

@@ -8,7 +8,7 @@ import { JsonThread } from '../json-thread';
 import { sendResponse, connectStreamFormat, grpcWeb, ndjsonFormat, unaryFormat, type ResponseFormat } from './response-formats';
 import { ConnectCall, type ConnectDeps } from './connect-call';
 import { connectError } from './connect-error';
-import { corsHeaders, preflightHeaders } from './cors';
+import { corsHeaders, originRefusal, preflightHeaders, type CorsRules } from './cors';
 
 /** Describes how requests of one content type are decoded and how their responses are encoded. */
 interface ContentFormat {
@@ -44,6 +44,12 @@ const forms: ReadonlyMap<string, ContentFormat> = new Map([
 /** The format for streaming newline-delimited JSON, for clients without a Connect library. */
 const lineForm: ContentFormat = { ...single, isJson: true, answer: ndjsonFormat };
 
+const corsRules: CorsRules = {
+  methods: 'POST',
+  requestHeaders: 'connect-protocol-version, connect-timeout-ms, grpc-timeout, x-grpc-web, x-user-agent',
+  responseHeaders: 'grpc-status, grpc-message, grpc-status-details-bin',
+};
+
 /** Limit on queued request bytes across all clients. Further requests are rejected. */
 const WAITING_BYTES_MAX = 64 * 1024 * 1024;
 /** Maximum length of client input quoted in an error message. */
@@ -75,16 +81,12 @@ export class ConnectFrontEnd {
     const { call, headers, isCut } = request;
     if (isCut) return new StaticResponse(call, 431, 'text/plain', 'the request headers are too large');
     const origin = headers.get('origin');
-    // Reject requests from browser origins that are not allowed. Any web page can make the browser send requests to this port with the
-    // user's client certificate. With DNS rebinding, the page can even reach the port under its own hostname.
-    if (origin !== undefined && !this.origins.has(origin)) {
-      const details = `the origin ${origin.slice(0, LETTERS_MAX)} is not allowed; add it to --browser-origins`;
-      return errorResponse(call, GrpcStatus.PERMISSION_DENIED, details);
-    }
-    const fields = origin === undefined ? [] : corsHeaders(origin);
+    const refusal = originRefusal(origin, this.origins);
+    if (refusal !== null) return errorResponse(call, GrpcStatus.PERMISSION_DENIED, refusal);
+    const fields = origin === undefined ? [] : corsHeaders(origin, corsRules);
     const method = headers.get(':method');
     if (method === 'OPTIONS' && origin !== undefined)
-      return new StaticResponse(call, 204, '', '', [...fields, ...preflightHeaders(headers)]);
+      return new StaticResponse(call, 204, '', '', [...fields, ...preflightHeaders(headers, corsRules)]);
     if (method !== 'POST') {
       const text = method === 'HEAD' ? '' : howToCall(headers);
       return new StaticResponse(call, 405, 'text/plain', text, [...fields, { name: 'allow', value: 'POST' }]);
@@ -138,7 +140,7 @@ function connectTimeoutMsOf(text: string): number | null {
 function howToCall(headers: Headers): string {
   const authority = headers.get(':authority') ?? '';
   const host = `${headers.get(':scheme') ?? 'http'}://${hostText.test(authority) ? authority : 'HOST:PORT'}`;
-  return `Use POST, for example: curl -H 'Content-Type: application/json' --data '{"path":"/"}' ${host}/grove.v1.CoordinationService/GetChildren`;
+  return `To read a znode, use GET ${host}/v1/nodes/PATH. To call a method, use POST, for example: curl -H 'Content-Type: application/json' --data '{"path":"/"}' ${host}/grove.v1.CoordinationService/GetChildren`;
 }
 
 function errorResponse(call: ByteCall, code: number, details: string, status?: number, fields?: readonly HeaderField[]): StaticResponse {

@@ -2,6 +2,7 @@ import { writeSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { clientPort } from '../grpc/client-port';
 import { ConnectFrontEnd } from '../json/connect-front-end';
+import { withNodesApi } from '../nodes-api/nodes-front-end';
 import { tolerateClosedTerminal } from '../process/closed-terminal';
 import { onContainedFault } from '../process/fault-scope';
 import { STOP_SIGNALS } from '../process/stop-signals';
@@ -25,7 +26,9 @@ function serve({ settings, paths }: Extract<WorkerCommand, { type: 'start' }>): 
   const server = clientPort(settings);
   const relay = new CallRelay(writeBlocking);
   for (const path of paths) server.add(path, relay.method(path));
-  server.serveNonGrpc(new ConnectFrontEnd(settings.client.browserOrigins, (reason) => report({ type: 'jsonThreadLost', reason })).take);
+  const { browserOrigins } = settings.client;
+  const connect = new ConnectFrontEnd(browserOrigins, (reason) => report({ type: 'jsonThreadLost', reason }));
+  server.serveNonGrpc(withNodesApi(browserOrigins, connect.take));
   server.hold();
   new Socket({ fd: FROM_REPLICA, writable: false }).on('data', (chunk: Buffer) => relay.take(chunk)).on('error', () => process.exit(0));
 

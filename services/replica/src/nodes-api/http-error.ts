@@ -1,0 +1,65 @@
+import { decodeStatusDetails, REQUEST_ID_REUSED, type ErrorName } from '@grove/wire';
+import type { CallFailure } from '../grpc/grpc-call';
+import { connectError } from '../json/connect-error';
+
+/** The errors for which HTTP has a more specific status than the one that Connect derives from the gRPC status. */
+const statuses: ReadonlyMap<string, number> = new Map<ErrorName, number>([
+  ['NOTEMPTY', 409],
+  ['NOCHILDRENFOREPHEMERALS', 409],
+  ['BADVERSION', 412],
+  ['DATATOOLARGE', 413],
+  ['WRONGCLUSTER', 421],
+  ['OUTCOMEUNKNOWN', 504],
+  ['QUOTAEXCEEDED', 507],
+]);
+
+/** Maximum length of client input quoted in an error message. */
+const QUOTED_CHARS_MAX = 128;
+
+/** A failed request. The message starts with the error name. */
+export class HttpError extends Error {
+  constructor(
+    readonly status: number,
+    /** The error name, such as NONODE. */
+    readonly reason: string,
+    message: string,
+    /** The zxid of the state that was read, or 0 if there is none. */
+    readonly zxid = 0,
+    readonly retryAfterMs = 0,
+  ) {
+    super(message);
+  }
+}
+
+/** Creates an error that the front end detects itself. */
+export function refusal(status: number, reason: ErrorName, message: string): HttpError {
+  return new HttpError(status, reason, `${reason}: ${message}`);
+}
+
+export function badRequest(message: string): HttpError {
+  return refusal(400, 'BADARGUMENTS', message);
+}
+
+export function dataTooLarge(bytes: number): HttpError {
+  return refusal(413, 'DATATOOLARGE', `the body has at least ${bytes} bytes, which exceeds --data-max-bytes; store less data per znode`);
+}
+
+/** Converts the failure of a method call. */
+export function httpErrorOf(failure: CallFailure): HttpError {
+  const { httpStatus } = connectError(failure);
+  const details = failure.status === undefined ? null : decodeStatusDetails(failure.status);
+  if (details === null) return refusal(httpStatus, httpStatus === 503 ? 'CONNECTIONLOSS' : 'OUTCOMEUNKNOWN', failure.details);
+  const { reason, zxid, retryAfterMs } = details;
+  if (reason === 'BADARGUMENTS' && failure.details.endsWith(REQUEST_ID_REUSED))
+    return refusal(422, reason, 'the Idempotency-Key was already used for a different request; use a new key');
+  return new HttpError(statuses.get(reason) ?? httpStatus, reason, failure.details, zxid, retryAfterMs);
+}
+
+export function hasReason(error: unknown, reason: ErrorName): error is HttpError {
+  return error instanceof HttpError && error.reason === reason;
+}
+
+/** Quotes client input for an error message. */
+export function quoted(input: string): string {
+  return `'${input.length > QUOTED_CHARS_MAX ? `${input.slice(0, QUOTED_CHARS_MAX)}...` : input}'`;
+}

@@ -1,0 +1,51 @@
+import type { CallEvents, Headers } from '@grove/http2';
+import type { NonGrpcRequest } from '../grpc/grpc-server';
+import { corsHeaders, originRefusal, preflightHeaders, type CorsRules } from '../json/cors';
+import { browserReadRefusal } from './browser-reads';
+import { badRequest, refusal } from './http-error';
+import { NodesCall, type Handler } from './nodes-call';
+import { get } from './reads';
+import { errorReply, exposedHeaders, type Reply } from './reply';
+import { isNodesTarget } from './request-target';
+import { put, remove } from './writes';
+
+type RequestHandler = (request: NonGrpcRequest) => CallEvents;
+
+const corsRules: CorsRules = {
+  methods: 'GET, HEAD, PUT, DELETE',
+  requestHeaders: 'if-match, if-none-match, idempotency-key',
+  responseHeaders: exposedHeaders,
+};
+
+/** Serves the plain HTTP API under /v1/nodes, and passes all other requests to `others`. `origins` lists the allowed browser origins. */
+export function withNodesApi(origins: ReadonlySet<string>, others: RequestHandler): RequestHandler {
+  return (request) => {
+    const { headers, isCut } = request;
+    if (isCut || !isNodesTarget(headers.get(':path') ?? '')) return others(request);
+    const origin = headers.get('origin');
+    const isRead = ['GET', 'HEAD'].includes(headers.get(':method') ?? '');
+    const denial = origin === undefined && isRead ? browserReadRefusal(headers, origins) : originRefusal(origin, origins);
+    if (denial !== null) return new NodesCall(request, [], () => errorReply(refusal(403, 'NOAUTH', denial)));
+    if (origin === undefined) return new NodesCall(request, [], handlerOf(headers));
+    const fields = corsHeaders(origin, corsRules);
+    if (headers.get(':method') !== 'OPTIONS') return new NodesCall(request, fields, handlerOf(headers));
+    return new NodesCall(request, [...fields, ...preflightHeaders(headers, corsRules)], () => ({ status: 204, headers: {} }));
+  };
+}
+
+function handlerOf(headers: Headers): Handler {
+  const method = headers.get(':method') ?? '';
+  return (methods, body) => {
+    if (method === 'PUT') return put(methods, headers, body);
+    if (!['GET', 'HEAD', 'DELETE'].includes(method)) return methodNotAllowed();
+    if (body.length > 0) throw badRequest(`a ${method} request cannot have a body; put options in the query`);
+    return method === 'DELETE' ? remove(methods, headers) : get(methods, headers);
+  };
+}
+
+function methodNotAllowed(): Reply {
+  const reply = errorReply(
+    refusal(405, 'BADARGUMENTS', `the method is not supported; use ${corsRules.methods} (with curl, add -X PUT to write)`),
+  );
+  return { ...reply, headers: { ...reply.headers, allow: corsRules.methods } };
+}

@@ -1,0 +1,100 @@
+import { browserReadRefusal } from './browser-reads';
+import { parseReadCondition, parseWriteCondition } from './preconditions';
+import { isNodesTarget, parseDeleteTarget, parsePutTarget, parseReadTarget } from './request-target';
+
+const headersOf = (fields: Record<string, string>): Map<string, string> => new Map(Object.entries(fields));
+
+describe('request targets', () => {
+  test.each([
+    ['', '/'],
+    ['/', '/'],
+    ['/a%20b/c+d', '/a b/c+d'],
+    ['/%252F', '/%2F'],
+    ['/%C3%A9', '/é'],
+    ['/\xc3\xa9', '/é'],
+    ['/%EF%BB%BFa', '/\ufeffa'],
+  ])('%j is the path %j', (encoded, path) => {
+    expect(parsePutTarget(`/v1/nodes${encoded}`)).toBe(path);
+  });
+
+  test.each(['/a/', '//', '/a//b', '/a%2fb', '/a/..', '/a/%2E%2e/b', '/./a', '/100%', '/%ff', '/\xe9', '/%C0%AF', '/%ED%A0%80'])(
+    'the path %j is rejected',
+    (encoded) => {
+      for (const parse of [parseReadTarget, parsePutTarget, parseDeleteTarget])
+        expect(() => parse(`/v1/nodes${encoded}`)).toThrow(/^BADARGUMENTS/);
+    },
+  );
+
+  test.each([
+    'recurse',
+    'Stale',
+    'stale=0',
+    'stale&stale',
+    'children&recursive',
+    'format=json',
+    'children&format=xml',
+    'wait',
+    'wait=30',
+    'wait=-1s',
+    'wait=601s',
+  ])('the query %j is rejected', (query) => {
+    expect(() => parseReadTarget(`/v1/nodes/a?${query}`)).toThrow(/^BADARGUMENTS/);
+  });
+
+  test('valid options are parsed', () => {
+    const expected = { path: '/a', view: 'subtree', format: 'url', isStale: true, waitMs: 600_000 };
+    expect(parseReadTarget('/v1/nodes/a/?recursive=true&format=url&stale&wait=10m')).toEqual(expected);
+    expect(parseDeleteTarget('/v1/nodes/a?recursive=false').isRecursive).toBe(false);
+    expect(['/v1/nodes', '/v1/nodes?children', '/v1/nodesx'].map(isNodesTarget)).toEqual([true, true, false]);
+  });
+});
+
+describe('preconditions', () => {
+  test.each<[Record<string, string>, string]>([
+    [{ 'if-match': '' }, 'BADARGUMENTS'],
+    [{ 'if-match': '5' }, 'BADARGUMENTS'],
+    [{ 'if-match': 'W/"5"' }, 'BADARGUMENTS'],
+    [{ 'if-match': '"5", "6"' }, 'BADARGUMENTS'],
+    [{ 'if-none-match': '"5"' }, 'BADARGUMENTS'],
+    [{ 'if-match': '"5"', 'if-none-match': '*' }, 'BADARGUMENTS'],
+    [{ 'if-unmodified-since': 'Sat, 01 Jan 2000 00:00:00 GMT' }, 'BADARGUMENTS'],
+    [{ 'if-match': '"-1"' }, 'BADVERSION'],
+    [{ 'if-match': '""' }, 'BADVERSION'],
+    [{ 'if-match': '"05"' }, 'BADVERSION'],
+    [{ 'if-match': '"9007199254740993"' }, 'BADVERSION'],
+  ])('a write with %j fails with %s', (fields, reason) => {
+    for (const method of ['PUT', 'DELETE'] as const) expect(() => parseWriteCondition(headersOf(fields), method)).toThrow(reason);
+  });
+
+  test.each<Record<string, string>>([{ 'if-none-match': '5' }, { 'if-match': '"5"' }, { 'if-modified-since': 'x' }])(
+    'a read with %j is rejected',
+    (fields) => {
+      expect(() => parseReadCondition(headersOf(fields))).toThrow('BADARGUMENTS');
+    },
+  );
+});
+
+describe('reads without an Origin header', () => {
+  const library = { 'accept-encoding': 'gzip' };
+  test.each<[string, Record<string, string>, boolean]>([
+    ['grove.example:7410', {}, true],
+    ['grove.example:7410', library, false],
+    ['grove.example.:7410', library, false],
+    ['127.0.0.1.example', library, false],
+    ['svc.internal.example', library, false],
+    ['grove.example', { 'user-agent': 'Mozilla/5.0' }, false],
+    ['grove.example', { ...library, 'sec-fetch-site': 'none' }, true],
+    ['grove.example', { ...library, ':scheme': 'https' }, true],
+    ['grove.example', { ':scheme': 'https', 'sec-fetch-site': 'same-origin' }, false],
+    ['allowed.example', library, true],
+    ['allowed.example', { 'sec-fetch-site': 'same-origin' }, true],
+    ['allowed.example', { 'sec-fetch-site': 'cross-site' }, false],
+    ['127.0.0.1:7410', { 'sec-fetch-site': 'same-site' }, false],
+    ['[::ffff:127.0.0.1]:7410', library, true],
+    ['grove:7410', library, true],
+    ['grove.apps.svc.cluster.local.:7410', library, true],
+  ])('a request to %s with %j is accepted: %s', (authority, fields, isAccepted) => {
+    const headers = headersOf({ ':scheme': 'http', ':authority': authority, ...fields });
+    expect(browserReadRefusal(headers, new Set(['http://allowed.example'])) === null).toBe(isAccepted);
+  });
+});
