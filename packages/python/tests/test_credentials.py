@@ -91,3 +91,18 @@ def test_a_rejected_token_is_replaced_only_by_a_different_one(replica: Replica, 
 def test_a_failing_token_callback_is_reported(replica: Replica, files: Path) -> None:
     with pytest.raises(grovekeeper.AuthFailedError, match="FileNotFoundError"):
         connect(replica.endpoints, tls=tls(files), token=(files / "missing").read_text)
+
+
+def test_locks_sessions_and_watches_outlive_their_first_token(replica: Replica, files: Path) -> None:
+    tokens = [token(files, 3600), token(files, 4)]
+    expiry = time.monotonic() + 4
+
+    def current() -> str:
+        return tokens.pop() if len(tokens) > 1 else tokens[0]
+
+    with connect(replica.endpoints, tls=tls(files), token=current, session_timeout=4) as client:
+        with client.session() as session, client.lock("/l") as lock, client.watch("/e") as watch:
+            assert not lock.wait_lost(expiry + 1 - time.monotonic())
+            assert session.error is None
+            client.create("/e", ephemeral=session)
+            assert watch.next(5).type == "created"

@@ -20,6 +20,7 @@ class SessionKeeper(Resource):
         self.secret = b""
         self._confirmed_at = -math.inf
         self._sent_at = 0.0
+        self._unconfirmed = 0
 
     @property
     def alive(self) -> bool:
@@ -39,7 +40,7 @@ class SessionKeeper(Resource):
             while True:
                 # A response reports the previous confirmation, which is one interval old. An interval of a third of
                 # the timeout would therefore reach the limit of two thirds.
-                await asyncio.sleep(self.timeout / 8)
+                await asyncio.sleep(min(0.2, self.timeout / 8) if self._unconfirmed else self.timeout / 8)
                 await self._keep_alive()
         except GroveError as error:
             log.warning("session %d has ended: %s", self.id, error)
@@ -65,8 +66,11 @@ class SessionKeeper(Resource):
             on_send=self._note_send,
         )
         self._confirmed_at = max(self._confirmed_at, self._sent_at - response.confirmed_ms_ago / 1000)
-        if response.confirmed_ms_ago / 1000 > self.timeout / 3:
-            # The replica responds, but may be cut off from the leader.
+        # The first response after a failover can report an old confirmation. Several in a row show that the replica is
+        # cut off from the leader.
+        self._unconfirmed = self._unconfirmed + 1 if response.confirmed_ms_ago / 1000 > self.timeout / 4 else 0
+        if self._unconfirmed >= 3:
+            self._unconfirmed = 0
             self.connection.abandon(self.connection.link(), GroveError("the leader has not confirmed the session"))
 
     def _note_send(self) -> None:
