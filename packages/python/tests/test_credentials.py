@@ -100,9 +100,9 @@ def test_locks_sessions_and_watches_outlive_their_first_token(replica: Replica, 
     def current() -> str:
         return tokens.pop() if len(tokens) > 1 else tokens[0]
 
-    with connect(replica.endpoints, tls=tls(files), token=current, session_timeout=4) as client:
-        with client.session() as session, client.lock("/l") as lock, client.watch("/e") as watch:
-            assert not lock.wait_lost(expiry + 1 - time.monotonic())
-            assert session.error is None
-            client.create("/e", ephemeral=session)
-            assert watch.next(5).type == "created"
+    client = connect(replica.endpoints, tls=tls(files), token=current, session_timeout=4)
+    with client, client.session() as session, client.lock("/l") as lock, client.watch("/e") as watch:
+        assert not lock.wait_lost(expiry + 1 - time.monotonic())
+        assert session.error is None
+        client.create("/e", ephemeral=session)
+        assert watch.next(5).type == "created"

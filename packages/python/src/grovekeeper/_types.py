@@ -102,7 +102,7 @@ class Subtree:
     nodes: dict[str, Znode]
     """The readable znodes by path. A parent precedes its children."""
     unreadable: list[str]
-    """The znodes whose ACL denies READ. Their descendants are not listed."""
+    """The znodes that the client may not read. If an ACL denies READ, the descendants are not listed either."""
     cursor: bytes
     """A recursive watch from this cursor reports every change that `nodes` may lack, and may repeat some."""
 
