@@ -103,6 +103,7 @@ func (c *Cache) start(ctx context.Context) error {
 				c.emit(dropped)
 				sleep(c.ctx, recoveryInterval)
 			}
+			sleep(c.ctx, backoff(3))
 			feed, err = c.load(c.ctx)
 		}
 		if err == nil {
@@ -196,7 +197,8 @@ func (c *Cache) audit(zxid int64) (bool, error) {
 	}
 	// The listing can be ahead of the cache. Differences that the pending events explain are ignored.
 	for path, node := range listed {
-		if cached := c.nodes[path]; node.Stat.Mzxid <= zxid && (cached.Path == "" || cached.Stat.Mzxid != node.Stat.Mzxid) {
+		cached, ok := c.nodes[path]
+		if (!ok && node.Stat.Czxid <= zxid) || (node.Stat.Mzxid <= zxid && cached.Stat.Mzxid != node.Stat.Mzxid) {
 			return false, nil
 		}
 	}
@@ -224,6 +226,8 @@ func (c *Cache) apply(feed *cacheFeed, nodes map[string]Node, response *pb.Watch
 				delete(nodes, event.Path)
 				changes = append(changes, Change{Node: old, Deleted: true})
 			}
+		case !exists && event.Path != c.path && nodes[parentOf(event.Path)].Path == "":
+			// The parent is unreadable or already deleted. If a listing shows the znode anyway, the next audit loads it.
 		case event.DataAbsent:
 			return changes, newError(ErrCompacted, event.Path, "the data of an event is no longer available")
 		default:

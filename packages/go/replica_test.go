@@ -143,6 +143,17 @@ func TestCacheAppliesEveryPartOfAMulti(t *testing.T) {
 	expect(t, cache.Wait(ctx, func() bool { return false }), grove.ErrClosed)
 }
 
+func TestCacheOmitsTheDescendantsOfAnUnreadableNode(t *testing.T) {
+	ctx, client, root := setUp(t)
+	must(client.Create(ctx, root+"/hidden", nil, grove.WithACL(grove.ACL{Scheme: "world", ID: "anyone", Permissions: grove.PermCreate})))
+	cache := must(client.Cache(ctx, root))
+	must(client.Multi(ctx, grove.OpCreate(root+"/hidden/a", nil), grove.OpCreate(root+"/shown", nil)))
+	expect(t, cache.Wait(ctx, func() bool { return len(cache.Children(root)) == 1 }), nil)
+	if nodes := cache.Nodes(); len(nodes) != 2 {
+		t.Fatalf("got %v", nodes)
+	}
+}
+
 func TestCacheFollowsAccessChanges(t *testing.T) {
 	ctx, client, root := setUp(t)
 	path := must(client.Create(ctx, root+"/a", nil)).Path

@@ -1180,7 +1180,8 @@ type DeleteRequest struct {
 	// Fails with BADARGUMENTS if the subtree exceeds `max_subtree_deletions` (see GetServerInfo).
 	Subtree bool `protobuf:"varint,3,opt,name=subtree,proto3" json:"subtree,omitempty"`
 	// If set, the delete fails with BADVERSION unless the znode's `mzxid` has this value. Unlike `version`, this also
-	// detects a znode that was deleted and created again. Requires feature level 4. Grove 0.1.0 ignores this field.
+	// detects a znode that was deleted and created again. Requires READ on the znode. Fails with UNIMPLEMENTED below
+	// feature level 4, except on a replica that runs Grove 0.1.0, which ignores this field.
 	ExpectedMzxid *int64 `protobuf:"varint,4,opt,name=expected_mzxid,json=expectedMzxid,proto3,oneof" json:"expected_mzxid,omitempty"`
 	// Options for unary calls.
 	Call          *CallOptions `protobuf:"bytes,15,opt,name=call,proto3" json:"call,omitempty"`
@@ -1714,6 +1715,7 @@ type PutRequest struct {
 	Parents bool `protobuf:"varint,4,opt,name=parents,proto3" json:"parents,omitempty"`
 	// If set, the write fails with BADVERSION unless the znode exists and its `mzxid` has this value. -1 requires that the
 	// znode does not exist. Unlike a version, an `mzxid` is never reused by a znode that was deleted and created again.
+	// A value other than -1 also requires READ on the znode.
 	ExpectedMzxid *int64 `protobuf:"varint,5,opt,name=expected_mzxid,json=expectedMzxid,proto3,oneof" json:"expected_mzxid,omitempty"`
 	// Options for unary calls.
 	Call          *CallOptions `protobuf:"bytes,15,opt,name=call,proto3" json:"call,omitempty"`
@@ -1960,7 +1962,8 @@ type SubtreeNode struct {
 	Stat *Stat `protobuf:"bytes,3,opt,name=stat,proto3" json:"stat,omitempty"`
 	// True if the znode's data is null rather than empty.
 	NoData bool `protobuf:"varint,4,opt,name=no_data,json=noData,proto3" json:"no_data,omitempty"`
-	// True if the caller lacks READ on the znode. Only `path` is set, and the znode's descendants are not returned.
+	// True if the caller lacks READ on the znode. Only `path` is set. If the znode's ACL denies READ, its descendants
+	// are not returned. If only the access policy does, the descendants that the policy makes visible are returned.
 	Unreadable    bool `protobuf:"varint,5,opt,name=unreadable,proto3" json:"unreadable,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2042,7 +2045,9 @@ type GetSubtreeResponse struct {
 	NextPageToken []byte `protobuf:"bytes,2,opt,name=next_page_token,json=nextPageToken,proto3" json:"next_page_token,omitempty"`
 	// The position of the first page, repeated on every page. A recursive Watch with this `start_cursor` reports every
 	// change that the pages may lack. It also reports changes that later pages already show: ignore an event whose zxid
-	// is not greater than the `mzxid` that you hold for its path.
+	// is not greater than the `mzxid` that the pages returned for its path, and apply every other event in order. Do not
+	// compare with the zxid of an earlier event, because the events of a multi share one zxid. Until the watch has caught
+	// up with the last page, an event can name a znode that the pages lack, or a znode whose parent they lack.
 	Cursor []byte `protobuf:"bytes,3,opt,name=cursor,proto3" json:"cursor,omitempty"`
 	// The zxid of the state from which this page was read; set only in unary responses.
 	Zxid          int64 `protobuf:"varint,15,opt,name=zxid,proto3" json:"zxid,omitempty"`

@@ -95,7 +95,7 @@ type CoordinationServiceClient interface {
 	// UNIMPLEMENTED below feature level 4.
 	Put(ctx context.Context, in *PutRequest, opts ...grpc.CallOption) (*PutResponse, error)
 	// GetSubtree returns a znode and its descendants with their data, in pages, and a cursor from which a Watch continues
-	// without a gap. Requires READ. Errors: BADARGUMENTS, NOAUTH (the root of the subtree is not readable).
+	// without a gap. Requires READ. Errors: BADARGUMENTS, NOAUTH (as for GetChildren on the root of the subtree).
 	GetSubtree(ctx context.Context, in *GetSubtreeRequest, opts ...grpc.CallOption) (*GetSubtreeResponse, error)
 	// GetChildren returns the unsorted names of a znode's children, optionally paginated. Requires
 	// READ. Errors: NONODE, NOAUTH, LISTTOOLONG.
@@ -441,7 +441,7 @@ type CoordinationServiceServer interface {
 	// UNIMPLEMENTED below feature level 4.
 	Put(context.Context, *PutRequest) (*PutResponse, error)
 	// GetSubtree returns a znode and its descendants with their data, in pages, and a cursor from which a Watch continues
-	// without a gap. Requires READ. Errors: BADARGUMENTS, NOAUTH (the root of the subtree is not readable).
+	// without a gap. Requires READ. Errors: BADARGUMENTS, NOAUTH (as for GetChildren on the root of the subtree).
 	GetSubtree(context.Context, *GetSubtreeRequest) (*GetSubtreeResponse, error)
 	// GetChildren returns the unsorted names of a znode's children, optionally paginated. Requires
 	// READ. Errors: NONODE, NOAUTH, LISTTOOLONG.
