@@ -22,7 +22,7 @@ type Change struct {
 }
 
 // Cache is a local copy of the readable znodes of a subtree. It reloads itself if its watch falls too far behind, or if
-// permissions change. While the root is not readable, the cache is empty and Err returns the reason.
+// permissions change. While it may not list the root, the cache is empty and Err returns the reason.
 //
 // The returned data is shared and must not be modified. The fields of a Stat that describe children or the ACL are not
 // kept up to date.

@@ -241,11 +241,10 @@ func TestRegistrationReturnsWithItsLatestData(t *testing.T) {
 	registration := must(client.Register(ctx, root, []byte("old")))
 	expect(t, registration.Update(ctx, []byte("new")), nil)
 	first := registration.Node()
-	must(client.Multi(ctx, grove.OpDelete(first), grove.OpCreate(root+"/static/nested", nil, grove.Parents())))
+	must(client.Create(ctx, root+"/static/nested", nil, grove.Parents()))
 	expect(t, client.SetQuota(ctx, root, grove.Quota{CountHard: 3}), nil)
-	eventually(t, func() bool {
-		return errors.Is(registration.Err(), grove.ErrQuotaExceeded) || registration.Node() != first
-	})
+	expect(t, client.Delete(ctx, first), nil)
+	eventually(t, func() bool { return errors.Is(registration.Err(), grove.ErrQuotaExceeded) })
 	expect(t, client.RemoveQuota(ctx, root), nil)
 	expect(t, discovery.Wait(ctx, func() bool {
 		instances := discovery.Instances()
