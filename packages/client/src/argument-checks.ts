@@ -9,7 +9,7 @@ export interface OptionType {
 export type OptionTypes = Readonly<Record<string, OptionType | undefined>>;
 
 /** Converts an option value to a number. Numeric strings, such as those from environment variables, are accepted. */
-function numberOf(value: unknown): number {
+export function numberOf(value: unknown): number {
   if (typeof value === 'number') return value;
   return typeof value === 'string' && value.trim() !== '' ? Number(value) : NaN;
 }
@@ -58,6 +58,14 @@ export function checkOptions(options: unknown, types: OptionTypes): void {
       const intended = Object.keys(types).find((name) => !(name in options) && isMisspelling(key, name));
       if (intended !== undefined) throw new TypeError(`unknown option ${key}; did you mean ${intended}?`);
     } else if (!type.accepts(value)) throw new TypeError(`${key} must be ${type.expected}`);
+  }
+}
+
+/** Like `checkOptions`, but rejects every unknown key. Used where an ignored key could silently drop a condition. */
+export function checkKnownOptions(options: object, types: OptionTypes): void {
+  checkOptions(options, types);
+  for (const [key, value] of Object.entries(options)) {
+    if (value !== undefined && !Object.hasOwn(types, key)) throw new TypeError(`unknown option ${key}; use ${Object.keys(types).join(', ')}`);
   }
 }
 

@@ -1,11 +1,11 @@
 import type { ChannelCredentials } from '@grpc/grpc-js';
-import type { Acl, Child, Credential, Quota, Stat, WatchEventType, WatcherType } from '@grove/wire';
+import type { Acl, Credential, Quota, WatchEventType, WatcherType } from '@grove/wire';
 import { bytesOf } from './data';
 import type { Endpoints } from './endpoints';
 import type { GroveError, SessionOptions, WatchListener } from './session';
 import type { TlsOptions } from './tls';
 
-/** Option and result types of the client's methods. */
+/** Option types of the client's methods. */
 
 /** Options for {@link connect}. */
 export interface ConnectOptions extends Partial<Omit<SessionOptions, 'endpoints'>> {
@@ -63,8 +63,26 @@ export function credentialBytes(credential: string | Uint8Array): Uint8Array {
   return bytesOf(credential, 'the credential');
 }
 
+/** Makes a call abortable. */
+export interface AbortOptions {
+  /**
+   * Aborts the call, which rejects immediately with the signal's reason, has no effect and leaves no watch. The exception is a write that
+   * was already sent: it may still take effect, so the call rejects with OUTCOMEUNKNOWN, and the reason is the error's `cause`. The signal
+   * has no effect after the call has resolved.
+   */
+  readonly signal?: AbortSignal;
+}
+
+/** Options for {@link GroveClient.close}. */
+export interface CloseOptions {
+  /** How long to wait for the cluster, in milliseconds. Default: 5,000. */
+  readonly timeoutMs?: number;
+  /** Stops waiting for the cluster, as the timeout does. */
+  readonly signal?: AbortSignal;
+}
+
 /** Consistency options for reads. */
-export interface FreshnessOptions {
+export interface FreshnessOptions extends AbortOptions {
   /** `local` reads the connected replica's state; `linearizable` reflects every write acknowledged before the call. Default: `local`. */
   readonly consistency?: 'local' | 'linearizable';
   /** Read from a state at least as new as this zxid. Default: 0. */
@@ -87,18 +105,32 @@ export interface ChildrenOptions extends ReadOptions {
   readonly withStat?: boolean;
 }
 
-/** One page of a znode's children. */
-export interface ChildrenPage {
-  /** The children in this page. */
-  readonly children: readonly Child[];
-  /** The Stat of the parent. */
-  readonly stat: Stat;
-  /** The zxid of the state that this page was read from. */
-  readonly zxid: number;
+/** Options for {@link GroveClient.getSubtree} and {@link GroveClient.getSubtreePages}. */
+export interface SubtreeOptions extends FreshnessOptions {
+  /** The maximum number of znodes per page. Default: 0, which selects the server's default. */
+  readonly pageSize?: number;
+  /** The number of levels to return below the root. Default: 0, which returns all levels. */
+  readonly maxDepth?: number;
+  /** Include each znode's data. Default: true. */
+  readonly withData?: boolean;
+}
+
+/** Options for {@link GroveClient.update}. */
+export interface UpdateOptions extends AbortOptions {
+  /** The ACL of the znode if it is created. An existing znode keeps its ACL. Default: `world:anyone`, all permissions. */
+  readonly acl?: readonly Acl[];
+  /** Also create missing parents, as empty persistent znodes with the same ACL. Default: false. */
+  readonly parents?: boolean;
+}
+
+/** Options for {@link GroveClient.put}. */
+export interface ClientPutOptions extends UpdateOptions {
+  /** Fail with BADVERSION unless the znode's `stat.mzxid` has this value. −1 requires that the znode does not exist. Default: no check. */
+  readonly expectedMzxid?: number;
 }
 
 /** Options for {@link GroveClient.create}. At most one of `ephemeral`, `container` and `ttlMs` may be set. */
-export interface CreateOptions {
+export interface CreateOptions extends AbortOptions {
   /** Delete the znode when this session ends. Default: false. */
   readonly ephemeral?: boolean;
   /** Append a ten-digit sequence number to the name. The number comes from the parent's counter of created children. Default: false. */
@@ -114,7 +146,7 @@ export interface CreateOptions {
 }
 
 /** Makes a write conditional on the znode's version. */
-export interface VersionOption {
+export interface VersionOption extends AbortOptions {
   /** The expected version. The operation fails with BADVERSION if the znode has a different version. Default: −1 (any version). */
   readonly version?: number;
 }
@@ -126,19 +158,29 @@ export interface DeleteOptions extends VersionOption {
    * false.
    */
   readonly subtree?: boolean;
+  /**
+   * Fail with BADVERSION unless the znode's `stat.mzxid` has this value. Unlike `version`, this also detects a znode that was deleted and
+   * created again. Default: no check.
+   */
+  readonly expectedMzxid?: number;
 }
 
 /** The limits of a quota. If a limit is omitted, that resource is unlimited. */
 export type QuotaLimits = Partial<Quota>;
 
 /** A handle to a persistent watch. */
-export interface WatchHandle {
-  /** Removes this listener. Also removes the watch on the server if no other listener uses that watch. */
-  remove(): Promise<void>;
+export interface WatchHandle extends AsyncDisposable {
+  /**
+   * Removes this listener immediately. Also removes the watch on the server if no other listener uses that watch. `signal` only stops the
+   * wait for the server.
+   */
+  remove(options?: AbortOptions): Promise<void>;
+  /** Like `remove`, for `await using`, but does not wait for the server. */
+  [Symbol.asyncDispose](): Promise<void>;
 }
 
 /** Options for {@link GroveClient.addWatch}. */
-export interface AddWatchOptions {
+export interface AddWatchOptions extends AbortOptions {
   /** Also watch all descendants. A recursive watch does not report `childrenChanged`. Default: false. */
   readonly recursive?: boolean;
   /** The event types to report. Default: all types that the watch supports. */
@@ -157,7 +199,7 @@ export interface AddWatchOptions {
 }
 
 /** Options for {@link GroveClient.removeWatches}. */
-export interface RemoveWatchesOptions {
+export interface RemoveWatchesOptions extends AbortOptions {
   /** The type of watches to remove. Default: `any`. */
   readonly type?: WatcherType;
   /**

@@ -1,148 +1,46 @@
-import { ErrorCode, isWrite, encodeOperationInto } from '@grove/wire';
-import type { Acl, Child, DeleteOperation, GetChildrenOperation, Identity, MultiPartResult, MultiReadPartResult } from '@grove/wire';
-import type { Operation, OperationType } from '@grove/wire';
-import type { QuotaUse, ReadPart, ResultOf, Stat, WatcherType } from '@grove/wire';
+import { ErrorCode, isWrite } from '@grove/wire';
+import type { Acl, Identity, MultiPartResult, MultiReadPartResult, OperationType, QuotaUse, ReadPart, Stat, WatcherType } from '@grove/wire';
+import { onAbort } from './abort-listeners';
 import { checkFunction, checkOptions } from './argument-checks';
-import { credentialBytes } from './client-options';
-import type {
-  AddWatchOptions,
-  Auth,
-  AuthOptions,
-  TokenSource,
-  ChildrenOptions,
-  ChildrenPage,
-  ConnectOptions,
-  CreateOptions,
-  DeleteOptions,
-  FreshnessOptions,
-  QuotaLimits,
-  ReadOptions,
-  RemoveWatchesOptions,
-  VersionOption,
-  WatchHandle,
-} from './client-options';
-import { checkEndpoints, waitAfter } from './cluster-check';
-import { dataOf, partsOf } from './data';
+import type { AbortOptions, AddWatchOptions, Auth, ChildrenOptions, CloseOptions, CreateOptions, DeleteOptions } from './client-options';
+import type { FreshnessOptions, ClientPutOptions, QuotaLimits, ReadOptions, RemoveWatchesOptions, SubtreeOptions } from './client-options';
+import type { UpdateOptions, VersionOption, WatchHandle } from './client-options';
+import { dataOf } from './data';
 import type { DataInput, MultiPartInput } from './data';
-import { parseEndpoints } from './endpoints';
-import { GrpcTransport } from './grpc-transport';
-import { TIMER_MS_MAX, nodeClock, nodeRandom } from './node-clock';
-import { addWatchTypes, checkPart, checkReadOptions, checkReadParts, checkVersionedOptions } from './option-types';
-import { connectTypes, createTypes, quotaTypes, removeWatchesTypes } from './option-types';
-import { GroveError, SessionCore, defaultSessionOptions } from './session';
-import type {
-  ResponseHandler,
-  PersistentListener,
-  RequestCallback,
-  SessionPorts,
-  SessionState,
-  StateListener,
-  WatchListener,
-} from './session';
-import { PromisedRequest } from './promised-request';
-import type { ResultMapper } from './promised-request';
-import { channelCredentials } from './tls';
-import { renewToken } from './token-renewal';
+import type { GrpcTransport } from './grpc-transport';
+import { TIMER_MS_MAX } from './node-clock';
+import { createOperation, deleteOperation, multiOperation, putOperation, quotaOperation, versionOf } from './operations';
+import type { OperationOf } from './operations';
+import { checkReadParts, removeWatchesTypes } from './option-types';
+import { childrenPages, subtreePages, wholeSubtree } from './paged-reads';
+import { addPersistentWatch } from './persistent-watch';
+import { RequestSender, noOptions, signalOf } from './request-sender';
+import { changed, created, deleted, done, found, listed, outcomesOf, read, stored } from './result-mappers';
+import type { ChildrenPage, DataResult, ListedChild, PartOutcome, PutResult, Subtree, UpdateResult } from './results';
+import { GroveError } from './session';
+import type { RequestCallback, SessionCore, SessionState, StateListener, WatchListener } from './session';
+import { SessionAuth } from './session-auth';
+import { update } from './update';
+import type { Updater } from './update';
 import { watchStream } from './watch-stream';
 import type { WatchStream, WatchStreamOptions } from './watch-stream';
 
-const PAGE_SIZE = 1_000;
-const NO_LIMITS = { countHard: -1, countSoft: -1, bytesHard: -1, bytesSoft: -1 } as const;
-const NO_DATA = new Uint8Array(0);
-
-function versionOf(options: VersionOption): number | null {
-  checkVersionedOptions(options);
-  return options.version === undefined || options.version === -1 ? null : options.version;
-}
-
-function createOperation(path: string, data: DataInput | null, options: CreateOptions): Extract<Operation, { readonly type: 'create' }> {
-  // Accept 0 in place of the options object. In ZooKeeper, 0 is the flag for a persistent znode, and Grove creates a persistent znode by
-  // default.
-  if ((options as unknown) !== 0) checkOptions(options, createTypes);
-  const { ephemeral = false, container = false, ttlMs } = options;
-  if (Number(ephemeral) + Number(container) + Number(ttlMs !== undefined) > 1) {
-    throw new GroveError(ErrorCode.BADARGUMENTS, path, 'ephemeral, container and ttlMs are mutually exclusive; set at most one');
-  }
-  return {
-    type: 'create',
-    path,
-    ...dataOf(path, data),
-    kind: ephemeral ? 'ephemeral' : container ? 'container' : ttlMs !== undefined ? 'ttl' : 'persistent',
-    sequential: options.sequential ?? false,
-    ...(ttlMs !== undefined && { ttlMs }),
-    ...(options.acl !== undefined && { acl: options.acl }),
-    ...(options.parents === true && { parents: true }),
-  };
-}
-
-function quotaOperation(path: string, limits: QuotaLimits): OperationOf<'setQuota'> {
-  checkOptions(limits, quotaTypes);
-  return { type: 'setQuota', path, quota: { ...NO_LIMITS, ...limits } };
-}
-
-function multiOperation(parts: readonly MultiPartInput[]): OperationOf<'multi'> {
-  for (const part of parts) checkPart(part);
-  return { type: 'multi', parts: partsOf(parts) };
-}
-
-/** Shared placeholder for operations without read options. */
-const noOptions: ReadOptions = {};
-
-// Result mappers for the most frequent operations, shared to avoid an allocation per call.
-const fullResult: ResultMapper<'getChildren', { readonly result: ResultOf<'getChildren'>; readonly zxid: number }> = {
-  of: (result, zxid) => ({ result, zxid }),
-};
-const created: ResultMapper<'create', { readonly path: string; readonly stat: Stat; readonly zxid: number }> = {
-  of: ({ path, stat }, zxid) => ({ path, stat, zxid }),
-};
-const deleted: ResultMapper<'delete', { readonly deleted: number; readonly zxid: number }> = {
-  of: (result, zxid) => ({ deleted: result.deleted ?? 1, zxid }),
-};
-const changed: ResultMapper<'setData' | 'setAcl', { readonly stat: Stat; readonly zxid: number }> = {
-  of: ({ stat }, zxid) => ({ stat, zxid }),
-};
-const found: ResultMapper<'exists', Stat | null> = {
-  of: ({ stat }) => stat,
-  unless: { code: ErrorCode.NONODE, value: null },
-};
-const read: ResultMapper<'getData', { readonly data: Uint8Array; readonly stat: Stat; readonly zxid: number; readonly noData?: true }> = {
-  of: ({ data, stat, noData }, zxid) => (noData === true ? { data, stat, zxid, noData } : { data, stat, zxid }),
-};
-const listed: ResultMapper<'getChildren', { readonly children: readonly string[]; readonly stat: Stat; readonly zxid: number }> = {
-  of: ({ children, stat }, zxid) => ({ children, stat, zxid }),
-};
-const done: ResultMapper<OperationType, { readonly zxid: number }> = { of: (_result, zxid) => ({ zxid }) };
-
-type OperationOf<Type extends OperationType> = Extract<Operation, { readonly type: Type }>;
-
-/**
- * Holds `resolve` and `reject` of the most recently created promise, so that all promises can share one executor function. Allocating an
- * executor closure per promise would cost as much as all the other work for a request.
- */
-const settlers = { resolve: (_value: unknown): void => undefined, reject: (_error: Error): void => undefined };
-const captureSettlers = (resolve: (value: never) => void, reject: (error: Error) => void): void => {
-  settlers.resolve = resolve as (value: unknown) => void;
-  settlers.reject = reject;
-};
+const CLOSE_TIMEOUT_MS = 5_000;
 
 /**
  * A client with one session, created by {@link connect}.
  *
  * Operations can be pipelined: they take effect in call order, and each write is applied exactly once, even across reconnects. They reject
  * with a {@link GroveError}, or with a TypeError for an argument of the wrong type. Besides the errors listed for each method, any
- * operation can fail with BADARGUMENTS, THROTTLEDOP, SESSIONEXPIRED or CONNECTIONLOSS, and a write with OUTCOMEUNKNOWN.
+ * operation can fail with BADARGUMENTS, THROTTLEDOP, SESSIONEXPIRED or CONNECTIONLOSS, and a write with OUTCOMEUNKNOWN. Every operation
+ * accepts a `signal`; see {@link AbortOptions}.
  */
-export class GroveClient {
+export class GroveClient implements AsyncDisposable {
   private readonly closeRequest = new AbortController();
   /** A signal that is aborted as soon as `close` is called, before the cluster deletes the session's ephemeral znodes. */
   readonly closing: AbortSignal = this.closeRequest.signal;
-  /**
-   * The credentials that the server has accepted. They are kept for watch streams, which have no session and must authenticate separately.
-   */
-  private readonly acceptedAuth: Auth[] = [];
-  private stopRenewal: (() => void) | null = null;
-  /** The number of addWatch requests in flight, by mode and path. */
-  private readonly pendingAddWatches = new Map<string, number>();
+  private readonly sender: RequestSender;
+  private readonly auth: SessionAuth;
 
   /**
    * Applications do not call this constructor; they use {@link connect}.
@@ -151,8 +49,11 @@ export class GroveClient {
   constructor(
     private readonly core: SessionCore,
     private readonly streamOptions: Pick<WatchStreamOptions, 'endpoints' | 'credentials'>,
-    private readonly transport: Pick<GrpcTransport, 'token'> = { token: null },
-  ) {}
+    transport: Pick<GrpcTransport, 'token'> = { token: null },
+  ) {
+    this.sender = new RequestSender(core);
+    this.auth = new SessionAuth(core, this.sender, transport);
+  }
 
   /** The current session state, recomputed from the clock on every read. Check it before acting as a lock holder. */
   get state(): SessionState {
@@ -226,21 +127,15 @@ export class GroveClient {
     data: DataInput | null,
     options: CreateOptions = {},
   ): Promise<{ readonly path: string; readonly stat: Stat; readonly zxid: number }> {
-    return this.call(() => createOperation(path, data, options), path, noOptions, created);
+    return this.sender.call(() => createOperation(path, data, options), path, signalOf(options), created);
   }
 
   /**
    * Deletes a znode or, with `subtree`, a znode and its descendants. Returns the number of znodes deleted and the zxid.
-   * @throws {@link GroveError} NONODE, NOTEMPTY, BADVERSION or NOAUTH.
+   * @throws {@link GroveError} NONODE, NOTEMPTY, BADVERSION, NOAUTH, or UNIMPLEMENTED for `expectedMzxid` below feature level 4.
    */
   delete(path: string, options: DeleteOptions = {}): Promise<{ readonly deleted: number; readonly zxid: number }> {
-    const operation = (): DeleteOperation => ({
-      type: 'delete',
-      path,
-      version: versionOf(options),
-      ...(options.subtree === true && { subtree: true }),
-    });
-    return this.call(operation, path, noOptions, deleted);
+    return this.sender.call(() => deleteOperation(path, options), path, signalOf(options), deleted);
   }
 
   /**
@@ -248,7 +143,26 @@ export class GroveClient {
    * @throws {@link GroveError} NONODE, BADVERSION, NOAUTH, QUOTAEXCEEDED or DATATOOLARGE.
    */
   setData(path: string, data: DataInput | null, options: VersionOption = {}): Promise<{ readonly stat: Stat; readonly zxid: number }> {
-    return this.call(() => ({ type: 'setData', path, ...dataOf(path, data), version: versionOf(options) }), path, noOptions, changed);
+    return this.sender.call(() => ({ type: 'setData', path, ...dataOf(path, data), version: versionOf(options) }), path, signalOf(options), changed);
+  }
+
+  /**
+   * Replaces the znode's data, or creates a persistent znode if there is none, in one write.
+   * @throws {@link GroveError} NONODE (missing parent), BADVERSION, NOAUTH, INVALIDACL, NOCHILDRENFOREPHEMERALS, QUOTAEXCEEDED,
+   * DATATOOLARGE, or UNIMPLEMENTED below feature level 4.
+   */
+  put(path: string, data: DataInput, options: ClientPutOptions = {}): Promise<PutResult> {
+    return this.sender.call(() => putOperation(path, data, options), path, signalOf(options), stored);
+  }
+
+  /**
+   * Atomically replaces the znode's data with the result of `change`, and returns what was written. If the znode does not exist, `change`
+   * receives null and the znode is created. After a concurrent write, `change` is called again following a random backoff, so it must have
+   * no side effects. If `change` throws, nothing is written and the call rejects with that error.
+   * @throws {@link GroveError} The errors of `getData` and `put`, except BADVERSION.
+   */
+  update(path: string, change: Updater, options: UpdateOptions = {}): Promise<UpdateResult> {
+    return update(this, this.sender, path, change, options);
   }
 
   /**
@@ -256,18 +170,15 @@ export class GroveClient {
    * @throws {@link GroveError} NOAUTH.
    */
   exists(path: string, options: ReadOptions = {}): Promise<Stat | null> {
-    return this.call({ type: 'exists', path, watch: typeof options.watch === 'function' }, path, options, found);
+    return this.sender.call({ type: 'exists', path, watch: typeof options.watch === 'function' }, path, options, found);
   }
 
   /**
    * Returns the znode's data and Stat. If its data is null, `data` is empty and `noData` is true.
    * @throws {@link GroveError} NONODE or NOAUTH.
    */
-  getData(
-    path: string,
-    options: ReadOptions = noOptions,
-  ): Promise<{ readonly data: Uint8Array; readonly stat: Stat; readonly zxid: number; readonly noData?: true }> {
-    return this.call({ type: 'getData', path, watch: typeof options.watch === 'function' }, path, options, read);
+  getData(path: string, options: ReadOptions = noOptions): Promise<DataResult> {
+    return this.sender.call({ type: 'getData', path, watch: typeof options.watch === 'function' }, path, options, read);
   }
 
   /**
@@ -278,7 +189,7 @@ export class GroveClient {
     path: string,
     options: ReadOptions = noOptions,
   ): Promise<{ readonly children: readonly string[]; readonly stat: Stat; readonly zxid: number }> {
-    return this.call({ type: 'getChildren', path, watch: typeof options.watch === 'function' }, path, options, listed);
+    return this.sender.call({ type: 'getChildren', path, watch: typeof options.watch === 'function' }, path, options, listed);
   }
 
   /**
@@ -286,39 +197,27 @@ export class GroveClient {
    * moves to another replica. Children created during the iteration may be missing. A watch is set with the first page.
    * @throws {@link GroveError} NONODE or NOAUTH.
    */
-  async *getChildrenPages(path: string, options: ChildrenOptions = {}): AsyncGenerator<ChildrenPage, void, undefined> {
-    checkReadOptions(options);
-    const { watch, withData = false, ...freshness } = options;
-    let pageToken: Uint8Array | undefined;
-    do {
-      const isFirst: boolean = pageToken === undefined;
-      const { result, zxid }: { readonly result: ResultOf<'getChildren'>; readonly zxid: number } = await this.call(
-        (): GetChildrenOperation => ({
-          type: 'getChildren',
-          path,
-          watch: isFirst && typeof watch === 'function',
-          pageSize: options.pageSize ?? PAGE_SIZE,
-          ...(pageToken !== undefined && { pageToken }),
-          // When data is requested, also request the Stat. A null Stat is the only way to distinguish an unreadable child from a child with
-          // empty data.
-          ...(withData && { withData }),
-          ...((withData || options.withStat === true) && { withStat: true }),
-        }),
-        path,
-        isFirst && watch !== undefined ? { ...freshness, watch } : freshness,
-        fullResult,
-        'generator',
-      );
-      // Copy the page token, because it is still needed after the response frame has been discarded.
-      pageToken = result.nextPageToken === undefined ? undefined : new Uint8Array(result.nextPageToken);
-      const children = result.entries ?? result.children.map((name): Child => ({ name, stat: null, data: NO_DATA }));
-      yield { children, stat: result.stat, zxid };
-    } while (pageToken !== undefined);
+  getChildrenPages(path: string, options: ChildrenOptions = {}): AsyncGenerator<ChildrenPage, void, undefined> {
+    return childrenPages(this.sender, path, options);
   }
 
   /** Iterates over a znode's children individually, with the guarantees and errors of {@link GroveClient.getChildrenPages}. */
-  async *children(path: string, options: ChildrenOptions = {}): AsyncGenerator<Child, void, undefined> {
+  async *children(path: string, options: ChildrenOptions = {}): AsyncGenerator<ListedChild, void, undefined> {
     for await (const page of this.getChildrenPages(path, options)) yield* page.children;
+  }
+
+  /**
+   * Returns a znode and its descendants with their data, and a cursor from which {@link GroveClient.watchStream} continues without a gap. A
+   * large subtree is read in pages, so the result is not a snapshot: a znode that exists throughout is returned exactly once.
+   * @throws {@link GroveError} NOAUTH if the root is unreadable, or UNIMPLEMENTED if the replica runs Grove 0.1.0.
+   */
+  getSubtree(path: string, options: SubtreeOptions = {}): Promise<Subtree> {
+    return wholeSubtree(this.getSubtreePages(path, options));
+  }
+
+  /** Like {@link GroveClient.getSubtree}, but yields one page at a time. A page may be empty. Every page has the same cursor. */
+  getSubtreePages(path: string, options: SubtreeOptions = {}): AsyncGenerator<Subtree, void, undefined> {
+    return subtreePages(this.sender, path, options);
   }
 
   /**
@@ -326,7 +225,7 @@ export class GroveClient {
    * @throws {@link GroveError} NONODE or NOAUTH.
    */
   getAllChildrenNumber(path: string, options: FreshnessOptions = {}): Promise<{ readonly count: number; readonly zxid: number }> {
-    return this.call({ type: 'getAllChildrenNumber', path }, path, options, {
+    return this.sender.call({ type: 'getAllChildrenNumber', path }, path, options, {
       of: ({ count }, zxid) => ({ count, zxid }),
     });
   }
@@ -336,7 +235,7 @@ export class GroveClient {
    * @throws {@link GroveError} LISTTOOLONG.
    */
   getEphemerals(prefix = '', options: FreshnessOptions = {}): Promise<{ readonly paths: readonly string[]; readonly zxid: number }> {
-    return this.call({ type: 'getEphemerals', prefix }, prefix, options, { of: ({ paths }, zxid) => ({ paths, zxid }) });
+    return this.sender.call({ type: 'getEphemerals', prefix }, prefix, options, { of: ({ paths }, zxid) => ({ paths, zxid }) });
   }
 
   /**
@@ -344,7 +243,7 @@ export class GroveClient {
    * @throws {@link GroveError} NONODE, NOAUTH, INVALIDACL or BADVERSION.
    */
   setAcl(path: string, acl: readonly Acl[], options: VersionOption = {}): Promise<{ readonly stat: Stat; readonly zxid: number }> {
-    return this.call(() => ({ type: 'setAcl', path, acl, aversion: versionOf(options) }), path, noOptions, changed);
+    return this.sender.call(() => ({ type: 'setAcl', path, acl, aversion: versionOf(options) }), path, signalOf(options), changed);
   }
 
   /**
@@ -355,7 +254,7 @@ export class GroveClient {
     path: string,
     options: FreshnessOptions = {},
   ): Promise<{ readonly acl: readonly Acl[]; readonly stat: Stat; readonly zxid: number }> {
-    return this.call({ type: 'getAcl', path }, path, options, { of: ({ acl, stat }, zxid) => ({ acl, stat, zxid }) });
+    return this.sender.call({ type: 'getAcl', path }, path, options, { of: ({ acl, stat }, zxid) => ({ acl, stat, zxid }) });
   }
 
   /**
@@ -363,85 +262,29 @@ export class GroveClient {
    * token replaces the previous token and is valid until it expires; pass a function to have it renewed automatically.
    * @throws {@link GroveError} AUTHFAILED if the credential is rejected; the server then closes the connection.
    */
-  addAuth(scheme: string, credential: Auth['credential']): Promise<void> {
-    if (typeof credential !== 'function') return this.sendAuth({ scheme, credential }, () => this.rememberAuth({ scheme, credential }));
-    if (scheme === 'bearer') return this.startTokenRenewal({ scheme, credential });
-    return Promise.reject(new GroveError(ErrorCode.BADARGUMENTS, '', 'a credential function is supported only for the bearer scheme'));
-  }
-
-  private sendAuth({ scheme, credential }: AuthOptions, onAuthenticated: () => void = () => undefined): Promise<void> {
-    return this.call(() => ({ type: 'addAuth', credential: { scheme, credential: credentialBytes(credential) } }), '', noOptions, {
-      of: onAuthenticated,
-    });
-  }
-
-  private async startTokenRenewal(source: TokenSource): Promise<void> {
-    const { scheme } = source;
-    const first = await this.whileOpen(source.credential());
-    await this.sendAuth({ scheme, credential: first }, () => {
-      this.rememberAuth(source);
-      this.stopRenewal = renewToken(source, first, (credential) => {
-        this.transport.token = credential;
-        return this.replaceToken(credential).finally(() => (this.transport.token = null));
-      });
-      this.onState((state) => {
-        if (state === 'CLOSED' || state === 'EXPIRED' || state === 'AUTH_FAILED') this.stopRenewal?.();
-      });
-    });
-  }
-
-  /** Returns the result of `work`, or rejects if the session ends before `work` settles. */
-  private whileOpen<T>(work: T | Promise<T>): Promise<T> {
-    let stop = (): void => undefined;
-    return new Promise<T>((resolve, reject) => {
-      const check = (): void => {
-        const { ending } = this.core;
-        if (ending !== null) reject(new GroveError(ending.code, '', ending.message));
-      };
-      stop = this.core.onState(check);
-      check();
-      Promise.resolve(work).then(resolve, reject);
-    }).finally(stop);
-  }
-
-  /**
-   * Replaces the session's bearer token. Notifies the access-change listeners if the new token carries different identities, such as other
-   * groups.
-   */
-  private async replaceToken(credential: string): Promise<void> {
-    const renewal = { scheme: 'bearer', credential };
-    if (this.core.accessListeners.size === 0) return this.sendAuth(renewal);
-    const identities = (): Promise<string> => this.whoAmI().then(JSON.stringify, String);
-    const [before, , after] = await Promise.all([identities(), this.sendAuth(renewal), identities()]);
-    if (before !== after) this.core.reportAccessChange();
-  }
-
-  private rememberAuth(auth: Auth): void {
-    const replaced = auth.scheme === 'bearer' ? this.acceptedAuth.findIndex(({ scheme }) => scheme === 'bearer') : -1;
-    if (replaced >= 0) this.stopRenewal?.();
-    this.acceptedAuth[replaced < 0 ? this.acceptedAuth.length : replaced] = auth;
-    this.core.reportAccessChange();
+  addAuth(scheme: string, credential: Auth['credential'], options: AbortOptions = noOptions): Promise<void> {
+    return this.auth.add(scheme, credential, options);
   }
 
   /** Returns the identities used to authorize this session. */
   whoAmI(options: FreshnessOptions = {}): Promise<readonly Identity[]> {
-    return this.call({ type: 'whoAmI' }, '', options, { of: ({ identities }) => identities });
+    return this.sender.call({ type: 'whoAmI' }, '', options, { of: ({ identities }) => identities });
   }
 
   /**
    * Sets the quota of a subtree, replacing any previous limits. The subtree's root counts toward the quota.
    * @throws {@link GroveError} NONODE, NOAUTH, or BADARGUMENTS if an ancestor or descendant has a quota.
    */
-  setQuota(path: string, limits: QuotaLimits): Promise<{ readonly zxid: number }> {
-    return this.call(() => quotaOperation(path, limits), path, noOptions, done);
+  setQuota(path: string, limits: QuotaLimits, options: AbortOptions = noOptions): Promise<{ readonly zxid: number }> {
+    return this.sender.call(() => quotaOperation(path, limits), path, signalOf(options), done);
   }
 
   /**
    * Removes the quota of a subtree.
    * @throws {@link GroveError} NONODE or NOAUTH.
    */
-  removeQuota(path: string): Promise<{ readonly zxid: number }> {
-    return this.call({ type: 'removeQuota', path }, path, noOptions, done);
+  removeQuota(path: string, options: AbortOptions = noOptions): Promise<{ readonly zxid: number }> {
+    return this.sender.call({ type: 'removeQuota', path }, path, signalOf(options), done);
   }
 
   /**
@@ -450,75 +293,48 @@ export class GroveClient {
    * @throws {@link GroveError} NOAUTH.
    */
   listQuotas(path = '/', options: FreshnessOptions = {}): Promise<readonly QuotaUse[]> {
-    return this.call({ type: 'listQuotas', path }, path, options, { of: ({ quotas }) => quotas });
+    return this.sender.call({ type: 'listQuotas', path }, path, options, { of: ({ quotas }) => quotas });
   }
 
   /**
    * Executes several operations atomically and returns one result per operation.
    * @throws {@link MultiError} if any of the operations fails. Nothing is applied in that case.
    */
-  multi(parts: readonly MultiPartInput[]): Promise<{ readonly results: readonly MultiPartResult[]; readonly zxid: number }> {
-    return this.call(() => multiOperation(parts), '', noOptions, { of: ({ results }, zxid) => ({ results, zxid }) });
+  multi(
+    parts: readonly MultiPartInput[],
+    options: AbortOptions = noOptions,
+  ): Promise<{ readonly results: readonly PartOutcome<MultiPartResult>[]; readonly zxid: number }> {
+    let sent: readonly { readonly path: string }[] = [];
+    const operation = (): OperationOf<'multi'> => {
+      const multi = multiOperation(parts);
+      sent = multi.parts;
+      return multi;
+    };
+    return this.sender.call(operation, '', signalOf(options), { of: ({ results }, zxid) => ({ results: outcomesOf(results, sent), zxid }) });
   }
 
   /** Executes several reads against the same state. A failed read does not reject the call; check the `code` of each result. */
   multiRead(
     parts: readonly ReadPart[],
     options: FreshnessOptions = {},
-  ): Promise<{ readonly results: readonly MultiReadPartResult[]; readonly zxid: number }> {
-    return this.call(() => ({ type: 'multiRead', parts: checkReadParts(parts) }), '', options, {
-      of: ({ results }, zxid) => ({ results, zxid }),
+  ): Promise<{ readonly results: readonly PartOutcome<MultiReadPartResult>[]; readonly zxid: number }> {
+    let sent: readonly ReadPart[] = [];
+    return this.sender.call(() => ({ type: 'multiRead', parts: (sent = checkReadParts(parts)) }), '', options, {
+      of: ({ results }, zxid) => ({ results: outcomesOf(results, sent), zxid }),
     });
   }
 
   /** Resolves once the connected replica has applied every write that was acknowledged before the call. */
-  sync(path = '/'): Promise<{ readonly zxid: number }> {
-    return this.call({ type: 'sync', path }, path, noOptions, done);
+  sync(path = '/', options: AbortOptions = noOptions): Promise<{ readonly zxid: number }> {
+    return this.sender.call({ type: 'sync', path }, path, signalOf(options), done);
   }
 
   /**
    * Adds a persistent watch. The listener receives every change once and in order, including across reconnects. If the server no longer
    * retains the events that were missed during a disconnection, the watch is removed and `onLost` is called.
    */
-  async addWatch(path: string, listener: WatchListener, options: AddWatchOptions = {}): Promise<WatchHandle> {
-    checkFunction(listener, 'the listener');
-    checkOptions(options, addWatchTypes);
-    const isRecursive = options.recursive ?? false;
-    const { types = [], withData = false, withPreviousData = false } = options;
-    const eventOptions = {
-      ...(types.length > 0 && { types }),
-      ...(withData && { withData }),
-      ...(withPreviousData && { withPreviousData }),
-    };
-    const persistent: PersistentListener = {
-      options: eventOptions,
-      onEvent: listener,
-      onLost: (code) =>
-        options.onLost?.(new GroveError(code, path, 'the watch missed events; read the current state, then add the watch again')),
-    };
-    const mode = isRecursive ? 'persistentRecursive' : 'persistent';
-    const watchKey = `${mode} ${path}`;
-    this.pendingAddWatches.set(watchKey, (this.pendingAddWatches.get(watchKey) ?? 0) + 1);
-    try {
-      const added = { of: () => this.core.watches.addPersistent(path, isRecursive, persistent) };
-      await this.call(() => ({ type: 'addWatch', path, mode, ...eventOptions }), path, noOptions, added, 'generator');
-    } finally {
-      const others = (this.pendingAddWatches.get(watchKey) ?? 1) - 1;
-      if (others > 0) this.pendingAddWatches.set(watchKey, others);
-      else this.pendingAddWatches.delete(watchKey);
-    }
-    return {
-      remove: async () => {
-        // The server keeps one watch per mode and path. Keep that watch if another listener uses it or an addWatch for it is in flight.
-        if (!this.core.watches.removePersistent(path, isRecursive, persistent) || this.pendingAddWatches.has(watchKey)) return;
-        try {
-          await this.removeWatches(path, { type: mode });
-        } catch (error) {
-          // NOWATCHER is expected if the client reconnected in the meantime and did not restore the watch.
-          if (!(error instanceof GroveError && error.code === ErrorCode.NOWATCHER)) throw error;
-        }
-      },
-    };
+  addWatch(path: string, listener: WatchListener, options: AddWatchOptions = {}): Promise<WatchHandle> {
+    return addPersistentWatch(this.core, this.sender, path, listener, options);
   }
 
   /**
@@ -534,12 +350,12 @@ export class GroveClient {
     }
     const watcherType = type !== 'any' && { watcherType: type };
     const removed = { of: () => void this.core.watches.removePath(path, type) };
-    await this.call(() => ({ type: 'removeWatches', path, ...watcherType }), path, noOptions, removed, 'generator');
+    await this.sender.call(() => ({ type: 'removeWatches', path, ...watcherType }), path, signalOf(options), removed, 'generator');
   }
 
   /** Returns whether the server has a watch of the given type (default: `any`) for this session on the path. */
-  checkWatches(path: string, type: WatcherType = 'any'): Promise<boolean> {
-    return this.call(() => ({ type: 'checkWatches', path, ...(type !== 'any' && { watcherType: type }) }), path, noOptions, {
+  checkWatches(path: string, type: WatcherType = 'any', options: AbortOptions = noOptions): Promise<boolean> {
+    return this.sender.call(() => ({ type: 'checkWatches', path, ...(type !== 'any' && { watcherType: type }) }), path, signalOf(options), {
       of: () => true,
       unless: { code: ErrorCode.NOWATCHER, value: false },
     });
@@ -547,22 +363,33 @@ export class GroveClient {
 
   /** Returns a {@link WatchStream} that uses this client's endpoints, cluster ID and credentials. The stream is independent of the session. */
   watchStream(path: string, options: Omit<WatchStreamOptions, 'endpoints' | 'credentials' | 'tls'> = {}): WatchStream {
-    return watchStream(path, { ...this.streamOptions, clusterId: this.clusterId, auth: this.acceptedAuth, ...options });
+    return watchStream(path, { ...this.streamOptions, clusterId: this.clusterId, auth: this.auth.accepted, ...options });
   }
 
   /**
-   * Closes the session, which deletes its ephemeral znodes. If no replica responds within `timeoutMs` (default: 5,000), the session is left
-   * to expire. Never rejects.
+   * Waits for the earlier operations and closes the session, which deletes its ephemeral znodes. If no replica responds in time, the session
+   * is left to expire. A number stands for `timeoutMs`. Never rejects.
    */
-  close(timeoutMs = 5_000): Promise<void> {
+  close(options: CloseOptions | number = {}): Promise<void> {
+    const isObject = typeof options === 'object';
+    const timeoutMs = isObject ? ((options as CloseOptions | null)?.timeoutMs ?? CLOSE_TIMEOUT_MS) : options;
+    const { signal } = signalOf(options);
     this.closeRequest.abort();
     return new Promise((resolve) => {
-      const timer = setTimeout(() => this.core.abandon(), Math.min(timeoutMs, TIMER_MS_MAX));
+      const abandon = (): void => this.core.abandon();
+      const timer = setTimeout(abandon, signal?.aborted === true ? 0 : Math.min(timeoutMs, TIMER_MS_MAX));
+      const stopListening = signal && onAbort(signal, abandon);
       this.core.close(() => {
         clearTimeout(timer);
+        stopListening?.();
         resolve();
       });
     });
+  }
+
+  /** Calls `close`, for `await using`. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
   }
 
   /**
@@ -572,145 +399,5 @@ export class GroveClient {
    */
   submit(type: OperationType, operation: Uint8Array, callback: RequestCallback): void {
     this.core.submit(type, isWrite(type), operation, 0, 0, callback);
-  }
-
-  /**
-   * Sends an operation. If `operation` is a function that throws, the returned promise rejects. Public methods should return that promise
-   * directly. Chaining a second promise onto it would change the order in which callers resume (see `delivery-order.ts`), and would cost as
-   * much as decoding the response.
-   */
-  private call<Type extends OperationType, Value>(
-    operation: OperationOf<Type> | (() => OperationOf<Type>),
-    path: string,
-    options: ReadOptions,
-    outcome: ResultMapper<Type, Value>,
-    deliveryMode: ResponseHandler = 'promise',
-  ): Promise<Value> {
-    const promise = new Promise<Value>(captureSettlers);
-    const resolve = settlers.resolve as (value: Value) => void;
-    const { reject } = settlers;
-    try {
-      if (typeof (path as unknown) !== 'string') throw new TypeError(`the path must be a string, not ${typeof path}`);
-      if (options !== noOptions) checkReadOptions(options);
-      const resolvedOperation = typeof operation === 'function' ? operation() : operation;
-      const { type } = resolvedOperation;
-      const { watch } = options;
-      const onResponseCode = typeof watch !== 'function' ? null : (code: number) => this.setOneShot(type, path, code, watch);
-      const request = new PromisedRequest(type, isWrite(type), options, deliveryMode, path, outcome, resolve, reject, onResponseCode);
-      encodeOperationInto(resolvedOperation, request);
-      this.core.request(request);
-    } catch (error) {
-      reject(error as Error);
-    }
-    return promise;
-  }
-
-  /**
-   * Registers the listener of a one-shot watch. This must happen synchronously while the response is handled, because the next item in the
-   * same frame may be the watch's event.
-   */
-  private setOneShot(type: OperationType, path: string, code: number, listener: WatchListener): void {
-    if (type === 'exists' && code === ErrorCode.NONODE) this.core.watches.addOneShot('exists', path, listener);
-    else if (code !== 0) return;
-    else if (type === 'getChildren') this.core.watches.addOneShot('child', path, listener);
-    else this.core.watches.addOneShot('data', path, listener);
-  }
-}
-
-/**
- * Connects to one of the replicas, opens a session and authenticates it.
- * @throws {@link GroveError} CONNECTIONLOSS if the session is not ready within `connectTimeoutMs`, or AUTHFAILED if a credential is
- * rejected.
- * @throws {@link ClusterMismatchError} if the endpoints belong to different clusters, or to another cluster than `clusterId`.
- * @throws TypeError if an option or endpoint is malformed.
- */
-export async function connect(options: ConnectOptions): Promise<GroveClient> {
-  checkOptions(options, connectTypes);
-  const skipsOtherClusters = options.skipOtherClusters ?? false;
-  if (skipsOtherClusters && typeof options.clusterId !== 'string') throw new TypeError('skipOtherClusters requires clusterId; set both');
-  const endpoints = parseEndpoints(options.endpoints);
-  const startMs = performance.now();
-  const credentials = channelCredentials(options);
-  const transport = new GrpcTransport(credentials, endpoints.length === 1);
-  const ports: SessionPorts = { clock: nodeClock, random: nodeRandom, transport };
-  const definedOptions = Object.entries(options).filter(([, value]) => value !== undefined);
-  const core = new SessionCore({ ...defaultSessionOptions, ...Object.fromEntries(definedOptions), endpoints }, ports);
-  const connectTimeoutMs = Math.min(options.connectTimeoutMs ?? 10_000, TIMER_MS_MAX);
-  const client = new GroveClient(core, { endpoints, ...(credentials !== undefined && { credentials }) }, transport);
-  const { signal } = options;
-  const abort = (): void => core.abandon();
-  signal?.throwIfAborted();
-  signal?.addEventListener('abort', abort);
-  try {
-    await startSession(core, connectTimeoutMs);
-    const elapsedMs = performance.now() - startMs;
-    // Check the other endpoints before any credential is sent. Leave at least half of the remaining time for authentication.
-    const waitMs = Math.min(waitAfter(elapsedMs), (connectTimeoutMs - elapsedMs) / 2);
-    if (!skipsOtherClusters)
-      await confirmCluster(client, core, checkEndpoints(endpoints, credentials, core.cluster, waitMs, core.endpoint));
-    await authenticate(client, options.auth ?? [], Math.max(0, connectTimeoutMs - (performance.now() - startMs)));
-    return client;
-  } finally {
-    signal?.removeEventListener('abort', abort);
-    signal?.throwIfAborted();
-  }
-}
-
-function startSession(core: SessionCore, connectTimeoutMs: number): Promise<void> {
-  return new Promise<void>((resolve, reject) => {
-    const timer = setTimeout(() => core.abandon(), connectTimeoutMs);
-    const stop = core.onState((state) => {
-      // SUSPENDED means that this process was paused while connecting. Wait for the next state.
-      if (state === 'CONNECTING' || state === 'SUSPENDED') return;
-      stop();
-      clearTimeout(timer);
-      if (state === 'CONNECTED' || state === 'CONNECTED_READ_ONLY') resolve();
-      else
-        reject(
-          core.mismatch ??
-            new GroveError(
-              ErrorCode.CONNECTIONLOSS,
-              '',
-              `could not open a session within ${connectTimeoutMs} ms (last error: ${core.lastConnectionFailure || 'no response'})`,
-            ),
-        );
-    });
-    core.start();
-  });
-}
-
-/** Waits for the check of the endpoints, and closes the session if the check fails. Rejects immediately if the session ends first. */
-async function confirmCluster(client: GroveClient, core: SessionCore, check: Promise<void>): Promise<void> {
-  let stop = (): void => undefined;
-  const ended = new Promise<never>((_, reject) => {
-    stop = core.onState(() => {
-      const { ending } = core;
-      if (ending !== null) reject(core.mismatch ?? new GroveError(ending.code, '', ending.message));
-    });
-  });
-  try {
-    await Promise.race([check, ended]);
-  } catch (error) {
-    await client.close(1_000);
-    throw error;
-  } finally {
-    stop();
-  }
-}
-
-async function authenticate(client: GroveClient, auth: readonly Auth[], timeoutMs: number): Promise<void> {
-  let timer: NodeJS.Timeout | undefined;
-  const deadline = new Promise<never>((_, reject) => {
-    const message = 'authentication timed out; check that the token function returns and that the replicas can reach the token issuer';
-    timer = setTimeout(() => reject(new GroveError(ErrorCode.CONNECTIONLOSS, '', message)), timeoutMs);
-  });
-  try {
-    await Promise.race([Promise.all(auth.map(({ scheme, credential }) => client.addAuth(scheme, credential))), deadline]);
-  } catch (error) {
-    // Authentication failed. Close the session so that it does not leak.
-    await client.close(1_000);
-    throw error;
-  } finally {
-    clearTimeout(timer);
   }
 }

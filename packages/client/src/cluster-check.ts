@@ -1,5 +1,6 @@
 import type { ChannelCredentials } from '@grpc/grpc-js';
 import { decodeServerInfo } from '@grove/wire';
+import { unlessAborted } from './abort-listeners';
 import { checkOptions } from './argument-checks';
 import { parseEndpoints } from './endpoints';
 import type { Endpoints } from './endpoints';
@@ -32,7 +33,7 @@ const checks = new Map<string, Promise<void>>();
  */
 export async function checkSameCluster(endpoints: Endpoints, options: UnaryOptions = {}): Promise<void> {
   checkOptions(options, unaryTypes);
-  await checkEndpoints(parseEndpoints(endpoints), channelCredentials(options), pinnedCluster(options.clusterId), options.timeoutMs);
+  await unlessAborted(options.signal, () => checkEndpoints(parseEndpoints(endpoints), channelCredentials(options), pinnedCluster(options.clusterId), options.timeoutMs));
 }
 
 /**

@@ -8,8 +8,15 @@ export type WithDataInput<Part> = Part extends { readonly data: Uint8Array }
   ? Omit<Part, 'data'> & { readonly data: DataInput | null }
   : Part;
 
-/** One operation in a {@link GroveClient.multi} call. Its `data` may be any {@link DataInput} or null. */
-export type MultiPartInput = WithDataInput<MultiPart>;
+type Defaulted = 'version' | 'kind' | 'sequential';
+
+type WithDefaults<Part> = Part extends unknown ? Omit<Part, Defaulted> & Partial<Pick<Part, Defaulted & keyof Part>> : never;
+
+/**
+ * One operation in a {@link GroveClient.multi} call. Its `data` may be any {@link DataInput} or null. `version` defaults to any version,
+ * `kind` to `persistent` (or `ttl` if `ttlMs` is set), and `sequential` to false.
+ */
+export type MultiPartInput = WithDefaults<WithDataInput<MultiPart>>;
 
 const NO_DATA = Buffer.alloc(0);
 
@@ -44,13 +51,6 @@ export function dataOf(path: string, data: DataInput | null): { readonly data: U
   return data === null ? { data: NO_DATA, noData: true } : { data: bytesOf(data, `the data of ${path}`) };
 }
 
-export function partsOf(parts: readonly MultiPartInput[]): readonly MultiPart[] {
-  return parts.map((part) => {
-    if (part.type === 'create') return { ...part, ...dataOf(part.path, part.data) };
-    return part.type === 'setData' ? { ...part, ...dataOf(part.path, part.data) } : part;
-  });
-}
-
 /** Replaces `data` with a copy if it is a small view of a large message, so that the message can be garbage collected. */
 function detach(holder: { data: Uint8Array }): void {
   const { data } = holder;
@@ -61,6 +61,7 @@ function detach(holder: { data: Uint8Array }): void {
 export function detachResult(result: OperationResult): void {
   if (result.type === 'getData') detach(result);
   else if (result.type === 'getChildren') result.entries?.forEach(detach);
+  else if (result.type === 'getSubtree') result.nodes.forEach(detach);
   else if (result.type === 'multi' || result.type === 'multiRead') {
     for (const part of result.results) if (part.result !== null) detachResult(part.result);
   }

@@ -52,7 +52,7 @@ export async function listSessions(
         request,
         decodeSessionsPage,
         deadlineMs - Date.now(),
-        options.clusterId,
+        options,
       );
       found.push(...page.sessions);
       if (page.nextAfter <= afterSessionId) return found;

@@ -10,5 +10,5 @@ import type { MembershipOptions } from './membership';
  * superuser, or OPERATIONTIMEOUT.
  */
 export function transferLeadership(endpoint: string, to = 0, options: MembershipOptions = {}): Promise<number> {
-  return authenticatedCall(endpoint, methods.transferLeadership, (call) => encodeNumberedRequest(to, call), decodeNewLeader, options);
+  return authenticatedCall(endpoint, methods.transferLeadership, (call) => encodeNumberedRequest(to, call), decodeNewLeader, options, true);
 }

@@ -1,21 +1,22 @@
-import { setTimeout as delay } from 'node:timers/promises';
 import { connectivityState } from '@grpc/grpc-js';
 import type { Client, ServiceError } from '@grpc/grpc-js';
 import { ErrorCode, decodeMembership, encodeListMembersRequest, encodeMembershipChange } from '@grove/wire';
 import type { CallOptions, Membership, MembershipChange } from '@grove/wire';
+import { pause, unlessAborted } from './abort-listeners';
+import { abortedWriteError } from './aborted-write';
 import { checkOptions } from './argument-checks';
 import type { Auth } from './client-options';
 import { checkEndpoints } from './cluster-check';
 import { credentialsWithin } from './credential-deadline';
 import { parseEndpoints } from './endpoints';
 import type { Endpoints } from './endpoints';
-import { asBuffer, identity, metadataFor, methods, openChannel, toGroveError } from './grpc-channel';
+import { asBuffer, methods, openChannel, toGroveError } from './grpc-channel';
 import type { CallTarget } from './grpc-channel';
 import { unaryTypes } from './option-types';
 import { GroveError } from './session';
 import { pinnedCluster } from './session/cluster-mismatch-error';
 import { channelCredentials } from './tls';
-import { ANSWER_MS as UNARY_TIMEOUT_MS } from './unary';
+import { ANSWER_MS as UNARY_TIMEOUT_MS, exchange } from './unary';
 import type { UnaryOptions } from './unary';
 
 /** Options for authenticated membership, maintenance and diagnostic calls. */
@@ -29,6 +30,7 @@ export interface MembershipOptions extends UnaryOptions {
 
 interface ConnectedReplica extends CallTarget {
   readonly channel: Client;
+  readonly signal: AbortSignal | undefined;
 }
 
 const TIMEOUT_MS = 20_000;
@@ -73,15 +75,18 @@ export async function changeMembers(endpoints: Endpoints, change: MembershipChan
     // be unknown.
     const { featureLevel } = await read(replica, listRequest, readDeadlineMs);
     if (isExtended(change) && featureLevel < LEVEL_OF_OBSERVERS) throw new GroveError(ErrorCode.BADARGUMENTS, '', FEATURE_LEVEL_TOO_LOW);
+    const { signal } = options;
     for (;;) {
+      signal?.throwIfAborted();
       try {
         const membership = await send(replica, methods.changeMembers, request, deadlineMs);
         if (change.dryRun !== true || membership.dryRun !== undefined) return membership;
         throw new GroveError(ErrorCode.UNIMPLEMENTED, '', "this replica's version does not support dry runs; nothing was changed");
       } catch (error) {
+        if (signal?.aborted === true && error === signal.reason && change.dryRun !== true) throw abortedWriteError('', signal);
         const isInProgress = error instanceof GroveError && error.code === ErrorCode.RECONFIGINPROGRESS;
         if (!isInProgress || Date.now() + RETRY_DELAY_MS >= deadlineMs) throw error;
-        await delay(RETRY_DELAY_MS);
+        await pause(RETRY_DELAY_MS, signal);
       }
     }
   });
@@ -101,7 +106,7 @@ export async function buildCallOptions(options: MembershipOptions, defaultTimeou
     sessionSecret: new Uint8Array(0),
     linearizable: false,
     minZxid: 0,
-    credentials: await credentialsWithin(auth, timeoutMs ?? defaultTimeoutMs),
+    credentials: await credentialsWithin(auth, timeoutMs ?? defaultTimeoutMs, options.signal),
   };
 }
 
@@ -117,15 +122,16 @@ async function withFailover<T>(
 ): Promise<T> {
   const addresses = parseEndpoints(endpoints);
   const cluster = pinnedCluster(options.clusterId);
-  if (cluster === null) await checkEndpoints(addresses, channelCredentials(options), null, (deadlineMs - Date.now()) / 4);
+  const { signal } = options;
+  if (cluster === null) await unlessAborted(signal, () => checkEndpoints(addresses, channelCredentials(options), null, (deadlineMs - Date.now()) / 4));
   let last = new GroveError(ErrorCode.BADARGUMENTS, '', 'no endpoints');
   for (const [at, endpoint] of addresses.entries()) {
     const isLast = at === addresses.length - 1;
     const channel = openChannel(endpoint, channelCredentials(options));
     try {
-      await connected(channel, endpoint, Math.min(deadlineMs, Date.now() + CONNECT_TIMEOUT_MS));
+      await unlessAborted(signal, () => connected(channel, endpoint, Math.min(deadlineMs, Date.now() + CONNECT_TIMEOUT_MS)));
       const leftMs = deadlineMs - Date.now();
-      return await work({ channel, endpoint, cluster }, isLast ? deadlineMs : Date.now() + Math.min(leftMs / 2, RESPONSE_TIMEOUT_MS));
+      return await work({ channel, endpoint, cluster, signal }, isLast ? deadlineMs : Date.now() + Math.min(leftMs / 2, RESPONSE_TIMEOUT_MS));
     } catch (error) {
       if (!(error instanceof GroveError) || !RETRYABLE_CODES.has(error.code)) throw error;
       last = error;
@@ -161,23 +167,12 @@ async function read(replica: ConnectedReplica, request: Buffer, deadlineMs: numb
   }
 }
 
-function send(replica: ConnectedReplica, method: string, request: Buffer, deadlineMs: number): Promise<Membership> {
-  return new Promise((resolve, reject) => {
-    replica.channel.makeUnaryRequest<Buffer, Buffer>(
-      method,
-      identity,
-      identity,
-      request,
-      metadataFor(replica),
-      { deadline: deadlineMs },
-      (error, response) => {
-        const membership = response === undefined ? null : decodeMembership(response);
-        if (error !== null) reject(failureOf(error, replica));
-        else if (membership === null) reject(new GroveError(ErrorCode.MARSHALLINGERROR, '', 'the response could not be decoded'));
-        else resolve(membership);
-      },
-    );
-  });
+async function send(replica: ConnectedReplica, method: string, request: Buffer, deadlineMs: number): Promise<Membership> {
+  const response = await exchange(replica, method, request, deadlineMs, replica.signal);
+  if (!Buffer.isBuffer(response)) throw failureOf(response, replica);
+  const membership = decodeMembership(response);
+  if (membership === null) throw new GroveError(ErrorCode.MARSHALLINGERROR, '', 'the response could not be decoded');
+  return membership;
 }
 
 /**

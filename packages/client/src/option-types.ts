@@ -1,8 +1,8 @@
 import { NodeKindNumber, WatchEventTypeNumber, WatcherTypeNumber, isClusterId } from '@grove/wire';
-import { checkOptions, oneOf, optionTypes } from './argument-checks';
-import type { OptionType } from './argument-checks';
+import { checkKnownOptions, checkOptions, numberOf, oneOf, optionTypes } from './argument-checks';
+import type { OptionType, OptionTypes } from './argument-checks';
 import type { AddWatchOptions, ChildrenOptions, ConnectOptions, CreateOptions, DeleteOptions } from './client-options';
-import type { QuotaLimits, RemoveWatchesOptions } from './client-options';
+import type { ClientPutOptions, QuotaLimits, RemoveWatchesOptions, SubtreeOptions, UpdateOptions } from './client-options';
 
 /** Maps each option in `Options` to the validator that checks its type at run time. */
 
@@ -15,8 +15,15 @@ const types: OptionType = {
   accepts: (value) => Array.isArray(value) && value.every((type) => eventType.accepts(type)),
 };
 const clusterId: OptionType = { expected: 'a UUID', accepts: (value) => typeof value === 'string' && isClusterId(value) };
+const count: OptionType = { expected: 'a non-negative 32-bit integer', accepts: (value) => int32.accepts(value) && numberOf(value) >= 0 };
+const mzxid: OptionType = {
+  expected: 'the mzxid of a Stat, or -1',
+  accepts: (value) => Number.isSafeInteger(numberOf(value)) && numberOf(value) >= -1,
+};
+const noMzxid: OptionType = { expected: 'omitted, because only put and delete support it', accepts: () => false };
+const consistency = oneOf('local', 'linearizable');
 
-export const clusterIdTypes = { clusterId };
+export const clusterIdTypes = { clusterId, signal };
 export const connectTypes: TypesOf<ConnectOptions> = {
   endpoints: unchecked,
   clusterId,
@@ -44,10 +51,14 @@ export const createTypes: TypesOf<CreateOptions> = {
   ttlMs: number,
   acl: list,
   parents: flag,
+  signal,
 };
+export const updateTypes: TypesOf<UpdateOptions> = { acl: list, parents: flag, signal };
+export const putTypes: TypesOf<ClientPutOptions> = { ...updateTypes, expectedMzxid: mzxid };
+export const subtreeTypes: TypesOf<SubtreeOptions> = { pageSize: count, maxDepth: count, withData: flag, consistency, minZxid: number, signal };
 export const quotaTypes: TypesOf<QuotaLimits> = { countHard: number, countSoft: number, bytesHard: number, bytesSoft: number };
-export const addWatchTypes: TypesOf<AddWatchOptions> = { recursive: flag, types, withData: flag, withPreviousData: flag, onLost: callback };
-export const removeWatchesTypes: TypesOf<RemoveWatchesOptions> = { type: oneOf(...Object.keys(WatcherTypeNumber)), local: flag };
+export const addWatchTypes: TypesOf<AddWatchOptions> = { recursive: flag, types, withData: flag, withPreviousData: flag, onLost: callback, signal };
+export const removeWatchesTypes: TypesOf<RemoveWatchesOptions> = { type: oneOf(...Object.keys(WatcherTypeNumber)), local: flag, signal };
 export const watchStreamTypes = {
   ...addWatchTypes,
   clusterId,
@@ -57,16 +68,18 @@ export const watchStreamTypes = {
   silenceMsMax: number,
   giveUpAfterMs: number,
 };
-export const unaryTypes = { timeoutMs: number, auth: list, clusterId };
+export const unaryTypes = { timeoutMs: number, auth: list, clusterId, signal };
 
-const versionedTypes: TypesOf<DeleteOptions> = { version: int32, subtree: flag };
+const deleteTypes: TypesOf<DeleteOptions> = { version: int32, subtree: flag, expectedMzxid: mzxid, signal };
+const versionedTypes = { ...deleteTypes, expectedMzxid: noMzxid };
 const readTypes: TypesOf<ChildrenOptions> = {
   watch: callback,
-  consistency: oneOf('local', 'linearizable'),
+  consistency,
   minZxid: number,
   pageSize: number,
   withData: flag,
   withStat: flag,
+  signal,
 };
 const readPartNames = ['getData', 'getChildren', 'exists'];
 const readPartTypes = { type: oneOf(...readPartNames), path: unchecked };
@@ -78,6 +91,16 @@ const partTypes = {
   data: unchecked,
   kind: oneOf(...Object.keys(NodeKindNumber)),
 };
+const deletePartTypes = { ...partTypes, expectedMzxid: mzxid };
+const anyPart = { type: unchecked, path: unchecked };
+const dataPart = { ...anyPart, data: unchecked, noData: flag };
+/** The fields of each operation that has optional fields. */
+const fieldsOfPart: Readonly<Record<string, OptionTypes | undefined>> = {
+  create: { ...dataPart, kind: unchecked, sequential: flag, ttlMs: number, acl: list, parents: flag },
+  delete: { ...anyPart, version: int32, subtree: flag, expectedMzxid: mzxid },
+  setData: { ...dataPart, version: int32 },
+  check: { ...anyPart, version: int32 },
+};
 
 /**
  * Validates options that carry a version. As in ZooKeeper, the caller may pass -1 in place of the options object to mean any version. Any
@@ -85,6 +108,10 @@ const partTypes = {
  */
 export function checkVersionedOptions(options: unknown): void {
   if (options !== -1) checkOptions(options, versionedTypes);
+}
+
+export function checkDeleteOptions(options: unknown): void {
+  if (options !== -1) checkOptions(options, deleteTypes);
 }
 
 /**
@@ -96,9 +123,13 @@ export function checkReadOptions(options: unknown): void {
 }
 
 export function checkPart(part: { readonly type: string; readonly kind?: string; readonly ephemeral?: unknown }): void {
-  checkOptions(part, partTypes);
+  checkOptions(part, part.type === 'delete' ? deletePartTypes : partTypes);
   if (part.ephemeral === true && part.kind !== 'ephemeral')
     throw new TypeError("in an operation of a multi, use kind: 'ephemeral' instead of ephemeral: true");
+  // If a field is left to its default, an unknown field may be a misspelling of it. Otherwise unknown fields are harmless, and allowed.
+  const usesDefault = (part.type === 'create' ? ['kind', 'sequential'] : ['version']).some((field) => !(field in part));
+  const fields = fieldsOfPart[part.type];
+  if (usesDefault && fields !== undefined) checkKnownOptions(part, fields);
 }
 
 export function checkReadParts<Part>(parts: readonly Part[]): readonly Part[] {

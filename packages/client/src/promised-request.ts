@@ -1,10 +1,12 @@
 import { ErrorCode } from '@grove/wire';
 import type { OperationType, ResultOf } from '@grove/wire';
+import { onAbort } from './abort-listeners';
+import { abortedWriteError } from './aborted-write';
 import type { ReadOptions } from './client-options';
 import { detachResult } from './data';
 import { MultiError } from './multi-error';
 import { GroveError, PendingRequest } from './session';
-import type { Answer, ResponseHandler } from './session';
+import type { Answer, ResponseHandler, SessionCore } from './session';
 
 /** Maps a response to the value returned to the caller. */
 export interface ResultMapper<Type extends OperationType, Value> {
@@ -12,33 +14,38 @@ export interface ResultMapper<Type extends OperationType, Value> {
    * Converts the result. This method is called synchronously, before the next item in the frame is processed, because that item may be a
    * watch event that relates to this response.
    */
-  of(result: ResultOf<Type>, zxid: number): Value;
+  of(result: ResultOf<Type>, zxid: number, path: string): Value;
   /**
    * If the response has this error code, the promise resolves with `value` instead of rejecting. For example, `exists` maps NONODE to null.
    */
   readonly unless?: { readonly code: number; readonly value: Value };
 }
 
+/** Called once with the response code, before the promise is settled. A request that is dropped unsent reports CONNECTIONLOSS. */
+export type ResponseHook = (code: number, isAborted: boolean) => void;
+
+const SUBTREE_UNSUPPORTED = "this replica's version cannot read subtrees; upgrade all replicas";
+
 /** A request whose response settles a promise. */
 export class PromisedRequest<Type extends OperationType, Value> extends PendingRequest {
+  onResponse: ResponseHook | null = null;
+
   constructor(
     type: Type,
     isWrite: boolean,
     options: ReadOptions,
     deliveryMode: ResponseHandler,
-    private readonly path: string,
+    protected readonly path: string,
     private readonly outcome: ResultMapper<Type, Value>,
     private readonly resolve: (value: Value) => void,
-    private readonly reject: (error: Error) => void,
-    /** Called with the response code before the promise is settled. */
-    private readonly onResponseCode: ((code: number) => void) | null,
+    protected readonly reject: (error: Error) => void,
   ) {
     super(type, isWrite, options.consistency === 'linearizable' ? 2 : 0, options.minZxid ?? 0, deliveryMode);
   }
 
   answered(response: Answer): void {
     const { code } = response;
-    this.onResponseCode?.(code);
+    this.onResponse?.(code, this.isAborted());
     if (code !== 0) {
       this.failed(response);
       return;
@@ -49,7 +56,11 @@ export class PromisedRequest<Type extends OperationType, Value> extends PendingR
       return;
     }
     if (!response.isKept) detachResult(result);
-    this.resolve(this.outcome.of(result as ResultOf<Type>, response.zxid));
+    this.resolve(this.outcome.of(result as ResultOf<Type>, response.zxid, this.path));
+  }
+
+  protected isAborted(): boolean {
+    return false;
   }
 
   private failed(response: Answer): void {
@@ -58,8 +69,44 @@ export class PromisedRequest<Type extends OperationType, Value> extends PendingR
       this.resolve(unless.value);
       return;
     }
-    const error = new GroveError(response.code, this.path, response.message, response.zxid, response.retryAfterMs);
+    const isUnknown = this.type === 'getSubtree' && response.code === ErrorCode.UNIMPLEMENTED && response.message === '';
+    const error = new GroveError(response.code, this.path, isUnknown ? SUBTREE_UNSUPPORTED : response.message, response.zxid, response.retryAfterMs);
     const result = response.result();
     this.reject(result?.type === 'multi' ? new MultiError(error, result.results) : error);
+  }
+}
+
+/**
+ * A request with an abort signal. An abort rejects the promise immediately. A write that has a sequence number stays queued and is resent
+ * like any other, because the session's later writes cannot be applied without it.
+ */
+export class AbortableRequest<Type extends OperationType, Value> extends PromisedRequest<Type, Value> {
+  private hasAborted = false;
+  private stopListening: (() => void) | null = null;
+
+  listen(signal: AbortSignal, core: SessionCore): void {
+    this.stopListening = onAbort(signal, () => {
+      this.stopListening?.();
+      this.hasAborted = true;
+      this.reject(this.sequence === 0 ? (signal.reason as Error) : abortedWriteError(this.path, signal));
+      if (this.isWithdrawn()) core.onWithdrawn();
+    });
+  }
+
+  override isWithdrawn(): boolean {
+    return this.hasAborted && this.sequence === 0;
+  }
+
+  override dropped(): void {
+    this.onResponse?.(ErrorCode.CONNECTIONLOSS, true);
+  }
+
+  override answered(response: Answer): void {
+    this.stopListening?.();
+    super.answered(response);
+  }
+
+  protected override isAborted(): boolean {
+    return this.hasAborted;
   }
 }

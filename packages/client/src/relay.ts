@@ -61,7 +61,7 @@ export function relayedCalls(endpoint: string, replica: number): ReplicaCalls {
     options: MembershipOptions = {},
   ): Promise<T> => {
     const wrap = (call: CallOptions): Uint8Array => encodeRelayRequest({ replica, method, request: encode(call) });
-    const outcome = await authenticatedCall(endpoint, RELAY_METHOD, wrap, decodeRelayResponse, options);
+    const outcome = await authenticatedCall(endpoint, RELAY_METHOD, wrap, decodeRelayResponse, options, method === 'TransferLeadership');
     if ('failure' in outcome) throw new RelayError(failureCodes[outcome.failure.kind], '', outcome.failure.reason);
     const value = outcome.method === method ? decode(outcome.response) : null;
     if (value === null) throw new GroveError(ErrorCode.MARSHALLINGERROR, '', `${endpoint} sent a response that could not be decoded`);

@@ -19,5 +19,6 @@ export async function terminateSession(endpoint: string, sessionId: number, opti
     (call) => encodeTerminateSessionRequest(sessionId, call),
     () => true,
     options,
+    true,
   );
 }

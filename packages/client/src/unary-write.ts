@@ -1,32 +1,36 @@
 import { randomBytes } from 'node:crypto';
-import { setTimeout as delay } from 'node:timers/promises';
 import type { Client } from '@grpc/grpc-js';
-import { ErrorCode, decodeUnaryResponse, encodeUnaryRequest } from '@grove/wire';
+import { ErrorCode, decodeServerInfo, decodeUnaryResponse, encodeUnaryRequest } from '@grove/wire';
 import type { Credential, Operation, OperationResult, UnaryKind } from '@grove/wire';
+import { pause, unlessAborted } from './abort-listeners';
+import { abortedWriteError } from './aborted-write';
 import { checkOptions } from './argument-checks';
 import { checkEndpoints } from './cluster-check';
-import { dataOf, partsOf } from './data';
+import { dataOf } from './data';
 import type { MultiPartInput, WithDataInput } from './data';
 import { parseEndpoints } from './endpoints';
 import type { Endpoints } from './endpoints';
-import { asBuffer, identity, metadataFor, openChannel, toGroveError } from './grpc-channel';
+import { asBuffer, methods, openChannel, toGroveError } from './grpc-channel';
 import type { CallTarget } from './grpc-channel';
-import { checkPart, clusterIdTypes } from './option-types';
+import { multiOperation, needsLevel4 } from './operations';
+import { clusterIdTypes } from './option-types';
 import { GroveError } from './session';
 import { pinnedCluster } from './session/cluster-mismatch-error';
+import { LEVEL_4_REQUIRED } from './session/grove-error';
 import { channelCredentials } from './tls';
+import { exchange } from './unary';
 import type { UnaryOptions } from './unary';
 
 const REQUEST_ID_BYTES = 16;
 
-type UnaryWrite = Extract<Operation, { readonly type: 'create' | 'delete' | 'setData' | 'multi' | 'setAcl' | 'setQuota' | 'removeQuota' }>;
+type UnaryWrite = Extract<Operation, { readonly type: 'create' | 'delete' | 'setData' | 'put' | 'multi' | 'setAcl' | 'setQuota' | 'removeQuota' }>;
 type UnaryWriteInput =
   WithDataInput<Exclude<UnaryWrite, { readonly type: 'multi' }>> | { readonly type: 'multi'; readonly parts: readonly MultiPartInput[] };
 
 function writeOf(operation: UnaryWriteInput): UnaryWrite {
-  if (operation.type === 'multi') operation.parts.forEach(checkPart);
-  if (operation.type === 'multi') return { ...operation, parts: partsOf(operation.parts) };
+  if (operation.type === 'multi') return multiOperation(operation.parts);
   if (operation.type === 'create') return { ...operation, ...dataOf(operation.path, operation.data) };
+  if (operation.type === 'put') return { ...operation, data: dataOf(operation.path, operation.data).data };
   return operation.type === 'setData' ? { ...operation, ...dataOf(operation.path, operation.data) } : operation;
 }
 
@@ -64,8 +68,10 @@ export async function writeOnce(
 ): Promise<{ readonly zxid: number; readonly result: OperationResult }> {
   checkOptions(options, clusterIdTypes);
   const untilMs = Date.now() + (options.timeoutMs ?? 30_000);
+  const { signal } = options;
+  const write = writeOf(operation);
   const request = asBuffer(
-    encodeUnaryRequest(writeOf(operation), {
+    encodeUnaryRequest(write, {
       sessionId: options.session?.sessionId ?? 0,
       sessionSecret: options.session?.sessionSecret ?? new Uint8Array(0),
       linearizable: false,
@@ -78,23 +84,30 @@ export async function writeOnce(
   const addresses = parseEndpoints(endpoints);
   const credentials = channelCredentials(options);
   const cluster = pinnedCluster(options.clusterId);
-  if (cluster === null) await checkEndpoints(addresses, credentials, null, (untilMs - Date.now()) / 4);
+  if (cluster === null) await unlessAborted(signal, () => checkEndpoints(addresses, credentials, null, (untilMs - Date.now()) / 4));
   const replicas = addresses.map((endpoint) => ({ endpoint, cluster, channel: openChannel(endpoint, credentials) }));
   let foreignInARow = 0;
   let isUnknown = false;
+  let isInFlight = false;
+  let isLevelUnchecked = needsLevel4(write);
   try {
     for (let attempt = 0; ; attempt += 1) {
       const replica = replicas[attempt % replicas.length];
       if (replica === undefined) throw new GroveError(ErrorCode.BADARGUMENTS, path, 'no endpoints');
       const deadlineMs = Math.min(untilMs, Date.now() + (options.attemptTimeoutMs ?? 5_000));
       try {
-        return await send(replica, operation.type, request, deadlineMs, path);
+        if (isLevelUnchecked) await requireLevel4(replica, deadlineMs, path, signal);
+        isLevelUnchecked = false;
+        signal?.throwIfAborted();
+        isInFlight = true;
+        return await send(replica, operation.type, request, deadlineMs, path, signal);
       } catch (error) {
         if (!(error instanceof GroveError) || !retryableCodes.has(error.code)) throw error;
+        isInFlight = false;
         const isForeign = error.code === ErrorCode.WRONGCLUSTER;
         foreignInARow = isForeign ? foreignInARow + 1 : 0;
         if (foreignInARow >= replicas.length && !isUnknown) throw error;
-        isUnknown ||= error.code !== ErrorCode.THROTTLEDOP && !isForeign;
+        isUnknown ||= error.code !== ErrorCode.THROTTLEDOP && !isForeign && !isLevelUnchecked;
         const round = Math.floor(attempt / replicas.length);
         const pauseMs = Math.max(error.retryAfterMs, Math.min(PAUSE_MS_MAX, PAUSE_MS_MIN * 2 ** Math.min(round, 10)));
         if (Date.now() + pauseMs >= untilMs) {
@@ -106,36 +119,37 @@ export async function writeOnce(
               )
             : error;
         }
-        await delay(pauseMs);
+        await pause(pauseMs, signal);
       }
     }
+  } catch (error) {
+    throw signal?.aborted === true && error === signal.reason && (isUnknown || isInFlight) ? abortedWriteError(path, signal) : error;
   } finally {
     for (const { channel } of replicas) channel.close();
   }
 }
 
-function send(
-  replica: CallTarget & { readonly channel: Client },
+type Replica = CallTarget & { readonly channel: Client };
+
+/** Checks the feature level before the write is sent, because an older replica would apply a delete without its `expectedMzxid`. */
+async function requireLevel4(replica: Replica, deadlineMs: number, path: string, signal: AbortSignal | undefined): Promise<void> {
+  const response = await exchange(replica, methods.serverInfo, new Uint8Array(0), deadlineMs, signal);
+  if (!Buffer.isBuffer(response)) throw toGroveError(response, path, replica);
+  if ((decodeServerInfo(response)?.featureLevel ?? 0) < 4) throw new GroveError(ErrorCode.UNIMPLEMENTED, path, LEVEL_4_REQUIRED);
+}
+
+async function send(
+  replica: Replica,
   kind: UnaryKind,
   request: Buffer,
   deadlineMs: number,
   path: string,
+  signal: AbortSignal | undefined,
 ): Promise<{ readonly zxid: number; readonly result: OperationResult }> {
   const method = `/grove.v1.CoordinationService/${kind.charAt(0).toUpperCase()}${kind.slice(1)}`;
-  return new Promise((resolve, reject) => {
-    replica.channel.makeUnaryRequest<Buffer, Buffer>(
-      method,
-      identity,
-      identity,
-      request,
-      metadataFor(replica),
-      { deadline: deadlineMs },
-      (error, response) => {
-        const decoded = response === undefined ? null : decodeUnaryResponse(kind, response);
-        if (error !== null) reject(toGroveError(error, path, replica));
-        else if (decoded === null) reject(new GroveError(ErrorCode.MARSHALLINGERROR, path, 'the response could not be decoded'));
-        else resolve(decoded);
-      },
-    );
-  });
+  const response = await exchange(replica, method, request, deadlineMs, signal);
+  if (!Buffer.isBuffer(response)) throw toGroveError(response, path, replica);
+  const decoded = decodeUnaryResponse(kind, response);
+  if (decoded === null) throw new GroveError(ErrorCode.MARSHALLINGERROR, path, 'the response could not be decoded');
+  return decoded;
 }

@@ -1,8 +1,10 @@
-import type { ChannelCredentials, Client } from '@grpc/grpc-js';
+import type { ChannelCredentials, Client, ClientUnaryCall, ServiceError } from '@grpc/grpc-js';
 import { ErrorCode, decodeServerInfo, decodeStatusResponse } from '@grove/wire';
 import type { ReplicaStatus, ServerInfo } from '@grove/wire';
+import { unlessAborted } from './abort-listeners';
 import { checkOptions } from './argument-checks';
 import { asBuffer, identity, metadataFor, methods, openChannel, toGroveError } from './grpc-channel';
+import type { CallTarget } from './grpc-channel';
 import { unaryTypes } from './option-types';
 import { GroveError } from './session';
 import { pinnedCluster } from './session/cluster-mismatch-error';
@@ -15,6 +17,11 @@ export interface UnaryOptions {
   readonly timeoutMs?: number;
   /** The ID of the cluster that the call is for, a UUID. A replica of another cluster rejects the call. Default: any cluster. */
   readonly clusterId?: string | null;
+  /**
+   * Aborts the call, which rejects with the signal's reason. A change that was already sent may still take effect, so its call rejects
+   * with OUTCOMEUNKNOWN instead.
+   */
+  readonly signal?: AbortSignal;
   /** TLS settings. Default: plaintext. */
   readonly tls?: TlsOptions;
   /** grpc-js channel credentials, as an alternative to `tls`. */
@@ -31,33 +38,38 @@ export function unaryCall<T>(
   request: Uint8Array,
   decode: (bytes: Uint8Array) => T | null,
   timeoutMs = ANSWER_MS,
-  clusterId: string | null = null,
+  { clusterId, signal }: Pick<UnaryOptions, 'clusterId' | 'signal'> = {},
 ): Promise<T> {
   const target = { endpoint, cluster: pinnedCluster(clusterId) };
-  return new Promise<T>((resolve, reject) => {
-    const deadline = Date.now() + timeoutMs;
-    channel.makeUnaryRequest<Buffer, Buffer>(
-      method,
-      identity,
-      identity,
-      asBuffer(request),
-      metadataFor(target),
-      { deadline },
-      (error, response) => {
-        const value = response === undefined ? null : decode(response);
-        if (error !== null) reject(toGroveError(error, '', target));
-        else if (value === null)
-          reject(new GroveError(ErrorCode.MARSHALLINGERROR, '', `${endpoint} sent a response that could not be decoded`));
-        else resolve(value);
-      },
-    );
+  return exchange({ ...target, channel }, method, request, Date.now() + timeoutMs, signal).then((response) => {
+    if (!Buffer.isBuffer(response)) throw toGroveError(response, '', target);
+    const value = decode(response);
+    if (value === null) throw new GroveError(ErrorCode.MARSHALLINGERROR, '', `${endpoint} sent a response that could not be decoded`);
+    return value;
   });
+}
+
+/** Sends one unary request, and resolves with the response or the gRPC error. If `signal` is aborted, cancels the call and rejects. */
+export function exchange(
+  replica: CallTarget & { readonly channel: Client },
+  method: string,
+  request: Uint8Array,
+  deadline: number,
+  signal: AbortSignal | undefined,
+): Promise<Buffer | ServiceError> {
+  let started: ClientUnaryCall | undefined;
+  const start = (): Promise<Buffer | ServiceError> =>
+    new Promise((resolve) => {
+      const settle = (error: ServiceError | null, response?: Buffer): void => resolve(error ?? response ?? Buffer.alloc(0));
+      started = replica.channel.makeUnaryRequest(method, identity, identity, asBuffer(request), metadataFor(replica), { deadline }, settle);
+    });
+  return unlessAborted(signal, start, () => started?.cancel());
 }
 
 async function call<T>(endpoint: string, method: string, decode: (bytes: Uint8Array) => T | null, options: UnaryOptions): Promise<T> {
   checkOptions(options, unaryTypes);
   const channel = openChannel(endpoint, channelCredentials(options));
-  return unaryCall(channel, endpoint, method, Buffer.alloc(0), decode, options.timeoutMs, options.clusterId).finally(() => {
+  return unaryCall(channel, endpoint, method, Buffer.alloc(0), decode, options.timeoutMs, options).finally(() => {
     channel.close();
   });
 }

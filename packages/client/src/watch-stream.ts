@@ -1,6 +1,7 @@
 import type { ChannelCredentials, Client, ClientReadableStream, ServiceError } from '@grpc/grpc-js';
 import { ErrorCode, clusterIdOf, decodeWatchResponse, encodeWatchRequest } from '@grove/wire';
 import type { Credential, WatchEvent, WatchEventType } from '@grove/wire';
+import { onAbort } from './abort-listeners';
 import { checkOptions } from './argument-checks';
 import { isTokenSource } from './client-options';
 import type { Auth } from './client-options';
@@ -9,9 +10,11 @@ import { credentialsWithin } from './credential-deadline';
 import { parseEndpoints } from './endpoints';
 import type { Endpoints } from './endpoints';
 import { asBuffer, identity, metadataFor, methods, openChannel, toGroveError } from './grpc-channel';
+import type { StreamEvent } from './results';
 import { GroveError } from './session';
 import { ClusterMismatchError, pinnedCluster } from './session/cluster-mismatch-error';
 import type { ExpectedCluster } from './session/cluster-mismatch-error';
+import { withEventAccessors } from './session/data-accessors';
 import { EndpointRotation } from './session/endpoint-rotation';
 import { ForeignStreak } from './session/foreign-streak';
 import { detachView, detachEvent } from './session/buffer-views';
@@ -20,7 +23,11 @@ import { watchStreamTypes } from './option-types';
 import { channelCredentials } from './tls';
 import type { TlsOptions } from './tls';
 
-const SILENCE_MS_MAX = 5_000;
+/** Leaves 500 ms for resuming on another replica, so that a frozen replica delays events by at most 3 s. */
+const SILENCE_MS_MAX = 2_500;
+const HEARTBEATS_PER_SILENCE = 4;
+/** A timer that is later than this means that the process was paused or its event loop was blocked. */
+const LATE_TIMER_MS = 250;
 
 /** Options for {@link watchStream}. */
 export interface WatchStreamOptions {
@@ -47,12 +54,14 @@ export interface WatchStreamOptions {
   /** grpc-js channel credentials, as an alternative to `tls`. */
   readonly credentials?: ChannelCredentials;
   /**
-   * Fail over to another replica after this many milliseconds without a message. The replica sends three heartbeats per interval. Default:
-   * 5,000.
+   * Fail over to another replica after this many milliseconds without a message. The replica sends four heartbeats per interval. Default:
+   * 2,500.
    */
   readonly silenceMsMax?: number;
   /** Fail if no replica has been available for this many milliseconds. Default: retry forever. */
   readonly giveUpAfterMs?: number;
+  /** Closes the stream. Iteration and `live` then reject with the signal's reason. */
+  readonly signal?: AbortSignal;
 }
 
 /** Returns true for errors that are worth retrying on another replica. */
@@ -74,7 +83,7 @@ function isTransient(error: GroveError): boolean {
  *
  * A slow consumer applies backpressure through HTTP/2 flow control, so events do not accumulate in the client.
  */
-export class WatchStream implements AsyncIterableIterator<WatchEvent> {
+export class WatchStream implements AsyncIterableIterator<StreamEvent>, AsyncDisposable {
   private readonly rotation: EndpointRotation;
   private readonly credentials: ChannelCredentials | undefined;
   private readonly silenceMsMax: number;
@@ -89,13 +98,16 @@ export class WatchStream implements AsyncIterableIterator<WatchEvent> {
   private isLive = false;
   /** True once the server has accepted the current call's credentials. */
   private wasAdmitted = false;
-  private failure: GroveError | null = null;
+  private failure: Error | null = null;
   private isDone = false;
   private readonly closing = new AbortController();
-  private waiting: { resolve: (result: IteratorResult<WatchEvent, undefined>) => void; reject: (error: GroveError) => void } | null = null;
+  private waiting: { resolve: (result: IteratorResult<StreamEvent, undefined>) => void; reject: (error: Error) => void } | null = null;
+  private stopListening = (): void => undefined;
+  /** The number of consecutive calls that timed out before their first response. */
+  private unansweredCalls = 0;
   private timer: NodeJS.Timeout | null = null;
   private unusableSinceMs = performance.now();
-  private readonly liveWaiters: { resolve: () => void; reject: (error: GroveError) => void }[] = [];
+  private readonly liveWaiters: { resolve: () => void; reject: (error: Error) => void }[] = [];
 
   /** Starts watching `path` immediately. Equivalent to {@link watchStream}. */
   constructor(
@@ -111,6 +123,12 @@ export class WatchStream implements AsyncIterableIterator<WatchEvent> {
     this.silenceMsMax = Math.min(TIMER_MS_MAX, options.silenceMsMax ?? SILENCE_MS_MAX);
     this.currentCursor = options.startCursor ?? new Uint8Array(0);
     this.currentZxid = options.minZxid ?? 0;
+    const { signal } = options;
+    if (signal?.aborted === true) {
+      this.abort(signal);
+      return;
+    }
+    if (signal) this.stopListening = onAbort(signal, () => this.abort(signal));
     if (this.cluster !== null) this.dial();
     else {
       checkEndpoints(endpoints, this.credentials, null, (options.giveUpAfterMs ?? Infinity) / 4).then(
@@ -153,7 +171,7 @@ export class WatchStream implements AsyncIterableIterator<WatchEvent> {
    * Returns the next event. Only one call may be pending at a time.
    * @throws {@link GroveError} COMPACTED, NOAUTH, AUTHFAILED, WRONGCLUSTER, or the last connection error after `giveUpAfterMs`.
    */
-  next(): Promise<IteratorResult<WatchEvent, undefined>> {
+  next(): Promise<IteratorResult<StreamEvent, undefined>> {
     const event = this.take();
     if (event !== null) return Promise.resolve({ value: event, done: false });
     if (this.failure !== null) return Promise.reject(this.failure);
@@ -163,8 +181,9 @@ export class WatchStream implements AsyncIterableIterator<WatchEvent> {
   }
 
   /** Closes the stream. */
-  return(): Promise<IteratorResult<WatchEvent, undefined>> {
+  return(): Promise<IteratorResult<StreamEvent, undefined>> {
     this.isDone = true;
+    this.stopListening();
     this.closing.abort();
     for (const waiter of this.liveWaiters.splice(0)) waiter.reject(this.closedError());
     this.events = [];
@@ -175,18 +194,28 @@ export class WatchStream implements AsyncIterableIterator<WatchEvent> {
     return Promise.resolve({ value: undefined, done: true });
   }
 
+  /** Closes the stream, for `await using`. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.return();
+  }
+
+  private abort(signal: AbortSignal): void {
+    this.fail(signal.reason as Error);
+    void this.return();
+  }
+
   private closedError(): GroveError {
     return new GroveError(ErrorCode.CONNECTIONLOSS, this.path, 'the stream was closed before it started');
   }
 
-  private take(): WatchEvent | null {
+  private take(): StreamEvent | null {
     const event = this.events[this.nextEvent];
     if (event === undefined) return null;
     this.nextEvent++;
     detachEvent(event);
     if (event.cursor.length > 0) this.currentCursor = event.cursor;
     if (this.nextEvent === this.events.length) this.call?.resume();
-    return event;
+    return withEventAccessors(event);
   }
 
   private dial(): void {
@@ -217,7 +246,7 @@ export class WatchStream implements AsyncIterableIterator<WatchEvent> {
       minZxid: this.currentZxid,
       withData: this.options.withData ?? false,
       withPreviousData: this.options.withPreviousData ?? false,
-      bookmarkIntervalMs: Math.max(1, Math.floor(this.silenceMsMax / 3)),
+      bookmarkIntervalMs: Math.max(1, Math.floor(this.silenceMsMax / HEARTBEATS_PER_SILENCE)),
       credentials,
     });
     const call = channel.makeServerStreamRequest<Buffer, Buffer>(
@@ -239,17 +268,26 @@ export class WatchStream implements AsyncIterableIterator<WatchEvent> {
     call.on('end', () => {
       if (this.call === call) this.onLost(new GroveError(ErrorCode.CONNECTIONLOSS, this.path, `${endpoint} closed the stream`));
     });
-    this.resetIdleTimer(endpoint);
+    // If no replica responds in time, they may all be slow to authenticate or connect, so allow twice as long.
+    const isSlow = this.unansweredCalls >= this.rotation.size;
+    this.resetIdleTimer(endpoint, Math.min(TIMER_MS_MAX, this.silenceMsMax * (isSlow ? 2 : 1)));
   }
 
-  private resetIdleTimer(endpoint: string): void {
+  private resetIdleTimer(endpoint: string, delayMs = this.silenceMsMax, mayExtend = true): void {
     if (this.timer !== null) clearTimeout(this.timer);
+    const dueMs = performance.now() + delayMs;
     this.timer = setTimeout(() => {
       // If events are still unconsumed, the call is paused because the consumer is slow, not because the replica is silent. Restart the
       // timer instead of failing over.
       if (this.nextEvent < this.events.length) this.resetIdleTimer(endpoint);
-      else this.onLost(new GroveError(ErrorCode.CONNECTIONLOSS, this.path, `${endpoint} stopped responding`));
-    }, this.silenceMsMax);
+      // Timers run before sockets are read. If the event loop was blocked, a message may be waiting, so read it first.
+      else if (performance.now() - dueMs > LATE_TIMER_MS) this.resetIdleTimer(endpoint, LATE_TIMER_MS, false);
+      else if (mayExtend) this.resetIdleTimer(endpoint, 1, false);
+      else {
+        if (!this.wasAdmitted) this.unansweredCalls += 1;
+        this.onLost(new GroveError(ErrorCode.CONNECTIONLOSS, this.path, `${endpoint} stopped responding`));
+      }
+    }, delayMs);
   }
 
   private onResponse(bytes: Buffer, endpoint: string): void {
@@ -268,6 +306,7 @@ export class WatchStream implements AsyncIterableIterator<WatchEvent> {
       return;
     }
     this.rotation.succeeded();
+    this.unansweredCalls = 0;
     this.foreignStreak.reset();
     this.unusableSinceMs = performance.now();
     this.resetIdleTimer(endpoint);
@@ -325,8 +364,9 @@ export class WatchStream implements AsyncIterableIterator<WatchEvent> {
     this.timer = setTimeout(() => this.dial(), this.rotation.failed());
   }
 
-  private fail(error: GroveError): void {
+  private fail(error: Error): void {
     this.disconnect();
+    this.stopListening();
     this.failure = error;
     for (const waiter of this.liveWaiters.splice(0)) waiter.reject(error);
     this.waiting?.reject(error);

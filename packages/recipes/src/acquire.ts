@@ -24,7 +24,7 @@ export interface HoldOptions extends WaitOptions {
  */
 export async function acquire(sessions: Sessions, path: string, rule: LockType, options: HoldOptions = {}): Promise<Hold> {
   checkedPath(path);
-  const deadline = new Deadline(path, options);
+  const deadline = new Deadline(path, options, sessions.draining);
   try {
     for (;;) {
       const client = await abortable(deadline.signal, sessions.client());

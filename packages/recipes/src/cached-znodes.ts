@@ -1,3 +1,4 @@
+import { decodeJson } from '@grove/client';
 import type { Stat } from '@grove/client';
 import { nameOf, parentOf } from './znodes';
 
@@ -25,14 +26,24 @@ export class CachedZnode {
     return nameOf(this.path);
   }
 
-  /** The data, decoded as UTF-8. */
+  /** The data, decoded as UTF-8. A byte order mark is ignored, and invalid bytes become U+FFFD. */
   get text(): string {
     return textOf(this.data);
   }
+
+  /**
+   * Parses the data as JSON. The value is not checked against `T`.
+   * @throws {@link DataFormatError} if the data is not valid JSON.
+   */
+  json<T = unknown>(): T {
+    return decodeJson(this.path, this.data) as T;
+  }
 }
 
+const utf8 = new TextDecoder();
+
 export function textOf(data: Uint8Array): string {
-  return Buffer.from(data.buffer, data.byteOffset, data.byteLength).toString();
+  return utf8.decode(data);
 }
 
 /** A change to one znode in a {@link Cache}. */

@@ -27,7 +27,7 @@ export async function doubleBarrier<T>(
   checkFunction(work, 'the work argument');
   checkedPath(path);
   if (!Number.isInteger(members) || members < 1) throw new RangeError(`members must be a positive integer, not ${members}`);
-  const deadline = new Deadline(path, options);
+  const deadline = new Deadline(path, options, sessions.draining);
   let group: Group | null = null;
   try {
     while (group === null) {

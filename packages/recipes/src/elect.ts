@@ -1,4 +1,5 @@
-import { ErrorCode, checkFunction } from '@grove/client';
+import { ErrorCode, checkFunction, withAccessors } from '@grove/client';
+import type { DataAccessors } from '@grove/client';
 import { LockQueue } from '@grove/lock-rules';
 import { acquire, listChildNames } from './acquire';
 import type { HoldOptions } from './acquire';
@@ -8,7 +9,7 @@ import type { Hold } from './hold';
 import type { Sessions } from './sessions';
 
 /** The current leader of an election. */
-export interface Leader {
+export interface Leader extends DataAccessors {
   /** The `data` that the leader passed to `elect`. */
   readonly data: Uint8Array;
   /** The leader's fencing token. */
@@ -53,7 +54,7 @@ export async function leaderOf(sessions: Sessions, path: string): Promise<Leader
     if (first === undefined) return null;
     try {
       const { data, stat } = await client.getData(`${path}/${first.name}`);
-      return { data, token: stat.czxid };
+      return withAccessors({ data, token: stat.czxid }, `${path}/${first.name}`);
     } catch (error) {
       if (!hasCode(error, ErrorCode.NONODE)) throw error;
     }

@@ -1,4 +1,5 @@
 import { ErrorCode, GroveError } from '@grove/client';
+import type { GroveClient } from '@grove/client';
 
 /**
  * The reason why a lock, permit, leadership or queue item is no longer held.
@@ -34,8 +35,10 @@ export class HoldLostError extends Error {
     readonly path: string,
     /** The reason why the lock or queue item is no longer held. */
     readonly lost: LossReason,
+    /** Replaces the default explanation of `lost` in the message. */
+    explanation = explanations[lost],
   ) {
-    super(`${path} is no longer held: ${explanations[lost]}`);
+    super(`${path} is no longer held: ${explanation}`);
   }
 }
 
@@ -53,6 +56,19 @@ export class WaitTimeoutError extends Error {
   ) {
     super(`${path}: timed out after ${timeoutMs} ms`);
   }
+}
+
+const CLIENT_CLOSED = 'the client was closed';
+
+export function closedError(): GroveError {
+  return new GroveError(ErrorCode.SESSIONEXPIRED, '', CLIENT_CLOSED);
+}
+
+/** Returns the error for a hold whose session is closing or has ended. */
+export function sessionOverError(path: string, client: GroveClient): HoldLostError {
+  if (client.closing.aborted) return new HoldLostError(path, 'session over', `${CLIENT_CLOSED}, so another client may hold the lock`);
+  if (client.state !== 'AUTH_FAILED') return new HoldLostError(path, 'session over');
+  return new HoldLostError(path, 'session over', "the session's credentials are no longer valid, so another client may hold the lock");
 }
 
 export function hasCode(error: unknown, ...codes: readonly number[]): boolean {

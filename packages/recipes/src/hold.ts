@@ -1,10 +1,12 @@
 import { setMaxListeners } from 'node:events';
 import type { GroveClient } from '@grove/client';
-import { HoldLostError } from './errors';
+import { boundedWait } from './bounded-call';
+import { HoldLostError, sessionOverError } from './errors';
 import type { LossReason } from './errors';
 import { isSessionEnded } from './sessions';
 import type { Sessions } from './sessions';
 import { readAndWatch } from './waiting';
+import type { WaitOptions } from './waiting';
 import { remove } from './znodes';
 
 /**
@@ -19,6 +21,7 @@ export class Hold implements AsyncDisposable {
   readonly signal: AbortSignal;
   private readonly controller = new AbortController();
   private readonly stopListening: () => void;
+  private readonly stopCounting: () => void;
   private removal: Promise<void> | null = null;
   private isLost = false;
 
@@ -39,6 +42,7 @@ export class Hold implements AsyncDisposable {
      */
     readonly token: number,
   ) {
+    this.stopCounting = sessions.holds.add(client);
     this.signal = this.withLiveAbortCheck(this.controller.signal);
     // Remove the listener limit, because the signal may be passed to any number of concurrent operations.
     setMaxListeners(0, this.signal, client.closing);
@@ -59,13 +63,23 @@ export class Hold implements AsyncDisposable {
   }
 
   /**
-   * Releases the lock. Resolves once the lock node is deleted, or the session is SUSPENDED or has ended.
+   * Releases the lock. Resolves once the lock node is deleted, or the session is SUSPENDED or has ended. `options` limit only the wait; the
+   * lock node is still deleted.
    * @throws {@link GroveError} NOAUTH if the deletion is denied. The deletion is then retried in the background.
    */
-  release(): Promise<void> {
+  release(options?: WaitOptions): Promise<void> {
     this.lose('released');
-    this.removal ??= remove(this.sessions, this.client, this.znode);
-    return this.removal;
+    this.removal ??= remove(this.sessions, this.client, this.znode).finally(this.stopCounting);
+    return boundedWait(this.path, options, this.removal);
+  }
+
+  /**
+   * Ends a hold whose lock node the holder has already deleted.
+   * @internal
+   */
+  forget(): void {
+    this.lose('released');
+    this.stopCounting();
   }
 
   /** Aborts the signal but keeps the lock node until `release` is called, so that running work can stop before the next holder starts. */
@@ -106,7 +120,7 @@ export class Hold implements AsyncDisposable {
     if (this.isLost) return;
     this.isLost = true;
     this.stopListening();
-    this.controller.abort(new HoldLostError(this.path, reason));
+    this.controller.abort(reason === 'session over' ? sessionOverError(this.path, this.client) : new HoldLostError(this.path, reason));
   }
 
   /** Detects deletion of the lock node by an operator or another client while the session is alive. */

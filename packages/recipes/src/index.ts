@@ -2,6 +2,7 @@ export type { HoldOptions } from './acquire';
 export type { Barrier } from './barrier';
 export type { Cache } from './cache';
 export type { CacheChange, CachedZnode } from './cached-znodes';
+export type { RecipesCloseOptions } from './close-options';
 export { connectRecipes } from './connect-recipes';
 export type { RecipesOptions } from './connect-recipes';
 export type { Counter } from './counter';

@@ -1,5 +1,5 @@
 import type { GroveClient } from '@grove/client';
-import { HoldLostError } from './errors';
+import { HoldLostError, sessionOverError } from './errors';
 import { isSessionEnded } from './sessions';
 import type { Sessions } from './sessions';
 import { Deadline, abortable } from './waiting';
@@ -18,10 +18,11 @@ export class QueueCall {
     private readonly sessions: Sessions,
     path: string,
     options: WaitOptions,
+    closing: AbortSignal,
   ) {
     this.signal = this.controller.signal;
     this.deadline = new Deadline(path, options);
-    this.sources = [this.deadline.signal, sessions.closed];
+    this.sources = [this.deadline.signal, closing];
     for (const source of this.sources) {
       if (source.aborted) this.abort();
       else source.addEventListener('abort', this.abort);
@@ -45,7 +46,7 @@ export class QueueCall {
     const check = (): void => {
       const { state } = client;
       if (!this.signal.aborted || state === 'CONNECTED' || state === 'CONNECTING') return;
-      lost.abort(new HoldLostError(path, isSessionEnded(state) ? 'session over' : 'in doubt'));
+      lost.abort(isSessionEnded(state) ? sessionOverError(path, client) : new HoldLostError(path, 'in doubt'));
     };
     const stopListening = client.onState(check);
     this.signal.addEventListener('abort', check);

@@ -1,6 +1,6 @@
 import { ErrorCode } from '@grove/client';
 import type { GroveClient, MultiPartInput } from '@grove/client';
-import { HoldLostError, endsSession, hasCode } from './errors';
+import { endsSession, hasCode, sessionOverError } from './errors';
 import { Hold } from './hold';
 import { decodeAttempts } from './queue-retries';
 import type { AttemptRecord, Attempts } from './queue-retries';
@@ -81,7 +81,7 @@ export class Claim {
       }
       this.isCompleted = true;
     } catch (error) {
-      if (hasCode(error, ErrorCode.NONODE) || endsSession(error)) throw new HoldLostError(hold.path, 'session over');
+      if (hasCode(error, ErrorCode.NONODE) || endsSession(error)) throw sessionOverError(hold.path, this.client);
       throw error;
     }
   }
@@ -106,7 +106,7 @@ export class Claim {
   async release(): Promise<void> {
     // If the item was completed, its claim znode has already been deleted. Do not delete that path again: if the `entries/` znode has been
     // recreated since, another claim may have the same name.
-    if (this.isCompleted) this.hold.recall();
+    if (this.isCompleted) this.hold.forget();
     else await this.hold.release();
   }
 

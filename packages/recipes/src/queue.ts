@@ -1,4 +1,4 @@
-import { ErrorCode } from '@grove/client';
+import { ErrorCode, decodeJson } from '@grove/client';
 import type { DataInput, GroveClient, WatchHandle } from '@grove/client';
 import { afterAccessChange } from './access-changes';
 import { acquire, listChildNames } from './acquire';
@@ -37,9 +37,17 @@ export class TakenItem {
     readonly attempt: number,
   ) {}
 
-  /** The data, decoded as UTF-8. */
+  /** The data, decoded as UTF-8. A byte order mark is ignored, and invalid bytes become U+FFFD. */
   get text(): string {
     return textOf(this.data);
+  }
+
+  /**
+   * Parses the data as JSON. The value is not checked against `T`.
+   * @throws {@link DataFormatError} if the data is not valid JSON.
+   */
+  json<T = unknown>(): T {
+    return decodeJson(this.hold.path, this.data) as T;
   }
 
   /** A signal that is aborted when the claim is lost and another worker may take the item. See {@link Hold.signal}. */
@@ -122,7 +130,7 @@ export class Queue {
    */
   async take<T>(work: (item: TakenItem) => Promise<T> | T, options: TakeOptions = {}): Promise<T> {
     checkTakeArguments(work, options);
-    return this.run(options, async (call) => {
+    const takeOne = async (call: QueueCall): Promise<T> => {
       const { claim, data } = await this.next(call);
       const { client, hold, attempts } = claim;
       let result: T;
@@ -140,11 +148,12 @@ export class Queue {
       // If `entries/` or `taken/` is still a container znode, it may be empty now, so try again to make it persistent.
       await call.wait(ensureDirectories(this.sessions, client, this.path)).catch(() => undefined);
       return result;
-    });
+    };
+    return this.run(options, takeOne, this.sessions.draining);
   }
 
-  private async run<T>(options: WaitOptions, body: (call: QueueCall) => Promise<T>): Promise<T> {
-    const call = new QueueCall(this.sessions, this.path, options);
+  private async run<T>(options: WaitOptions, body: (call: QueueCall) => Promise<T>, closing = this.sessions.closed): Promise<T> {
+    const call = new QueueCall(this.sessions, this.path, options, closing);
     try {
       return await body(call);
     } finally {

@@ -4,6 +4,8 @@ import type { HoldOptions } from './acquire';
 import { Barrier } from './barrier';
 import { boundedCall, boundedStart } from './bounded-call';
 import { Cache } from './cache';
+import { checkedCloseOptions } from './close-options';
+import type { RecipesCloseOptions } from './close-options';
 import { exclusiveLock, semaphoreLock, readLockType, writeLockType } from './lock-types';
 import type { LockType } from './lock-types';
 import { Counter } from './counter';
@@ -45,12 +47,18 @@ export class Recipes implements AsyncDisposable {
     return this.sessions.onEvent(listener);
   }
 
+  /** A signal that is aborted as soon as `close` is called. Long-running work can use it to finish early while it still holds its lock. */
+  get closing(): AbortSignal {
+    return this.sessions.draining;
+  }
+
   /**
-   * Closes the session, which releases all locks, permits and leaderships and removes all service registrations. If the cluster is
-   * unreachable, resolves after 5 s; the cluster then releases everything when the session expires.
+   * Closes the session, which releases all locks, permits and leaderships and removes all service registrations. By default, running
+   * holders lose their locks immediately; set `waitForHoldersMs` to let them finish first. If the cluster is unreachable, resolves after a
+   * further 5 s; the cluster then releases everything when the session expires.
    */
-  close(): Promise<void> {
-    return this.sessions.close();
+  async close(options?: RecipesCloseOptions): Promise<void> {
+    await this.sessions.close(checkedCloseOptions(options));
   }
 
   /** Calls `close`, for `await using`. */

@@ -1,10 +1,12 @@
 import { randomUUID } from 'node:crypto';
 import { ErrorCode, bytesOf } from '@grove/client';
 import type { DataInput, GroveClient } from '@grove/client';
+import { boundedWait } from './bounded-call';
 import { endsSession, hasCode } from './errors';
 import type { Sessions } from './sessions';
 import { SetupLoop } from './setup-loop';
 import { readAndWatch } from './waiting';
+import type { WaitOptions } from './waiting';
 import { checkedPath, createWithParents, retryThrottled, remove } from './znodes';
 
 /** The registration of a service instance. If the session ends, the instance is registered again in the next session. */
@@ -38,8 +40,12 @@ export class Registration implements AsyncDisposable {
     return this.at?.znode ?? null;
   }
 
-  /** Replaces the instance's data. Later re-registrations also use the new data. */
-  async update(data: DataInput | null): Promise<void> {
+  /** Replaces the instance's data. Later re-registrations also use the new data. `options` limit only the wait for the cluster. */
+  update(data: DataInput | null, options?: WaitOptions): Promise<void> {
+    return boundedWait(this.path, options, this.store(data));
+  }
+
+  private async store(data: DataInput | null): Promise<void> {
     // Validate the data before storing it. Invalid data would make every later registration fail.
     if (data !== null) bytesOf(data, `the data of ${this.path}`);
     this.data = data;
@@ -53,8 +59,12 @@ export class Registration implements AsyncDisposable {
     }
   }
 
-  /** Deregisters the instance. Resolves once its znode is deleted, or the session is SUSPENDED or has ended. */
-  async remove(): Promise<void> {
+  /** Deregisters the instance. Resolves once its znode is deleted, or the session is SUSPENDED or has ended. `options` limit only the wait. */
+  remove(options?: WaitOptions): Promise<void> {
+    return boundedWait(this.path, options, this.deregister());
+  }
+
+  private async deregister(): Promise<void> {
     this.isRemoved = true;
     this.setupLoop.stop();
     if (this.at !== null) await remove(this.sessions, this.at.client, this.at.znode);

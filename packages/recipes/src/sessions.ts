@@ -1,8 +1,10 @@
 import { setMaxListeners } from 'node:events';
 import { ErrorCode, GroveError, checkFunction } from '@grove/client';
 import type { Acl, GroveClient, SessionState } from '@grove/client';
-import { endsSession } from './errors';
+import type { RecipesCloseOptions } from './close-options';
+import { closedError, endsSession } from './errors';
 import { abortable } from './abortable';
+import { OpenHolds } from './open-holds';
 
 /**
  * The I/O dependencies of {@link Sessions}. The simulator provides its own implementation.
@@ -27,6 +29,8 @@ export type RecipeEvent =
 
 const RETRY_MS_MIN = 50;
 const RETRY_MS_MAX = 2_000;
+/** The maximum delay that `setTimeout` supports. */
+const TIMER_MS_MAX = 2 ** 31 - 1;
 
 export function isSessionEnded(state: SessionState): boolean {
   return state === 'EXPIRED' || state === 'CLOSED' || state === 'AUTH_FAILED';
@@ -40,7 +44,11 @@ export class Sessions {
   private opening: Promise<GroveClient> | null = null;
   isClosed = false;
   private readonly closing = new AbortController();
-  /** A signal that is aborted when `close` is called. */
+  private readonly closeRequest = new AbortController();
+  /** A signal that is aborted when `close` is called. It ends the waits for locks and queue items. */
+  readonly draining: AbortSignal = this.closeRequest.signal;
+  readonly holds = new OpenHolds();
+  /** A signal that is aborted when `close` has stopped waiting for holders. */
   readonly closed: AbortSignal = this.closing.signal;
   private readonly listeners = new Set<(event: RecipeEvent) => void>();
 
@@ -50,7 +58,7 @@ export class Sessions {
     /** The ACL of every znode that the recipes create. Default: `world:anyone`, all permissions. */
     readonly acl?: readonly Acl[],
   ) {
-    setMaxListeners(0, this.closed);
+    setMaxListeners(0, this.closed, this.draining);
   }
 
   /** The most recent client, even if its session has ended. */
@@ -80,10 +88,32 @@ export class Sessions {
     for (const listener of [...this.listeners]) listener(event);
   }
 
-  async close(): Promise<void> {
+  async close({ waitForHoldersMs = 0, signal }: RecipesCloseOptions = {}): Promise<void> {
+    this.closeRequest.abort(closedError());
+    if (waitForHoldersMs > 0 && signal?.aborted !== true) await this.untilReleased(waitForHoldersMs, signal);
     this.isClosed = true;
     this.closing.abort(closedError());
     await this.current.close();
+  }
+
+  /** Resolves once the current session has no holds or has ended, or after the timeout or abort. */
+  private untilReleased(timeoutMs: number, signal: AbortSignal | undefined): Promise<void> {
+    const client = this.current;
+    return new Promise((resolve) => {
+      const finish = (): void => {
+        clearTimeout(timer);
+        signal?.removeEventListener('abort', finish);
+        for (const stop of stops) stop();
+        resolve();
+      };
+      const check = (): void => {
+        if (this.holds.countOf(client) === 0 || isSessionEnded(client.state)) finish();
+      };
+      const timer = setTimeout(finish, Math.min(timeoutMs, TIMER_MS_MAX));
+      const stops = [this.holds.onRelease(check), client.onState(check)];
+      signal?.addEventListener('abort', finish);
+      check();
+    });
   }
 
   private async renew(): Promise<GroveClient> {
@@ -115,8 +145,4 @@ async function waitForZxid(client: GroveClient, zxid: number): Promise<void> {
     // applied.
     if (!(error instanceof GroveError && error.code === ErrorCode.NOAUTH)) throw error;
   }
-}
-
-function closedError(): GroveError {
-  return new GroveError(ErrorCode.SESSIONEXPIRED, '', 'this client has been closed');
 }

@@ -2,7 +2,7 @@ import { setMaxListeners } from 'node:events';
 import { ErrorCode, GroveError, checkOptions, optionTypes } from '@grove/client';
 import type { GroveClient, Stat, WatchEventType } from '@grove/client';
 import { afterAccessChange } from './access-changes';
-import { WaitTimeoutError, hasCode } from './errors';
+import { WaitTimeoutError, closedError, hasCode } from './errors';
 import { isSessionEnded } from './sessions';
 import { abortable } from './abortable';
 
@@ -33,10 +33,13 @@ export class Deadline {
   private readonly controller = new AbortController();
   private readonly timer: NodeJS.Timeout | undefined;
   private readonly giveUp = (): void => this.controller.abort(this.options.signal?.reason);
+  private readonly onClosing = (): void => this.controller.abort(this.closing?.reason);
 
   constructor(
     private readonly path: string,
     private readonly options: WaitOptions,
+    /** A second signal that ends the wait. */
+    private readonly closing?: AbortSignal,
   ) {
     checkOptions(options, waitTypes);
     const { signal, timeoutMs } = options;
@@ -50,6 +53,8 @@ export class Deadline {
     }
     if (signal?.aborted === true) this.giveUp();
     else signal?.addEventListener('abort', this.giveUp, { once: true });
+    if (closing?.aborted === true) this.onClosing();
+    else closing?.addEventListener('abort', this.onClosing, { once: true });
   }
 
   timeoutError(): WaitTimeoutError {
@@ -59,6 +64,7 @@ export class Deadline {
   end(): void {
     clearTimeout(this.timer);
     this.options.signal?.removeEventListener('abort', this.giveUp);
+    this.closing?.removeEventListener('abort', this.onClosing);
   }
 }
 
@@ -67,8 +73,8 @@ export function whileAlive<T>(client: GroveClient, signal: AbortSignal, promise:
   let stop = (): void => undefined;
   const end = new Promise<never>((_, reject) => {
     const check = (): void => {
-      if (isSessionEnded(client.state))
-        reject(new GroveError(ErrorCode.SESSIONEXPIRED, '', 'the session ended while the call was waiting'));
+      if (!isSessionEnded(client.state)) return;
+      reject(client.closing.aborted ? closedError() : new GroveError(ErrorCode.SESSIONEXPIRED, '', 'the session ended while the call was waiting'));
     };
     stop = client.onState(check);
     check();

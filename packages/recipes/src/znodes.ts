@@ -83,7 +83,7 @@ async function deleteOwn(sessions: Sessions, client: GroveClient, path: string):
     await retryThrottled(sessions, () => client.delete(path));
   } catch (error) {
     // If the session has ended, there is nothing left to do, because ephemeral znodes are deleted with their session.
-    if (hasCode(error, ErrorCode.NONODE) || endsSession(error)) return;
+    if (hasCode(error, ErrorCode.NONODE, ErrorCode.AUTHFAILED) || endsSession(error)) return;
     if (isTemporaryRefusal(error)) void retryRemoval(sessions, client, path);
     throw error;
   }

@@ -75,7 +75,7 @@ const waits: [string, Wait, string][] = [
       const client = await api.connect({ endpoints: [endpoint] });
       return () => Promise.all([client.addAuth('bearer', hangingAuth[0].credential), client.close(0)]);
     },
-    'the client was stopped',
+    'the client was closed',
   ],
   ...Object.entries<(endpoint: string, options: { auth: typeof hangingAuth; timeoutMs: number }) => Promise<unknown>>({
     examine: api.examine,
@@ -108,7 +108,7 @@ const waits: [string, Wait, string][] = [
       await grove.client.close();
       return () => Promise.all([grove.counter(path).value(), grove.close()]);
     },
-    'this client has been closed',
+    'the client was closed',
   ],
 ];
 
@@ -151,7 +151,7 @@ describe('with the cluster up', () => {
     const open = jest.fn(() => Promise.reject(new api.GroveError(api.ErrorCode.CONNECTIONLOSS, '')));
     const closing: Recipes = new Recipes(new Sessions(await api.connect(replica), { open, sleep: () => closing.close() }));
     await closing.client.close();
-    await expect(closing.counter('/count').value()).rejects.toThrow('this client has been closed');
+    await expect(closing.counter('/count').value()).rejects.toThrow('the client was closed');
     await new Promise(setImmediate);
     expect(open).toHaveBeenCalledTimes(1);
   });

@@ -23,6 +23,10 @@ export class EndpointRotation {
     this.endpoints = order;
   }
 
+  get size(): number {
+    return this.endpoints.length;
+  }
+
   take(): string {
     const endpoint = this.endpoints[this.next % this.endpoints.length] ?? '';
     this.next++;

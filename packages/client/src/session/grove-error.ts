@@ -2,6 +2,9 @@ import { errorName } from '@grove/wire';
 
 const PATH_CHARS_SHOWN = 1_024;
 
+export const LEVEL_4_REQUIRED =
+  'put, update and expectedMzxid require feature level 4, so nothing was changed; upgrade all replicas, then run grove member raise';
+
 /** Truncates a very long path, so that the rest of the error message stays visible. */
 function abbreviated(path: string): string {
   return path.length > PATH_CHARS_SHOWN ? `${path.slice(0, 100)}… (${path.length} characters)` : path;

@@ -11,3 +11,5 @@ export type { ClientClock, ClientConnection, ClientRandom, ClientTransport, Conn
 export { ClusterMismatchError } from './cluster-mismatch-error';
 export type { ExpectedCluster, ReportedCluster } from './cluster-mismatch-error';
 export { GroveError } from './grove-error';
+export { DataFormatError, decodeJson, withAccessors } from './data-accessors';
+export type { DataAccessors, EventAccessors } from './data-accessors';

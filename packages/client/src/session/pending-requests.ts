@@ -100,6 +100,8 @@ export abstract class PendingRequest implements OperationSlice {
    * reused for retries. From that first send until the response arrives, the client does not know whether the write has been applied.
    */
   sequence = 0;
+  /** True if the request must fail locally unless the cluster is known to be at feature level 4. */
+  needsLevel4 = false;
 
   constructor(
     readonly type: OperationType,
@@ -112,6 +114,19 @@ export abstract class PendingRequest implements OperationSlice {
 
   get byteLength(): number {
     return this.end - this.start;
+  }
+
+  /**
+   * True if the caller has aborted and the request has no sequence number. Such a request is dropped instead of being sent or resent, which
+   * leaves no gap in the sequence numbers.
+   */
+  isWithdrawn(): boolean {
+    return false;
+  }
+
+  /** Called instead of `answered` if the request is dropped. */
+  dropped(): void {
+    // Only requests that can be withdrawn have something to release.
   }
 
   /** Called once, with the response or a client-side failure. Must not retain `response`. */
@@ -153,6 +168,8 @@ export class PendingRequests {
   private head = 0;
   private nextToSend = 0;
   private sentBytes = 0;
+  /** The number of requests withdrawn since the last purge. */
+  private withdrawn = 0;
 
   get size(): number {
     return this.list.length - this.head;
@@ -178,7 +195,24 @@ export class PendingRequests {
   }
 
   peekUnsent(): PendingRequest | undefined {
+    while (this.list[this.nextToSend]?.isWithdrawn() === true) this.purge();
     return this.list[this.nextToSend];
+  }
+
+  /** Purges the queue once withdrawn requests may make up half of it, which keeps the amortized cost per request constant. */
+  noteWithdrawn(): void {
+    if (++this.withdrawn * 2 >= this.size) this.purge();
+  }
+
+  private purge(): void {
+    this.withdrawn = 0;
+    const dropped: PendingRequest[] = [];
+    for (const request of this.list.splice(this.nextToSend)) {
+      if (request?.isWithdrawn() === true) dropped.push(request);
+      else this.list.push(request);
+    }
+    // Notify last, because the callbacks may add requests.
+    for (const request of dropped) request.dropped();
   }
 
   markSent(request: PendingRequest): void {

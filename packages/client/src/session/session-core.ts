@@ -10,8 +10,11 @@ import type {
 } from '@grove/wire';
 import { ClusterMismatchError, describeMismatch, pinnedCluster } from './cluster-mismatch-error';
 import type { ExpectedCluster, ReportedCluster } from './cluster-mismatch-error';
+import { ConnectionAttempt } from './connection-attempt';
+import { withEventAccessors } from './data-accessors';
 import { EndpointRotation } from './endpoint-rotation';
 import { ForeignStreak } from './foreign-streak';
+import { LEVEL_4_REQUIRED } from './grove-error';
 import { Answer, CallbackRequest, PendingRequests } from './pending-requests';
 import type { PendingRequest, RequestCallback } from './pending-requests';
 import type { ClientClock, ClientConnection, ClientRandom, ClientTransport, ConnectionEvents, TimerHandle } from './ports';
@@ -21,6 +24,7 @@ import { Confirmation } from './session-state';
 import type { SessionState, StateListener } from './session-state';
 import type { SessionOptions } from './session-options';
 import { detachEvent } from './buffer-views';
+import { WatchPosition } from './watch-position';
 import { WatchRegistry } from './watch-registry';
 
 /** Target size of a frame. A single large request may make a frame exceed this size, up to the server's limit. */
@@ -32,29 +36,9 @@ const FRAME_BYTES_SOFT_MAX = 1024 * 1024;
 const OPERATION_BYTES_MAX = 4 * 1024 * 1024 - 64 * 1024;
 /** The minimum interval between pings while a write is waiting for the leader to confirm that the session is alive. */
 const CONFIRMATION_PING_INTERVAL_MS = 50;
-
-interface ConnectionAttempt {
-  readonly endpoint: string;
-  readonly connection: ClientConnection;
-  readonly startedAtMs: number;
-  /** The cluster ID that the replica has reported, or null. */
-  clusterId: string | null;
-  isStarted: boolean;
-  /** The time at which the replica accepted the session. Valid only if `isStarted` is true. */
-  acceptedAtMs: number;
-  /** True if the replica accepted the session in read-only mode because it has no leader. */
-  isReadOnly: boolean;
-  /**
-   * True once the replica has responded to a request, or has responded to a ping while no request was pending. The response that accepts
-   * the session does not set this flag.
-   */
-  hasServed: boolean;
-  lastFrameAtMs: number;
-  pingId: number;
-  /** The time at which the outstanding ping was sent; null if no ping is outstanding. */
-  pingSentAtMs: number | null;
-  lastPingAtMs: number;
-}
+/** A tick that is later than this means that the process was paused or its event loop was blocked. */
+const LATE_TICK_MS = 250;
+const CLOSED_MESSAGE = 'the client was closed';
 
 /**
  * The I/O dependencies of a SessionCore.
@@ -82,6 +66,11 @@ export class SessionCore implements SessionResponseVisitor {
   readonly watches = new WatchRegistry();
   /** Listeners that are called whenever the session's permissions may have changed. */
   readonly accessListeners = new Set<() => void>();
+  /**
+   * True once the cluster is known to be at feature level 4 or higher. A replica reports a cluster ID only from that level on, and every
+   * member supports the cluster's level.
+   */
+  hasLevel4 = false;
   private readonly pending = new PendingRequests();
   private readonly builder = new SessionRequestBuilder();
   private readonly response = new Answer();
@@ -110,15 +99,7 @@ export class SessionCore implements SessionResponseVisitor {
    * attach request.
    */
   private unansweredAttaches = 0;
-  private lastZxid = 0;
-  /** Watches have received every change up to this zxid. Lags behind `lastZxid` while watches are being restored. */
-  private watchedZxid = 0;
-  /**
-   * The position from which to resume watches if the next zxid after `watchedZxid` is partially delivered, that is, if more of its events
-   * may still arrive. Otherwise null.
-   */
-  private partialZxid: { readonly zxid: number; readonly cursor: Uint8Array } | null = null;
-  private isReplaying = false;
+  private readonly position = new WatchPosition();
   private lastSequence = 0;
   private acknowledgedSequence = 0;
   private acknowledgedSent = 0;
@@ -161,7 +142,7 @@ export class SessionCore implements SessionResponseVisitor {
 
   /** The highest zxid received in any response or event. */
   get lastZxidSeen(): number {
-    return this.lastZxid;
+    return this.position.lastZxid;
   }
 
   get id(): number {
@@ -245,13 +226,19 @@ export class SessionCore implements SessionResponseVisitor {
     this.scheduleFlush();
   }
 
+  /** Called after a request has become `isWithdrawn`, so that it does not stay queued while the cluster is down. */
+  onWithdrawn(): void {
+    this.pending.noteWithdrawn();
+    this.scheduleFlush();
+  }
+
   /**
    * Waits for all earlier requests to complete and then closes the session, which deletes its ephemeral znodes. `done` is called once. It
    * receives code 0 even if the session had already ended.
    */
   close(done: (code: number) => void): void {
     if (this.end !== null || this.sessionId === 0) {
-      this.finish('CLOSED', ErrorCode.SESSIONEXPIRED, 'the session was closed');
+      this.finish('CLOSED', ErrorCode.SESSIONEXPIRED, CLOSED_MESSAGE);
       this.ports.clock.defer(() => done(0));
       return;
     }
@@ -259,14 +246,15 @@ export class SessionCore implements SessionResponseVisitor {
     this.submit('close', true, closeOperation, 0, 0, (response) => {
       const ended = response.code === ErrorCode.SESSIONEXPIRED || response.code === 0;
       const code = ended ? 0 : response.code;
-      this.finish('CLOSED', ErrorCode.SESSIONEXPIRED, 'the session was closed');
+      this.finish('CLOSED', ErrorCode.SESSIONEXPIRED, CLOSED_MESSAGE);
       done(code);
     });
   }
 
   /** Disconnects without closing the session, which stays alive until its timeout. */
   abandon(): void {
-    this.finish('CLOSED', ErrorCode.CONNECTIONLOSS, 'the client was stopped');
+    const message = this.closeRequested ? `${CLOSED_MESSAGE} before the cluster responded` : 'the client was stopped';
+    this.finish('CLOSED', ErrorCode.CONNECTIONLOSS, message);
   }
 
   // Methods that send requests.
@@ -294,6 +282,14 @@ export class SessionCore implements SessionResponseVisitor {
     for (;;) {
       const request = pending.peekUnsent();
       if (request === undefined || pending.inFlight >= options.maxInFlight) break;
+      if (request.needsLevel4 && !this.hasLevel4) {
+        // Never send such a request: an older replica would ignore its condition, or reject it without consuming its sequence number.
+        if (pending.inFlight > 0) break;
+        pending.markSent(request);
+        pending.pop();
+        this.deliver(request, this.response.showFailure(ErrorCode.UNIMPLEMENTED, LEVEL_4_REQUIRED));
+        continue;
+      }
       if (isOutdated && request.isWrite && request.type !== 'close') {
         if (attempt.pingSentAtMs === null && nowMs - attempt.lastPingAtMs >= CONFIRMATION_PING_INTERVAL_MS) this.ping(attempt, nowMs);
         break;
@@ -341,22 +337,9 @@ export class SessionCore implements SessionResponseVisitor {
       },
     };
     const connection: ClientConnection = this.ports.transport.connect(endpoint, events, expected?.clusterId);
-    this.attempt = {
-      endpoint,
-      connection,
-      startedAtMs: nowMs,
-      clusterId: null,
-      isStarted: false,
-      acceptedAtMs: 0,
-      isReadOnly: false,
-      hasServed: false,
-      lastFrameAtMs: nowMs,
-      pingId: 0,
-      pingSentAtMs: null,
-      lastPingAtMs: nowMs,
-    };
+    this.attempt = new ConnectionAttempt(endpoint, connection, nowMs);
     if (this.sessionId === 0) this.builder.open(this.options.sessionTimeoutMs, this.options.allowReadOnly);
-    else this.builder.attach(this.sessionId, this.secret, this.lastZxid, this.options.allowReadOnly);
+    else this.builder.attach(this.sessionId, this.secret, this.position.lastZxid, this.options.allowReadOnly);
     connection.send(this.builder.take());
   }
 
@@ -426,7 +409,9 @@ export class SessionCore implements SessionResponseVisitor {
 
   /** Takes the cluster ID from a replica that has accepted the session. A replica that rejected the session could be of any cluster. */
   private adoptCluster({ endpoint, clusterId }: ConnectionAttempt): void {
-    if (clusterId !== null) this.expectedCluster ??= { endpoint, clusterId };
+    if (clusterId === null) return;
+    this.expectedCluster ??= { endpoint, clusterId };
+    this.hasLevel4 = true;
   }
 
   private onFrame(frame: Uint8Array, attempt: ConnectionAttempt): void {
@@ -453,9 +438,9 @@ export class SessionCore implements SessionResponseVisitor {
     if (attempt === null || attempt.isStarted) return;
     // If the replica has no leader, check that it is not behind the state that the client has already seen (P4). The client must check this
     // itself, because the request that opens a session does not include `lastZxid`.
-    if (started.readOnly && started.zxid < this.lastZxid) {
+    if (started.readOnly && started.zxid < this.position.lastZxid) {
       this.onLost(
-        `${attempt.endpoint} has no leader and is at zxid ${started.zxid}, but the client has already seen zxid ${this.lastZxid}`,
+        `${attempt.endpoint} has no leader and is at zxid ${started.zxid}, but the client has already seen zxid ${this.position.lastZxid}`,
       );
       return;
     }
@@ -477,10 +462,10 @@ export class SessionCore implements SessionResponseVisitor {
     this.confirmation.timeoutMs = started.timeoutMs;
     if (!started.readOnly) this.confirmation.confirm(attempt.startedAtMs, 0);
     this.rotation.succeeded();
-    const setWatches = this.watches.setWatches(this.watchedZxid, this.partialZxid?.cursor);
-    this.isReplaying = setWatches.length > 0;
-    this.observeZxid(started.zxid);
-    if (this.isReplaying) {
+    const setWatches = this.watches.setWatches(this.position.watchedZxid, this.position.cursor);
+    this.position.isReplaying = setWatches.length > 0;
+    this.position.observe(started.zxid);
+    if (this.position.isReplaying) {
       this.watches.startReplay();
       this.pending.pushFirst(setWatches.map((request, index) => this.newSetWatches(request, index === setWatches.length - 1)));
     }
@@ -494,9 +479,7 @@ export class SessionCore implements SessionResponseVisitor {
       this.watches.answered(request, response.zxid);
       if (isLast) {
         this.watches.endReplay();
-        this.isReplaying = false;
-        this.watchedZxid = this.lastZxid;
-        this.partialZxid = null;
+        this.position.endReplay();
       }
       if (response.code === 0) return;
       const code = response.code;
@@ -525,7 +508,7 @@ export class SessionCore implements SessionResponseVisitor {
     if (this.order.holds(view.zxid, request.responseHandler)) return;
     this.pending.pop();
     if (!request.isInternal) attempt.hasServed = true;
-    this.observeZxid(view.zxid);
+    this.position.observe(view.zxid);
     if (request.sequence > this.acknowledgedSequence) this.acknowledgedSequence = request.sequence;
     if (request.responseHandler !== 'callback') this.order.markDelivered(view.zxid, request.responseHandler === 'promise');
     this.deliver(request, this.response.show(frame, view));
@@ -533,27 +516,20 @@ export class SessionCore implements SessionResponseVisitor {
 
   onEvent(type: WatchEventType, path: string, zxid: number, details?: EventDetails): void {
     if (this.attempt === null || this.order.holds(zxid, 'callback')) return;
-    if (details?.cursor === undefined || this.isReplaying) {
-      this.observeZxid(zxid);
-    } else {
-      // Further events with the same zxid may follow. After a reconnect, watches must therefore resume from this event's cursor rather than
-      // from its zxid.
-      if (zxid > this.lastZxid) this.lastZxid = zxid;
-      this.watchedZxid = Math.max(this.watchedZxid, zxid - 1);
-      this.partialZxid = { zxid, cursor: new Uint8Array(details.cursor) };
-    }
+    this.position.observeEvent(zxid, details?.cursor);
     const event = { type, path, zxid, ...details };
     const listeners = this.watches.take(event);
     if (listeners.length === 0) return;
     if (details !== undefined) detachEvent(event);
     this.order.markDelivered(zxid, false);
-    for (const listener of listeners) this.guard(() => listener(event));
+    const delivered = withEventAccessors(event);
+    for (const listener of listeners) this.guard(() => listener(delivered));
   }
 
   onPong(id: number, zxid: number, confirmedMsAgo: number): void {
     const attempt = this.attempt;
     if (attempt === null) return;
-    this.observeZxid(zxid);
+    this.position.observe(zxid);
     if (id !== attempt.pingId || attempt.pingSentAtMs === null) return;
     if (!attempt.isReadOnly) this.confirmation.confirm(attempt.pingSentAtMs, confirmedMsAgo);
     attempt.pingSentAtMs = null;
@@ -563,7 +539,7 @@ export class SessionCore implements SessionResponseVisitor {
 
   onBookmark(zxid: number, _cursor?: Uint8Array, accessChanged = false): void {
     if (this.attempt === null) return;
-    this.observeZxid(zxid);
+    this.position.observe(zxid);
     if (accessChanged) this.reportAccessChange();
   }
 
@@ -579,7 +555,8 @@ export class SessionCore implements SessionResponseVisitor {
       case ErrorCode.SESSIONEXPIRED:
         // If the client has not opened a session yet, there is no session to lose, so try another replica.
         if (this.sessionId === 0) break;
-        this.finish(this.closeRequested ? 'CLOSED' : 'EXPIRED', code, message);
+        if (this.closeRequested) this.finish('CLOSED', code, CLOSED_MESSAGE);
+        else this.finish('EXPIRED', code, message);
         return;
       case ErrorCode.AUTHFAILED:
         this.finish('AUTH_FAILED', code, message);
@@ -606,33 +583,37 @@ export class SessionCore implements SessionResponseVisitor {
     this.onLost(`${attempt.endpoint}: ${reason}`);
   }
 
-  private observeZxid(zxid: number): void {
-    if (zxid > this.lastZxid) this.lastZxid = zxid;
-    if (this.isReplaying || (this.partialZxid !== null && zxid < this.partialZxid.zxid)) return;
-    this.partialZxid = null;
-    this.watchedZxid = this.lastZxid;
-  }
-
   // Methods that run the periodic timer for pings and timeouts.
 
-  private scheduleTick(): void {
+  private get silenceMs(): number {
+    return Math.min(this.options.silenceMsMax, this.confirmation.timeoutMs / 3);
+  }
+
+  /** After a late tick, waits a full interval, so that the connection can send and receive before it is checked again. */
+  private scheduleTick(wasLate = false): void {
     if (this.end !== null) return;
-    if (this.tickTimer !== null) this.ports.clock.clearTimer(this.tickTimer);
+    const { attempt, ports } = this;
+    if (this.tickTimer !== null) ports.clock.clearTimer(this.tickTimer);
+    const nowMs = ports.clock.nowMs();
     const timeoutMs = this.confirmation.timeoutMs > 0 ? this.confirmation.timeoutMs : 4_000;
-    const delayMs = Math.min(500, Math.max(50, timeoutMs / 12));
-    this.tickDueMs = this.ports.clock.nowMs() + delayMs;
-    this.tickTimer = this.ports.clock.setTimer(delayMs, () => {
+    let delayMs = Math.min(500, Math.max(50, timeoutMs / 12));
+    if (!wasLate && attempt?.isStarted === true && !this.watches.isEmpty) {
+      // Do not round a watcher's deadlines up to the next regular tick, which would add up to two intervals to its failover.
+      const dueMs = attempt.pingSentAtMs === null ? attempt.watchProbeAtMs(this.silenceMs) : attempt.silentAtMs(this.silenceMs);
+      delayMs = Math.min(delayMs, Math.max(10, Math.ceil(dueMs - nowMs) + 1));
+    }
+    this.tickDueMs = nowMs + delayMs;
+    this.tickTimer = ports.clock.setTimer(delayMs, () => {
       this.tickTimer = null;
-      this.tick();
-      this.scheduleTick();
+      const isLate = ports.clock.nowMs() - this.tickDueMs > LATE_TICK_MS;
+      this.tick(isLate);
+      this.scheduleTick(isLate);
     });
   }
 
-  private tick(): void {
+  /** If the tick is late, data from the replica may be waiting unread, so the connection timeouts are left to the next tick. */
+  private tick(isLate: boolean): void {
     const nowMs = this.ports.clock.nowMs();
-    // A late tick means that this process was paused, so data from the replica may be waiting unread. Update the session state now, but
-    // postpone the connection timeout checks to the next tick.
-    const isLate = nowMs - this.tickDueMs > 250;
     this.updateState();
     const attempt = this.attempt;
     if (attempt === null || !attempt.isStarted) {
@@ -652,30 +633,22 @@ export class SessionCore implements SessionResponseVisitor {
       this.onLost(`${attempt.endpoint}: the replica has no leader`);
       return;
     }
-    const silenceMs = Math.min(this.options.silenceMsMax, timeoutMs / 3);
+    const { silenceMs } = this;
     if (attempt.pingSentAtMs !== null) {
-      if (!isLate && nowMs - Math.max(attempt.pingSentAtMs, attempt.lastFrameAtMs) >= silenceMs) {
-        this.onLost(`${attempt.endpoint}: no response for ${Math.round(silenceMs)} ms`);
-      }
+      if (!isLate && nowMs >= attempt.silentAtMs(silenceMs)) this.onLost(`${attempt.endpoint}: no response for ${Math.round(silenceMs)} ms`);
       return;
     }
-    // Send a ping every sixth of the session timeout rather than every third. A pong reports when the leader last confirmed the session.
-    // That confirmation is already up to one ping interval old, and it ages by another interval before the next pong arrives.
-    const isDue = nowMs - attempt.lastPingAtMs >= timeoutMs / 6;
-    const isQuiet = this.pending.inFlight > 0 && nowMs - attempt.lastFrameAtMs >= silenceMs / 4;
-    if (isDue || isQuiet) this.ping(attempt, nowMs);
+    const isProbeDue = !this.watches.isEmpty && nowMs >= attempt.watchProbeAtMs(silenceMs);
+    if (isProbeDue || attempt.needsPing(nowMs, timeoutMs, silenceMs, this.pending.inFlight > 0)) this.ping(attempt, nowMs);
     else if (this.pending.peekUnsent() !== undefined) this.scheduleFlush();
   }
 
   private ping(attempt: ConnectionAttempt, nowMs: number): void {
-    attempt.pingId++;
-    attempt.pingSentAtMs = nowMs;
-    attempt.lastPingAtMs = nowMs;
     if (this.acknowledgedSent < this.acknowledgedSequence) {
       this.builder.acknowledged(this.acknowledgedSequence);
       this.acknowledgedSent = this.acknowledgedSequence;
     }
-    this.builder.ping(attempt.pingId);
+    this.builder.ping(attempt.startPing(nowMs));
     attempt.connection.send(this.builder.take());
   }
 

@@ -1,7 +1,8 @@
 import type { AddWatchOperation, EventDetails, SetWatchesOperation, WatchEventType, WatchMode, WatcherType } from '@grove/wire';
+import type { EventAccessors } from './data-accessors';
 
 /** A change reported by one of the session's watches. */
-export interface SessionWatchEvent extends EventDetails {
+export interface SessionWatchEvent extends EventDetails, EventAccessors {
   /** The type of change. */
   readonly type: WatchEventType;
   /** The path of the znode that changed. */
@@ -27,6 +28,8 @@ export interface PersistentListener {
 }
 
 export type OneShotKind = 'data' | 'exists' | 'child';
+
+type Change = Pick<SessionWatchEvent, 'type' | 'path' | 'zxid'>;
 
 type Registry<L> = Map<string, Set<L>>;
 
@@ -89,6 +92,15 @@ export class WatchRegistry {
    */
   private replayedUpToZxid = 0;
 
+  get isEmpty(): boolean {
+    const { data, exists, child } = this.oneShot;
+    return data.size + exists.size + child.size + this.persistent.size + this.recursive.size === 0;
+  }
+
+  has(path: string, type: WatcherType): boolean {
+    return this.registriesOf(type).some((registry) => registry.has(path));
+  }
+
   addOneShot(kind: OneShotKind, path: string, listener: WatchListener): void {
     add(this.oneShot[kind], path, listener);
   }
@@ -112,6 +124,11 @@ export class WatchRegistry {
 
   /** Removes the watches of the given type from a path. Returns false if there were none. */
   removePath(path: string, type: WatcherType = 'any'): boolean {
+    const removed = this.registriesOf(type).map((registry) => registry.delete(path));
+    return removed.includes(true);
+  }
+
+  private registriesOf(type: WatcherType): readonly Map<string, unknown>[] {
     const { data, exists, child } = this.oneShot;
     const byType = {
       children: [child],
@@ -120,8 +137,7 @@ export class WatchRegistry {
       persistentRecursive: [this.recursive],
       any: [data, exists, child, this.persistent, this.recursive],
     } as const;
-    const removed = byType[type].map((registry) => registry.delete(path));
-    return removed.includes(true);
+    return byType[type];
   }
 
   clear(): void {
@@ -142,7 +158,7 @@ export class WatchRegistry {
   }
 
   /** Returns the listeners for an event and removes the one-shot watches that it triggers. */
-  take(event: SessionWatchEvent): WatchListener[] {
+  take(event: Change): WatchListener[] {
     const found: WatchListener[] = [];
     switch (event.type) {
       case 'created':
@@ -249,7 +265,7 @@ export class WatchRegistry {
     found.push(...listeners);
   }
 
-  private covering(event: SessionWatchEvent): Set<PersistentListener>[] {
+  private covering(event: Change): Set<PersistentListener>[] {
     const found: Set<PersistentListener>[] = [];
     const exact = this.persistent.get(event.path);
     if (exact !== undefined) found.push(exact);
@@ -261,7 +277,7 @@ export class WatchRegistry {
     }
   }
 
-  private isRepeat(event: SessionWatchEvent, isCovered: boolean): boolean {
+  private isRepeat(event: Change, isCovered: boolean): boolean {
     const { deliveredCounts: given, replayedCounts: told } = this;
     if (given === null || !isCovered) return false;
     // If the zxid goes backward, the preceding events were not part of this replay: they were live events for watches that an earlier

@@ -1,0 +1,110 @@
+import { ErrorCode } from '@grove/wire';
+import { checkOptions } from './argument-checks';
+import { GroveClient } from './client';
+import type { Auth, ConnectOptions } from './client-options';
+import { checkEndpoints, waitAfter } from './cluster-check';
+import { parseEndpoints } from './endpoints';
+import { GrpcTransport } from './grpc-transport';
+import { TIMER_MS_MAX, nodeClock, nodeRandom } from './node-clock';
+import { connectTypes } from './option-types';
+import { GroveError, SessionCore, defaultSessionOptions } from './session';
+import type { SessionPorts } from './session';
+import { channelCredentials } from './tls';
+
+/**
+ * Connects to one of the replicas, opens a session and authenticates it.
+ * @throws {@link GroveError} CONNECTIONLOSS if the session is not ready within `connectTimeoutMs`, or AUTHFAILED if a credential is
+ * rejected.
+ * @throws {@link ClusterMismatchError} if the endpoints belong to different clusters, or to another cluster than `clusterId`.
+ * @throws TypeError if an option or endpoint is malformed.
+ */
+export async function connect(options: ConnectOptions): Promise<GroveClient> {
+  checkOptions(options, connectTypes);
+  const skipsOtherClusters = options.skipOtherClusters ?? false;
+  if (skipsOtherClusters && typeof options.clusterId !== 'string') throw new TypeError('skipOtherClusters requires clusterId; set both');
+  const endpoints = parseEndpoints(options.endpoints);
+  const startMs = performance.now();
+  const credentials = channelCredentials(options);
+  const transport = new GrpcTransport(credentials, endpoints.length === 1);
+  const ports: SessionPorts = { clock: nodeClock, random: nodeRandom, transport };
+  const definedOptions = Object.entries(options).filter(([, value]) => value !== undefined);
+  const core = new SessionCore({ ...defaultSessionOptions, ...Object.fromEntries(definedOptions), endpoints }, ports);
+  const connectTimeoutMs = Math.min(options.connectTimeoutMs ?? 10_000, TIMER_MS_MAX);
+  const client = new GroveClient(core, { endpoints, ...(credentials !== undefined && { credentials }) }, transport);
+  const { signal } = options;
+  const abort = (): void => core.abandon();
+  signal?.throwIfAborted();
+  signal?.addEventListener('abort', abort);
+  try {
+    await startSession(core, connectTimeoutMs);
+    const elapsedMs = performance.now() - startMs;
+    // Check the other endpoints before any credential is sent. Leave at least half of the remaining time for authentication.
+    const waitMs = Math.min(waitAfter(elapsedMs), (connectTimeoutMs - elapsedMs) / 2);
+    if (!skipsOtherClusters)
+      await confirmCluster(client, core, checkEndpoints(endpoints, credentials, core.cluster, waitMs, core.endpoint));
+    await authenticate(client, options.auth ?? [], Math.max(0, connectTimeoutMs - (performance.now() - startMs)));
+    return client;
+  } finally {
+    signal?.removeEventListener('abort', abort);
+    signal?.throwIfAborted();
+  }
+}
+
+function startSession(core: SessionCore, connectTimeoutMs: number): Promise<void> {
+  return new Promise<void>((resolve, reject) => {
+    const timer = setTimeout(() => core.abandon(), connectTimeoutMs);
+    const stop = core.onState((state) => {
+      // SUSPENDED means that this process was paused while connecting. Wait for the next state.
+      if (state === 'CONNECTING' || state === 'SUSPENDED') return;
+      stop();
+      clearTimeout(timer);
+      if (state === 'CONNECTED' || state === 'CONNECTED_READ_ONLY') resolve();
+      else
+        reject(
+          core.mismatch ??
+            new GroveError(
+              ErrorCode.CONNECTIONLOSS,
+              '',
+              `could not open a session within ${connectTimeoutMs} ms (last error: ${core.lastConnectionFailure || 'no response'})`,
+            ),
+        );
+    });
+    core.start();
+  });
+}
+
+/** Waits for the check of the endpoints, and closes the session if the check fails. Rejects immediately if the session ends first. */
+async function confirmCluster(client: GroveClient, core: SessionCore, check: Promise<void>): Promise<void> {
+  let stop = (): void => undefined;
+  const ended = new Promise<never>((_, reject) => {
+    stop = core.onState(() => {
+      const { ending } = core;
+      if (ending !== null) reject(core.mismatch ?? new GroveError(ending.code, '', ending.message));
+    });
+  });
+  try {
+    await Promise.race([check, ended]);
+  } catch (error) {
+    await client.close(1_000);
+    throw error;
+  } finally {
+    stop();
+  }
+}
+
+async function authenticate(client: GroveClient, auth: readonly Auth[], timeoutMs: number): Promise<void> {
+  let timer: NodeJS.Timeout | undefined;
+  const deadline = new Promise<never>((_, reject) => {
+    const message = 'authentication timed out; check that the token function returns and that the replicas can reach the token issuer';
+    timer = setTimeout(() => reject(new GroveError(ErrorCode.CONNECTIONLOSS, '', message)), timeoutMs);
+  });
+  try {
+    await Promise.race([Promise.all(auth.map(({ scheme, credential }) => client.addAuth(scheme, credential))), deadline]);
+  } catch (error) {
+    // Authentication failed. Close the session so that it does not leak.
+    await client.close(1_000);
+    throw error;
+  } finally {
+    clearTimeout(timer);
+  }
+}

@@ -1,0 +1,117 @@
+import { ErrorCode, encodeOperationInto, isWrite } from '@grove/wire';
+import type { Operation, OperationType } from '@grove/wire';
+import type { ReadOptions } from './client-options';
+import { needsLevel4 } from './operations';
+import type { OperationOf } from './operations';
+import { checkReadOptions } from './option-types';
+import { AbortableRequest, PromisedRequest } from './promised-request';
+import type { ResponseHook, ResultMapper } from './promised-request';
+import { RequestedWatches } from './requested-watches';
+import { done } from './result-mappers';
+import { GroveError } from './session';
+import type { ResponseHandler, SessionCore, WatchListener } from './session';
+
+/** Shared placeholder for calls without options. */
+export const noOptions: ReadOptions = {};
+
+/**
+ * Holds `resolve` and `reject` of the most recently created promise, so that all promises can share one executor function. Allocating an
+ * executor closure per promise would cost as much as all the other work for a request.
+ */
+const settlers = { resolve: (_value: unknown): void => undefined, reject: (_error: Error): void => undefined };
+const captureSettlers = (resolve: (value: never) => void, reject: (error: Error) => void): void => {
+  settlers.resolve = resolve as (value: unknown) => void;
+  settlers.reject = reject;
+};
+
+/** Returns only the signal of a call's options. Tolerates any value, because the options are validated later. */
+export function signalOf(options: unknown): ReadOptions {
+  const signal = (options as ReadOptions | null | undefined)?.signal;
+  return signal ? { signal } : noOptions;
+}
+
+/** Turns operations into requests of a session, and their responses into promises. */
+export class RequestSender {
+  readonly requestedWatches: RequestedWatches;
+
+  constructor(private readonly core: SessionCore) {
+    this.requestedWatches = new RequestedWatches(core);
+  }
+
+  /**
+   * Sends an operation. If `operation` is a function that throws, the returned promise rejects. Public methods should return that promise
+   * directly. Chaining a second promise onto it would change the order in which callers resume (see `delivery-order.ts`), and would cost as
+   * much as decoding the response.
+   *
+   * `register` adds the listener of an addWatch operation.
+   */
+  call<Type extends OperationType, Value>(
+    operation: OperationOf<Type> | (() => OperationOf<Type>),
+    path: string,
+    options: ReadOptions,
+    outcome: ResultMapper<Type, Value>,
+    mode: ResponseHandler = 'promise',
+    register?: () => void,
+  ): Promise<Value> {
+    const promise = new Promise<Value>(captureSettlers);
+    const resolve = settlers.resolve as (value: Value) => void;
+    const { reject } = settlers;
+    try {
+      if (typeof (path as unknown) !== 'string') throw new TypeError(`the path must be a string, not ${typeof path}`);
+      if (options !== noOptions) checkReadOptions(options);
+      const resolved = typeof operation === 'function' ? operation() : operation;
+      const { type } = resolved;
+      const { watch, signal } = options;
+      signal?.throwIfAborted();
+      const Request = signal ? AbortableRequest : PromisedRequest;
+      const request = new Request(type, isWrite(type), options, mode, path, outcome, resolve, reject);
+      encodeOperationInto(resolved, request);
+      if (typeof watch === 'function') request.onResponse = this.oneShotHook(type, path, watch);
+      else if (register !== undefined) request.onResponse = this.persistentHook(resolved, register);
+      if (!this.core.hasLevel4 && needsLevel4(resolved)) {
+        request.needsLevel4 = true;
+        // The level may just have been raised. If so, the response to this sync reports it before the request is due.
+        this.call({ type: 'sync', path: '/' }, '/', signalOf(options), done).catch(() => undefined);
+      }
+      if (signal && request instanceof AbortableRequest) request.listen(signal, this.core);
+      this.core.request(request);
+    } catch (error) {
+      reject(error as Error);
+    }
+    return promise;
+  }
+
+  /** Returns the result of `work`, or rejects if the session ends before `work` settles. */
+  whileOpen<T>(work: T | Promise<T>): Promise<T> {
+    let stop = (): void => undefined;
+    return new Promise<T>((resolve, reject) => {
+      const check = (): void => {
+        const { ending } = this.core;
+        if (ending !== null) reject(new GroveError(ending.code, '', ending.message));
+      };
+      stop = this.core.onState(check);
+      check();
+      Promise.resolve(work).then(resolve, reject);
+    }).finally(stop);
+  }
+
+  /** Listeners are registered synchronously with the response, because the next item in the same frame may be the watch's event. */
+  private oneShotHook(type: OperationType, path: string, listener: WatchListener): ResponseHook {
+    const end = this.requestedWatches.begin(type === 'getChildren' ? 'children' : 'data', path);
+    return (code, isAborted) => {
+      const isMissing = type === 'exists' && code === ErrorCode.NONODE;
+      const isSet = code === 0 || isMissing;
+      if (isSet && !isAborted) this.core.watches.addOneShot(isMissing ? 'exists' : type === 'getChildren' ? 'child' : 'data', path, listener);
+      end(isSet && isAborted);
+    };
+  }
+
+  private persistentHook(operation: Operation, register: () => void): ResponseHook | null {
+    if (operation.type !== 'addWatch') return null;
+    const end = this.requestedWatches.begin(operation.mode, operation.path);
+    return (code, isAborted) => {
+      if (code === 0 && !isAborted) register();
+      end(code === 0 && isAborted);
+    };
+  }
+}

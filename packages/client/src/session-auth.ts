@@ -1,0 +1,73 @@
+import { ErrorCode } from '@grove/wire';
+import { unlessAborted } from './abort-listeners';
+import { credentialBytes } from './client-options';
+import type { AbortOptions, Auth, AuthOptions, TokenSource } from './client-options';
+import type { GrpcTransport } from './grpc-transport';
+import { noOptions, signalOf } from './request-sender';
+import type { RequestSender } from './request-sender';
+import { GroveError } from './session';
+import type { SessionCore } from './session';
+import { renewToken } from './token-renewal';
+
+/** Authenticates a session, and renews its bearer token. */
+export class SessionAuth {
+  /**
+   * The credentials that the server has accepted. They are kept for watch streams, which have no session and must authenticate separately.
+   */
+  readonly accepted: Auth[] = [];
+  private stopRenewal: (() => void) | null = null;
+
+  constructor(
+    private readonly core: SessionCore,
+    private readonly sender: RequestSender,
+    private readonly transport: Pick<GrpcTransport, 'token'>,
+  ) {}
+
+  add(scheme: string, credential: Auth['credential'], options: AbortOptions): Promise<void> {
+    if (typeof credential !== 'function')
+      return this.send({ scheme, credential }, signalOf(options), () => this.remember({ scheme, credential }));
+    if (scheme === 'bearer') return this.startTokenRenewal({ scheme, credential }, signalOf(options));
+    return Promise.reject(new GroveError(ErrorCode.BADARGUMENTS, '', 'a credential function is supported only for the bearer scheme'));
+  }
+
+  private send({ scheme, credential }: AuthOptions, options = noOptions, onAuthenticated: () => void = () => undefined): Promise<void> {
+    return this.sender.call(() => ({ type: 'addAuth', credential: { scheme, credential: credentialBytes(credential) } }), '', options, {
+      of: onAuthenticated,
+    });
+  }
+
+  private async startTokenRenewal(source: TokenSource, options: AbortOptions): Promise<void> {
+    const { scheme } = source;
+    const first = await unlessAborted(options.signal, () => this.sender.whileOpen(source.credential()));
+    await this.send({ scheme, credential: first }, options, () => {
+      this.remember(source);
+      this.stopRenewal = renewToken(source, first, (credential) => {
+        this.transport.token = credential;
+        return this.replaceToken(credential).finally(() => (this.transport.token = null));
+      });
+      this.core.onState((state) => {
+        if (state === 'CLOSED' || state === 'EXPIRED' || state === 'AUTH_FAILED') this.stopRenewal?.();
+      });
+    });
+  }
+
+  /**
+   * Replaces the session's bearer token. Notifies the access-change listeners if the new token carries different identities, such as other
+   * groups.
+   */
+  private async replaceToken(credential: string): Promise<void> {
+    const renewal = { scheme: 'bearer', credential };
+    if (this.core.accessListeners.size === 0) return this.send(renewal);
+    const identities = (): Promise<string> =>
+      this.sender.call({ type: 'whoAmI' }, '', noOptions, { of: (result) => JSON.stringify(result.identities) }).catch(String);
+    const [before, , after] = await Promise.all([identities(), this.send(renewal), identities()]);
+    if (before !== after) this.core.reportAccessChange();
+  }
+
+  private remember(auth: Auth): void {
+    const replaced = auth.scheme === 'bearer' ? this.accepted.findIndex(({ scheme }) => scheme === 'bearer') : -1;
+    if (replaced >= 0) this.stopRenewal?.();
+    this.accepted[replaced < 0 ? this.accepted.length : replaced] = auth;
+    this.core.reportAccessChange();
+  }
+}

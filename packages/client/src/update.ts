@@ -1,0 +1,53 @@
+import { ErrorCode } from '@grove/wire';
+import { pause, unlessAborted } from './abort-listeners';
+import { checkFunction, checkKnownOptions } from './argument-checks';
+import type { ClientPutOptions, ReadOptions, UpdateOptions } from './client-options';
+import { bytesOf } from './data';
+import type { DataInput } from './data';
+import { updateTypes } from './option-types';
+import { signalOf } from './request-sender';
+import type { RequestSender } from './request-sender';
+import type { DataResult, PutResult, UpdateResult } from './results';
+import { GroveError, withAccessors } from './session';
+
+/** Computes a znode's new data from its current data, which is null if the znode does not exist. */
+export type Updater = (current: DataResult | null) => DataInput | Promise<DataInput>;
+
+interface UpdateTarget {
+  getData(path: string, options: ReadOptions): Promise<DataResult>;
+  put(path: string, data: DataInput, options: ClientPutOptions): Promise<PutResult>;
+}
+
+/** After a conflict, the delay is random, up to a limit that starts at the minimum and doubles with each further conflict. */
+const BACKOFF_MS_MIN = 4;
+const BACKOFF_MS_MAX = 1_000;
+
+/** Implements `GroveClient.update`. */
+export async function update(
+  client: UpdateTarget,
+  sender: RequestSender,
+  path: string,
+  change: Updater,
+  options: UpdateOptions,
+): Promise<UpdateResult> {
+  checkFunction(change, 'the update function');
+  checkKnownOptions(options, updateTypes);
+  const { signal } = options;
+  for (let conflicts = 0; ; conflicts++) {
+    // The first read is linearizable, so that `change` does not reject a stale value. After a conflict, the session has seen the newer state.
+    const consistency = conflicts === 0 ? 'linearizable' : 'local';
+    const current = await client.getData(path, { consistency, ...signalOf(options) }).catch((error: unknown) => {
+      if (error instanceof GroveError && error.code === ErrorCode.NONODE) return null;
+      throw error;
+    });
+    const next = await unlessAborted(signal, () => sender.whileOpen(change(current)));
+    const data = bytesOf(next, `the result of the update function for ${path}`);
+    try {
+      const written = await client.put(path, data, { ...options, expectedMzxid: current?.stat.mzxid ?? -1 });
+      return withAccessors({ ...written, data }, path);
+    } catch (error) {
+      if (!(error instanceof GroveError && error.code === ErrorCode.BADVERSION)) throw error;
+    }
+    await sender.whileOpen(pause(Math.random() * Math.min(BACKOFF_MS_MAX, BACKOFF_MS_MIN * 2 ** conflicts), signal));
+  }
+}

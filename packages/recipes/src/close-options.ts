@@ -1,0 +1,21 @@
+import { checkOptions, optionTypes } from '@grove/client';
+
+/** Options for {@link Recipes.close}. */
+export interface RecipesCloseOptions {
+  /**
+   * Before closing the session, wait up to this many milliseconds for the locks, permits, leaderships and queue items that are held to be
+   * released. Calls that wait for one of those reject immediately. Default: 0.
+   */
+  readonly waitForHoldersMs?: number;
+  /** Stops waiting for holders, as `waitForHoldersMs` does. The session is still closed. */
+  readonly signal?: AbortSignal;
+}
+
+/** Validates the options. Any value other than an object counts as no options, because `close` is often passed as an event listener. */
+export function checkedCloseOptions(options: unknown): RecipesCloseOptions {
+  if (typeof options !== 'object' || options === null || Array.isArray(options)) return {};
+  checkOptions(options, { waitForHoldersMs: optionTypes.number, signal: optionTypes.signal });
+  const { waitForHoldersMs = 0 } = options as RecipesCloseOptions;
+  if (waitForHoldersMs < 0) throw new RangeError(`waitForHoldersMs must be a non-negative number, not ${waitForHoldersMs}`);
+  return options;
+}
