@@ -119,7 +119,7 @@ describe('a watch stream', () => {
 
 describe('an idle watch stream', () => {
   test.each([
-    [undefined, 1_666],
+    [undefined, 833],
     [300, 100],
     [Infinity, 715_827_882],
   ])('with silenceMsMax %p requests a bookmark every %p ms', async (silenceMsMax, bookmarkIntervalMs) => {

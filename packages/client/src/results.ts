@@ -60,11 +60,11 @@ export interface SubtreeZnode extends DataAccessors {
 export interface Subtree {
   /** The readable znodes. A parent precedes its children; siblings are unsorted. Empty if the root does not exist. */
   readonly nodes: readonly SubtreeZnode[];
-  /** The paths of the znodes that the caller may not read. Their descendants are not listed. */
+  /** The paths of the znodes that the caller may not read. If a znode's ACL denies the read, its descendants are not listed. */
   readonly unreadable: readonly string[];
   /**
    * The position of the first page. A recursive `watchStream` with this `startCursor` reports every change that `nodes` may lack. It may
-   * also report changes that later pages already show: ignore an event whose `zxid` is not greater than the `stat.mzxid` of its znode.
+   * also report changes that later pages already show: ignore an event whose `zxid` is not greater than the `stat.mzxid` in `nodes` for its path.
    */
   readonly cursor: Uint8Array;
   /** The zxid of the state that the most recent page was read from. */

@@ -25,7 +25,7 @@ import type { TlsOptions } from './tls';
 
 /** Leaves 500 ms for resuming on another replica, so that a frozen replica delays events by at most 3 s. */
 const SILENCE_MS_MAX = 2_500;
-const HEARTBEATS_PER_SILENCE = 4;
+const HEARTBEATS_PER_SILENCE = 3;
 /** A timer that is later than this means that the process was paused or its event loop was blocked. */
 const LATE_TIMER_MS = 250;
 
@@ -54,7 +54,7 @@ export interface WatchStreamOptions {
   /** grpc-js channel credentials, as an alternative to `tls`. */
   readonly credentials?: ChannelCredentials;
   /**
-   * Fail over to another replica after this many milliseconds without a message. The replica sends four heartbeats per interval. Default:
+   * Fail over to another replica after this many milliseconds without a message. The replica sends three heartbeats per interval. Default:
    * 2,500.
    */
   readonly silenceMsMax?: number;

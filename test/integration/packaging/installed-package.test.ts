@@ -34,11 +34,11 @@ import * as light from 'grovekeeper-client';
 async function main(): Promise<void> {
   const grove: LocalCluster = await startReplica();
   const client = await connect({ endpoints: grove.endpoints });
-  const other: light.GroveClient = await light.connect({ endpoints: grove.endpoints });
+  await using other: light.GroveClient = await light.connect({ endpoints: grove.endpoints });
   const seen = new Promise<string>((resolve) => void client.addWatch('/app', (event) => resolve(event.path)));
   await client.create('/app', 'written');
-  const { data } = await other.getData('/app', { consistency: 'linearizable' });
-  console.log(data?.toString(), await seen, light.ErrorCode.NONODE);
+  const { text }: light.DataResult = await other.getData('/app', { consistency: 'linearizable' });
+  console.log(text, await seen, light.ErrorCode.NONODE);
   await client.close();
   await other.close();
   await grove.stop();

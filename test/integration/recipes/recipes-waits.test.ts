@@ -96,6 +96,17 @@ const waits: [string, Wait, string][] = [
     (_grove, _path, endpoint) => () => api.saveSnapshot(endpoint, { auth: hangingAuth, signal: AbortSignal.timeout(50) }),
     'aborted',
   ],
+  ...Object.entries<(grove: Recipes, endpoint: string, options: { signal: AbortSignal }) => Promise<unknown>>({
+    getSubtree: ({ client }, _, options) => client.getSubtree('/', options),
+    update: ({ client }, _, options) => client.update('/a', () => '', options),
+    watchStream: ({ client }, _, options) => client.watchStream('/', options).next(),
+    writeOnce: (_, endpoint, options) => api.writeOnce(endpoint, { type: 'delete', path: '/a', version: null }, options),
+    examine: (_, endpoint, options) => api.examine(endpoint, { ...options, auth: hangingAuth }),
+  }).map(([name, call]): [string, Wait, string] => [
+    `${name} with a signal`,
+    (grove, _path, endpoint) => () => call(grove, endpoint, { signal: AbortSignal.timeout(50) }),
+    'aborted',
+  ]),
   [
     'connect with a signal',
     (_grove, _path, endpoint) => () => api.connect({ endpoints: [endpoint], signal: AbortSignal.timeout(50) }),

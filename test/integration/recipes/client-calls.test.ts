@@ -1,0 +1,189 @@
+import { deepStrictEqual } from 'node:assert';
+import { once } from 'node:events';
+import { inspect } from 'node:util';
+import * as api from '@grove/client';
+import { connectRecipes, type Recipes } from '@grove/recipes';
+import { rightNames } from '@grove/wire';
+import { GroveCluster } from '../../cluster/grove-cluster';
+import { superuser } from '../../cluster/superuser';
+import { until } from '../../cluster/until';
+
+jest.setTimeout(30_000);
+
+let cluster: GroveCluster;
+let endpoints: string[];
+let client: api.GroveClient;
+
+beforeAll(async () => {
+  cluster = await GroveCluster.start({ name: 'client-calls', flags: superuser.flags });
+  endpoints = cluster.endpoints();
+  client = await api.connect({ endpoints, auth: superuser.auth });
+}, 60_000);
+
+afterAll(async () => {
+  await client.close();
+  await cluster.close();
+});
+
+const failureOf = (call: Promise<unknown>): Promise<string> => call.then(() => 'resolved', String);
+const lockNodes = async (path: string): Promise<number> => (await client.exists(path, { consistency: 'linearizable' }))?.numChildren ?? 0;
+const untilQueued = (path: string, count: number): Promise<boolean> =>
+  until(`${path} has ${count} lock nodes`, 5_000, async () => (await lockNodes(path)) === count);
+
+describe('the client', () => {
+  test('put creates or updates, and put and delete check expectedMzxid', async () => {
+    const first = await client.put('/put/a', '1', { parents: true, expectedMzxid: -1 });
+    const second = await client.put('/put/a', '2');
+    expect([first.created, second.created]).toEqual([true, false]);
+    const stale = { expectedMzxid: first.stat.mzxid };
+    await expect(client.put('/put/a', '3', stale)).rejects.toThrow('BADVERSION');
+    await expect(client.delete('/put/a', stale)).rejects.toThrow('BADVERSION');
+    await expect(client.multi([{ type: 'delete', path: '/put/a', ...stale }])).rejects.toThrow('BADVERSION');
+    await expect(api.writeOnce(endpoints, { type: 'delete', path: '/put/a', version: null, ...stale })).rejects.toThrow('BADVERSION');
+    await client.delete('/put/a', { expectedMzxid: second.stat.mzxid });
+  });
+
+  test('concurrent updates create the znode and lose no change', async () => {
+    const results = await Promise.all(Array.from({ length: 20 }, () => client.update('/sum', (now) => `${(now?.json<number>() ?? 0) + 1}`)));
+    expect(new Set(results.map(({ text }) => text)).size).toBe(20);
+    expect((await client.getData('/sum')).json()).toBe(20);
+  });
+
+  test('P7: a stream continues from the cursor of a paged subtree', async () => {
+    for (const path of ['/tree/a/x', '/tree/b']) await client.put(path, path, { parents: true });
+    const { nodes, cursor } = await client.getSubtree('/tree', { pageSize: 1 });
+    expect(nodes.map(({ text }) => text).sort()).toEqual(['', '', '/tree/a/x', '/tree/b']);
+    await client.put('/tree/b', '[1]');
+    const controller = new AbortController();
+    await using stream = client.watchStream('/tree', { recursive: true, withData: true, startCursor: cursor, signal: controller.signal });
+    expect((await stream.next()).value?.json()).toEqual([1]);
+    const next = stream.next();
+    controller.abort(new Error('stop'));
+    await expect(next).rejects.toThrow('stop');
+  });
+
+  test('accessors ignore a BOM, name the path in errors, and are invisible to existing programs', async () => {
+    await client.multi([
+      { type: 'create', path: '/text', data: '\uFEFF{"a":1}' },
+      { type: 'create', path: '/text/bad', data: Uint8Array.of(0xff) },
+    ]);
+    const result = await client.getData('/text');
+    const plain = { data: result.data, stat: result.stat, zxid: result.zxid };
+    expect([result.text, result.json()]).toEqual(['{"a":1}', { a: 1 }]);
+    expect(result).toStrictEqual(plain);
+    expect([{ ...result }, JSON.stringify(result), inspect(result)]).toEqual([plain, JSON.stringify(plain), inspect(plain)]);
+    for await (const child of client.children('/text', { withData: true })) {
+      deepStrictEqual(child, { name: 'bad', stat: child.stat, data: child.data });
+      expect(() => child.text).toThrow('/text/bad is not valid UTF-8');
+    }
+    for await (const child of client.children('/text')) expect(() => child.text).toThrow('set withData');
+    const [part] = (await client.multiRead([{ type: 'getData', path: '/' }])).results;
+    expect(() => part?.result?.type === 'getData' && part.result.json()).toThrow('/ is empty, which is not valid JSON');
+  });
+
+  test('calls after await using keep their code and say that the client was closed', async () => {
+    const closed = await api.connect({ endpoints });
+    {
+      await using scoped = closed;
+      await scoped.create('/scoped', '', { ephemeral: true });
+    }
+    expect(await client.exists('/scoped', { consistency: 'linearizable' })).toBeNull();
+    await expect(closed.getData('/')).rejects.toThrow('SESSIONEXPIRED: /: the client was closed');
+  });
+});
+
+describe('locks', () => {
+  test('close can wait for a holder, which keeps using the session, and rejects waiters immediately', async () => {
+    const grove = await connectRecipes({ endpoints });
+    const holder = grove.lock('/drain', async () => {
+      await once(grove.closing, 'abort');
+      await untilQueued('/drain', 1);
+      return grove.counter('/drained').add();
+    });
+    await untilQueued('/drain', 1);
+    const waiter = failureOf(grove.lock('/drain'));
+    await untilQueued('/drain', 2);
+    await grove.close({ waitForHoldersMs: 60_000 });
+    expect([await holder, await waiter, await lockNodes('/drain')]).toEqual([1, 'SESSIONEXPIRED: the client was closed', 0]);
+  });
+
+  test('close does not wait for a queue item that is already completed', async () => {
+    const grove = await connectRecipes({ endpoints });
+    await grove.queue('/jobs').put('7');
+    expect(await grove.queue('/jobs').take((item) => item.json())).toBe(7);
+    await grove.close({ waitForHoldersMs: 60_000 });
+  });
+
+  test.each([undefined, { waitForHoldersMs: 20 }])('close(%j) ends a holder that does not finish', async (options) => {
+    const grove = await connectRecipes({ endpoints });
+    const hold = await grove.lock('/stuck');
+    await grove.close(options);
+    expect([String(hold.signal.reason), await lockNodes('/stuck')]).toEqual([expect.stringContaining('the client was closed'), 0]);
+  });
+
+  test('a full quota fails the call and leaves no lock node', async () => {
+    await using grove = await connectRecipes({ endpoints });
+    await client.create('/full', '');
+    await client.setQuota('/full', { countHard: 1 });
+    await expect(grove.lock('/full')).rejects.toThrow('QUOTAEXCEEDED');
+    expect(await lockNodes('/full')).toBe(0);
+  });
+
+  test('a deleted lock node ends the work with a HoldLostError', async () => {
+    await using grove = await connectRecipes({ endpoints });
+    const work = grove.lock('/lost', ({ signal, znode }) => Promise.all([once(signal, 'abort'), client.delete(znode)]));
+    await expect(work).rejects.toThrow('its lock node was deleted');
+  });
+});
+
+test.each(['follower', 'leader'] as const)('a frozen %s delays watchers by at most 3 s with default options', async (role) => {
+  const frozen = await cluster[role]();
+  const others = cluster.endpoints(cluster.ids.filter((id) => id !== frozen));
+  const options = { endpoints: [cluster.endpoint(frozen), ...others], shuffleEndpoints: false };
+  const path = `/frozen-${role}`;
+  await using writer = await api.connect({ endpoints: others });
+  await using grove = await connectRecipes(options);
+  await using stream = api.watchStream(path, options);
+  await stream.live();
+  const [cache, discovery, leadership] = [await grove.cache(path), await grove.discover(path), await electedElsewhere(others, path)];
+  const elected = grove.elect(`${path}-election`, () => undefined);
+  await untilQueued(`${path}-election`, 2);
+  const waits = [stream.next(), cache.until(({ size }) => size > 0), discovery.atLeast(1), elected];
+  cluster.pause(frozen);
+  const startMs = performance.now();
+  try {
+    void writer.put(`${path}/a`, '', { parents: true });
+    void leadership.close();
+    const delays = await Promise.all(waits.map((wait) => wait.then(() => Math.round(performance.now() - startMs))));
+    process.stderr.write(`DELAYS ${role} ${delays.join()}\n`);
+    expect(Math.max(...delays)).toBeLessThan(3_000);
+  } finally {
+    cluster.resume(frozen);
+  }
+  await cluster.waitReady();
+});
+
+async function electedElsewhere(others: string[], path: string): Promise<Recipes> {
+  const grove = await connectRecipes({ endpoints: others });
+  await grove.lock(`${path}-election`);
+  return grove;
+}
+
+test('a wrong password and a removed user fail with a clear error, and leave no lock node', async () => {
+  const rules = [{ path: '/', who: 'world:anyone', allow: rightNames }];
+  const roles = [{ name: 'admin', members: ['oidc:boss'] }];
+  await api.createPolicy(client, { anonymous: true, users: [await api.newUser('bob', 'secret')], roles, rules });
+  const login = (credential: string): Promise<Recipes> =>
+    connectRecipes({ endpoints: [client.endpoint ?? ''], auth: [{ scheme: 'password', credential }] });
+  await expect(login('bob:wrong')).rejects.toThrow('AUTHFAILED');
+  await using grove = await login('bob:secret');
+  const holder = failureOf(grove.lock('/removed', ({ signal }) => once(signal, 'abort')));
+  await untilQueued('/removed', 1);
+  const waiter = failureOf(grove.lock('/removed'));
+  await untilQueued('/removed', 2);
+  await api.changePolicy(client, (policy) => ({ ...policy, users: [] }));
+  const t0 = performance.now();
+  expect([await holder, await waiter]).toEqual([expect.stringContaining('HoldLostError'), expect.stringContaining('AUTHFAILED')]);
+  process.stderr.write(`DELAYS removed ${performance.now() - t0} ${await holder} | ${await waiter} ${await lockNodes('/removed')}\n`);
+  await untilQueued('/removed', 0);
+});
