@@ -2,7 +2,7 @@ import type { AddWatchOperation, EventDetails, SetWatchesOperation, WatchEventTy
 import type { EventAccessors } from './data-accessors';
 
 /** A change reported by one of the session's watches. */
-export interface SessionWatchEvent extends EventDetails, EventAccessors {
+export interface SessionWatchEvent extends EventDetails {
   /** The type of change. */
   readonly type: WatchEventType;
   /** The path of the znode that changed. */
@@ -12,7 +12,7 @@ export interface SessionWatchEvent extends EventDetails, EventAccessors {
 }
 
 /** Receives watch events. If the listener throws, the exception is rethrown asynchronously as an uncaught exception. */
-export type WatchListener = (event: SessionWatchEvent) => void;
+export type WatchListener = (event: SessionWatchEvent & EventAccessors) => void;
 
 /** The event options of a persistent watch. */
 export type PersistentOptions = Pick<AddWatchOperation, 'types' | 'withData' | 'withPreviousData'>;
@@ -28,8 +28,6 @@ export interface PersistentListener {
 }
 
 export type OneShotKind = 'data' | 'exists' | 'child';
-
-type Change = Pick<SessionWatchEvent, 'type' | 'path' | 'zxid'>;
 
 type Registry<L> = Map<string, Set<L>>;
 
@@ -158,7 +156,7 @@ export class WatchRegistry {
   }
 
   /** Returns the listeners for an event and removes the one-shot watches that it triggers. */
-  take(event: Change): WatchListener[] {
+  take(event: SessionWatchEvent): WatchListener[] {
     const found: WatchListener[] = [];
     switch (event.type) {
       case 'created':
@@ -265,7 +263,7 @@ export class WatchRegistry {
     found.push(...listeners);
   }
 
-  private covering(event: Change): Set<PersistentListener>[] {
+  private covering(event: SessionWatchEvent): Set<PersistentListener>[] {
     const found: Set<PersistentListener>[] = [];
     const exact = this.persistent.get(event.path);
     if (exact !== undefined) found.push(exact);
@@ -277,7 +275,7 @@ export class WatchRegistry {
     }
   }
 
-  private isRepeat(event: Change, isCovered: boolean): boolean {
+  private isRepeat(event: SessionWatchEvent, isCovered: boolean): boolean {
     const { deliveredCounts: given, replayedCounts: told } = this;
     if (given === null || !isCovered) return false;
     // If the zxid goes backward, the preceding events were not part of this replay: they were live events for watches that an earlier
