@@ -165,6 +165,12 @@ describe('errors', () => {
     expect(ran.err).toMatch(/^grove: CONNECTIONLOSS: .*127\.0\.0\.1:1.*grove start.*\n$/);
   });
 
+  test('--help and completion show one name per command, in lower case', async () => {
+    const names = (await grove(['complete', '--', ''])).out;
+    expect(names).toMatch(/^([a-z-]+\n)+$/);
+    expect(names + (await grove(['--help'])).out).not.toMatch(/getAcl|deleteall|^cd$/m);
+  });
+
   test('--help exits with 0', async () => {
     const ran = await grove(['--help']);
     expect(ran.code).toBe(0);

@@ -2,6 +2,7 @@ import { startAtTerminal, startUsage } from '@grove/local-cluster';
 import { Command, CommanderError } from 'commander';
 import { addAccessCommands } from './commands/access-commands';
 import { addAclCommands } from './commands/acl-commands';
+import { addAliasCommands } from './commands/alias-commands';
 import { addCopyCommands } from './commands/copy-commands';
 import type { Environment, ToAction } from './commands/declaration';
 import { addGlobalOptions } from './commands/global-options';
@@ -18,18 +19,19 @@ import { CliError, formatError } from './errors/cli-error';
 import { addLockCommands } from './commands/lock-commands';
 import { colored } from './output/piece';
 import { screenOf } from './output/screen';
-import { addShellCommands } from './commands/shell-commands';
+import { addDirectoryCommands, addShellCommands } from './commands/shell-commands';
 import { addSnapshotCommands } from './commands/snapshot-commands';
 import type { Terminal } from './output/terminal';
+import type { ShellState } from './shell/shell';
 import { version } from './version';
 
 const programHelp = `
 Examples:
   grove start                        run a local cluster; use another shell for the commands below
-  grove create /app hello            create a znode
+  grove put /app hello               create or update a znode
   grove get /app                     print its data
   grove set /app world -v 0          replace the data if the version is still 0
-  grove ls -R /                      list the whole tree
+  grove tree                         print the whole tree
   grove watch -r /app                print every change under /app
   grove lock /locks/job -- ./job.sh  run a command while holding a lock
   grove import ./conf /conf          import a directory
@@ -40,10 +42,11 @@ Examples:
   grove check                        check cluster health
   grove member add 4=h4:7420         add replica 4
   grove snapshot save FILE           back up the cluster
-  grove --version                    print the CLI's version; grove status shows the replicas' versions
 
 Global options can appear before or after the command. Other users can see --auth in the process list, so use
 GROVE_AUTH or --auth-file in scripts.
+
+Durations take the units ms, s, m, h and d, as in 500ms or 1h30m. The command names of earlier releases still work.
 
 Exit codes: 0 success; 1 the operation failed; 2 usage error; 130 interrupted.`;
 
@@ -53,10 +56,19 @@ interface Invocation {
   readonly environment: Environment;
   readonly terminal: Terminal;
   readonly setExitCode: (code: number) => void;
+  /** Set if the command is a line of `grove shell`. */
+  readonly shell?: ShellState;
+  /** True to leave out the aliases of commands. */
+  readonly omitsAliases?: boolean;
 }
 
 /** Runs the command line and returns the exit code. */
-export async function run(args: readonly string[], environment: Environment, terminal: Terminal): Promise<number> {
+export function run(args: readonly string[], environment: Environment, terminal: Terminal): Promise<number> {
+  return invoke({ args, environment, terminal });
+}
+
+async function invoke(invocation: Omit<Invocation, 'setExitCode'>): Promise<number> {
+  const { args, terminal } = invocation;
   // Handle `grove --version` here instead of declaring it as a global option, because several subcommands use `--version` for the version
   // of a znode.
   if (args.length === 1 && args[0] === '--version') {
@@ -64,7 +76,7 @@ export async function run(args: readonly string[], environment: Environment, ter
     return 0;
   }
   let exitCode = 0;
-  const program = createProgram({ args, environment, terminal, setExitCode: (code) => (exitCode = code) });
+  const program = createProgram({ ...invocation, setExitCode: (code) => (exitCode = code) });
   try {
     await program.parseAsync([...args], { from: 'user' });
     terminal.progress('');
@@ -75,7 +87,7 @@ export async function run(args: readonly string[], environment: Environment, ter
   }
 }
 
-/** Returns the program with all subcommands declared, for generating the CLI reference. Runs nothing and ignores the environment. */
+/** Returns the program with all subcommands except aliases, for generating the CLI reference. Runs nothing and ignores the environment. */
 export function describeProgram(): Command {
   const ignore = (): void => undefined;
   const terminal: Terminal = {
@@ -86,7 +98,7 @@ export function describeProgram(): Command {
     readStdin: () => Promise.resolve(new Uint8Array(0)),
     interrupted: new Promise(ignore),
   };
-  return createProgram({ args: [], environment: {}, terminal, setExitCode: ignore });
+  return createProgram({ args: [], environment: {}, terminal, setExitCode: ignore, omitsAliases: true });
 }
 
 function createProgram(invocation: Invocation): Command {
@@ -108,9 +120,12 @@ function createProgram(invocation: Invocation): Command {
 
 /** Declares the subcommands in the order and under the headings that `grove --help` shows. */
 function addSubcommands(program: Command, invocation: Invocation): void {
-  const { args, environment, terminal, setExitCode } = invocation;
+  const { args, environment, terminal, setExitCode, shell } = invocation;
   const hasDefaultEndpoints = (): boolean => program.getOptionValueSource('endpoints') === 'default' && !environment['GROVE_ENDPOINTS'];
-  const context = (): Context => newContext(program.opts<GlobalOptions>(), terminal, hasDefaultEndpoints());
+  const context = (): Context => ({
+    ...newContext(program.opts<GlobalOptions>(), terminal, hasDefaultEndpoints()),
+    ...(shell !== undefined && { withShellClient: (resolved, work) => shell.sessions.use(sessionKeyOf(program), resolved, work) }),
+  });
   const toAction: ToAction =
     (handler, mode) =>
     async (...received) => {
@@ -130,9 +145,14 @@ function addSubcommands(program: Command, invocation: Invocation): void {
   addShellCommands(program, {
     context,
     terminal,
-    runLine: (words, lineTerminal) => run([...args.filter((arg) => arg !== 'shell'), ...words], environment, lineTerminal),
+    shellProgram: {
+      describe: (state) => createProgram({ ...invocation, shell: state }),
+      run: (words, lineTerminal, state) =>
+        invoke({ args: [...args.filter((arg) => arg !== 'shell'), ...words], environment, terminal: lineTerminal, shell: state }),
+    },
     end: setExitCode,
   });
+  if (shell !== undefined) addDirectoryCommands(program, toAction, shell.directory);
 
   program.commandsGroup('Reading znodes:');
   addZnodeReadCommands(program, toAction);
@@ -156,8 +176,16 @@ function addSubcommands(program: Command, invocation: Invocation): void {
   addDiagnosisCommands(program, toAction);
   addMemberCommands(program, toAction);
 
+  if (invocation.omitsAliases !== true) addAliasCommands(program, toAction);
+
   // Declare the help command last. Otherwise, subcommands created later would inherit the help command and its 'Help:' heading.
   program.commandsGroup('Help:').helpCommand(true);
+}
+
+/** Returns a key that is equal for command lines that connect to the same cluster with the same credentials. */
+function sessionKeyOf(program: Command): string {
+  const options = Object.entries(program.opts()).filter(([name]) => !['output', 'json', 'timeout', 'readOnly'].includes(name));
+  return JSON.stringify(options.sort());
 }
 
 function addStartCommand(program: Command, { terminal, setExitCode }: Invocation): void {

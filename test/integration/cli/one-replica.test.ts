@@ -109,24 +109,27 @@ describe('a cluster whose advertised addresses lead to another cluster', () => {
     ['exists', '/a'],
     ['ls', '/'],
     ['sync', '/'],
-    ['getAllChildrenNumber', '/'],
-    ['getEphemerals', ''],
+    ['count', '/'],
+    ['ephemerals', ''],
     ['multi', 'DIR/multi.json'],
     ['watch', '/a -n 1'],
-    ['getAcl', '/a'],
-    ['setAcl', '/a world:anyone:cdrwa'],
+    ['acl get', '/a'],
+    ['acl set', '/a world:anyone:cdrwa'],
     ['whoami', ''],
     ['quota set', '/a --count 10'],
     ['quota list', ''],
-    ['quota del', '/a'],
+    ['quota remove', '/a'],
     ['lock', '/lock -- true'],
     ['elect', '/election -- true'],
     ['holders', '/lock'],
     ['import', 'DIR/files /files'],
     ['export', '/files DIR/exported'],
     ['snapshot save', 'DIR/backup'],
-    ['delete', '/a'],
-    ['deleteall', '/files'],
+    ['put', '/b x'],
+    ['cp', '/b /c'],
+    ['mv', '/c /d'],
+    ['tree', '-d /d', /= x/],
+    ['rm', '-r /a /files'],
     ['snapshot restore', 'DIR/backup /files'],
     ['sessions', '', /^SESSION_ID +127\.0\.0\.1:\d+ +THIRD /m],
     ['top', '-n 100', /^127\.0\.0\.1\S* +THIRD /m],
@@ -160,7 +163,7 @@ describe('a cluster whose advertised addresses lead to another cluster', () => {
   }
 
   test('the table has every command', () => {
-    const local = ['start', 'shell', 'completion', 'complete', 'snapshot inspect', 'snapshot verify'];
+    const local = ['version', 'start', 'shell', 'completion', 'complete', 'snapshot inspect', 'snapshot verify'];
     expect([...commands.map(([name]) => name), 'console', ...local].sort()).toEqual(commandsOf(describeProgram()).sort());
   });
 

@@ -1,12 +1,14 @@
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { connect } from '@grove/client';
 import { startReplica } from '@grove/local-cluster';
 import { grove } from '../../cluster/grove-command';
 import { repositoryRoot } from '../../cluster/repository';
 import { groveCommand, keys, runInTerminal } from '../../cluster/terminal-command';
 import type { TerminalCommand } from '../../cluster/terminal-command';
+import { until } from '../../cluster/until';
 
 const GROVE = join(repositoryRoot, 'services', 'cli', 'bin', 'grove.cjs');
 
@@ -45,27 +47,27 @@ test('the interactive shell handles history across restarts, completion, Ctrl-C,
   };
   try {
     const first = begin(120);
-    await first.type('', 'grove> ');
-    await first.type(`create '/two words' x${keys.enter}`, /\n\/two words\r\n[^]*grove> $/);
+    await first.type('', 'grove:/> ');
+    await first.type(`create '/two words' x${keys.enter}`, /\n\/two words\r\n[^]*grove:\/> $/);
     await first.type(`get /tw${keys.tab}`, String.raw`/two\ words`);
-    await first.type(keys.enter, /\nx\r\n[^]*grove> $/);
+    await first.type(keys.enter, /\nx\r\n[^]*grove:\/> $/);
     await first.type(`get '/tw${keys.tab}`, `'/two words`);
     // Ctrl-C discards the line even if the cursor is in the middle of it.
-    await first.type(keys.left + keys.ctrlC, /grove> $/);
+    await first.type(keys.left + keys.ctrlC, /grove:\/> $/);
     await first.type(`watch -r /${keys.enter}`, 'watching; press Ctrl-C to stop');
     expect((await grove(replica.endpoints, 'create', '/seen')).code).toBe(0);
     await first.type('', /\d\d:\d\d:\d\d\.\d{3}.*created.*\/seen/);
-    await first.type(keys.ctrlC, /grove> $/);
+    await first.type(keys.ctrlC, /grove:\/> $/);
     await first.type(keys.ctrlD, '\n');
     expect(await first.ended).toBe(0);
 
     const second = begin(40);
-    await second.type('', 'grove> ');
+    await second.type('', 'grove:/> ');
     await second.type(keys.up, 'watch -r /');
     await second.type(keys.up + keys.up, 'create');
-    await second.type(keys.ctrlC, /grove> $/);
+    await second.type(keys.ctrlC, /grove:\/> $/);
     await replica.stop();
-    await second.type(`get /seen${keys.enter}`, /grove> $/);
+    await second.type(`get /seen${keys.enter}`, /grove:\/> $/);
     expect(second.screen()).toContain('CONNECTIONLOSS');
     await second.type(`exit${keys.enter}`, '');
     expect(await second.ended).toBe(1);
@@ -76,13 +78,73 @@ test('the interactive shell handles history across restarts, completion, Ctrl-C,
   }
 }, 90_000);
 
-describe('completion in bash and fish', () => {
+describe('with a shared replica', () => {
   let replica: Awaited<ReturnType<typeof startReplica>>;
   beforeAll(async () => {
     replica = await startReplica();
     for (const path of ['/two words', '/a:b', '/a:b/c=d']) await grove(replica.endpoints, 'create', path);
   }, 60_000);
   afterAll(() => replica.stop());
+
+  test('relative paths apply to znodes but not to files, and a failed cd ends a script', () => {
+    const home = mkdtempSync(join(tmpdir(), 'grove-shell-'));
+    writeFileSync(join(home, 'file'), 'from a file');
+    const script = [
+      'put /dir/a/x 1',
+      'cd dir/a/',
+      'put y --file file',
+      'mv y ..',
+      'create -s ./',
+      'cd ..',
+      'pwd',
+      'ls',
+      "rm -r ''",
+      'cd -',
+    ];
+    const { status, stdout, stderr } = spawnSync(process.execPath, [GROVE, 'shell'], {
+      cwd: home,
+      env: { ...process.env, HOME: home, GROVE_ENDPOINTS: replica.endpoints.join(',') },
+      input: [...script, 'get ../y', 'cd none', 'pwd'].join('\n'),
+      encoding: 'utf8',
+    });
+    rmSync(home, { recursive: true });
+    expect([status, stdout]).toEqual([1, '/dir/a/0000000002\n/dir\na\ny\n/dir/a\nfrom a file']);
+    expect(stderr).toMatch(/invalid path ""[^]*NONODE: \/dir\/a\/none[^]*remaining commands were not run/);
+  }, 60_000);
+
+  test.each(['exit', 'hangup'])(
+    'ephemeral znodes last until %s, and the shell reports their loss',
+    async (ending) => {
+      const home = mkdtempSync(join(tmpdir(), 'grove-shell-'));
+      const client = await connect({ endpoints: replica.endpoints });
+      await client.create(`/${ending}/child`, '', { parents: true });
+      const shell = runInTerminal(`${groveCommand} shell`, { environment: { HOME: home, GROVE_ENDPOINTS: replica.endpoints.join(',') } });
+      const path = `/${ending}/child/mine`;
+      try {
+        await shell.type('', 'grove:/> ');
+        await shell.type(`cd ${ending}${keys.enter}`, `grove:/${ending}> `);
+        await shell.type(`cd ch${keys.tab}`, 'child');
+        await shell.type(keys.enter, `grove:/${ending}/child> `);
+        await shell.type(`create -e mine${keys.enter}`, /mine\r\n[^]*child> $/);
+        await shell.type(keys.ctrlC, /child> $/);
+        const owner = (await client.exists(path))?.ownerSessionId;
+        expect(await grove(replica.endpoints, 'session', 'close', String(owner))).toMatchObject({ code: 0 });
+        await shell.type('', /ephemeral znodes are lost[^]*child> $/);
+        await shell.type(`create -e mine${keys.enter}`, /\/mine\r\n[^]*child> $/);
+        expect(await client.exists(path)).not.toBeNull();
+        if (ending === 'hangup') shell.kill();
+        else await shell.type(`exit${keys.enter}`, '');
+        await shell.ended;
+        // The session would expire only after 10 s.
+        await until('the znode is deleted', 4_000, async () => (await client.exists(path)) === null);
+      } finally {
+        shell.kill();
+        await client.close();
+        rmSync(home, { recursive: true, force: true });
+      }
+    },
+    60_000,
+  );
 
   const runInShell = (shell: string, script: string): string =>
     execFileSync(shell, ['-c', script], { encoding: 'utf8', env: { ...process.env, GROVE_ENDPOINTS: replica.endpoints.join(',') } });
@@ -93,13 +155,13 @@ describe('completion in bash and fish', () => {
     [`grove get '/t`, '/two words'],
     // Bash treats a colon as a word separator, so the completion contains only the text after the colon.
     ['grove get /a:b/', 'b/c=d'],
-  ])('bash: %s', (line, found) => {
+  ])('completion in bash: %s', (line, found) => {
     const script = `grove() { ${groveCommand} "$@"; }; eval "$(grove completion bash)"; COMP_LINE=$LINE; COMP_POINT=\${#LINE}; _grove grove; printf '%s\\n' "\${COMPREPLY[@]}"`;
     expect(runInShell('bash', `LINE=${JSON.stringify(line)}; ${script}`)).toBe(`${found}\n`);
   });
 
   const hasFish = spawnSync('fish', ['--version']).status === 0;
-  (hasFish ? test : test.skip)('fish', () => {
+  (hasFish ? test : test.skip)('completion in fish', () => {
     const script = `function grove; ${groveCommand} $argv; end; grove completion fish | source`;
     expect(runInShell('fish', `${script}; complete -C 'grove get /t'; complete -C 'grove mem'`)).toBe('/two words\nmember\n');
   });

@@ -5,7 +5,7 @@ import type { Context } from '../client/context';
 import { json, statTable, table } from '../output/format';
 import { walkTree } from '../client/walk-tree';
 
-/** Implements `grove getAcl`, `setAcl` and `whoami`. */
+/** Implements `grove acl get`, `acl set` and `whoami`. */
 
 export async function getAcl(context: Context, path: string, options: { readonly stat?: boolean }): Promise<void> {
   checkPath(path);

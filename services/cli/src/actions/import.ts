@@ -82,7 +82,7 @@ async function checkTarget(client: GroveClient, path: string, isForced: boolean)
   if (isForced || path === '/') return;
   const found = await client.exists(path);
   if (found !== null && (found.numChildren > 0 || found.dataLength > 0)) {
-    throw new CliError(`${path} is not empty; delete it with \`grove deleteall ${path}\`, or use --force to write into it`);
+    throw new CliError(`${path} is not empty; delete it with \`grove rm -r ${path}\`, or use --force to write into it`);
   }
 }
 

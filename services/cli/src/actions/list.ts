@@ -23,7 +23,7 @@ interface Listed {
 /** Number of rows formatted in one batch. */
 const LINES_AT_A_TIME = 1_000;
 
-export async function list(context: Context, path: string, options: ListCommandOptions): Promise<void> {
+export async function list(context: Context, path = '/', options: ListCommandOptions): Promise<void> {
   checkPath(path);
   await withClient(context, (client) =>
     options.recursive === true

@@ -66,7 +66,7 @@ async function holdAndRun(
   const waiting: HoldOptions = {
     data: name ?? ownName(),
     signal: stopping.signal,
-    ...(wait !== undefined && { timeoutMs: wait * 1000 }),
+    ...(wait !== undefined && { timeoutMs: Math.round(wait * 1000) }),
   };
   try {
     for (;;) {

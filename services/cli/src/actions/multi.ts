@@ -94,8 +94,10 @@ function line({ result }: MultiPartResult): string {
 export async function multi(context: Context, file: string): Promise<void> {
   const bytes = file === '-' ? await context.terminal.readStdin() : await readFile(file);
   const parts = parseMulti(parseJsonFile(bytes, file === '-' ? 'standard input' : file));
+  const hasEphemeral = parts.some((part) => part.type === 'create' && part.kind === 'ephemeral');
+  const inSession = (hasEphemeral ? context.withShellClient : undefined) ?? withClient;
   try {
-    const { results, zxid } = await withClient(context, (client) => client.multi(parts));
+    const { results, zxid } = await inSession(context, (client) => client.multi(parts));
     if (context.output === 'json') context.terminal.out(json({ zxid, results: results.map(jsonResult) }));
     else for (const result of results) context.terminal.out(`${line(result)}\n`);
   } catch (error) {

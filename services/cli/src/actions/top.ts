@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Traffic } from '@grove/client';
 import { roundedRate, trafficRates, type Rate } from '@grove/diagnosis';
 import { unlessInterrupted } from '../client/context';
@@ -6,8 +7,9 @@ import { probeOptions } from '../diagnostics/probe';
 import { probeAllReplicas } from '../diagnostics/probe-replicas';
 import { callProbed } from '../diagnostics/replica-calls';
 import { replicaLabel } from '../diagnostics/replica-label';
-import { CliError } from '../errors/cli-error';
+import { CliError, usageError } from '../errors/cli-error';
 import { json, table } from '../output/format';
+import { dateAndTime } from '../output/times';
 import { requireSuperuser } from './check';
 
 /**
@@ -16,15 +18,63 @@ import { requireSuperuser } from './check';
  */
 const ROWS_PER_REPLICA = 100;
 
+const INTERVAL_SECONDS = 2;
+
+export interface TopOptions {
+  readonly count: number;
+  readonly watch?: boolean;
+  /** In seconds. */
+  readonly interval?: number;
+}
+
+interface Sample {
+  readonly reports: readonly { readonly replica: number | null; readonly traffic: Traffic }[];
+  readonly missing: readonly { readonly label: string; readonly reason: string }[];
+}
+
 /** Prints the busiest clients and paths. */
-export async function top(context: Context, { count }: { readonly count: number }): Promise<void> {
+export async function top(context: Context, options: TopOptions): Promise<void> {
   const { terminal } = context;
-  const { reports: told, missing } = await unlessInterrupted(terminal, collectTraffic(context));
-  const { total, clients, paths } = trafficRates(told);
+  if (options.watch === true) {
+    const stop = new AbortController();
+    await Promise.race([watchTraffic(context, options, stop.signal), terminal.interrupted]).finally(() => stop.abort());
+    return;
+  }
+  if (options.interval !== undefined) throw usageError('--interval requires --watch');
+  const sample = await unlessInterrupted(terminal, collectTraffic(context));
+  if (sample.reports.length === 0) throw new CliError(noTraffic(sample));
+  printSample(context, sample, options.count, json);
+}
+
+/** Prints samples until `signal` is aborted. An unreachable cluster is an error only for the first sample. */
+async function watchTraffic(context: Context, { count, interval = INTERVAL_SECONDS }: TopOptions, signal: AbortSignal): Promise<void> {
+  const { terminal } = context;
+  for (let isFirst = true; ; isFirst = false) {
+    const sample = await collectTraffic(context);
+    if (signal.aborted) return;
+    if (isFirst && sample.reports.length === 0) throw new CliError(noTraffic(sample));
+    const now = new Date();
+    if (context.output === 'table') {
+      terminal.clear();
+      if (terminal.isInteractive) terminal.out(`${dateAndTime(now.getTime())}, every ${interval} s; press Ctrl-C to stop\n`);
+      else terminal.out(`${isFirst ? '' : '\n'}${now.toISOString()}\n`);
+    }
+    if (sample.reports.length === 0) terminal.note(`grove: ${noTraffic(sample)}; retrying`);
+    else printSample(context, sample, count, (fields) => `${JSON.stringify({ time: now.toISOString(), ...fields })}\n`);
+    await sleep(interval * 1_000, undefined, { signal });
+  }
+}
+
+function noTraffic({ missing }: Sample): string {
+  return `could not get traffic statistics from any replica: ${missing.map(({ label, reason }) => `${label} (${reason})`).join(', ')}`;
+}
+
+function printSample({ terminal, output }: Context, { reports, missing }: Sample, count: number, toJson: (fields: object) => string): void {
+  const { total, clients, paths } = trafficRates(reports);
   const shown = { clients: clients.slice(0, count), paths: paths.slice(0, count) };
-  if (context.output === 'json') {
+  if (output === 'json') {
     terminal.out(
-      json({ all: total === null ? null : rateFields(total), clients: shown.clients.map(clientJson), paths: shown.paths.map(pathJson) }),
+      toJson({ all: total === null ? null : rateFields(total), clients: shown.clients.map(clientJson), paths: shown.paths.map(pathJson) }),
     );
   } else {
     terminal.out(`${roundedRate(total?.reads ?? 0)} reads/s and ${roundedRate(total?.writes ?? 0)} writes/s\n\n`);
@@ -36,10 +86,7 @@ export async function top(context: Context, { count }: { readonly count: number 
   for (const { label, reason } of missing) terminal.note(`grove: ${label}: ${reason}; its traffic is not included`);
 }
 
-async function collectTraffic(context: Context): Promise<{
-  readonly reports: readonly { readonly replica: number | null; readonly traffic: Traffic }[];
-  readonly missing: readonly { readonly label: string; readonly reason: string }[];
-}> {
+async function collectTraffic(context: Context): Promise<Sample> {
   const probed = await probeAllReplicas(context);
   requireSuperuser(probed);
   const reports: { replica: number | null; traffic: Traffic }[] = [];
@@ -59,10 +106,6 @@ async function collectTraffic(context: Context): Promise<{
       }
     }),
   );
-  if (reports.length === 0)
-    throw new CliError(
-      `could not get traffic statistics from any replica: ${missing.map(({ label, reason }) => `${label} (${reason})`).join(', ')}`,
-    );
   return { reports, missing };
 }
 

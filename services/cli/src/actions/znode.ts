@@ -1,10 +1,10 @@
 import { readFile } from 'node:fs/promises';
 import { ErrorCode, GroveError } from '@grove/client';
-import type { CreateOptions, GroveClient, VersionOption } from '@grove/client';
+import type { CreateOptions, GroveClient, Stat, VersionOption } from '@grove/client';
 import { checkPath, withClient } from '../client/context';
 import type { Context } from '../client/context';
 import { parseAcl } from '../input/acl-text';
-import { CliError, usageError } from '../errors/cli-error';
+import { CliError, hasCode, usageError } from '../errors/cli-error';
 import { json, jsonData, statTable } from '../output/format';
 
 /** Implements the subcommands that operate on a single znode. */
@@ -52,6 +52,38 @@ export async function set(
   if (context.output === 'json') context.terminal.out(json({ path, zxid, stat }));
 }
 
+export async function put(
+  context: Context,
+  path: string,
+  argument: string | undefined,
+  options: { readonly file?: string; readonly acl?: string },
+): Promise<void> {
+  checkPath(path);
+  if ((argument === undefined) === (options.file === undefined)) {
+    throw usageError(`specify the data once: as an argument ('' for empty data), as "-" to read standard input, or with --file`);
+  }
+  const creation = { parents: true, ...(options.acl !== undefined && { acl: parseAcl(options.acl) }) };
+  const data = await dataFrom(context, argument, options.file);
+  const { created, zxid, stat } = await withClient(context, (client) => setOrCreate(client, path, data, creation));
+  if (context.output === 'json') context.terminal.out(json({ path, created, zxid, stat }));
+}
+
+/** Has the effect of Put, for a cluster below feature level 4. */
+async function setOrCreate(
+  client: GroveClient,
+  path: string,
+  data: Uint8Array,
+  options: CreateOptions,
+): Promise<{ readonly created: boolean; readonly stat: Stat; readonly zxid: number }> {
+  for (let created = false; ; created = !created) {
+    try {
+      return { ...(await (created ? client.create(path, data, options) : client.setData(path, data))), created };
+    } catch (error) {
+      if (!hasCode(error, created ? ErrorCode.NODEEXISTS : ErrorCode.NONODE)) throw error;
+    }
+  }
+}
+
 export interface CreateCommandOptions {
   readonly ephemeral?: boolean;
   readonly sequential?: boolean;
@@ -77,15 +109,16 @@ export async function create(context: Context, path: string, argument: string | 
     ...(options.ttl !== undefined && { ttlMs: options.ttl }),
     ...(options.acl !== undefined && { acl: parseAcl(options.acl) }),
   };
-  const { terminal } = context;
+  const { terminal, withShellClient } = context;
   const work = async (client: GroveClient): Promise<void> => {
     const created = await client.create(path, data, kind);
     terminal.out(context.output === 'json' ? json(created) : `${created.path}\n`);
-    if (!isEphemeral) return;
+    if (!isEphemeral || withShellClient !== undefined) return;
     terminal.note('The ephemeral znode exists as long as this session. Press Ctrl-C to close the session and delete it.');
     await heldUntilInterrupted(client, context);
   };
-  await withClient(context, work, isEphemeral ? 'work' : 'stop');
+  if (isEphemeral && withShellClient !== undefined) await withShellClient(context, work);
+  else await withClient(context, work, isEphemeral ? 'work' : 'stop');
 }
 
 async function heldUntilInterrupted(client: GroveClient, context: Context): Promise<void> {
@@ -98,7 +131,7 @@ async function heldUntilInterrupted(client: GroveClient, context: Context): Prom
   if (isOver) throw new CliError('SESSIONEXPIRED: the session ended, so the ephemeral znode was deleted');
 }
 
-export async function remove(context: Context, path: string, options: { readonly version?: number }): Promise<void> {
+export async function deleteZnode(context: Context, path: string, options: { readonly version?: number }): Promise<void> {
   checkPath(path);
   const { zxid } = await withClient(context, (client) => client.delete(path, versionOption(options.version)));
   if (context.output === 'json') context.terminal.out(json({ path, zxid }));

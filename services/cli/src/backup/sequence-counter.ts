@@ -1,8 +1,10 @@
 import type { SavedState } from '@grove/backup';
 import { sequenceCounterOf } from '../mirror/side';
 
-/** Matches the suffix of a sequential znode. */
-const SEQUENTIAL_NAME = /\d{10}$/;
+/** Returns true if the path ends like that of a sequential znode. */
+export function isSequentialName(path: string): boolean {
+  return /\d{10}$/.test(path);
+}
 
 /**
  * The largest increase that a restore applies to the sequence counter of a parent that has no sequential children. If a larger increase is
@@ -29,6 +31,6 @@ export function counterOf(state: SavedState, path: string): SequenceCounter {
   if (count === 0) return { count, restored: 0, hasSequentialChild: false, isSkipped: false };
   const children = state.children(path);
   const restored = children.filter((child) => child.stat.kind !== 'ephemeral').length;
-  const hasSequentialChild = children.some((child) => SEQUENTIAL_NAME.test(child.path));
+  const hasSequentialChild = children.some((child) => isSequentialName(child.path));
   return { count, restored, hasSequentialChild, isSkipped: !hasSequentialChild && count - restored > RAISE_WITHOUT_SEQUENTIAL_CHILD_MAX };
 }

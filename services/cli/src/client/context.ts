@@ -48,6 +48,8 @@ export interface Context {
   readonly auth: readonly (AuthOptions | { readonly scheme: 'bearer'; readonly credential: () => string })[];
   readonly allowReadOnly: boolean;
   readonly terminal: Screen;
+  /** Set only in `grove shell`. Like `withClient`, but the session stays open until the shell exits. */
+  readonly withShellClient?: <T>(context: Context, work: (client: GroveClient) => Promise<T>) => Promise<T>;
 }
 
 export function parseEndpoints(text: string): string[] {
@@ -134,7 +136,7 @@ export function newContext(options: GlobalOptions, terminal: Terminal, hasDefaul
     endpoints: parseEndpoints(options.endpoints),
     fallbackEndpoint: hasDefaultEndpoints ? defaultReplicaEndpoint : null,
     output: options.json === true ? 'json' : options.output,
-    timeoutMs: options.timeout * 1000,
+    timeoutMs: Math.max(1, Math.round(options.timeout * 1000)),
     connection: { ...(tls !== null && { tls }), ...clusterIdOf(options) },
     auth: [...options.auth.map((each) => parseAuth(each)), ...authOfFile(options), ...tokenOf(options)],
     allowReadOnly: options.readOnly === true,
@@ -176,13 +178,14 @@ export async function withClient<T>(
   }
 }
 
-function openSession(context: Context, onInterrupt: 'stop' | 'work'): Promise<GroveClient> {
+/** Opens a session that the caller must close. */
+export function openSession(context: Context, onInterrupt: 'stop' | 'work', giveUpAfterMs = context.timeoutMs): Promise<GroveClient> {
   const progressTimer = setTimeout(() => context.terminal.progress('no replica has responded yet; retrying …'), PROGRESS_DELAY_MS);
   const connecting = connect({
     endpoints: context.endpoints,
     shuffleEndpoints: false,
     connectTimeoutMs: Math.min(context.timeoutMs, 10_000),
-    giveUpAfterMs: context.timeoutMs,
+    giveUpAfterMs,
     auth: context.auth,
     allowReadOnly: context.allowReadOnly,
     ...context.connection,

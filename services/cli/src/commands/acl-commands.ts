@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { getAcl, setAcl, whoAmI } from '../actions/acl';
-import { parseInteger } from './declaration';
+import { addRecursiveOption, parseInteger } from './declaration';
 import type { ToAction } from './declaration';
 
 export const aclHelp = `
@@ -18,17 +18,15 @@ SCHEME:ID is one of:
 The schemes user, sasl, role, oidc, group, k8s and spiffe are also supported; see grove access --help.`;
 
 export function addAclCommands(program: Command, toAction: ToAction): void {
-  program
-    .command('getAcl <path>')
-    .description("print a znode's ACL in the format that setAcl accepts")
+  const acl = program.command('acl').description('show and change the ACLs of znodes');
+  acl
+    .command('get <path>')
+    .description("print a znode's ACL in the format that grove acl set accepts")
     .option('-s, --stat', "also print the znode's metadata")
     .addHelpText('after', `${aclHelp}\n\nDigest hashes are shown as x unless you have the admin permission.`)
     .action(toAction(getAcl));
-  program
-    .command('setAcl <path> <list>')
-    .description("replace a znode's ACL")
+  addRecursiveOption(acl.command('set <path> <list>').description("replace a znode's ACL"), 'also replace the ACLs of all descendants')
     .option('-v, --version <number>', 'fail unless the current ACL version (aversion) equals this number', parseInteger)
-    .option('-R, --recursive', 'also replace the ACLs of all descendants')
     .option('-s, --stat', "print the znode's metadata afterwards")
     .addHelpText('after', aclHelp)
     .action(toAction(setAcl));

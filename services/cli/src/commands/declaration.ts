@@ -1,4 +1,5 @@
-import { InvalidArgumentError } from 'commander';
+import { InvalidArgumentError, Option } from 'commander';
+import type { Command } from 'commander';
 import type { Context } from '../client/context';
 
 /**
@@ -12,15 +13,16 @@ export type ToAction = (handler: Handler, mode?: 'offline') => (...args: unknown
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
+/** Adds --recursive, which every command accepts as both -r and -R. The help shows the letter `shown`. */
+export function addRecursiveOption(command: Command, description: string, shown: '-r' | '-R' = '-r'): Command {
+  return command
+    .option(`${shown}, --recursive`, description)
+    .addOption(new Option(shown === '-r' ? '-R' : '-r').implies({ recursive: true }).hideHelp());
+}
+
 export function parseInteger(text: string): number {
   const number = Number(text);
   if (!/^-?\d+$/.test(text) || !Number.isSafeInteger(number)) throw new InvalidArgumentError('Expected an integer.');
-  return number;
-}
-
-export function parsePositiveNumber(text: string): number {
-  const number = Number(text);
-  if (!(number > 0) || !Number.isFinite(number)) throw new InvalidArgumentError('Expected a positive number.');
   return number;
 }
 

@@ -6,8 +6,12 @@ import { FENCING_WARNING, closeSession } from '../actions/session-close';
 import { sessions } from '../actions/sessions';
 import { status } from '../actions/status';
 import { top } from '../actions/top';
+import { showVersions } from '../actions/version';
+import { durationIn } from '../input/duration';
 
-/** Declares `grove status`, `check`, `sessions`, `session`, `leader` and `top`. */
+/** Declares `grove status`, `check`, `sessions`, `session`, `leader`, `top` and `version`. */
+
+const DAY_MS = 86_400_000;
 
 const superuserHelp = `
 If the cluster has a superuser, this command requires the superuser's credentials (--auth digest:USER:PASSWORD)
@@ -83,7 +87,7 @@ ${superuserHelp}
 
 Examples:
   grove top                         show the 10 busiest clients and paths
-  watch -n 5 grove top              refresh every 5 seconds
+  grove top --watch --interval 5s   refresh every 5 seconds
   grove top --json | jq -r '.paths[0].path'`;
 
 const leaderHelp = `
@@ -130,8 +134,19 @@ export function addDiagnosisCommands(program: Command, toAction: ToAction): void
     .command('top')
     .description('show the busiest clients and paths')
     .option('-n, --count <number>', 'number of rows to show in each of the client and path tables', parseCount, 10)
+    .option('-w, --watch', 'refresh until Ctrl-C; appends to a pipe, and prints one line per sample with --json')
+    .option(
+      '--interval <duration>',
+      'with --watch: time between samples; a bare number is seconds (default: 2s)',
+      durationIn({ unit: 's', maxMs: DAY_MS }),
+    )
     .addHelpText('after', topHelp)
     .action(toAction(top));
+  program
+    .command('version')
+    .description("print the CLI's version, and the version and feature level of each reachable replica")
+    .option('--client', 'do not contact the cluster')
+    .action(toAction(showVersions, 'offline'));
 }
 
 function parseReplicaId(text: string): number {

@@ -1,7 +1,7 @@
 import { Option } from 'commander';
 import type { Command } from 'commander';
 import { defaultEndpoints } from '../client/context';
-import { parsePositiveNumber } from './declaration';
+import { durationIn } from '../input/duration';
 import type { Environment } from './declaration';
 
 /**
@@ -31,7 +31,9 @@ export function addGlobalOptions(program: Command, environment: Environment): vo
     fromEnvironment('--cluster-id <uuid>', 'refuse replicas that report a different cluster ID', 'GROVE_CLUSTER_ID'),
     new Option('--output <format>', 'output format').choices(['table', 'json']).default('table'),
     new Option('--json', 'shorthand for --output json'),
-    new Option('--timeout <seconds>', 'fail if no replica is available for this many seconds').argParser(parsePositiveNumber).default(30),
+    new Option('--timeout <duration>', 'fail if no replica is available for this long, such as 5s or 2m; a bare number is seconds')
+      .argParser(durationIn({ unit: 's' }))
+      .default(30, '30s'),
     credentialsOption(
       '--auth <scheme:credential>',
       'authenticate with password:USER:PASSWORD, bearer:TOKEN or digest:USER:PASSWORD',

@@ -1,9 +1,9 @@
-import { InvalidArgumentError } from 'commander';
 import type { Command } from 'commander';
 import { parsePositiveInteger } from './declaration';
 import type { ToAction } from './declaration';
 import { holders } from '../actions/holders';
 import { elect, lock } from '../actions/lock';
+import { durationIn } from '../input/duration';
 
 /** Declares `grove lock`, `grove elect` and `grove holders`. */
 
@@ -72,13 +72,6 @@ Examples:
   grove holders /locks/report -f                         print the list again after every change
   grove holders /locks/report --output json | jq -r '.[] | select(.holds) | .name'`;
 
-function seconds(text: string): number {
-  const number = Number(text);
-  if (text.trim() === '' || !(number >= 0) || !Number.isFinite(number))
-    throw new InvalidArgumentError('Expected a non-negative number of seconds.');
-  return number;
-}
-
 export function addLockCommands(program: Command, toAction: ToAction): void {
   const running = (name: string, description: string): Command =>
     program
@@ -86,9 +79,9 @@ export function addLockCommands(program: Command, toAction: ToAction): void {
       .usage('[options] PATH -- COMMAND [ARGS...]')
       .description(description)
       .option(
-        '-w, --wait <seconds>',
-        'maximum time to wait, in seconds, before exiting with code 75; 0 means do not wait (default: no limit)',
-        seconds,
+        '-w, --wait <duration>',
+        'maximum time to wait before exiting with code 75, such as 30s or 5m; a bare number is seconds, and 0 means do not wait (default: no limit)',
+        durationIn({ unit: 's', allowsZero: true }),
       )
       .option('--name <text>', 'name under which other clients see this holder (default: user@host:pid)');
   running('lock', 'run a command while holding a lock')

@@ -29,7 +29,7 @@ export function addQuotaCommands(program: Command, toAction: ToAction): void {
       parsePositiveInteger,
     )
     .action(toAction(setQuota));
-  quota.command('del <path>').description('remove the quota of a subtree').action(toAction(removeQuota));
+  quota.command('remove <path>').description('remove the quota of a subtree').action(toAction(removeQuota));
   quota
     .command('list [path]')
     .description('list quotas and usage for a path, its ancestors and its descendants (default: all quotas)')

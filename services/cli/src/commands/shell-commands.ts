@@ -1,18 +1,34 @@
+import { ErrorCode, GroveError } from '@grove/client';
 import { Argument, Option } from 'commander';
 import type { Command } from 'commander';
+import { checkPath, withClient } from '../client/context';
 import type { Context } from '../client/context';
+import { CliError } from '../errors/cli-error';
+import { json } from '../output/format';
 import { afterWordBreak, candidatesOf, completionOf } from '../shell/completion';
 import { localFiles } from '../shell/local-files';
 import { completionScripts } from '../shell/scripts';
 import { shell } from '../shell/shell';
-import type { RunLine } from '../shell/shell';
+import type { ShellProgram } from '../shell/shell';
 import { readLine } from '../shell/words';
+import type { WorkingDirectory } from '../shell/working-directory';
 import { ZnodePaths } from '../shell/znode-paths';
 import type { Terminal } from '../output/terminal';
+import type { ToAction } from './declaration';
 
-/** Declares `grove shell` and `grove completion`. */
+/** Declares `grove shell`, the commands that exist only in the shell, and `grove completion`. */
 
 const shellHelp = `
+Commands that exist only in the shell:
+  cd [PATH]   change the working directory (default: /); "cd -" returns to the previous one
+  pwd         print the working directory
+
+Znode arguments can be relative to the working directory and can contain . and .. segments. Local file names, and
+the paths inside a file for multi, are not affected.
+
+Ephemeral znodes from create -e and multi last until the shell exits. The shell prints a note if they are lost
+because its session expired.
+
 Keys:
   Tab      complete commands, options, znode paths and file names; press twice to list the candidates
   Ctrl-C   interrupt the running command, or discard the current line
@@ -25,7 +41,8 @@ Words are split as in a Unix shell ('two words', "it's", two\\ words), but nothi
 the end of a line continues the command; otherwise, quotes cannot span lines.
 
 Global options apply to every command in the shell, for example: grove --auth digest:bob:secret shell
-To run commands from a file, use grove shell < FILE. The exit code is that of the last command.`;
+To run commands from a file, use grove shell < FILE. The exit code is that of the last command. A failed cd
+ends the script.`;
 
 const completionHelp = `
 Setup:
@@ -38,17 +55,39 @@ Znode paths are completed from the cluster given by --endpoints on the command l
 export interface ShellCommandsOptions {
   readonly context: () => Context;
   readonly terminal: Terminal;
-  /** Runs one command line from the shell, with the global options that were given to `grove shell`. */
-  readonly runLine: RunLine;
+  readonly shellProgram: ShellProgram;
   readonly end: (exitCode: number) => void;
 }
 
-export function addShellCommands(program: Command, { context, terminal, runLine, end }: ShellCommandsOptions): void {
+/** Declares `cd` and `pwd`, and makes every command accept relative paths. */
+export function addDirectoryCommands(program: Command, toAction: ToAction, directory: WorkingDirectory): void {
+  const print = ({ terminal, output }: Context): Promise<void> => {
+    terminal.out(output === 'json' ? json({ path: directory.current }) : `${directory.current}\n`);
+    return Promise.resolve();
+  };
+  const change = async (context: Context, given = '/'): Promise<void> => {
+    const path = given === '-' ? directory.previous : checkPath(directory.resolve(given));
+    if (path === null) throw new CliError('there is no previous directory; use cd PATH');
+    if (path !== '/' && (await withClient(context, (client) => client.exists(path))) === null) throw new GroveError(ErrorCode.NONODE, path);
+    directory.change(path);
+    if (given === '-') await print(context);
+  };
+  const cd = program
+    .command('cd [path]')
+    .description('change the working directory (default: /); "-" returns to the previous one')
+    .action(toAction(change));
+  program.command('pwd').description('print the working directory').action(toAction(print, 'offline'));
+  program.hook('preAction', (_program, command) => {
+    if (command !== cd) directory.resolveArguments(command);
+  });
+}
+
+export function addShellCommands(program: Command, { context, terminal, shellProgram, end }: ShellCommandsOptions): void {
   program
     .command('shell')
     .description('start an interactive shell with history and tab completion')
     .addHelpText('after', shellHelp)
-    .action(async () => end(await shell(terminal, context, program, runLine)));
+    .action(async () => end(await shell(terminal, context, shellProgram)));
   program
     .command('completion')
     .description('print a completion script for bash, zsh or fish')

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { parsePositiveInteger } from './declaration';
+import { addRecursiveOption, parsePositiveInteger } from './declaration';
 import type { ToAction } from './declaration';
 import { inspectBackup, verifyBackup } from '../actions/snapshot-inspect';
 import { restoreBackup } from '../actions/snapshot-restore';
@@ -76,10 +76,8 @@ export function addSnapshotCommands(parent: Command, toAction: ToAction): void {
     .option('--keep <number>', 'with --dir: keep this many backups of the cluster and delete older ones', parsePositiveInteger)
     .addHelpText('after', saveHelp)
     .action(toAction(saveBackup));
-  snapshot
-    .command('inspect <file> [path]')
-    .description('summarize a backup or show one of its znodes')
-    .option('-R, --recursive', 'list the paths of all descendants')
+  const inspect = snapshot.command('inspect <file> [path]').description('summarize a backup or show one of its znodes');
+  addRecursiveOption(inspect, 'list the paths of all descendants')
     .option('-d, --data', "print only the znode's data")
     .addHelpText('after', inspectHelp)
     .action(toAction(inspectBackup, 'offline'));

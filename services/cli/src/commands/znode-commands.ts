@@ -2,16 +2,34 @@ import type { Command } from 'commander';
 import type { Context } from '../client/context';
 import { list } from '../actions/list';
 import { multi } from '../actions/multi';
-import { deleteAll, getAllChildrenNumber, getEphemerals } from '../actions/subtree';
+import { countDescendants, listEphemerals } from '../actions/subtree';
+import { tree } from '../actions/tree';
 import { watch } from '../actions/watch';
-import { create, exists, get, remove, set, stat, sync } from '../actions/znode';
+import { create, exists, get, put, set, stat, sync } from '../actions/znode';
+import { durationIn } from '../input/duration';
 import { aclHelp } from './acl-commands';
-import { parseInteger, parsePositiveInteger } from './declaration';
+import { addRecursiveOption, parseInteger, parsePositiveInteger } from './declaration';
+import { addSubtreeCommands } from './subtree-commands';
 import type { ToAction } from './declaration';
+
+const TTL_MS_MAX = 2 ** 40 - 1;
 
 const listHelp = `
 Children are sorted by name. With -l, a listing that is too large for one response is instead printed as it
 arrives, with the newest children first.`;
+
+const treeHelp = `
+Children are sorted by name, and control characters are escaped. With --json, the output is one object with nested
+"children" arrays, and --data includes the complete data. If a znode is unreadable, the command marks it, prints
+the rest and exits with code 1.`;
+
+const putHelp = `
+Missing parents are created as empty persistent znodes. An existing znode keeps its kind and its ACL.
+
+Examples:
+  grove put /app/config/port 8080
+  grove put /app/config/tls --file cert.pem
+  date | grove put /app/deployed -`;
 
 const ephemeralsHelp = `
 Unlike ZooKeeper's getEphemerals, this command lists the ephemeral znodes of all sessions, because each grove
@@ -34,27 +52,33 @@ Add "encoding": "base64" for binary data. Any other field is rejected, except fo
 
 export function addZnodeReadCommands(program: Command, toAction: ToAction): void {
   const add = (name: string, description: string): Command => program.command(name).description(description);
-  add('ls <path>', "list a znode's children")
-    .option('-R, --recursive', 'list the paths of all descendants')
+  addRecursiveOption(add('ls [path]', "list a znode's children (default: /)"), 'list the paths of all descendants', '-R')
     .option('-l, --long', 'show the version, size, number of children, kind, owning session and modification time')
     .option('-s, --stat', "also print the znode's metadata")
     .addHelpText('after', listHelp)
     .action(toAction(list));
+  add('tree [path]', 'print a subtree as a tree (default: /)')
+    .option('-L, --depth <number>', 'show at most this many levels below the path', parsePositiveInteger)
+    .option('-d, --data', "show the beginning of each znode's data")
+    .addHelpText('after', treeHelp)
+    .action(toAction(tree));
   add('get <path>', "print a znode's data").option('-s, --stat', "also print the znode's metadata").action(toAction(get));
   add('stat <path>', "print a znode's metadata: zxids, timestamps, versions and sizes").action(toAction(stat));
   add('exists <path>', 'check whether a znode exists; prints true (exit code 0) or false (exit code 1)').action(toAction(exists));
-  add('watch <path>', 'print changes to a znode until Ctrl-C; reconnects if a replica fails')
-    .option('-r, --recursive', 'also watch all descendants')
+  addRecursiveOption(
+    add('watch <path>', 'print changes to a znode until Ctrl-C; reconnects if a replica fails'),
+    'also watch all descendants',
+  )
     .option('-n, --count <number>', 'exit after this many events', parsePositiveInteger)
     .option('-d, --data', "include the znode's new data in each event")
     .option('-p, --previous', "include the znode's previous data in each event")
     .option('-t, --time', 'include the time at which the event was received (always shown at a terminal)')
     .action(toAction(watch));
-  add('getAllChildrenNumber <path>', "count a znode's descendants").action(toAction(getAllChildrenNumber));
-  add('getEphemerals [path]', 'list the ephemeral znodes in a subtree, with their sessions')
+  add('count <path>', "count a znode's descendants").action(toAction(countDescendants));
+  add('ephemerals [path]', 'list the ephemeral znodes in a subtree, with their sessions')
     .option('--session <id>', 'list only the znodes of this session', parseInteger)
     .addHelpText('after', ephemeralsHelp)
-    .action(toAction(getEphemerals));
+    .action(toAction(listEphemerals));
   add('sync [path]', "wait until the replica has applied all acknowledged writes, and print the replica's zxid").action(
     toAction(async (context: Context, path: string | undefined) => sync(context, path ?? '/')),
   );
@@ -62,17 +86,25 @@ export function addZnodeReadCommands(program: Command, toAction: ToAction): void
 
 export function addZnodeWriteCommands(program: Command, toAction: ToAction): void {
   const add = (name: string, description: string): Command => program.command(name).description(description);
+  add('put <path> [data]', `create a znode or replace its data; "-" reads the data from stdin`)
+    .option('-f, --file <file>', 'read the data from a file')
+    .option('-a, --acl <list>', 'ACL of the znodes that are created (default: world:anyone:cdrwa)')
+    .addHelpText('after', putHelp)
+    .action(toAction(put));
   add('create <path> [data]', 'create a znode and print its path; "-" reads the data from stdin')
-    .option('-e, --ephemeral', 'create an ephemeral znode, and keep its session open until Ctrl-C')
+    .option(
+      '-e, --ephemeral',
+      'create an ephemeral znode, and keep its session open until Ctrl-C or, in grove shell, until the shell exits',
+    )
     .option('-s, --sequential', 'append a 10-digit sequence number to the name')
     .option(
       '-c, --container',
       'create a container znode, which the cluster deletes automatically some time after its last child is deleted',
     )
     .option(
-      '-t, --ttl <ms>',
-      'create a TTL znode, which is deleted if it has no children and is not modified for this many milliseconds',
-      parsePositiveInteger,
+      '-t, --ttl <duration>',
+      'create a TTL znode, which is deleted if it has no children and is not modified for this long, such as 30s or 1h30m; a bare number is milliseconds',
+      durationIn({ unit: 'ms', maxMs: TTL_MS_MAX }),
     )
     .option('-a, --acl <list>', 'ACL of the new znode (default: world:anyone:cdrwa)')
     .option('-p, --parents', 'create missing parents')
@@ -83,13 +115,7 @@ export function addZnodeWriteCommands(program: Command, toAction: ToAction): voi
     .option('-v, --version <number>', 'fail unless the znode has this version', parseInteger)
     .option('-f, --file <file>', 'read the data from a file')
     .action(toAction(set));
-  add('delete <path>', 'delete a znode that has no children')
-    .option('-v, --version <number>', 'fail unless the znode has this version', parseInteger)
-    .action(toAction(remove));
-  add(
-    'deleteall <path>',
-    'delete a znode and all its descendants; the deletion is atomic unless the subtree is too large for a single write',
-  ).action(toAction(deleteAll));
+  addSubtreeCommands(program, toAction);
   add('multi <file>', 'run the operations in a JSON file as one atomic transaction; "-" reads the file from stdin')
     .addHelpText('after', multiHelp)
     .action(toAction(multi));

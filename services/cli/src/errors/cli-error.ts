@@ -15,13 +15,18 @@ export function usageError(message: string): CliError {
   return new CliError(message, 2);
 }
 
+/** Returns true if the error is a GroveError with one of the codes. */
+export function hasCode(error: unknown, ...codes: readonly number[]): boolean {
+  return error instanceof GroveError && codes.includes(error.code);
+}
+
 /** Hints on how to fix an error, by error code. A hint is appended to the server's error message. */
 const hints: ReadonlyMap<number, string> = new Map([
   [ErrorCode.NONODE, 'the znode or its parent does not exist; list znodes with `grove ls`'],
-  [ErrorCode.NODEEXISTS, 'the znode already exists; use `grove set` to change its data'],
+  [ErrorCode.NODEEXISTS, 'the znode already exists; use `grove put` to replace its data'],
   [
     ErrorCode.NOAUTH,
-    'permission denied; check your identity with `grove whoami` and the permissions with `grove getAcl` and `grove access show`, or authenticate with --auth',
+    'permission denied; check your identity with `grove whoami` and the permissions with `grove acl get` and `grove access show`, or authenticate with --auth',
   ],
   [ErrorCode.AUTHFAILED, 'authenticate with --auth password:USER:PASSWORD, --auth-file, --token-file or --auth digest:USER:PASSWORD'],
   [
@@ -30,7 +35,7 @@ const hints: ReadonlyMap<number, string> = new Map([
   ],
   [ErrorCode.QUOTAEXCEEDED, 'a quota on this subtree is exhausted; see `grove quota list`'],
   [ErrorCode.NOTREADONLY, 'the replica currently has no leader and serves only reads'],
-  [ErrorCode.NOTEMPTY, 'the znode has children; use `grove deleteall` to delete the subtree'],
+  [ErrorCode.NOTEMPTY, 'the znode has children; use `grove rm -r` to delete the subtree'],
   [ErrorCode.BADVERSION, 'the version does not match; `grove stat` shows the current version'],
   [ErrorCode.NOCHILDRENFOREPHEMERALS, 'the parent is ephemeral and cannot have children'],
   [

@@ -14,6 +14,8 @@ export interface Screen extends Omit<Terminal, 'out' | 'note'> {
   out(...content: readonly (Piece | Uint8Array | Table)[]): void;
   /** Writes one line to stderr. */
   note(...line: readonly Piece[]): void;
+  /** Erases a terminal and moves the cursor to the top. Does nothing if stdout is not a terminal. */
+  clear(): void;
 }
 
 const CODES: Readonly<Record<Color, number>> = { red: 31, green: 32, yellow: 33, cyan: 36, grey: 90 };
@@ -42,6 +44,9 @@ export function screenOf(terminal: Terminal): Screen {
       terminal.note(
         line.map((piece) => (terminal.isNoteInteractive === true ? paint(piece, escapeControls(textOf(piece))) : textOf(piece))).join(''),
       );
+    },
+    clear: () => {
+      if (terminal.isInteractive) terminal.out('\x1b[H\x1b[J');
     },
     progress: (line) => terminal.progress(escapeControlsInLine(line)),
     isInteractive: terminal.isInteractive,

@@ -1,22 +1,23 @@
 import type { Command, Option } from 'commander';
+import type { Completer } from './completer';
 import { quoted, readLine } from './words';
-
-/** Returns the names that start with the given prefix. */
-export type Completer = (prefix: string) => Promise<readonly string[]>;
+import { ZNODE_ARGUMENTS } from './working-directory';
 
 export interface CompletionSources {
   /** Completes znode paths. */
   readonly paths: Completer;
   /** Completes the names of local files and directories. Directory names end with a slash. */
   readonly files: Completer;
+  /** True if `paths` also completes relative paths. */
+  readonly hasRelativePaths?: boolean;
 }
 
-/** Names of the command arguments, as shown in the help, that are completed as a znode path or as a local file. */
-const PATHS: ReadonlySet<string> = new Set(['path', 'target']);
+/** Names of the command arguments, as shown in the help, that are completed as a local file. */
 const FILES: ReadonlySet<string> = new Set(['file', 'dir', 'folder']);
 
 /** Returns the completions of the last word. `words` excludes the program name, and its last element may be empty. */
-export async function candidatesOf(program: Command, words: readonly string[], { paths, files }: CompletionSources): Promise<string[]> {
+export async function candidatesOf(program: Command, words: readonly string[], sources: CompletionSources): Promise<string[]> {
+  const { paths, files, hasRelativePaths = false } = sources;
   const last = words[words.length - 1] ?? '';
   const before = words.slice(words[0] === 'help' && words.length > 1 ? 1 : 0, -1);
   const { command, option, position } = positionAfter(program, before);
@@ -27,7 +28,11 @@ export async function candidatesOf(program: Command, words: readonly string[], {
   const among = (names: readonly string[]): string[] => [...new Set(names)].filter((each) => each.startsWith(last)).sort();
   if (choices !== undefined) return among(choices);
   if (option === null && last.startsWith('-'))
-    return among(optionsOf(program, command).flatMap(({ long, short }) => [long ?? '', short ?? '']));
+    return among(
+      optionsOf(program, command)
+        .filter(({ hidden }) => !hidden)
+        .flatMap(({ long, short }) => [long ?? '', short ?? '']),
+    );
   if (option === null && position === 0 && command.commands.length > 0 && !last.startsWith('/')) {
     return among(
       program
@@ -37,8 +42,8 @@ export async function candidatesOf(program: Command, words: readonly string[], {
     );
   }
   if (name !== undefined && FILES.has(name)) return [...(await files(last))].sort();
-  if (name === undefined || !PATHS.has(name)) return [];
-  return last === '' ? ['/'] : [...(await paths(last))].sort();
+  if (name === undefined || !ZNODE_ARGUMENTS.has(name)) return [];
+  return last === '' && !hasRelativePaths ? ['/'] : [...(await paths(last))].sort();
 }
 
 /** Describes whether the next word is the value of an option or an argument of a command. */
@@ -83,9 +88,15 @@ export interface Completion {
 export async function completionOf(program: Command, line: string, sources: CompletionSources): Promise<Completion> {
   const { words, quote, isInWord } = readLine(line);
   const all = isInWord ? words : [...words, ''];
-  const found = await candidatesOf(program, all, sources);
+  const znodes = new Set<string>();
+  const paths: Completer = async (prefix) => {
+    const matches = await sources.paths(prefix);
+    for (const match of matches) znodes.add(match);
+    return matches;
+  };
+  const found = await candidatesOf(program, all, { ...sources, paths });
   // Do not append a space to a completed znode path or directory, because the user may want to continue the path.
-  const end = (word: string): string => (/^\/|\/$/.test(word) ? '' : `${quote ?? ''} `);
+  const end = (word: string): string => (znodes.has(word) || /^\/|\/$/.test(word) ? '' : `${quote ?? ''} `);
   return {
     typed: quoted(all[all.length - 1] ?? '', quote),
     found: found.map((each) => `${quoted(each, quote)}${end(each)}`),

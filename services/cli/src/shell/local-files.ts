@@ -1,5 +1,5 @@
 import { readdir } from 'node:fs/promises';
-import type { Completer } from './completion';
+import type { Completer } from './completer';
 
 /** Completes local files and directories. Hidden entries are offered only after a dot is typed. */
 export const localFiles: Completer = async (beginning) => {

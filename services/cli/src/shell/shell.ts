@@ -1,46 +1,73 @@
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { createInterface } from 'node:readline';
+import { clearLine, createInterface, cursorTo } from 'node:readline';
 import type { Interface } from 'node:readline';
 import type { Command } from 'commander';
 import type { Context } from '../client/context';
 import { usageError } from '../errors/cli-error';
+import { escapeControlsInLine } from '../output/escape-controls';
 import { screenOf } from '../output/screen';
 import { failOnClosedPipe } from '../output/standard-output';
 import type { Terminal } from '../output/terminal';
 import { afterLastSlash, completionOf } from './completion';
 import { HISTORY_MAX, History } from './history';
 import { localFiles } from './local-files';
+import { ShellSessions } from './shell-sessions';
 import { readLine, wordsOf } from './words';
+import { WorkingDirectory } from './working-directory';
 import { ZnodePaths } from './znode-paths';
 
-const PROMPT = 'grove> ';
 const CONTINUATION_PROMPT = '> ';
 const USAGE_ERROR = 2;
 
-/** Runs one line as a separate command and returns its exit code. */
-export type RunLine = (words: readonly string[], terminal: Terminal) => Promise<number>;
+/** The state that lasts from one line of the shell to the next. */
+export interface ShellState {
+  readonly directory: WorkingDirectory;
+  readonly sessions: ShellSessions;
+}
+
+/** The CLI as the shell sees it, with the global options that were given to `grove shell`. */
+export interface ShellProgram {
+  /** Returns the declared commands, for completion. */
+  describe(state: ShellState): Command;
+  /** Runs one line as a separate command and returns its exit code. */
+  run(words: readonly string[], terminal: Terminal, state: ShellState): Promise<number>;
+}
 
 /**
  * Runs the interactive shell. Ctrl-C interrupts the running command or clears the line. Ctrl-D, `exit` and `quit` leave the shell. Returns
  * the exit code of the last command.
  */
-export async function shell(terminal: Terminal, context: () => Context, program: Command, runLine: RunLine): Promise<number> {
+export async function shell(terminal: Terminal, context: () => Context, program: ShellProgram): Promise<number> {
   const { stdin, stdout } = process;
   const { note } = screenOf(terminal);
   const isTyped = stdin.isTTY && stdout.isTTY;
   await using paths = new ZnodePaths(context);
+  let isRunning = false;
+  const directory = new WorkingDirectory();
+  const sessions = new ShellSessions((line) => {
+    const isAtPrompt = isTyped && isOpen && !isRunning;
+    if (isAtPrompt) {
+      cursorTo(stdout, 0);
+      clearLine(stdout, 0);
+    }
+    note(line);
+    if (isAtPrompt) lines.prompt(true);
+  });
+  const state = { directory, sessions };
+  const commands = program.describe(state);
+  const prompt = (): string => `grove:${escapeControlsInLine(directory.current)}> `;
   const history = new History(join(homedir(), '.grove_history'));
   const lines = createInterface({
     input: stdin,
     output: stdout,
     terminal: isTyped,
-    prompt: isTyped ? PROMPT : '',
+    prompt: isTyped ? prompt() : '',
     history: history.read(),
     historySize: HISTORY_MAX,
     removeHistoryDuplicates: true,
     completer: (line: string, done: (error: null, result: [string[], string]) => void) => {
-      void completionOf(program, line, { paths: paths.of, files: localFiles })
+      void completionOf(commands, line, { paths: directory.completer(paths.of), files: localFiles, hasRelativePaths: true })
         .then(afterLastSlash)
         .then(({ typed, found }) => done(null, [found, typed]));
     },
@@ -52,9 +79,11 @@ export async function shell(terminal: Terminal, context: () => Context, program:
   let continued = null as string | null;
   const continueWith = (beginning: string | null): void => {
     continued = beginning;
-    if (isTyped) lines.setPrompt(beginning === null ? PROMPT : CONTINUATION_PROMPT);
+    if (isTyped) lines.setPrompt(beginning === null ? prompt() : CONTINUATION_PROMPT);
   };
   if (!isTyped) failOnClosedPipe('the remaining commands were not run');
+  // A terminal that hangs up fails every read and every change of mode. The shell must still close its sessions.
+  for (const source of [stdin, lines]) source.on('error', () => undefined);
   lines.on('SIGINT', () => {
     dropLine(lines);
     continueWith(null);
@@ -70,7 +99,7 @@ export async function shell(terminal: Terminal, context: () => Context, program:
   let exitCode = 0;
   let isLeft = false;
   lines.prompt();
-  for await (const typed of lines) {
+  for await (const typed of untilError(lines)) {
     // Strip the byte order mark that a script may start with.
     const line = continued === null ? typed.replace(/^\ufeff/, '') : continued + typed;
     continueWith(readLine(line).isContinued ? line.slice(0, -1) : null);
@@ -92,19 +121,36 @@ export async function shell(terminal: Terminal, context: () => Context, program:
       if (isOpen) lines.pause();
       if (isTyped) stdin.setRawMode(false);
       const interrupted = new Promise<void>((resolve) => (interrupt = resolve));
-      exitCode = await runLine(subcommand === 'help' ? [...words.slice(1), '--help'] : words, atPrompt(terminal, interrupted));
+      isRunning = true;
+      exitCode = await program.run(subcommand === 'help' ? [...words.slice(1), '--help'] : words, atPrompt(terminal, interrupted), state);
+      isRunning = false;
       interrupt = () => undefined;
+      if (subcommand === 'cd' && exitCode !== 0 && !isTyped) {
+        note('grove: the remaining commands were not run, because their relative paths would refer to other znodes');
+        break;
+      }
+      continueWith(null);
       if (isTyped && isOpen) stdin.setRawMode(true);
       if (isOpen) lines.resume();
     }
     if (isOpen) lines.prompt();
   }
   lines.close();
+  await sessions.close();
   // After Ctrl-D, the cursor is still on the prompt line, so print a newline before exiting.
   if (isTyped && !isLeft) stdout.write('\n');
   if (continued === null) return exitCode;
   note('grove: the input ends after a backslash, so the last command was not run; write \\\\ for a literal backslash');
   return USAGE_ERROR;
+}
+
+/** Yields the lines that are typed. A terminal that hangs up ends the input. */
+async function* untilError(lines: Interface): AsyncGenerator<string, void, undefined> {
+  try {
+    yield* lines;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'EIO') throw error;
+  }
 }
 
 /** Discards the current input but leaves it on screen, using the same method as Node's REPL. */

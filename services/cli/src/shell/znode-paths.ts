@@ -2,7 +2,7 @@ import { connect } from '@grove/client';
 import type { GroveClient } from '@grove/client';
 import type { Context } from '../client/context';
 import { chooseEndpoints } from '../client/resolve-cluster';
-import type { Completer } from './completion';
+import type { Completer } from './completer';
 
 /** Maximum number of completions to offer. */
 const SHOWN_MAX = 100;

@@ -1,0 +1,2 @@
+/** Returns the names that start with the given prefix. */
+export type Completer = (prefix: string) => Promise<readonly string[]>;

@@ -1,0 +1,249 @@
+import { Right, connect, digestIdentity } from '@grove/client';
+import type { Acl, GroveClient } from '@grove/client';
+import { planAtomicCopy } from '../../../services/cli/src/copy/atomic-copy';
+import { commit } from '../../../services/cli/src/copy/copy-plan';
+import type { CopyJob } from '../../../services/cli/src/copy/copy-plan';
+import { copyInBatches, deleteCopied } from '../../../services/cli/src/copy/staged-copy';
+import { Progress } from '../../../services/cli/src/output/progress';
+import { run } from '../../../services/cli/src/program';
+import { GroveCluster } from '../../cluster/grove-cluster';
+import { until } from '../../cluster/until';
+import { withCluster } from '../../cluster/with-cluster';
+import { ReleasedFile, releasedProgram } from '../../compat/release';
+
+const PARTS_MAX = 40;
+const flags = { 'multi-max-parts': PARTS_MAX };
+const WITHOUT_ADMIN: readonly Acl[] = [
+  { rights: Right.read | Right.write | Right.create | Right.delete, identity: { scheme: 'world', id: 'anyone' } },
+];
+const BOB_ONLY: readonly Acl[] = [{ rights: Right.read | Right.admin, identity: digestIdentity('bob', 'secret') }];
+
+let cluster: GroveCluster;
+let client: GroveClient;
+
+beforeAll(async () => {
+  cluster = await GroveCluster.start({ name: 'subtree-commands', replicas: 1, flags });
+  client = await connect({ endpoints: cluster.endpoints() });
+}, 60_000);
+afterAll(async () => {
+  await client.close();
+  await cluster.close();
+});
+
+interface Output {
+  out: string;
+  err: string;
+}
+
+interface RunOptions {
+  readonly endpoint?: string;
+  readonly interrupted?: Promise<void>;
+  /** Receives the output while the command runs. */
+  readonly output?: Output;
+}
+
+async function grove(line: string, options: RunOptions = {}): Promise<Output & { readonly code: number }> {
+  const { endpoint = cluster.endpoint(1), interrupted = new Promise<void>(() => undefined), output = { out: '', err: '' } } = options;
+  const code = await run(
+    line.split(' '),
+    { GROVE_ENDPOINTS: endpoint },
+    {
+      out: (text) => (output.out += typeof text === 'string' ? text : Buffer.from(text).toString()),
+      note: (text) => (output.err += `${text}\n`),
+      progress: () => undefined,
+      isInteractive: false,
+      readStdin: () => Promise.resolve(Buffer.from('piped')),
+      interrupted,
+    },
+  );
+  return { code, ...output };
+}
+
+const failure = (code: number, text: string): object => ({ code, err: expect.stringContaining(text) as string });
+
+async function createChildren(parent: string, count: number, through = client): Promise<void> {
+  await through.create(parent, 'parent', { parents: true });
+  await Promise.all(Array.from({ length: count }, (_, n) => through.create(`${parent}/n${n}`, `${n}`)));
+}
+
+/** Returns everything that a copy must preserve. */
+async function contents(path: string): Promise<unknown> {
+  const [{ data, noData, stat }, { acl }, { children }] = await Promise.all([
+    client.getData(path),
+    client.getAcl(path),
+    client.getChildren(path),
+  ]);
+  const below = await Promise.all([...children].sort().map(async (name) => [name, await contents(`${path}/${name}`)]));
+  return { data: Buffer.from(data).toString('hex'), noData, kind: stat.kind, ttlMs: stat.ttlMs, acl, below };
+}
+
+test('put creates parents, replaces data, and requires the data exactly once', async () => {
+  expect(JSON.parse((await grove('put /put/a/b one --json')).out)).toMatchObject({ path: '/put/a/b', created: true });
+  expect(JSON.parse((await grove('put /put/a/b - --json')).out)).toMatchObject({ created: false });
+  for (const line of ['put /put/a/b', 'put /put/a/b x --file y'])
+    expect(await grove(line)).toMatchObject(failure(2, 'specify the data once'));
+  expect((await grove('get /put/a/b')).out).toBe('piped');
+});
+
+test('rm continues after a path that fails, and checks all paths before the first delete', async () => {
+  await createChildren('/rm', 2);
+  for (const path of ['/', '/zookeeper', '/zookeeper/quota/a']) expect(await grove(`rm -rf /rm ${path}`)).toMatchObject({ code: 2 });
+  expect(await grove('rm /rm /rm/n0')).toMatchObject(failure(1, 'grove rm -r'));
+  expect(await grove('rm /rm/n0')).toMatchObject(failure(1, 'NONODE'));
+  expect(JSON.parse((await grove('rm -Rf /rm/n0 /rm --json')).out)).toEqual([
+    { path: '/rm/n0', deleted: 0 },
+    { path: '/rm', deleted: 2 },
+  ]);
+});
+
+test.each([
+  ['in one multi', 1, true],
+  ['in batches', 1_100, false],
+])(
+  'cp and mv %s preserve data, ACLs, kinds and sequence numbers',
+  async (_, count, atomic) => {
+    const root = `/kept${count}`;
+    await createChildren(`${root}/a/many`, count);
+    await client.create(`${root}/a/null`, null, { acl: WITHOUT_ADMIN });
+    await client.create(`${root}/a/ttl`, Uint8Array.of(0, 255), { ttlMs: 3_600_000 });
+    await client.create(`${root}/a/queue`, '', { container: true });
+    for (let n = 0; n < 3; n++) await client.create(`${root}/a/queue/item-`, '', { sequential: true });
+    await client.delete(`${root}/a/queue/item-0000000000`);
+    const expected = await contents(`${root}/a`);
+    await client.create(`${root}/a/ephemeral`, '', { ephemeral: true });
+
+    expect(await grove(`mv ${root}/a ${root}/b`)).toMatchObject(failure(1, 'is ephemeral'));
+    expect(JSON.parse((await grove(`cp -r ${root}/a ${root}/b --json`)).out)).toMatchObject({ atomic, skippedEphemerals: 1 });
+    expect(JSON.parse((await grove(`mv -p ${root}/b ${root}/new/ --json`)).out)).toMatchObject({ atomic, destination: `${root}/new/b` });
+    expect(await contents(`${root}/new/b`)).toEqual(expected);
+    expect(await client.exists(`${root}/b`)).toBeNull();
+    expect((await client.create(`${root}/new/b/queue/item-`, '', { sequential: true })).path).toMatch(/item-0000000003$/);
+  },
+  60_000,
+);
+
+test('cp and mv refuse anything that could lose or expose data, and change nothing', async () => {
+  await createChildren('/no/a', 1);
+  await client.create('/no/b', 'old');
+  await client.create('/no/ttl', '', { ttlMs: 3_600_000 });
+  await client.create('/no/acl', '', { acl: WITHOUT_ADMIN });
+  await client.create('/no/masked', '', { acl: [...WITHOUT_ADMIN, ...BOB_ONLY] });
+  await createChildren('/private', 0);
+  await client.create('/private/bob', '', { acl: BOB_ONLY });
+  const before = await contents('/no');
+  for (const [line, code, text] of [
+    ['cp /no/a /no/c', 1, 'use -r'],
+    ['mv /no/a /no/b', 1, 'use --force'],
+    ['mv -f /no/a /no/a', 2, 'into itself'],
+    ['cp -r /no/a /no/a/copy', 2, 'into itself'],
+    ['mv -f /no/a/n0 /no/a', 2, 'contains'],
+    ['mv /no/a /zookeeper/a', 2, 'reserved'],
+    ['mv /no/a /no/x/y', 1, '--parents'],
+    ['mv -f /no/b /no/ttl', 1, 'different kind'],
+    ['mv -f /no/acl /no/b', 1, 'different ACL'],
+    ['cp /no/masked /no/c', 1, 'masked'],
+    ['mv /private /no/c', 1, 'NOAUTH: /private/bob'],
+  ] as const) {
+    expect({ line, ...(await grove(line)) }).toMatchObject({ line, ...failure(code, text) });
+  }
+  expect(await contents('/no')).toEqual(before);
+  expect(await grove('tree /private')).toMatchObject({ code: 1, out: '/private\n└── bob [permission denied]\n' });
+});
+
+test('a move that fails midway reports the state, and --force completes it', async () => {
+  await createChildren('/full/a', 100);
+  await client.create('/full/to', '');
+  const expected = await contents('/full/a');
+  await client.setQuota('/full/to', { countHard: 50 });
+  expect((await grove('mv /full/a /full/to/')).err).toMatch(/QUOTAEXCEEDED.*\/full\/a is unchanged.*--force/);
+  await client.removeQuota('/full/to');
+  expect(await grove('mv -f /full/a /full/to/')).toMatchObject({ code: 0 });
+  expect(await contents('/full/to/a')).toEqual(expected);
+});
+
+describe('a move whose source changes after it was read', () => {
+  const jobOf = (source: string): CopyJob => ({
+    client,
+    source,
+    destination: `${source}-moved`,
+    isMove: true,
+    overwrites: false,
+    acl: null,
+    parentParts: [],
+    partsMax: PARTS_MAX,
+    bytesMax: 1_000_000,
+    checksMzxid: true,
+  });
+
+  test('has no effect if it is atomic', async () => {
+    const job = jobOf('/atomic');
+    const { stat } = await client.create('/atomic', 'old');
+    const plan = await planAtomicCopy(job, [{ path: '/atomic', stat }]);
+    // The new znode has the same version as the one that was read.
+    await client.delete('/atomic');
+    await client.create('/atomic', 'new');
+    await expect(commit(job, plan?.parts ?? [])).rejects.toThrow('BADVERSION: /atomic');
+    expect(await client.exists(job.destination)).toBeNull();
+  });
+
+  test('keeps every znode that changed or has no copy', async () => {
+    const job = jobOf('/staged');
+    const progress = new Progress({ progress: () => undefined }, '');
+    await createChildren('/staged', 30);
+    const record = await copyInBatches(job, progress, () => undefined);
+    await client.setData('/staged/n1', 'changed');
+    await client.setAcl('/staged/n2', WITHOUT_ADMIN);
+    await client.delete('/staged/n3');
+    await client.create('/staged/n3', 'created again');
+    await client.create('/staged/n4/new', '');
+    await client.delete('/staged-moved/n5');
+    await deleteCopied(job, record, progress);
+    expect((await grove('ls /staged')).out).toBe('n1\nn2\nn3\nn4\nn5\n');
+  });
+});
+
+test('tree sorts, escapes, limits the depth and prints JSON', async () => {
+  await client.create('/tree/b/c', '\x1b[2J\n', { parents: true });
+  await client.create('/tree/z', 'é'.repeat(50));
+  await client.create('/tree/a', null, { ephemeral: true });
+  expect((await grove('tree -d /tree')).out).toBe(
+    `/tree\n├── a [ephemeral]\n├── b\n│   └── c = \\x1b[2J\\n\n└── z = ${'é'.repeat(40)}… (100 bytes)\n`,
+  );
+  expect((await grove('tree -L 1 /tree')).out).toContain('├── b [1 child]\n└── z\n');
+  expect(JSON.parse((await grove('tree -d /tree --json')).out)).toMatchObject({
+    children: [{ name: 'a', data: null }, { children: [{ path: '/tree/b/c', data: '\x1b[2J\n' }] }, { data: 'é'.repeat(50) }],
+  });
+});
+
+test('the commands work with a released server below feature level 4', async () => {
+  await withCluster({ name: 'subtree-old', replicas: 1, flags, program: releasedProgram('1326590', ReleasedFile.replica) }, async (old) => {
+    const endpoint = old.endpoint(1);
+    const writer = await connect({ endpoints: [endpoint] });
+    await createChildren('/big', 50, writer);
+    await writer.close();
+    for (const line of ['put /a/b 1', 'put /a/b 2', 'cp -r /a /c', 'mv /c /d', 'mv /big /moved', 'rm -r /a /moved']) {
+      expect({ line, ...(await grove(line, { endpoint })) }).toMatchObject({ line, code: 0 });
+    }
+    expect((await grove('tree -d /d', { endpoint })).out).toBe('/d\n└── b = 2\n');
+    expect((await grove('version', { endpoint })).out).toMatch(/^client .*\nreplica 1 .*feature level 3/);
+  });
+}, 60_000);
+
+test('version works and top --watch continues while the replica is down', async () => {
+  let interrupt = (): void => undefined;
+  const output = { out: '', err: '' };
+  const watching = grove('top --watch --interval 50ms --json', { output, interrupted: new Promise((resolve) => (interrupt = resolve)) });
+  await until('a sample is printed', 20_000, () => output.out !== '');
+  await cluster.kill(1);
+  await until('the outage is reported', 20_000, () => output.err.includes('retrying'));
+  expect(await grove('version')).toMatchObject({
+    ...failure(0, 'no replica responded'),
+    out: expect.stringMatching(/^client +\d/) as string,
+  });
+  output.out = '';
+  cluster.startReplica(1);
+  await until('samples are printed again', 30_000, () => output.out !== '');
+  interrupt();
+  expect(await watching).toMatchObject({ code: 0 });
+  expect(Object.keys(JSON.parse(output.out.split('\n')[0] ?? '') as object)).toEqual(['time', 'all', 'clients', 'paths']);
+}, 90_000);
