@@ -13,10 +13,7 @@ const reason = new Error('stop');
 function setUp() {
   const clock = new FakeClock();
   const transport = new FakeTransport();
-  const core = new SessionCore(
-    { ...defaultSessionOptions, endpoints: ['a:1', 'b:2'] },
-    { clock, transport, random: { next: () => 0.5 } },
-  );
+  const core = new SessionCore({ ...defaultSessionOptions, endpoints: ['a:1', 'b:2'] }, { clock, transport, random: { next: () => 0.5 } });
   core.start();
   transport.last.started({ timeoutMs: 10_000 }).flush();
   const controller = new AbortController();

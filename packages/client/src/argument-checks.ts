@@ -65,7 +65,8 @@ export function checkOptions(options: unknown, types: OptionTypes): void {
 export function checkKnownOptions(options: object, types: OptionTypes): void {
   checkOptions(options, types);
   for (const [key, value] of Object.entries(options)) {
-    if (value !== undefined && !Object.hasOwn(types, key)) throw new TypeError(`unknown option ${key}; use ${Object.keys(types).join(', ')}`);
+    if (value !== undefined && !Object.hasOwn(types, key))
+      throw new TypeError(`unknown option ${key}; use ${Object.keys(types).join(', ')}`);
   }
 }
 

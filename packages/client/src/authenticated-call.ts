@@ -24,15 +24,7 @@ export async function authenticatedCall<T>(
   signal?.throwIfAborted();
   const channel = openChannel(endpoint, channelCredentials(options));
   try {
-    return await unaryCall(
-      channel,
-      endpoint,
-      method,
-      request,
-      decode,
-      (options.timeoutMs ?? ANSWER_MS) - (Date.now() - startMs),
-      options,
-    );
+    return await unaryCall(channel, endpoint, method, request, decode, (options.timeoutMs ?? ANSWER_MS) - (Date.now() - startMs), options);
   } catch (error) {
     throw isChange && signal?.aborted === true && error === signal.reason ? abortedWriteError('', signal) : error;
   } finally {

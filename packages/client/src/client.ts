@@ -1,5 +1,15 @@
 import { ErrorCode, isWrite } from '@grove/wire';
-import type { Acl, Identity, MultiPartResult, MultiReadPartResult, OperationType, QuotaUse, ReadPart, Stat, WatcherType } from '@grove/wire';
+import type {
+  Acl,
+  Identity,
+  MultiPartResult,
+  MultiReadPartResult,
+  OperationType,
+  QuotaUse,
+  ReadPart,
+  Stat,
+  WatcherType,
+} from '@grove/wire';
 import { onAbort } from './abort-listeners';
 import { checkFunction, checkOptions } from './argument-checks';
 import type { AbortOptions, AddWatchOptions, Auth, ChildrenOptions, CloseOptions, CreateOptions, DeleteOptions } from './client-options';
@@ -143,7 +153,12 @@ export class GroveClient implements AsyncDisposable {
    * @throws {@link GroveError} NONODE, BADVERSION, NOAUTH, QUOTAEXCEEDED or DATATOOLARGE.
    */
   setData(path: string, data: DataInput | null, options: VersionOption = {}): Promise<{ readonly stat: Stat; readonly zxid: number }> {
-    return this.sender.call(() => ({ type: 'setData', path, ...dataOf(path, data), version: versionOf(options) }), path, signalOf(options), changed);
+    return this.sender.call(
+      () => ({ type: 'setData', path, ...dataOf(path, data), version: versionOf(options) }),
+      path,
+      signalOf(options),
+      changed,
+    );
   }
 
   /**
@@ -310,7 +325,9 @@ export class GroveClient implements AsyncDisposable {
       sent = multi.parts;
       return multi;
     };
-    return this.sender.call(operation, '', signalOf(options), { of: ({ results }, zxid) => ({ results: outcomesOf(results, sent), zxid }) });
+    return this.sender.call(operation, '', signalOf(options), {
+      of: ({ results }, zxid) => ({ results: outcomesOf(results, sent), zxid }),
+    });
   }
 
   /** Executes several reads against the same state. A failed read does not reject the call; check the `code` of each result. */

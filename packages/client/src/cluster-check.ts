@@ -33,7 +33,9 @@ const checks = new Map<string, Promise<void>>();
  */
 export async function checkSameCluster(endpoints: Endpoints, options: UnaryOptions = {}): Promise<void> {
   checkOptions(options, unaryTypes);
-  await unlessAborted(options.signal, () => checkEndpoints(parseEndpoints(endpoints), channelCredentials(options), pinnedCluster(options.clusterId), options.timeoutMs));
+  await unlessAborted(options.signal, () =>
+    checkEndpoints(parseEndpoints(endpoints), channelCredentials(options), pinnedCluster(options.clusterId), options.timeoutMs),
+  );
 }
 
 /**

@@ -45,15 +45,7 @@ export async function listSessions(
     for (let afterSessionId = 0; ;) {
       const deadlineMs = Date.now() + (options.timeoutMs ?? ANSWER_MS);
       const request = encodeListSessionsRequest({ sessionId, owningBelow, limit: 0, afterSessionId }, await buildCallOptions(options));
-      const page = await unaryCall(
-        channel,
-        endpoint,
-        methods.listSessions,
-        request,
-        decodeSessionsPage,
-        deadlineMs - Date.now(),
-        options,
-      );
+      const page = await unaryCall(channel, endpoint, methods.listSessions, request, decodeSessionsPage, deadlineMs - Date.now(), options);
       found.push(...page.sessions);
       if (page.nextAfter <= afterSessionId) return found;
       afterSessionId = page.nextAfter;

@@ -123,7 +123,8 @@ async function withFailover<T>(
   const addresses = parseEndpoints(endpoints);
   const cluster = pinnedCluster(options.clusterId);
   const { signal } = options;
-  if (cluster === null) await unlessAborted(signal, () => checkEndpoints(addresses, channelCredentials(options), null, (deadlineMs - Date.now()) / 4));
+  if (cluster === null)
+    await unlessAborted(signal, () => checkEndpoints(addresses, channelCredentials(options), null, (deadlineMs - Date.now()) / 4));
   let last = new GroveError(ErrorCode.BADARGUMENTS, '', 'no endpoints');
   for (const [at, endpoint] of addresses.entries()) {
     const isLast = at === addresses.length - 1;
@@ -131,7 +132,10 @@ async function withFailover<T>(
     try {
       await unlessAborted(signal, () => connected(channel, endpoint, Math.min(deadlineMs, Date.now() + CONNECT_TIMEOUT_MS)));
       const leftMs = deadlineMs - Date.now();
-      return await work({ channel, endpoint, cluster, signal }, isLast ? deadlineMs : Date.now() + Math.min(leftMs / 2, RESPONSE_TIMEOUT_MS));
+      return await work(
+        { channel, endpoint, cluster, signal },
+        isLast ? deadlineMs : Date.now() + Math.min(leftMs / 2, RESPONSE_TIMEOUT_MS),
+      );
     } catch (error) {
       if (!(error instanceof GroveError) || !RETRYABLE_CODES.has(error.code)) throw error;
       last = error;

@@ -55,9 +55,23 @@ export const createTypes: TypesOf<CreateOptions> = {
 };
 export const updateTypes: TypesOf<UpdateOptions> = { acl: list, parents: flag, signal };
 export const putTypes: TypesOf<ClientPutOptions> = { ...updateTypes, expectedMzxid: mzxid };
-export const subtreeTypes: TypesOf<SubtreeOptions> = { pageSize: count, maxDepth: count, withData: flag, consistency, minZxid: number, signal };
+export const subtreeTypes: TypesOf<SubtreeOptions> = {
+  pageSize: count,
+  maxDepth: count,
+  withData: flag,
+  consistency,
+  minZxid: number,
+  signal,
+};
 export const quotaTypes: TypesOf<QuotaLimits> = { countHard: number, countSoft: number, bytesHard: number, bytesSoft: number };
-export const addWatchTypes: TypesOf<AddWatchOptions> = { recursive: flag, types, withData: flag, withPreviousData: flag, onLost: callback, signal };
+export const addWatchTypes: TypesOf<AddWatchOptions> = {
+  recursive: flag,
+  types,
+  withData: flag,
+  withPreviousData: flag,
+  onLost: callback,
+  signal,
+};
 export const removeWatchesTypes: TypesOf<RemoveWatchesOptions> = { type: oneOf(...Object.keys(WatcherTypeNumber)), local: flag, signal };
 export const watchStreamTypes = {
   ...addWatchTypes,

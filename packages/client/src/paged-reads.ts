@@ -52,7 +52,11 @@ export async function* childrenPages(
   } while (pageToken !== undefined);
 }
 
-export async function* subtreePages(sender: RequestSender, path: string, options: SubtreeOptions): AsyncGenerator<Subtree, void, undefined> {
+export async function* subtreePages(
+  sender: RequestSender,
+  path: string,
+  options: SubtreeOptions,
+): AsyncGenerator<Subtree, void, undefined> {
   checkKnownOptions(options, subtreeTypes);
   const withData = Boolean(options.withData ?? true);
   let pageToken: Uint8Array | undefined;

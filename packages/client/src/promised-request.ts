@@ -70,7 +70,13 @@ export class PromisedRequest<Type extends OperationType, Value> extends PendingR
       return;
     }
     const isUnknown = this.type === 'getSubtree' && response.code === ErrorCode.UNIMPLEMENTED && response.message === '';
-    const error = new GroveError(response.code, this.path, isUnknown ? SUBTREE_UNSUPPORTED : response.message, response.zxid, response.retryAfterMs);
+    const error = new GroveError(
+      response.code,
+      this.path,
+      isUnknown ? SUBTREE_UNSUPPORTED : response.message,
+      response.zxid,
+      response.retryAfterMs,
+    );
     const result = response.result();
     this.reject(result?.type === 'multi' ? new MultiError(error, result.results) : error);
   }

@@ -101,7 +101,8 @@ export class RequestSender {
     return (code, isAborted) => {
       const isMissing = type === 'exists' && code === ErrorCode.NONODE;
       const isSet = code === 0 || isMissing;
-      if (isSet && !isAborted) this.core.watches.addOneShot(isMissing ? 'exists' : type === 'getChildren' ? 'child' : 'data', path, listener);
+      if (isSet && !isAborted)
+        this.core.watches.addOneShot(isMissing ? 'exists' : type === 'getChildren' ? 'child' : 'data', path, listener);
       end(isSet && isAborted);
     };
   }

@@ -23,7 +23,10 @@ import type { UnaryOptions } from './unary';
 
 const REQUEST_ID_BYTES = 16;
 
-type UnaryWrite = Extract<Operation, { readonly type: 'create' | 'delete' | 'setData' | 'put' | 'multi' | 'setAcl' | 'setQuota' | 'removeQuota' }>;
+type UnaryWrite = Extract<
+  Operation,
+  { readonly type: 'create' | 'delete' | 'setData' | 'put' | 'multi' | 'setAcl' | 'setQuota' | 'removeQuota' }
+>;
 type UnaryWriteInput =
   WithDataInput<Exclude<UnaryWrite, { readonly type: 'multi' }>> | { readonly type: 'multi'; readonly parts: readonly MultiPartInput[] };
 

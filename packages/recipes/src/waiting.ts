@@ -74,7 +74,11 @@ export function whileAlive<T>(client: GroveClient, signal: AbortSignal, promise:
   const end = new Promise<never>((_, reject) => {
     const check = (): void => {
       if (!isSessionEnded(client.state)) return;
-      reject(client.closing.aborted ? closedError() : new GroveError(ErrorCode.SESSIONEXPIRED, '', 'the session ended while the call was waiting'));
+      reject(
+        client.closing.aborted
+          ? closedError()
+          : new GroveError(ErrorCode.SESSIONEXPIRED, '', 'the session ended while the call was waiting'),
+      );
     };
     stop = client.onState(check);
     check();

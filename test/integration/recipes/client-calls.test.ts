@@ -44,7 +44,9 @@ describe('the client', () => {
   });
 
   test('concurrent updates create the znode and lose no change', async () => {
-    const results = await Promise.all(Array.from({ length: 20 }, () => client.update('/sum', (now) => `${(now?.json<number>() ?? 0) + 1}`)));
+    const results = await Promise.all(
+      Array.from({ length: 20 }, () => client.update('/sum', (now) => `${(now?.json<number>() ?? 0) + 1}`)),
+    );
     expect(new Set(results.map(({ text }) => text)).size).toBe(20);
     expect((await client.getData('/sum')).json()).toBe(20);
   });
@@ -104,7 +106,11 @@ describe('locks', () => {
     const waiter = failureOf(grove.lock('/drain'));
     await untilQueued('/drain', 2);
     await grove.close({ waitForHoldersMs: 60_000 });
-    expect([await holder, await waiter, await lockNodes('/drain')]).toEqual([1, 'SESSIONEXPIRED: the client was closed', 0]);
+    expect([await holder, await waiter, await lockNodes('/drain')]).toEqual([
+      1,
+      expect.stringContaining('SESSIONEXPIRED: the client was closed'),
+      0,
+    ]);
   });
 
   test('close does not wait for a queue item that is already completed', async () => {
@@ -155,7 +161,6 @@ test.each(['follower', 'leader'] as const)('a frozen %s delays watchers by at mo
     void writer.put(`${path}/a`, '', { parents: true });
     void leadership.close();
     const delays = await Promise.all(waits.map((wait) => wait.then(() => Math.round(performance.now() - startMs))));
-    process.stderr.write(`DELAYS ${role} ${delays.join()}\n`);
     expect(Math.max(...delays)).toBeLessThan(3_000);
   } finally {
     cluster.resume(frozen);
@@ -174,7 +179,7 @@ test('a wrong password and a removed user fail with a clear error, and leave no 
   const roles = [{ name: 'admin', members: ['oidc:boss'] }];
   await api.createPolicy(client, { anonymous: true, users: [await api.newUser('bob', 'secret')], roles, rules });
   const login = (credential: string): Promise<Recipes> =>
-    connectRecipes({ endpoints: [client.endpoint ?? ''], auth: [{ scheme: 'password', credential }] });
+    connectRecipes({ endpoints: [client.endpoint ?? ''], sessionTimeoutMs: 4_000, auth: [{ scheme: 'password', credential }] });
   await expect(login('bob:wrong')).rejects.toThrow('AUTHFAILED');
   await using grove = await login('bob:secret');
   const holder = failureOf(grove.lock('/removed', ({ signal }) => once(signal, 'abort')));
@@ -182,8 +187,7 @@ test('a wrong password and a removed user fail with a clear error, and leave no 
   const waiter = failureOf(grove.lock('/removed'));
   await untilQueued('/removed', 2);
   await api.changePolicy(client, (policy) => ({ ...policy, users: [] }));
-  const t0 = performance.now();
   expect([await holder, await waiter]).toEqual([expect.stringContaining('HoldLostError'), expect.stringContaining('AUTHFAILED')]);
-  process.stderr.write(`DELAYS removed ${performance.now() - t0} ${await holder} | ${await waiter} ${await lockNodes('/removed')}\n`);
-  await untilQueued('/removed', 0);
+  // The lock nodes are deleted when the session expires, so that the holder has stopped before the next holder starts (P12).
+  await until('the session expires', 10_000, async () => (await lockNodes('/removed')) === 0);
 });

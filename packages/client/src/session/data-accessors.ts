@@ -62,7 +62,9 @@ export function decodeJson(path: string, data: Uint8Array): unknown {
     return JSON.parse(text);
   } catch (cause) {
     // The parser's message quotes the data, which may be secret, so it is not part of this message.
-    throw new DataFormatError(path, `is ${text === '' ? 'empty, which is ' : ''}not valid JSON; store JSON, or use text or data`, { cause });
+    throw new DataFormatError(path, `is ${text === '' ? 'empty, which is ' : ''}not valid JSON; store JSON, or use text or data`, {
+      cause,
+    });
   }
 }
 

@@ -635,7 +635,8 @@ export class SessionCore implements SessionResponseVisitor {
     }
     const { silenceMs } = this;
     if (attempt.pingSentAtMs !== null) {
-      if (!isLate && nowMs >= attempt.silentAtMs(silenceMs)) this.onLost(`${attempt.endpoint}: no response for ${Math.round(silenceMs)} ms`);
+      if (!isLate && nowMs >= attempt.silentAtMs(silenceMs))
+        this.onLost(`${attempt.endpoint}: no response for ${Math.round(silenceMs)} ms`);
       return;
     }
     const isProbeDue = !this.watches.isEmpty && nowMs >= attempt.watchProbeAtMs(silenceMs);
