@@ -9,7 +9,7 @@ import { TestSigner } from '../../services/replica/src/testing/signer.testkit';
 import { GroveCluster } from '../cluster/grove-cluster';
 import { superuser } from '../cluster/superuser';
 import { pause } from '../cluster/until';
-import { areas, expected, rules, table, visibleAreas, type CallerKind } from './matrix';
+import { areas, expected, rules, table, unaryTable, visibleAreas, type CallerKind } from './matrix';
 import { ways, type TestCredential } from './protocol-clients';
 
 jest.setTimeout(60_000);
@@ -111,7 +111,7 @@ describe.each(Object.entries(ways))('over %s', (protocol, open) => {
     const pathOf = (area: string, row: number): string => `/m/${area}/in/${protocol} ${name} ${row}`;
     const createZnode = (area: string, row: number) =>
       root.create(pathOf(area, row), '', { parents: true, acl: area === 'listed' ? readOnlyAcl : openAcl });
-    await Promise.all(table.flatMap(([, exists], row) => (exists ? areas.map((area) => createZnode(area, row)) : [])));
+    await Promise.all([...table, ...unaryTable].flatMap(([, exists], row) => (exists ? areas.map((area) => createZnode(area, row)) : [])));
     const [endpoint = ''] = protocol === 'zookeeper' ? cluster.zooKeeperEndpoints() : cluster.endpoints();
     const protocolClient = await open(await relayTo(endpoint, certificate), proof);
     try {
@@ -122,6 +122,12 @@ describe.each(Object.entries(ways))('over %s', (protocol, open) => {
           exists,
           ...expected(peerStatus, ['stream', 'zookeeper'].includes(protocol), answers),
         ]);
+      }
+      const { doUnary } = protocolClient;
+      for (const [row, [operation, exists, ...answers]] of unaryTable.entries()) {
+        if (doUnary === undefined) break;
+        const got = await Promise.all(areas.map((area) => doUnary(operation, pathOf(area, table.length + row))));
+        expect([operation, exists, ...got]).toEqual([operation, exists, ...expected(peerStatus, false, answers)]);
       }
       if (peerStatus !== 'team') return;
       const [children, count] = await protocolClient.list('/m');

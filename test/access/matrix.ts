@@ -1,5 +1,5 @@
 import { rightNames, type AccessRule } from '@grove/wire';
-import type { OperationName } from './protocol-clients';
+import type { OperationName, UnaryOperationName } from './protocol-clients';
 
 /** The expected result of each operation under each access rule. Derived from docs/operations/access-control.md, not from the code. */
 
@@ -21,7 +21,7 @@ export const rules: readonly AccessRule[] = [
   { path: '/m/listed', who, allow: rightNames },
 ];
 
-const [OK, NO, MISS, DUP] = ['OK', 'NOAUTH', 'NONODE', 'NODEEXISTS'];
+const [OK, NO, MISS, DUP, VER] = ['OK', 'NOAUTH', 'NONODE', 'NODEEXISTS', 'BADVERSION'];
 
 /**
  * Each row holds an operation, whether the operation's znode exists, and the result that a member of the `team` role gets in each subtree.
@@ -46,6 +46,18 @@ export const table: readonly (readonly [OperationName, boolean, ...string[]])[] 
   ['delete',      true,  NO,  NO,   NO,   NO,    OK,    NO,   OK,   OK,     NO,    NO],
   ['delete',      false, NO,  NO,   NO,   NO,    MISS,  NO,   MISS, MISS,   NO,    NO],
   ['setAcl',      true,  NO,  NO,   NO,   NO,    NO,    OK,   OK,   OK,     NO,    NO],
+];
+
+/** Like `table`. `putIf` expects an mzxid that no znode has. */
+// prettier-ignore
+export const unaryTable: readonly (readonly [UnaryOperationName, boolean, ...string[]])[] = [
+  //                     none read  write create delete admin all   noWrite denied listed
+  ['getSubtree',  true,  NO,  OK,   NO,   NO,    NO,    NO,   OK,   OK,     NO,    OK],
+  ['getSubtree',  false, NO,  OK,   NO,   NO,    NO,    NO,   OK,   OK,     NO,    OK],
+  ['put',         true,  NO,  NO,   OK,   NO,    NO,    NO,   OK,   NO,     NO,    NO],
+  ['put',         false, NO,  NO,   NO,   OK,    NO,    NO,   OK,   OK,     NO,    NO],
+  ['putIf',       true,  NO,  NO,   NO,   NO,    NO,    NO,   VER,  NO,     NO,    NO],
+  ['putIf',       false, NO,  NO,   VER,  NO,    NO,    NO,   VER,  NO,     NO,    VER],
 ];
 
 /** The children of /m that a member of the `team` role can see. */

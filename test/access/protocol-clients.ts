@@ -20,6 +20,9 @@ export type OperationName =
   | 'delete'
   | 'setAcl';
 
+/** Operations that the matrix runs only as unary calls. The ZooKeeper protocol has no equivalent. */
+export type UnaryOperationName = 'put' | 'putIf' | 'getSubtree';
+
 export interface TestCredential {
   readonly scheme: 'password' | 'bearer' | 'digest' | 'sasl';
   readonly credential: string;
@@ -28,6 +31,8 @@ export interface TestCredential {
 export interface ProtocolClient {
   /** Returns `OK` or the error name. */
   do(operation: OperationName, path: string): Promise<string>;
+  /** Like `do`. Absent if the protocol has no unary calls. */
+  readonly doUnary?: (operation: UnaryOperationName, path: string) => Promise<string>;
   /** Returns the children, and the child count from the parent's Stat. */
   list(path: string): Promise<readonly [readonly string[], number]>;
   close(): unknown;
@@ -47,7 +52,7 @@ function nameOf(error: unknown): string {
   throw error;
 }
 
-function toCall(operation: OperationName, path: string): readonly [string, object] {
+function toCall(operation: OperationName | UnaryOperationName, path: string): readonly [string, object] {
   const calls = {
     exists: ['Exists', { path }],
     getData: ['GetData', { path }],
@@ -61,6 +66,9 @@ function toCall(operation: OperationName, path: string): readonly [string, objec
     multiCreate: ['Multi', { parts: [{ create: { path } }] }],
     delete: ['Delete', { path }],
     setAcl: ['SetAcl', { path, acl: openAcl }],
+    put: ['Put', { path }],
+    putIf: ['Put', { path, expected_mzxid: 1 }],
+    getSubtree: ['GetSubtree', { path }],
   } as const;
   return calls[operation];
 }
@@ -76,11 +84,13 @@ function unaryAdapter(
   credential?: TestCredential,
 ): ProtocolClient {
   const call = { credentials: credential?.scheme === 'digest' ? [{ scheme: 'digest', credential: btoa(credential.credential) }] : [] };
+  const run = (operation: OperationName | UnaryOperationName, path: string): Promise<string> => {
+    const [method, request] = toCall(operation, path);
+    return send(method, { ...request, call }).then(() => 'OK', nameOf);
+  };
   return {
-    do: (operation, path) => {
-      const [method, request] = toCall(operation, path);
-      return send(method, { ...request, call }).then(() => 'OK', nameOf);
-    },
+    do: run,
+    doUnary: run,
     list: async (path) => {
       const { children = [], stat } = (await send('GetChildren', { path, call })) as { children?: string[]; stat: Record<string, number> };
       return [children, stat['num_children'] ?? stat['numChildren'] ?? 0];

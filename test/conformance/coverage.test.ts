@@ -48,7 +48,7 @@ const situations: Partial<Record<Code, readonly Applies[]>> = {
   // NOAUTH is tested in permissions.test.ts, and for quota operations in situations.test.ts.
   NOAUTH: [
     oneOf('create', 'delete', 'setData', 'multi', 'exists', 'getData', 'getChildren', 'getAllChildrenNumber', 'setAcl', 'getAcl'),
-    oneOf('setQuota', 'removeQuota', 'listQuotas'),
+    oneOf('put', 'getSubtree', 'setQuota', 'removeQuota', 'listQuotas'),
   ],
   // LISTTOOLONG is tested in oversized-responses.test.ts.
   LISTTOOLONG: [oneOf('getChildren', 'getEphemerals', 'listQuotas')],
@@ -69,6 +69,7 @@ const requestErrors: Partial<Record<OperationType, readonly Code[]>> = {
   create: ['BADARGUMENTS', 'DATATOOLARGE', 'INVALIDACL', 'NONODE', 'NOAUTH', 'NODEEXISTS', 'NOCHILDRENFOREPHEMERALS', 'QUOTAEXCEEDED'],
   delete: ['BADARGUMENTS', 'NONODE', 'NOAUTH', 'BADVERSION', 'NOTEMPTY'],
   setData: ['BADARGUMENTS', 'DATATOOLARGE', 'NONODE', 'NOAUTH', 'QUOTAEXCEEDED', 'BADVERSION'],
+  put: ['BADARGUMENTS', 'DATATOOLARGE', 'INVALIDACL', 'NONODE', 'NOAUTH', 'NOCHILDRENFOREPHEMERALS', 'QUOTAEXCEEDED', 'BADVERSION'],
   multi: [
     'BADARGUMENTS',
     'DATATOOLARGE',
@@ -87,6 +88,7 @@ const requestErrors: Partial<Record<OperationType, readonly Code[]>> = {
   exists: ['BADARGUMENTS', 'NONODE'],
   getData: ['BADARGUMENTS', 'NONODE'],
   getChildren: ['BADARGUMENTS', 'NONODE'],
+  getSubtree: ['BADARGUMENTS'],
   getAcl: ['BADARGUMENTS', 'NONODE'],
   getAllChildrenNumber: ['BADARGUMENTS', 'NONODE'],
   getEphemerals: [],
@@ -113,7 +115,7 @@ const unreachable: Partial<Record<Code, readonly (readonly [why: string, of: App
   RECONFIGDISABLED: [['returned only by membership changes', () => true]],
   EPHEMERALONLOCALSESSION: [['there are no local sessions', () => true]],
   SESSIONCLOSEDREQUIRESASLAUTH: [['specific to the ZooKeeper wire protocol', () => true]],
-  UNIMPLEMENTED: [['every replica supports these operations; situations.test.ts sends one from a later version', () => true]],
+  UNIMPLEMENTED: [['the newest feature level supports these operations; situations.test.ts sends one from a later version', () => true]],
   OUTCOMEUNKNOWN: [
     ['the session no longer exists when a close is resent', oneOf('close')],
     ['reads have no side effects', (operation) => !isWrite(operation)],
@@ -147,7 +149,7 @@ const unreachable: Partial<Record<Code, readonly (readonly [why: string, of: App
   COMPACTED: [['the operation does not read the watch history', (operation) => operation !== 'setWatches']],
   LISTTOOLONG: [
     [
-      'returns no list, or a list whose size is limited on insertion',
+      'returns no list, a list in pages, or a list whose size is limited on insertion',
       (operation) => !['getChildren', 'getEphemerals', 'listQuotas', 'multiRead', 'multi'].includes(operation),
     ],
     ['reported per sub-operation', oneOf('multiRead')],
@@ -159,21 +161,26 @@ const unreachable: Partial<Record<Code, readonly (readonly [why: string, of: App
     [
       'the operation carries no znode data, and a frame over the size limit ends the stream',
       (operation, callType) =>
-        callType === 'stream' && isWrite(operation) && !['create', 'setData', 'multi', ...ofSession].includes(operation),
+        callType === 'stream' && isWrite(operation) && !['create', 'setData', 'put', 'multi', ...ofSession].includes(operation),
     ],
   ],
-  INVALIDACL: [['the operation carries no ACL', (operation) => !['create', 'setAcl', 'multi'].includes(operation)]],
+  INVALIDACL: [['the operation carries no ACL', (operation) => !['create', 'put', 'setAcl', 'multi'].includes(operation)]],
   NONODE: [
     [
       'the operation does not require a znode to exist',
-      (operation) => isStreamOnly(operation) || ['getEphemerals', 'multiRead', 'whoAmI', 'listQuotas', 'sync'].includes(operation),
+      (operation) =>
+        isStreamOnly(operation) || ['getEphemerals', 'multiRead', 'whoAmI', 'listQuotas', 'sync', 'getSubtree'].includes(operation),
     ],
   ],
-  NODEEXISTS: [['the operation creates no znode', (operation) => !['create', 'multi'].includes(operation)]],
-  NOCHILDRENFOREPHEMERALS: [['the operation creates no znode', (operation) => !['create', 'multi'].includes(operation)]],
+  NODEEXISTS: [['the operation creates no znode, or accepts an existing znode', (operation) => !['create', 'multi'].includes(operation)]],
+  NOCHILDRENFOREPHEMERALS: [['the operation creates no znode', (operation) => !['create', 'put', 'multi'].includes(operation)]],
   NOTEMPTY: [['the operation deletes no znode', (operation) => !['delete', 'multi'].includes(operation)]],
-  BADVERSION: [['the operation has no expected version', (operation) => !['delete', 'setData', 'setAcl', 'multi'].includes(operation)]],
-  QUOTAEXCEEDED: [['the operation adds neither znodes nor bytes', (operation) => !['create', 'setData', 'multi'].includes(operation)]],
+  BADVERSION: [
+    ['the operation has no expected version', (operation) => !['delete', 'setData', 'put', 'setAcl', 'multi'].includes(operation)],
+  ],
+  QUOTAEXCEEDED: [
+    ['the operation adds neither znodes nor bytes', (operation) => !['create', 'setData', 'put', 'multi'].includes(operation)],
+  ],
   NOWATCHER: [['the operation does not refer to an existing watch', (operation) => !['removeWatches', 'checkWatches'].includes(operation)]],
 };
 

@@ -1,5 +1,5 @@
 import type { Acl } from '@grove/wire';
-import { OPEN, QUOTA, check, create, line, multi, read, remove, setData, type Case } from './cases';
+import { OPEN, QUOTA, TOO_LARGE, check, create, line, multi, put, read, remove, setData, type Case } from './cases';
 
 const DAY_MS = 24 * 60 * 60_000;
 /** 2^40 − 1 ms: the largest TTL that fits in ZooKeeper's ephemeralOwner field. */
@@ -177,4 +177,29 @@ export const extensionCases: readonly Case[] = [
   line({ type: 'listQuotas', path: '' }, 'OK', 'all'),
   line({ type: 'listQuotas', path: '/full' }, 'OK', 'one'),
   line({ type: 'listQuotas', path: 'full' }, 'BADARGUMENTS', 'path without a leading slash'),
+
+  // Cases for put, expected_mzxid and getSubtree.
+  line(put('/$put'), 'OK', 'a new znode'),
+  line(put('/$puts/a/b', { parents: true, expectedMzxid: -1 }), 'OK', 'a znode that must not exist, with its parents'),
+  line(put('x'), 'BADARGUMENTS', 'path without a leading slash'),
+  line(put('/p', { expectedMzxid: -2 }), 'BADARGUMENTS', 'an mzxid below -1'),
+  line(put('/p', { data: TOO_LARGE }), 'DATATOOLARGE', 'data above the limit'),
+  line(put('/p', { acl: [acl('none', '')] }), 'INVALIDACL', 'an invalid ACL, although the znode exists'),
+  line(put('/none/x'), 'NONODE', 'parent missing'),
+  line(put('/zookeeper/config'), 'NOAUTH', 'a read-only znode'),
+  line(put('/e/x'), 'NOCHILDRENFOREPHEMERALS', 'an ephemeral parent'),
+  line(put('/full/x'), 'QUOTAEXCEEDED', 'a znode above the quota'),
+  line(put('/full', { data: new Uint8Array(5) }), 'QUOTAEXCEEDED', 'data above the quota'),
+  line(put('/p', { expectedMzxid: 0 }), 'BADVERSION', 'another mzxid'),
+  line(put('/p', { expectedMzxid: -1 }), 'BADVERSION', 'a znode that must not exist'),
+  line(put('/none', { expectedMzxid: 1 }), 'BADVERSION', 'an mzxid for a missing znode'),
+  line({ ...remove('/leaf'), expectedMzxid: 0 }, 'BADVERSION', 'another mzxid'),
+  line({ ...remove('/leaf'), expectedMzxid: -1 }, 'BADARGUMENTS', 'a negative mzxid'),
+  line(multi({ ...remove('/leaf'), expectedMzxid: 0 }), 'BADVERSION', 'a delete with another mzxid'),
+  line({ type: 'getSubtree', path: '/p', pageSize: 1 }, 'OK', 'the first page'),
+  line({ type: 'getSubtree', path: '/none' }, 'OK', 'root missing'),
+  line({ type: 'getSubtree', path: 'x' }, 'BADARGUMENTS', 'path without a leading slash'),
+  line({ type: 'getSubtree', path: '/p', pageSize: -1 }, 'BADARGUMENTS', 'a negative page size'),
+  line({ type: 'getSubtree', path: '/p', maxDepth: -1 }, 'BADARGUMENTS', 'a negative depth'),
+  line({ type: 'getSubtree', path: '/p', pageToken: Uint8Array.of(1) }, 'BADARGUMENTS', 'a malformed page token'),
 ];

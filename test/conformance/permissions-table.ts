@@ -1,5 +1,5 @@
 import type { Operation } from '@grove/wire';
-import { OPEN, check, create, multi, read, remove, setData } from './cases';
+import { OPEN, check, create, multi, put, read, remove, setData } from './cases';
 import type { Code } from './codes';
 
 /** The permissions that each operation requires, written independently of the authorization code. */
@@ -55,6 +55,8 @@ export const rules: readonly Rule[] = [
   { name: 'getChildren', needs: ['READ'], call: (znode) => read('getChildren', znode), allowed: 'OK' },
   { name: 'getAllChildrenNumber', needs: ['READ'], call: (znode) => ({ type: 'getAllChildrenNumber', path: znode }), allowed: 'OK' },
   { name: 'setData', needs: ['WRITE'], call: (znode) => setData(znode, WRONG_VERSION), allowed: 'BADVERSION' },
+  { name: 'put of a new znode', needs: ['CREATE'], call: (znode) => put(`${znode}/c`, { expectedMzxid: -1 }), allowed: 'BADVERSION' },
+  { name: 'getSubtree', needs: ['READ'], call: (znode) => ({ type: 'getSubtree', path: znode }), allowed: 'OK' },
   { name: 'multi: check', needs: ['READ'], call: (znode) => multi(check(znode, WRONG_VERSION)), allowed: 'BADVERSION' },
   { name: 'multi: create', needs: ['CREATE'], call: (znode) => multi(create(`${znode}/c`)), allowed: 'NODEEXISTS' },
   { name: 'multi: delete', needs: ['DELETE'], call: (znode) => multi(remove(`${znode}/c`, WRONG_VERSION)), allowed: 'BADVERSION' },

@@ -1,15 +1,17 @@
 import type { Operation, OperationType } from '@grove/wire';
-import { OPEN, QUOTA, check, create, multi, read, remove, setData } from './cases';
+import { OPEN, QUOTA, check, create, multi, put, read, remove, setData } from './cases';
 
 /** One request per operation that succeeds against the fixture tree under normal conditions. */
 export const samples: Partial<Readonly<Record<OperationType, Operation>>> = {
   create: create('/sample', { sequential: true }),
   delete: remove('/sample'),
   setData: setData('/leaf'),
+  put: put('/leaf'),
   multi: multi(check('/p')),
   exists: read('exists', '/p'),
   getData: read('getData', '/p'),
   getChildren: read('getChildren', '/p'),
+  getSubtree: { type: 'getSubtree', path: '/p' },
   setAcl: { type: 'setAcl', path: '/leaf', acl: OPEN, aversion: null },
   getAcl: { type: 'getAcl', path: '/p' },
   getAllChildrenNumber: { type: 'getAllChildrenNumber', path: '/p' },
@@ -37,4 +39,4 @@ export const samples: Partial<Readonly<Record<OperationType, Operation>>> = {
 /** Operations available only on the session stream, because their effects last only as long as the connection. */
 export const streamOnly: readonly OperationType[] = ['addWatch', 'removeWatches', 'setWatches', 'checkWatches', 'addAuth'];
 
-export const writes: readonly OperationType[] = ['create', 'delete', 'setData', 'multi', 'setAcl', 'setQuota', 'removeQuota'];
+export const writes: readonly OperationType[] = ['create', 'delete', 'setData', 'put', 'multi', 'setAcl', 'setQuota', 'removeQuota'];

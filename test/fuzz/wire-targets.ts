@@ -38,7 +38,10 @@ import {
   unaryKinds,
   visitBlockBody,
   visitSessionRequest,
-  visitSessionResponse, decodeCursor, encodeCursor } from '@grove/wire';
+  visitSessionResponse,
+  decodeCursor,
+  encodeCursor,
+} from '@grove/wire';
 import { blockCodec, decodeConfig, LOG_ORIGIN, openBlock, openChunk } from '@grove/storage';
 import { decodeAppendMessage, decodeControlMessage, decodeSnapshotMessage } from '@grove/engine/dist/consensus/peer-codec';
 import { randomValues } from '@grove/wire/dist/testing/random-values';

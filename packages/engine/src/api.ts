@@ -305,6 +305,8 @@ export interface EngineApi extends PeerEvents {
     done: (result: SessionResult<{ confirmedMsAgo: number; timeoutMs: number; zxid: number }>) => void,
   ): void;
   closeSession(credentials: SessionCredentials, done: (result: SessionResult<{ zxid: number }>) => void): void;
+  /** Returns the ID of the session that has this secret and was opened shortly before `beforeZxid`, or 0 if this replica finds none. */
+  findSession(secret: Uint8Array, beforeZxid: number): number;
   /** Closes a session without requiring its secret. The caller of this method is responsible for checking permissions. */
   terminateSession(sessionId: number, done: (result: SessionResult<{ zxid: number }>) => void): void;
   openWatch(call: WatchCall, sink: WatchSink): { cancel(): void };

@@ -332,6 +332,10 @@ export class Engine implements EngineApi {
     else live.clients.unary.closeSession(credentials, done);
   }
 
+  findSession(secret: Uint8Array, beforeZxid: number): number {
+    return this.serving?.clients.unary.findSession(secret, beforeZxid) ?? 0;
+  }
+
   terminateSession(sessionId: number, done: (result: SessionResult<{ zxid: number }>) => void): void {
     const live = this.serving;
     if (live === null) done(this.unavailable());

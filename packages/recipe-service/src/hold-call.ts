@@ -154,13 +154,8 @@ export class HoldCall implements QueueListener {
       return;
     }
     this.lockNode = lockNode;
-    const session = { sessionId: lockNode.sessionId, sessionSecret: this.keys.secret };
     if (request.release) {
-      parts.ports.engine.closeSession(session, (result) => {
-        if (this.isDone) return;
-        if (result.ok || result.code === ErrorCode.SESSIONEXPIRED) this.lose(RELEASED);
-        else this.fail(result);
-      });
+      this.release(lockNode.sessionId);
       return;
     }
     // Authenticate before renewing the session, because password verification can be slow and must not count against the time limit for the
@@ -171,6 +166,14 @@ export class HoldCall implements QueueListener {
       credentials,
       this.onSuccess((authenticated) => this.verify(lockNode, asAuthenticated(this.auth, authenticated))),
     );
+  }
+
+  private release(sessionId: number): void {
+    this.deps.ports.engine.closeSession({ sessionId, sessionSecret: this.keys.secret }, (result) => {
+      if (this.isDone) return;
+      if (result.ok || result.code === ErrorCode.SESSIONEXPIRED) this.lose(RELEASED);
+      else this.settle(result);
+    });
   }
 
   /**
@@ -333,7 +336,12 @@ export class HoldCall implements QueueListener {
   }
 
   private fail(failure: Failure): void {
-    this.settle(failure);
+    const { release, token } = this.request;
+    // A caller that has lost its access cannot look up its lock node, but its ID still authorizes closing the node's session.
+    const isDenied = failure.code === ErrorCode.AUTHFAILED || failure.code === ErrorCode.NOAUTH;
+    const sessionId = release && isDenied && !this.isDone ? this.deps.ports.engine.findSession(this.keys.secret, token) : 0;
+    if (sessionId === 0) this.settle(failure);
+    else this.release(sessionId);
   }
 
   private settle(result: Result<HoldResponse>): void {

@@ -4,7 +4,7 @@ import type { Credential } from '@grove/wire';
 /** The part of the engine's API that the service uses. */
 export type RecipeServiceEngine = Pick<
   EngineApi,
-  'call' | 'authenticate' | 'openSession' | 'keepAlive' | 'closeSession' | 'openWatch' | 'policyZxid'
+  'call' | 'authenticate' | 'openSession' | 'keepAlive' | 'closeSession' | 'findSession' | 'openWatch' | 'policyZxid'
 >;
 
 /** The connection identities and credentials used to authorize a call. */

@@ -123,6 +123,7 @@ export class RecipeTestCluster {
         openSession: (...args) => engine.openSession(...args),
         keepAlive: (...args) => engine.keepAlive(...args),
         closeSession: (...args) => engine.closeSession(...args),
+        findSession: (...args) => engine.findSession(...args),
         openWatch: (...args) => engine.openWatch(...args),
       },
     });

@@ -78,6 +78,19 @@ describe('a lock', () => {
     expect(world.sessions()).toBe(0);
   });
 
+  test.each([1, 2])('leaks nothing if a release through replica %i overtakes the first call at any point', (replica) => {
+    const world = new RecipeTestCluster();
+    for (let delayMs = 0; delayMs < 30; delayMs += 1) {
+      const request = { path: `/race/${delayMs}`, id: idOf(`r${delayMs}`) };
+      const first = world.hold(1, request);
+      world.cluster.clock.run(delayMs);
+      if (delayMs % 2 === 0) first.cancel();
+      expect(world.held(replica, { ...request, release: true }).state).toBe('lost');
+      world.cluster.clock.run(100);
+      expect([world.children(request.path), world.sessions()]).toEqual([[], 0]);
+    }
+  });
+
   test('leaks nothing if the caller disconnects while its lock node is being created', () => {
     const world = new RecipeTestCluster();
     world.held(1, { id: idOf('b'), path: '/other' });
@@ -171,7 +184,7 @@ describe('other kinds', () => {
   });
 });
 
-function follow(world: RecipeTestCluster, replica: number, limit = 0) {
+function follow(world: RecipeTestCluster, replica: number, limit = 0, heartbeatIntervalMs = 0) {
   const lists: HoldersList[] = [];
   const reader = { backlogBytes: 0, ended: null as number | null };
   const sink = {
@@ -185,7 +198,9 @@ function follow(world: RecipeTestCluster, replica: number, limit = 0) {
   return {
     lists,
     reader,
-    stream: world.holding(replica).follow({ path: '/lock', limit, minZxid: 0, credentials: [] }, ANONYMOUS_CALLER, sink),
+    stream: world
+      .holding(replica)
+      .follow({ path: '/lock', limit, heartbeatIntervalMs, minZxid: 0, credentials: [] }, ANONYMOUS_CALLER, sink),
   };
 }
 
@@ -208,6 +223,17 @@ describe('FollowHolders', () => {
     }
     expect(lists.length - before).toBe(2);
     stream.cancel();
+  });
+
+  test.each([
+    [1, 20],
+    [2_000, 5],
+    [0, 2],
+  ])('with a heartbeat interval of %i ms, repeats an unchanged list %i times in 10 s', (heartbeatIntervalMs, repeats) => {
+    const world = new RecipeTestCluster();
+    const { lists } = follow(world, 2, 0, heartbeatIntervalMs);
+    world.cluster.clock.run(10_250);
+    expect(lists).toHaveLength(1 + repeats);
   });
 
   test('truncates the list to the requested limit', () => {

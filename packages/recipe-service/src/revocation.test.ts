@@ -56,7 +56,7 @@ function restrictedCluster() {
   };
   const { engine } = world.cluster.replica(2);
   if (engine === null) throw new Error('not started');
-  return { world, change, resultOf, engine };
+  return { world, root, change, resultOf, engine };
 }
 
 type Closed = ReturnType<typeof restrictedCluster>;
@@ -89,6 +89,42 @@ test.each<[string, CallerAuth, (closed: Closed) => void, number]>([
   expect([...codes]).toEqual([code]);
   world.cluster.clock.run(1_500);
   expect(world.held(2, { id: idOf('b') }, ROOT).state).toBe('held');
+});
+
+test.each<[string, number, readonly AccessUser[]]>([
+  ['user is removed', 1, []],
+  ['user is removed', 2, []],
+  ['role is removed', 2, [annWith('one')]],
+])('a holder whose %s can still release, through replica %i', (_, replica, users) => {
+  const { world, change } = restrictedCluster();
+  const token = tokenOf(world.held(1, {}, ANN));
+  change(users, []);
+  world.cluster.untilConverged();
+  expect(world.answerOf(world.hold(replica, { id: idOf('other'), token, release: true }, ANN)).ok).toBe(false);
+  expect(world.held(replica, { token, release: true }, ANN)).toEqual({ state: 'lost', reason: 'released' });
+  expect(world.held(3, { id: idOf('b'), waitMs: 1 }, ROOT).state).toBe('held');
+});
+
+test.each<[string, CallerAuth, (closed: Closed) => void, number]>([
+  ['a wrong password', withHeader('password', 'ann:two'), () => undefined, ErrorCode.AUTHFAILED],
+  ['a removed user', ANN, ({ change }) => change([], []), ErrorCode.AUTHFAILED],
+  [
+    'a full quota',
+    ANN,
+    ({ root }) => root.do({ type: 'setQuota', path: '/lock', quota: { countHard: 1, countSoft: -1, bytesHard: -1, bytesSoft: -1 } }),
+    ErrorCode.QUOTAEXCEEDED,
+  ],
+])('Hold with %s fails at once, and leaves no lock node or session', (_, auth, prepare, code) => {
+  const closed = restrictedCluster();
+  const { world, root } = closed;
+  prepare(closed);
+  world.cluster.untilConverged();
+  const [sessions, startMs] = [world.sessions(), world.cluster.clock.nowMs];
+  expect(world.refused({}, auth).code).toBe(code);
+  expect(world.cluster.clock.nowMs - startMs).toBeLessThan(100);
+  world.cluster.clock.run(100);
+  expect(world.sessions()).toBe(sessions);
+  expect(root.do({ type: 'getChildren', path: '/lock', watch: false }).result).toMatchObject({ children: [] });
 });
 
 test('a session from OpenSession grants no permissions, and expires despite KeepAlive calls after its user is removed', () => {

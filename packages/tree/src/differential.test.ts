@@ -1,5 +1,5 @@
 import { SeededRandom } from '@grove/test-kit';
-import type { Acl, MultiPart, Operation } from '@grove/wire';
+import type { Acl, MultiPart, Operation, OperationResult } from '@grove/wire';
 import { FEATURE_LEVEL_NEWEST } from './feature-level';
 import { SnapshotFormat } from './snapshot/snapshot-format';
 import { NO_DATA, ReferenceTree } from './testing/reference-tree';
@@ -28,6 +28,8 @@ const repeatsSeen = { answered: 0, forgotten: 0 };
 
 /** A well-formed write. operations.test.ts covers malformed input. */
 type WellFormedWrite = Omit<ReferenceWrite, 'requestId'> & { readonly operation: Operation };
+
+const nodesOf = (result: OperationResult | null): unknown => (result?.type === 'getSubtree' ? result.nodes : null);
 
 /** Compares the tree with the reference model after each entry. */
 class Comparison {
@@ -110,6 +112,8 @@ class Comparison {
       if (znode.noData) withoutData += 1;
       expect(reader.read({ type: 'getAcl', path }).result).toEqual(reference.read({ type: 'getAcl', path }, 0).result);
       expect(childrenWithData(reader, path)).toEqual(reference.listing(path, 0, []).children.map((child) => [child.name, child.data]));
+      const subtree = { type: 'getSubtree', path, maxDepth: this.random.below(3), withoutData: this.random.below(2) === 0 } as const;
+      expect(nodesOf(reader.read(subtree).result)).toEqual(nodesOf(reference.read(subtree, 0).result));
       const children = reader.read({ type: 'getChildren', path, watch: false }).result;
       expect(children?.type === 'getChildren' ? children.children : null).toEqual(reference.children(path));
       const count = reader.read({ type: 'getAllChildrenNumber', path }).result;
@@ -153,6 +157,10 @@ class Comparison {
     const roll = random.below(100);
     if (roll < 1) return { type: 'close' };
     if (roll < 20) return { type: 'multi', parts: Array.from({ length: random.below(6) }, () => this.part(true)) };
+    if (roll < 30) {
+      const path = this.path(random.below(2) === 0);
+      return { type: 'put', path, data: this.data().data, parents: random.below(2) === 0, ...this.expectedMzxid(path) };
+    }
     const part = this.part(false);
     return part.type === 'create' || part.type === 'delete' || part.type === 'setData' ? part : { type: 'multi', parts: [part] };
   }
@@ -170,11 +178,19 @@ class Comparison {
       const acl = random.below(20) === 0 ? { acl: [{ ...OPEN_ACL_ENTRY, rights: 0 }, OPEN_ACL_ENTRY] } : {};
       return { type: 'create', path, ...this.data(), kind, sequential: random.below(4) === 0, ttlMs, parents, ...acl };
     }
-    if (roll < 60) return { type: 'delete', path: this.path(true), version, subtree: random.below(5) === 0 };
+    if (roll < 60) {
+      const path = this.path(true);
+      return { type: 'delete', path, version, subtree: random.below(5) === 0, ...this.expectedMzxid(path) };
+    }
     if (roll < 85) return { type: 'setData', path: this.path(true), ...this.data(), version };
     if (roll < 95) return { type: 'check', path: this.path(true), version };
     if (roll < 100) return { type: 'checkNotExists', path: this.path(random.below(4) === 0) };
     return { type: random.pick(['exists', 'getData', 'getChildren'] as const), path: this.path(true) };
+  }
+
+  private expectedMzxid(path: string): { readonly expectedMzxid?: number } {
+    const mzxid = this.reference.stat(path)?.mzxid ?? 1;
+    return this.random.below(3) === 0 ? { expectedMzxid: this.random.pick([mzxid, mzxid, mzxid + 1, -1, -2]) } : {};
   }
 
   /**
@@ -209,7 +225,7 @@ describe('the tree compared with the reference model', () => {
   });
 
   it('covered every error code and both kinds of duplicates', () => {
-    expect([...codesSeen].sort((a, b) => a - b)).toEqual([-1005, -1003, -118, -114, -112, -111, -110, -108, -103, -102, -101, -8, 0]);
+    expect([...codesSeen].sort((a, b) => a - b)).toEqual([-1005, -1003, -118, -114, -112, -111, -110, -108, -103, -102, -101, -8, -6, 0]);
     expect(repeatsSeen.answered).toBeGreaterThan(SEEDS);
     expect(repeatsSeen.forgotten).toBeGreaterThan(SEEDS / 2);
     expect(reaped).toBeGreaterThan(SEEDS);

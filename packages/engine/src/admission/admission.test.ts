@@ -18,7 +18,7 @@ const admission = new Admission(
   state,
   pressure,
   (path) => (path === '/a' ? 100 : 0),
-  () => false,
+  (path) => path === '/a',
   () => 4,
 );
 
@@ -138,6 +138,15 @@ test('rejects writes that add data under resource pressure, with a non-retryable
   expect(refusal(setData(1))).toBe(ErrorCode.THROTTLEDOP);
   for (const operation of [remove, { type: 'close' }, { type: 'removeQuota', path: '/a' }, { type: 'multi', parts: [remove] }] as const)
     expect([refusal(operation), waiting(operation)]).toEqual([0, 0]);
+});
+
+test('applies the limits of create to a put of a new znode, and those of setData to a put of an existing znode', () => {
+  const put = (path: string, bytes: number): number => refusal({ type: 'put', path, data: new Uint8Array(bytes) });
+  expect([put('/a', 1000), put('/a', 1001), put(`/${'n'.repeat(1000)}`, 0)]).toEqual([0, ErrorCode.DATATOOLARGE, ErrorCode.BADARGUMENTS]);
+  pressure.refused = Shortage.memory;
+  expect([put('/a', 100), put('/a', 101), put('/new', 0)]).toEqual([0, ErrorCode.THROTTLEDOP, ErrorCode.THROTTLEDOP]);
+  pressure.refused = Shortage.disk;
+  expect(put('/a', 1)).toBe(ErrorCode.THROTTLEDOP);
 });
 
 test('rejects a new session but not an attach when the pending queue is full', () => {

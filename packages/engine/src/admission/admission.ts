@@ -24,7 +24,16 @@ const RETRY_AFTER_PRESSURE_MS = 5000;
 const TOO_MANY_OUTSTANDING = 'too many outstanding requests';
 
 /** Protobuf field numbers within the messages that carry data or ACLs. */
-const Field = { path: 1, sequential: 4, data: 2, setAclEntries: 2, putAclEntries: 3, createAclEntries: 6, deleteExpectedMzxid: 4, parts: 1 } as const;
+const Field = {
+  path: 1,
+  sequential: 4,
+  data: 2,
+  setAclEntries: 2,
+  putAclEntries: 3,
+  createAclEntries: 6,
+  deleteExpectedMzxid: 4,
+  parts: 1,
+} as const;
 /** The operations whose content is checked inside a multi, indexed by their field number in MultiPart. */
 const PART_OPERATIONS: readonly number[] = [0, OperationField.create, OperationField.delete, OperationField.setData];
 /** Protobuf key of the `call` field, which holds the options of a unary call. */

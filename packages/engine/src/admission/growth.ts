@@ -15,7 +15,13 @@ const MAY_GROW: ReadonlySet<number> = new Set([OperationField.setData, Operation
  *
  * This function is called only under resource pressure, so the cost of decoding the operation is acceptable.
  */
-export function grows(exhausted: number, field: number, operation: Uint8Array, lengthOf: (path: string) => number, exists: (path: string) => boolean): boolean {
+export function grows(
+  exhausted: number,
+  field: number,
+  operation: Uint8Array,
+  lengthOf: (path: string) => number,
+  exists: (path: string) => boolean,
+): boolean {
   if (NEVER_GROWS.has(field)) return false;
   const decoded = MAY_GROW.has(field) ? decodeOperation(operation) : null;
   const replaces = (path: string, data: Uint8Array): boolean => (exhausted & Shortage.disk) === 0 && data.length <= lengthOf(path);

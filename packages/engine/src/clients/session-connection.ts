@@ -1,6 +1,14 @@
 import { zxidOfPreviousPage } from '@grove/tree';
 import type { Outcome, ReadCaller } from '@grove/tree';
-import { EntryKind, ErrorCode, OperationField, SessionResponseBuilder, encodeSessionAuthenticated, visitSessionRequest, encodeCursor } from '@grove/wire';
+import {
+  EntryKind,
+  ErrorCode,
+  OperationField,
+  SessionResponseBuilder,
+  encodeSessionAuthenticated,
+  visitSessionRequest,
+  encodeCursor,
+} from '@grove/wire';
 import type { EncodedEventDetails, RequestView, SessionRequestVisitor } from '@grove/wire';
 import { isWrite } from '../admission/admission';
 import type { CallerResult } from '../authentication/caller';

@@ -43,6 +43,9 @@ export interface UnaryServices {
 const CALL_TIMEOUT_MS = 15_000;
 const SESSION_NOT_FOUND = 'session not found, or wrong session secret';
 
+/** Number of zxids that `findSession` examines. The search is bounded because unauthenticated callers can cause it. */
+const SESSION_SEARCH_ZXIDS = 10_000;
+
 const REQUEST_ID_BYTES = 16;
 /** Reads smaller than this do not count towards the request memory limit; the limit on concurrent calls already bounds their memory. */
 const COUNTED_READ_BYTES_MIN = 4 * 1024;
@@ -201,7 +204,8 @@ export class UnaryCalls implements EntryOwner {
         return;
       }
       // The previous page of a subtree may have been read on a replica that is ahead of this one.
-      const isBehind = field === OperationField.getSubtree && zxidOfPreviousPage(call.operation, 0, call.operation.length) > host.tree().appliedZxid;
+      const isBehind =
+        field === OperationField.getSubtree && zxidOfPreviousPage(call.operation, 0, call.operation.length) > host.tree().appliedZxid;
       this.whenFresh(isBehind ? { ...call, linearizable: true } : call, fail, () => {
         // The session may have ended since its secret was verified.
         if (call.sessionId !== 0 && host.tree().session(call.sessionId) === undefined) {
@@ -228,33 +232,40 @@ export class UnaryCalls implements EntryOwner {
     fail(ErrorCode.UNIMPLEMENTED, 'this operation is not supported as a unary call');
   }
 
-  private write(call: UnaryCall, field: number, identities: readonly string[], done: (answer: AnswerBytes) => void, fail: Fail, isCaughtUp = false): void {
- const { host } = this;
-      const refusal = host.admission.refusal(field, call.operation, 0, call.operation.length, 0);
-      if (refusal === ErrorCode.UNIMPLEMENTED && !isCaughtUp) {
-        // A replica that has just started or is lagging may not have applied the cluster's feature level yet.
-        this.whenFresh(LINEARIZABLE, fail, () => this.write(call, field, identities, done, fail, true));
-        return;
-      }
-      if (refusal !== 0) {
-        fail(refusal, host.admission.reason(refusal), refusal === ErrorCode.THROTTLEDOP ? host.admission.retryAfterMs() : 0);
-        return;
-      }
-      host.countWrite();
-      this.submit(
-        {
-          kind: EntryKind.command,
-          sessionId: call.sessionId,
-          operation: field === OperationField.setQuota ? withoutUnsetLimits(call.operation) : call.operation,
-          requestId: call.requestId ?? NO_BYTES,
-          caller: identities,
-        },
-        (_zxid, outcome) => {
-          host.countAnswer();
-          done(outcome.answer.slice());
-        },
-        fail,
-      );
+  private write(
+    call: UnaryCall,
+    field: number,
+    identities: readonly string[],
+    done: (answer: AnswerBytes) => void,
+    fail: Fail,
+    isCaughtUp = false,
+  ): void {
+    const { host } = this;
+    const refusal = host.admission.refusal(field, call.operation, 0, call.operation.length, 0);
+    if (refusal === ErrorCode.UNIMPLEMENTED && !isCaughtUp) {
+      // A replica that has just started or is lagging may not have applied the cluster's feature level yet.
+      this.whenFresh(LINEARIZABLE, fail, () => this.write(call, field, identities, done, fail, true));
+      return;
+    }
+    if (refusal !== 0) {
+      fail(refusal, host.admission.reason(refusal), refusal === ErrorCode.THROTTLEDOP ? host.admission.retryAfterMs() : 0);
+      return;
+    }
+    host.countWrite();
+    this.submit(
+      {
+        kind: EntryKind.command,
+        sessionId: call.sessionId,
+        operation: field === OperationField.setQuota ? withoutUnsetLimits(call.operation) : call.operation,
+        requestId: call.requestId ?? NO_BYTES,
+        caller: identities,
+      },
+      (_zxid, outcome) => {
+        host.countAnswer();
+        done(outcome.answer.slice());
+      },
+      fail,
+    );
   }
 
   /** Runs `then` in this tick if the read budget allows, otherwise in a later tick. */
@@ -477,6 +488,15 @@ export class UnaryCalls implements EntryOwner {
       },
       (code, message) => done({ ok: false, code, message }),
     );
+  }
+
+  findSession(secret: Uint8Array, beforeZxid: number): number {
+    const tree = this.host.tree();
+    const hash = this.host.hashSecret(secret);
+    const newest = Math.min(beforeZxid - 1, tree.appliedZxid);
+    // A session's ID is the zxid at which it was opened.
+    for (let id = newest; id > 0 && id > newest - SESSION_SEARCH_ZXIDS; id -= 1) if (tree.sessionSecretMatches(id, hash)) return id;
+    return 0;
   }
 
   terminateSession(sessionId: number, done: (result: SessionResult<{ zxid: number }>) => void): void {

@@ -1,6 +1,6 @@
-import { ErrorCode } from '@grove/wire';
+import { ErrorCode, MZXID_ABSENT, WHOLE_ZXID, encodeCursor } from '@grove/wire';
 import type { CreateOperation, MultiPart, MultiPartResult, NodeKind, Operation, OperationResult, Quota, ReadPart, Stat } from '@grove/wire';
-import type { ReadPartSuccess } from '@grove/wire';
+import type { DeleteOperation, GetSubtreeOperation, PutOperation, ReadPartSuccess, SubtreeNode } from '@grove/wire';
 import { Feature } from '../feature-level';
 import { utf8Bytes } from '../memory/utf8';
 import { ANONYMOUS, OPEN_ACL, READ_ONLY_ACL, RIGHT, expandAcl, grants, identityOf, withoutHash } from './reference-access';
@@ -247,6 +247,8 @@ export class ReferenceTree {
       }
       case 'multiRead':
         return done({ type: 'multiRead', results: operation.parts.map((part) => this.readPart(part)) });
+      case 'getSubtree':
+        return this.subtree(operation);
       case 'getAllChildrenNumber': {
         const code = this.mayReadAt(operation.path);
         return code === 0
@@ -275,6 +277,23 @@ export class ReferenceTree {
       default:
         return { zxid: this.zxid, code: ErrorCode.UNIMPLEMENTED, result: null };
     }
+  }
+
+  /** Returns the whole subtree as one page. */
+  private subtree({ path, maxDepth = 0, withoutData = false }: GetSubtreeOperation): ReferenceAnswer {
+    const code = maxDepth < 0 ? ErrorCode.BADARGUMENTS : this.mayReadAt(path);
+    if (code !== 0 && code !== ErrorCode.NONODE) return this.refuse(code);
+    const nodesOf = (at: string, levels: number): SubtreeNode[] => {
+      const { result } = this.readPart({ type: 'getData', path: at });
+      if (result?.type !== 'getData') return [{ path: at, data: new Uint8Array(0), stat: null, unreadable: true }];
+      const value = withoutData
+        ? { data: new Uint8Array(0) }
+        : { data: result.data, ...(result.noData === true && { noData: true as const }) };
+      const below = levels === 0 ? [] : this.children(at).flatMap((name) => nodesOf(prefixOf(at) + name, levels - 1));
+      return [{ path: at, stat: result.stat, ...value }, ...below];
+    };
+    const nodes = code === 0 ? nodesOf(path, maxDepth === 0 ? Infinity : maxDepth) : [];
+    return { zxid: this.zxid, code: 0, result: { type: 'getSubtree', nodes, cursor: encodeCursor(this.zxid, WHOLE_ZXID) } };
   }
 
   /** Returns the complete child list. Each page of a paginated getChildren is a slice of this list. */
@@ -406,6 +425,8 @@ export class ReferenceTree {
         const done = this.part(operation, sessionId);
         return { zxid: this.zxid, code: done.code, result: done.result };
       }
+      case 'put':
+        return this.put(operation, sessionId);
       case 'setAcl':
         return this.setAcl(operation);
       case 'setQuota':
@@ -415,6 +436,33 @@ export class ReferenceTree {
       default:
         return this.refuse(ErrorCode.UNIMPLEMENTED);
     }
+  }
+
+  private put({ path, data, acl = [], parents = false, expectedMzxid }: PutOperation, sessionId: number): ReferenceAnswer {
+    if (this.featureLevel < Feature.put) return this.refuse(ErrorCode.UNIMPLEMENTED);
+    if (!isValid(path) || (expectedMzxid ?? 0) < MZXID_ABSENT) return this.refuse(ErrorCode.BADARGUMENTS);
+    if (data.length > this.maxDataBytes) return this.refuse(ErrorCode.DATATOOLARGE);
+    if (acl.length > 0 && expandAcl(acl, this.caller, this.featureLevel) === null) return this.refuse(ErrorCode.INVALIDACL);
+    const znode = this.znodes.get(path);
+    const created = expectedMzxid === MZXID_ABSENT || (expectedMzxid === undefined && znode === undefined);
+    if (created) {
+      const { code } = this.create({ type: 'create', path, data, acl, parents, kind: 'persistent', sequential: false }, sessionId);
+      if (code !== 0) return this.refuse(code === ErrorCode.NODEEXISTS ? ErrorCode.BADVERSION : code);
+    } else {
+      if (znode === undefined) return this.refuse(ErrorCode.BADVERSION);
+      if (!this.allows(path, RIGHT.write)) return this.refuse(ErrorCode.NOAUTH);
+      if (!this.isWithinQuota([path], data.length - znode.data.length)) return this.refuse(ErrorCode.QUOTAEXCEEDED);
+      const mzxidFault = this.mzxidFault(path, expectedMzxid);
+      if (mzxidFault !== 0) return this.refuse(mzxidFault);
+      this.setData(path, znode, String.fromCharCode(...data));
+    }
+    return { zxid: this.zxid, code: 0, result: { type: 'put', stat: this.statOf(path), created } };
+  }
+
+  private mzxidFault(path: string, expected: number | undefined): number {
+    if (expected === undefined) return 0;
+    if (!this.allows(path, RIGHT.read)) return ErrorCode.NOAUTH;
+    return this.znodes.get(path)?.mzxid === expected ? 0 : ErrorCode.BADVERSION;
   }
 
   private authenticate(sessionId: number, authenticated: readonly string[]): ReferenceAnswer {
@@ -640,7 +688,7 @@ export class ReferenceTree {
         return failed(znode === undefined ? 0 : ErrorCode.NODEEXISTS);
       }
       case 'delete':
-        return this.delete(path, part.version, part.subtree === true);
+        return this.delete(part);
       case 'setData': {
         const dataFault = this.dataFault(part);
         if (dataFault !== 0) return failed(dataFault);
@@ -689,15 +737,18 @@ export class ReferenceTree {
     return { missing, ancestor };
   }
 
-  private delete(path: string, version: number | null, subtree: boolean): MultiPartResult {
+  private delete({ path, version, subtree = false, expectedMzxid }: DeleteOperation): MultiPartResult {
     const failed = (code: number): MultiPartResult => ({ code, result: null });
-    if (RESERVED.includes(path)) return failed(ErrorCode.BADARGUMENTS);
+    const mzxid = this.featureLevel >= Feature.expectedMzxid ? expectedMzxid : undefined;
+    if (RESERVED.includes(path) || (mzxid ?? 0) < 0) return failed(ErrorCode.BADARGUMENTS);
     const parent = parentOf(path);
     if (!this.znodes.has(parent)) return failed(ErrorCode.NONODE);
     if (!this.allows(parent, RIGHT.delete)) return failed(ErrorCode.NOAUTH);
     const znode = this.znodes.get(path);
     if (znode === undefined) return failed(ErrorCode.NONODE);
     if (!isVersion(version, znode)) return failed(ErrorCode.BADVERSION);
+    const mzxidFault = this.mzxidFault(path, mzxid);
+    if (mzxidFault !== 0) return failed(mzxidFault);
     if (znode.children.size === 0) {
       this.remove(path);
       return { code: 0, result: { type: 'delete', deleted: 1 } };

@@ -81,7 +81,13 @@ function readDelete(reader: ByteReader): DeleteOperation {
     else if (reader.key === 4 << 3) expectedMzxid = reader.integer();
     else reader.skip();
   }
-  return { type: 'delete', path, version: version === -1 ? null : version, ...(subtree && { subtree }), ...(expectedMzxid !== null && { expectedMzxid }) };
+  return {
+    type: 'delete',
+    path,
+    version: version === -1 ? null : version,
+    ...(subtree && { subtree }),
+    ...(expectedMzxid !== null && { expectedMzxid }),
+  };
 }
 
 function readPut(reader: ByteReader): PutOperation {
@@ -98,7 +104,14 @@ function readPut(reader: ByteReader): PutOperation {
     else if (reader.key === 5 << 3) expectedMzxid = reader.integer();
     else reader.skip();
   }
-  return { type: 'put', path, data, ...(acl.length > 0 && { acl }), ...(parents && { parents }), ...(expectedMzxid !== null && { expectedMzxid }) };
+  return {
+    type: 'put',
+    path,
+    data,
+    ...(acl.length > 0 && { acl }),
+    ...(parents && { parents }),
+    ...(expectedMzxid !== null && { expectedMzxid }),
+  };
 }
 
 function readSetData(reader: ByteReader): SetDataOperation {

@@ -54,7 +54,13 @@ export function randomValues(seed: number) {
     ...some({ parents: true }),
     ...noData(),
   });
-  const remove = () => ({ type: 'delete' as const, path: path(), version: version(), ...some({ subtree: true }), ...some({ expectedMzxid: id() }) });
+  const remove = () => ({
+    type: 'delete' as const,
+    path: path(),
+    version: version(),
+    ...some({ subtree: true }),
+    ...some({ expectedMzxid: id() }),
+  });
   const reads = (): ReadPart[] => [
     { type: 'getData', path: path() },
     { type: 'getChildren', path: path() },
@@ -90,7 +96,14 @@ export function randomValues(seed: number) {
     { type: 'setQuota', path: path(), quota: quota() },
     { type: 'removeQuota', path: path() },
     { type: 'addAuth', credential: { scheme: pick(['digest', ''], ''), credential: bytes() } },
-    { type: 'put', path: path(), data: bytes(), ...some({ acl: [acl(), acl()] }), ...some({ parents: true }), ...some({ expectedMzxid: limit() }) },
+    {
+      type: 'put',
+      path: path(),
+      data: bytes(),
+      ...some({ acl: [acl(), acl()] }),
+      ...some({ parents: true }),
+      ...some({ expectedMzxid: limit() }),
+    },
     { type: 'exists', path: path(), watch: boolean() },
     { type: 'getData', path: path(), watch: boolean() },
     {
@@ -124,7 +137,14 @@ export function randomValues(seed: number) {
     { type: 'checkWatches', path: path(), ...watcher() },
     { type: 'whoAmI' },
     { type: 'listQuotas', path: path() },
-    { type: 'getSubtree', path: path(), ...some({ pageSize: pick([1, -1, 2 ** 31 - 1], 1) }), ...some({ pageToken: filled() }), ...some({ withoutData: true }), ...some({ maxDepth: pick([1, -1, 2 ** 31 - 1], 1) }) },
+    {
+      type: 'getSubtree',
+      path: path(),
+      ...some({ pageSize: pick([1, -1, 2 ** 31 - 1], 1) }),
+      ...some({ pageToken: filled() }),
+      ...some({ withoutData: true }),
+      ...some({ maxDepth: pick([1, -1, 2 ** 31 - 1], 1) }),
+    },
   ];
   const readResults = (): ReadPartSuccess[] => [
     { type: 'exists', stat: stat() },
@@ -170,7 +190,15 @@ export function randomValues(seed: number) {
     { type: 'checkWatches' },
     { type: 'whoAmI', identities: [identity(), identity()] },
     { type: 'listQuotas', quotas: [{ path: path(), quota: quota(), count: limit(), bytes: id() }] },
-    { type: 'getSubtree', nodes: [{ path: path(), data: bytes(), stat: stat(), ...noData() }, { path: path(), data: new Uint8Array(0), stat: null, unreadable: true }], ...some({ nextPageToken: filled() }), cursor: filled() },
+    {
+      type: 'getSubtree',
+      nodes: [
+        { path: path(), data: bytes(), stat: stat(), ...noData() },
+        { path: path(), data: new Uint8Array(0), stat: null, unreadable: true },
+      ],
+      ...some({ nextPageToken: filled() }),
+      cursor: filled(),
+    },
   ];
   return { id, int32, bytes, path, below, boolean, operations, results, random };
 }

@@ -149,6 +149,10 @@ export class FakeEngine implements EngineApi {
     done({ ok: true, value: { zxid: 31 } });
   }
 
+  findSession(): number {
+    return 0;
+  }
+
   authenticate(caller: Caller | undefined, _credentials: unknown, done: (result: SessionResult<readonly string[]>) => void): void {
     done({ ok: true, value: caller?.identities ?? [] });
   }
