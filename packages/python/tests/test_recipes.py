@@ -2,11 +2,12 @@ from __future__ import annotations
 
 import asyncio
 from concurrent.futures import ThreadPoolExecutor
+from itertools import islice, takewhile
 
 import pytest
 
 import grovekeeper
-from grovekeeper import Acl, Client, LockLostError, Permission, aio, connect
+from grovekeeper import Acl, Client, LockLostError, Permission, aio, connect, op
 from grovekeeper.testing import Replica
 
 from waiting import eventually
@@ -80,6 +81,17 @@ def test_a_cache_follows_lost_and_restored_access(client: Client, monkeypatch: p
         client.set_acl("/c", public)
         eventually(lambda: cache.error is None)
         assert [node.text for node in cache.children()] == ["1"]
+
+
+def test_cache_changes_are_ordered_and_a_backlog_is_merged(client: Client) -> None:
+    with client.cache("/c") as cache:
+        changes = cache.changes()
+        client.multi([op.create("/c", "1"), op.set("/c", "2"), op.delete("/c")])
+        assert [change.node and change.node.text for change in islice(changes, 3)] == ["1", "2", None]
+        client.multi([op.create("/c"), *(op.set("/c", str(n)) for n in range(1000)), op.create("/c/end")])
+        backlog = list(takewhile(lambda change: change.path == "/c", changes))
+        assert len(backlog) < 1000
+        assert (backlog[0].previous, backlog[-1].node) == (None, cache.get("/c"))
 
 
 def test_a_loss_cancels_the_async_block(client: Client, grove_replica: Replica) -> None:

@@ -44,6 +44,7 @@ from ._settings import Tls
 from ._types import (
     Acl,
     AclResult,
+    CacheChange,
     Data,
     Event,
     EventType,
@@ -68,6 +69,7 @@ __all__ = [
     "BadArgumentsError",
     "BadVersionError",
     "Cache",
+    "CacheChange",
     "Client",
     "ClosedError",
     "CompactedError",

@@ -133,6 +133,17 @@ class Event(_Decodable):
 
 
 @dataclass(frozen=True)
+class CacheChange:
+    """A change to one znode of a cache."""
+
+    path: str
+    node: Znode | None
+    """The znode after the change; None if it was deleted or is no longer readable."""
+    previous: Znode | None
+    """The znode before the change; None if it is new."""
+
+
+@dataclass(frozen=True)
 class Holder(_Decodable):
     """A leader or a service instance."""
 

@@ -171,7 +171,7 @@ class Driver:
                 self._spawn(self._report_events(number))
             case "cache":
                 self._handles[number] = cache = await call(client.cache, path)
-                self._spawn(self._report_cache_changes(number, cache.snapshot()))
+                self._spawn(self._report_cache_changes(number, cache.changes()))
             case "discover":
                 self._handles[number] = await call(client.discover, path)
             case "register":
@@ -233,16 +233,12 @@ class Driver:
         except grovekeeper.GroveError as error:
             emit({"handle": number, "event": "failed", "error": messages.error_json(error)})
 
-    async def _report_cache_changes(self, number: int, known: dict[str, grovekeeper.Znode]) -> None:
-        def report(nodes: dict[str, grovekeeper.Znode]) -> None:
-            nonlocal known
-            for path in {**known, **nodes}:
-                old, new = known.get(path), nodes.get(path)
-                if (old and old.stat.mzxid) != (new and new.stat.mzxid):
-                    emit({"handle": number, "event": "cacheChange", "path": path, "data": new and encode(new.data)})
-            known = nodes
+    async def _report_cache_changes(self, number: int, changes: Any) -> None:
+        def report(change: grovekeeper.CacheChange) -> None:
+            data = change.node and encode(change.node.data)
+            emit({"handle": number, "event": "cacheChange", "path": change.path, "data": data})
 
-        await self._style.each(self._handles[number], report)
+        await self._style.each(changes, report)
 
 
 def main() -> int:

@@ -6,12 +6,14 @@ import asyncio
 import contextlib
 import math
 import threading
+import weakref
 
 from .._conversion import stat_of
 from .._errors import CompactedError, GroveError, NoAuthError, NoNodeError
 from .._proto import coordination_pb2 as pb
 from .._proto import recipe_pb2 as recipe
-from .._types import Holder, Znode
+from .._types import CacheChange, Holder, Znode
+from .change_feed import ChangeFeed
 from .connection import Connection
 from .resource import Resource
 from .runtime import log, now
@@ -82,12 +84,17 @@ class _ReloadNeeded(Exception):
     pass
 
 
+def _version_of(node: Znode | None) -> tuple[int, int] | None:
+    return None if node is None else (node.stat.mzxid, node.stat.version)
+
+
 class SubtreeMirror(Mirror):
     def __init__(self, connection: Connection, path: str) -> None:
         super().__init__(connection, path)
         self._mutex = threading.Lock()
         self._nodes: dict[str, Znode] = {}
         self._children: dict[str, dict[str, Znode]] = {}
+        self._feeds: weakref.WeakSet[ChangeFeed] = weakref.WeakSet()
         self._zxid = 0
         self._differs = False
 
@@ -103,13 +110,17 @@ class SubtreeMirror(Mirror):
         with self._mutex:
             return dict(self._nodes)
 
+    def subscribe(self) -> ChangeFeed:
+        """Returns a feed that receives every later change, for as long as the caller keeps a reference to it."""
+        feed = ChangeFeed()
+        with self._mutex:
+            self._feeds.add(feed)
+        return feed
+
     async def follow(self) -> None:
         subtree = await read_subtree(self.connection, pb.GetSubtreeRequest(path=self.path), math.inf)
-        changed = subtree.nodes != self._nodes
-        with self._mutex:
-            self._nodes, self._children = {}, {}
-            for path, node in subtree.nodes.items():
-                self._store(path, node)
+        gone = [(path, None) for path in reversed(self._nodes) if path not in subtree.nodes]
+        changed = self._store_all([*gone, *subtree.nodes.items()])
         self._differs = False
         self.publish(changed)
         request = pb.WatchRequest(path=self.path, recursive=True, with_data=True, start_cursor=subtree.cursor)
@@ -125,27 +136,23 @@ class SubtreeMirror(Mirror):
     async def _apply(self, response: pb.WatchResponse) -> None:
         if self._differs:
             raise _ReloadNeeded
-        changes: dict[str, Znode | None] = {}
-        absent: set[str] = set()
+        changes: list[tuple[str, Znode | None]] = []
+        reread: set[str] = set()
         for event in response.events:
             cached = self._nodes.get(event.path)
             # An equal zxid is applied, because one multi can change a znode twice.
-            if cached is not None and event.zxid < cached.stat.mzxid:
+            if event.path in reread or (cached is not None and event.zxid < cached.stat.mzxid):
                 continue
-            absent.discard(event.path)
             if event.type == pb.EVENT_TYPE_NODE_DELETED:
-                changes[event.path] = None
+                changes.append((event.path, None))
             elif event.data_absent or not event.HasField("stat"):
-                absent.add(event.path)
+                # The read is at least as new as every event of this response.
+                reread.add(event.path)
+                changes.append((event.path, await self._read(event.path)))
             else:
-                changes[event.path] = Znode(event.path, event.data, stat_of(event.stat))
-        for path in absent:
-            changes[path] = await self._read(path)
-        with self._mutex:
-            for path, node in changes.items():
-                self._store(path, node)
+                changes.append((event.path, Znode(event.path, event.data, stat_of(event.stat))))
         self._zxid = response.zxid
-        self.publish(bool(changes))
+        self.publish(self._store_all(changes))
 
     async def _read(self, path: str) -> Znode | None:
         try:
@@ -153,6 +160,20 @@ class SubtreeMirror(Mirror):
         except (NoNodeError, NoAuthError):
             return None
         return Znode(path, found.data, stat_of(found.stat))
+
+    def _store_all(self, changes: list[tuple[str, Znode | None]]) -> bool:
+        """Applies the changes in one step. Returns True if any of them made a difference."""
+        changed = False
+        with self._mutex:
+            feeds = list(self._feeds)
+            for path, node in changes:
+                previous = self._nodes.get(path)
+                self._store(path, node)
+                if _version_of(previous) != _version_of(node):
+                    changed = True
+                    for feed in feeds:
+                        feed.add(CacheChange(path, node, previous))
+        return changed
 
     def _store(self, path: str, node: Znode | None) -> None:
         parent = "" if path == "/" else path.rpartition("/")[0] or "/"

@@ -6,10 +6,11 @@ from collections.abc import AsyncIterator, Callable
 from typing import Generic, TypeVar
 
 from .._arguments import checked_path, checked_wait
+from .._core.change_feed import ChangeFeed
 from .._core.mirrors import HolderMirror, Mirror, SubtreeMirror
 from .._core.runtime import now
 from .._errors import ClosedError, GroveError
-from .._types import Holder, Znode
+from .._types import CacheChange, Holder, Znode
 from ._bridge import wait
 from ._handles import Handle
 
@@ -85,6 +86,24 @@ class Cache(View[SubtreeMirror, dict[str, Znode]]):
     def snapshot(self) -> dict[str, Znode]:
         """Returns all znodes by path. Later changes do not affect the result."""
         return self._readable().snapshot()
+
+    def changes(self) -> AsyncIterator[CacheChange]:
+        """Returns an iterator over the changes after this call, which ends when the cache is closed.
+
+        After a reload, or if the consumer is hundreds of changes behind, several changes to a znode appear as one.
+        """
+        return self._drain(self._readable().subscribe())
+
+    async def _drain(self, feed: ChangeFeed) -> AsyncIterator[CacheChange]:
+        try:
+            while True:
+                revision = self._readable().revision
+                if (change := feed.take()) is not None:
+                    yield change
+                else:
+                    await self._wait_past(revision, checked_wait(None))
+        except ClosedError:
+            return
 
     def _value(self) -> dict[str, Znode]:
         return self.snapshot()
