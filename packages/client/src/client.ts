@@ -384,8 +384,8 @@ export class GroveClient implements AsyncDisposable {
   }
 
   /**
-   * Waits for the earlier operations and closes the session, which deletes its ephemeral znodes. If no replica responds in time, the session
-   * is left to expire. A number stands for `timeoutMs`. Never rejects.
+   * Waits for the earlier operations and closes the session, which deletes its ephemeral znodes. If no replica responds in time, the
+   * session is left to expire. A number stands for `timeoutMs`. Never rejects.
    */
   close(options: CloseOptions | number = {}): Promise<void> {
     const isObject = typeof options === 'object';

@@ -64,7 +64,8 @@ export interface Subtree {
   readonly unreadable: readonly string[];
   /**
    * The position of the first page. A recursive `watchStream` with this `startCursor` reports every change that `nodes` may lack. It may
-   * also report changes that later pages already show: ignore an event whose `zxid` is not greater than the `stat.mzxid` in `nodes` for its path.
+   * also report changes that later pages already show: ignore an event whose `zxid` is not greater than the `stat.mzxid` that `nodes`
+   * has for its path.
    */
   readonly cursor: Uint8Array;
   /** The zxid of the state that the most recent page was read from. */

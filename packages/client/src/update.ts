@@ -34,7 +34,8 @@ export async function update(
   checkKnownOptions(options, updateTypes);
   const { signal } = options;
   for (let conflicts = 0; ; conflicts++) {
-    // The first read is linearizable, so that `change` does not reject a stale value. After a conflict, the session has seen the newer state.
+    // The first read is linearizable, so that `change` never throws because of a stale value. After a conflict, the session has already
+    // seen the newer state.
     const consistency = conflicts === 0 ? 'linearizable' : 'local';
     const current = await client.getData(path, { consistency, ...signalOf(options) }).catch((error: unknown) => {
       if (error instanceof GroveError && error.code === ErrorCode.NONODE) return null;

@@ -31,11 +31,16 @@ export type Work<T> = (hold: Hold) => Promise<T> | T;
  * Calls that wait reject with a {@link WaitTimeoutError} after `timeoutMs`, or with the reason of `signal`.
  */
 export class Recipes implements AsyncDisposable {
+  /** A signal that is aborted as soon as `close` is called. Long-running work can use it to finish early while it still holds its lock. */
+  readonly closing: AbortSignal;
+
   /**
    * Use {@link connectRecipes} instead.
    * @internal
    */
-  constructor(private readonly sessions: Sessions) {}
+  constructor(private readonly sessions: Sessions) {
+    this.closing = sessions.draining;
+  }
 
   /** The client of the current session, for direct operations. Do not store it: it changes when the session is replaced. */
   get client(): GroveClient {
@@ -45,11 +50,6 @@ export class Recipes implements AsyncDisposable {
   /** Calls `listener` when the session is replaced or a recipe cannot be restored. Returns a function that removes the listener. */
   onEvent(listener: (event: RecipeEvent) => void): () => void {
     return this.sessions.onEvent(listener);
-  }
-
-  /** A signal that is aborted as soon as `close` is called. Long-running work can use it to finish early while it still holds its lock. */
-  get closing(): AbortSignal {
-    return this.sessions.draining;
   }
 
   /**

@@ -59,7 +59,9 @@ export class Registration implements AsyncDisposable {
     }
   }
 
-  /** Deregisters the instance. Resolves once its znode is deleted, or the session is SUSPENDED or has ended. `options` limit only the wait. */
+  /**
+   * Deregisters the instance. Resolves once its znode is deleted, or the session is SUSPENDED or has ended. `options` limit only the wait.
+   */
   remove(options?: WaitOptions): Promise<void> {
     return boundedWait(this.path, options, this.deregister());
   }

@@ -1,7 +1,7 @@
 import type { AddWatchOperation, EventDetails, SetWatchesOperation, WatchEventType, WatchMode, WatcherType } from '@grove/wire';
 import type { EventAccessors } from './data-accessors';
 
-/** A change reported by one of the session's watches. */
+/** A change reported by one of the session's watches. Listeners receive it with {@link EventAccessors}. */
 export interface SessionWatchEvent extends EventDetails {
   /** The type of change. */
   readonly type: WatchEventType;
