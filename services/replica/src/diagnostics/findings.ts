@@ -267,7 +267,7 @@ function* refusedWrites({ status }: HealthInputs): Iterable<ReplicaFinding> {
     severity: 'problem',
     name: 'writes-refused',
     problem: `the cluster is rejecting writes that add data: ${why} (replica ${shortReplicas.join(', ')})`,
-    remedy: `delete unneeded znodes (\`grove deleteall PATH\`) or ${refusedForDisk ? 'enlarge the disks' : 'give all replicas more memory'}; writes resume automatically`,
+    remedy: `delete unneeded znodes (\`grove rm -r PATH\`) or ${refusedForDisk ? 'enlarge the disks' : 'give all replicas more memory'}; writes resume automatically`,
   };
 }
 
@@ -277,7 +277,7 @@ function* memory({ status: { memoryBytes, memoryMaxBytes, refusedForMemory } }: 
     severity: 'warning',
     name: 'memory-filling',
     problem: `the data uses ${sizeText(memoryBytes)} of the ${sizeText(memoryMaxBytes)} memory limit; at the limit, the cluster rejects writes that add data`,
-    remedy: 'delete unneeded znodes (`grove deleteall PATH`), or give all replicas more memory',
+    remedy: 'delete unneeded znodes (`grove rm -r PATH`), or give all replicas more memory',
   };
 }
 
