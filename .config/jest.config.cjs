@@ -40,9 +40,12 @@ const withoutCluster = ['simulation', 'repository', 'conformance', 'chaos/checke
 const seeds = '<rootDir>/test/simulation/simulation.test.ts';
 const kubernetes = '<rootDir>/test/kubernetes/';
 /** Tests that assert on latency or use every core. */
-const underLoad = ['integration/replication/leader-failure', 'integration/sessions/ephemerals-100000', 'chaos/chaos'].map(
-  (file) => `<rootDir>/test/${file}.test.ts`,
-);
+const underLoad = [
+  'integration/replication/leader-failure',
+  'integration/sessions/ephemerals-100000',
+  'chaos/chaos',
+  'clients/conformance/faults',
+].map((file) => `<rootDir>/test/${file}.test.ts`);
 
 /**
  * Long-running tests. They build other programs, repeat a scenario to collect statistics, or are longer versions of other tests. See
@@ -50,10 +53,10 @@ const underLoad = ['integration/replication/leader-failure', 'integration/sessio
  */
 const long = [
   'archive/archives',
+  'clients/conformance/zookeeper-locks',
   'clients/grpc/grpc',
+  'clients/java',
   'clients/python',
-  'clients/recipes/configuration',
-  'clients/recipes/recipes',
   'integration/storage/background-errors',
   'integration/server/certificate-renewal',
   'integration/cli/diagnosis',

@@ -35,8 +35,8 @@ export interface LockChecker {
 }
 
 /**
- * A simulated client of the Hold RPC, with its own clock and event loop. It is equivalent to the lock implementations in
- * `test/clients/recipes`. It can be paused and resumed, and its requests and responses can be lost, delayed or duplicated.
+ * A simulated client of the Hold RPC, with its own clock and event loop. It follows the rules for locks in
+ * docs/guides/grpc.md. It can be paused and resumed, and its requests and responses can be lost, delayed or duplicated.
  */
 export class LockCaller implements EventOwner {
   alive = true;

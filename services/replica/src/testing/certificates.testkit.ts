@@ -13,7 +13,8 @@ import type { Tls } from '../configuration/tls';
 function der(tag: number, ...content: readonly Buffer[]): Buffer {
   const body = Buffer.concat(content);
   if (body.length < 0x80) return Buffer.concat([Buffer.of(tag, body.length), body]);
-  const length = Buffer.from(body.length.toString(16).padStart(4, '0'), 'hex');
+  // DER requires the shortest encoding of the length. Go and BoringSSL reject any other.
+  const length = Buffer.from(body.length.toString(16).padStart(body.length < 0x100 ? 2 : 4, '0'), 'hex');
   return Buffer.concat([Buffer.of(tag, 0x80 | length.length), length, body]);
 }
 
