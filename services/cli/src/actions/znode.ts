@@ -64,7 +64,12 @@ export async function put(
   }
   const creation = { parents: true, ...(options.acl !== undefined && { acl: parseAcl(options.acl) }) };
   const data = await dataFrom(context, argument, options.file);
-  const { created, zxid, stat } = await withClient(context, (client) => setOrCreate(client, path, data, creation));
+  const { created, zxid, stat } = await withClient(context, (client) =>
+    client.put(path, data, creation).catch((error: unknown) => {
+      if (!hasCode(error, ErrorCode.UNIMPLEMENTED)) throw error;
+      return setOrCreate(client, path, data, creation);
+    }),
+  );
   if (context.output === 'json') context.terminal.out(json({ path, created, zxid, stat }));
 }
 
