@@ -1,0 +1,68 @@
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { repositoryRoot } from '../../cluster/repository';
+import { runBuildCommand } from '../build-cache';
+import { pythonWith } from '../python-environment';
+
+const HERE = join(repositoryRoot, 'test', 'clients', 'conformance');
+const PYTHON_PACKAGE = join(repositoryRoot, 'packages', 'python');
+const OUTPUT = join(repositoryRoot, '.grove', 'conformance');
+
+/** The command that starts a driver. */
+export interface DriverProgram {
+  /** The name of the client, which is also valid as a znode name and as a user name. */
+  readonly name: string;
+  readonly file: string;
+  readonly args: readonly string[];
+  readonly env?: Readonly<Record<string, string>>;
+}
+
+/**
+ * Builds the drivers. For each language whose toolchain or dependencies are unavailable, declares a skipped test that names the cause.
+ * `GROVE_CLIENTS`, a comma-separated list of driver names, selects a subset.
+ *
+ * @throws Error if a driver does not compile.
+ */
+export function driverPrograms(): DriverProgram[] {
+  mkdirSync(OUTPUT, { recursive: true });
+  const selection = process.env['GROVE_CLIENTS']?.split(',');
+  const builders: Readonly<Record<string, (name: string) => DriverProgram | { readonly missing: string }>> = {
+    typescript: (name) => ({
+      name,
+      file: process.execPath,
+      args: [join(repositoryRoot, 'test', 'dist', 'clients', 'conformance', 'typescript', 'main.js')],
+    }),
+    python: (name) => pythonDriver(name, 'blocking'),
+    asyncio: (name) => pythonDriver(name, 'asyncio'),
+    go: goDriver,
+  };
+  return (selection ?? Object.keys(builders)).flatMap((name) => {
+    const built = builders[name]?.(name);
+    if (built === undefined) throw new Error(`GROVE_CLIENTS has the unknown name "${name}"; use ${Object.keys(builders).join(', ')}`);
+    if (!('missing' in built)) return [built];
+    test.skip(`the ${name} client (${built.missing})`, () => undefined);
+    return [];
+  });
+}
+
+function pythonDriver(name: string, api: string): DriverProgram | { readonly missing: string } {
+  if (spawnSync('python3', ['--version']).status !== 0) return { missing: 'python3 is not installed' };
+  const [, list = ''] = /^dependencies = \[([^]*?)\]$/m.exec(readFileSync(join(PYTHON_PACKAGE, 'pyproject.toml'), 'utf8')) ?? [];
+  const requirements = join(OUTPUT, 'requirements.txt');
+  writeFileSync(requirements, [...list.matchAll(/"([^"]+)"/g)].map(([, requirement = '']) => `${requirement}\n`).join(''));
+  const found = pythonWith(requirements);
+  if ('missing' in found) return found;
+  const env = { PYTHONPATH: [join(PYTHON_PACKAGE, 'src'), PYTHON_PACKAGE].join(delimiter), PYTHONDONTWRITEBYTECODE: '1' };
+  return { name, file: found.python, args: [join(HERE, 'python', 'driver.py'), api], env };
+}
+
+function goDriver(name: string): DriverProgram | { readonly missing: string } {
+  if (spawnSync('go', ['version']).status !== 0) return { missing: 'go is not installed' };
+  const missing = runBuildCommand('go', ['mod', 'download'], join(HERE, 'go'));
+  if (missing !== null) return { missing };
+  const file = join(OUTPUT, 'go-driver');
+  const failure = runBuildCommand('go', ['build', '-buildvcs=false', '-o', file, '.'], join(HERE, 'go'));
+  if (failure !== null) throw new Error(failure);
+  return { name, file, args: [] };
+}

@@ -1,0 +1,113 @@
+/** The messages of the driver protocol, which README.md specifies. */
+
+export interface Stat {
+  readonly czxid: number;
+  readonly mzxid: number;
+  readonly version: number;
+  readonly cversion: number;
+  readonly aversion: number;
+  readonly kind: NodeKind;
+  readonly ownerSessionId: number;
+  readonly dataLength: number;
+  readonly numChildren: number;
+}
+
+export type NodeKind = 'persistent' | 'ephemeral' | 'container' | 'ttl';
+export type LockKind = 'exclusive' | 'read' | 'write' | 'semaphore' | 'leader';
+
+export interface AclEntry {
+  readonly scheme: string;
+  readonly id: string;
+  readonly permissions: number;
+}
+
+export interface ConnectArguments {
+  readonly endpoints: readonly string[];
+  readonly sessionTimeoutMs?: number;
+  readonly connectTimeoutMs?: number;
+  readonly clusterId?: string;
+  readonly user?: string;
+  readonly password?: string;
+  readonly token?: string;
+  readonly tls?: { readonly caFile: string; readonly certFile?: string; readonly keyFile?: string; readonly serverName?: string };
+}
+
+export type MultiPart =
+  | { op: 'create'; path: string; data: string; kind?: NodeKind; sequential?: boolean }
+  | { op: 'setData'; path: string; data: string; version?: number }
+  | { op: 'delete' | 'check'; path: string; version?: number }
+  | { op: 'checkNotExists' | 'getData'; path: string };
+
+interface AtPath {
+  path: string;
+}
+
+interface WithData extends AtPath {
+  data: string;
+}
+
+interface Read extends AtPath {
+  linearizable?: boolean;
+  minZxid?: number;
+}
+
+/** The arguments and the result of each operation that takes `client`. */
+export interface ClientOperations {
+  close: [object, object];
+  getData: [Read, { data: string; stat: Stat }];
+  exists: [Read, { stat: Stat | null }];
+  getChildren: [Read, { children: readonly string[] }];
+  getSubtree: [Read & { pageSize?: number }, { nodes: { path: string; data: string; stat: Stat }[]; cursor: string }];
+  countDescendants: [Read, { count: number }];
+  create: [WithData & { kind?: NodeKind; ttlMs?: number; sequential?: boolean; parents?: boolean; acl?: AclEntry[] }, AtPath];
+  setData: [WithData & { version?: number }, { stat: Stat }];
+  put: [WithData & { parents?: boolean; expectedMzxid?: number }, { stat: Stat; created: boolean }];
+  increment: [AtPath, { value: number }];
+  delete: [AtPath & { version?: number; subtree?: boolean }, object];
+  multi: [{ parts: MultiPart[] }, { results: { path?: string; data?: string; stat?: Stat }[] }];
+  sync: [AtPath, object];
+  getEphemerals: [{ prefix: string }, { paths: readonly string[] }];
+  getAcl: [AtPath, { acl: AclEntry[]; stat: Stat }];
+  setAcl: [AtPath & { acl: AclEntry[]; aversion?: number }, { stat: Stat }];
+  whoAmI: [object, { identities: readonly { scheme: string; id: string }[] }];
+  setQuota: [AtPath & { countHard?: number; bytesHard?: number }, object];
+  listQuotas: [AtPath, { quotas: { path: string; countHard: number; bytesHard: number; count: number; bytes: number }[] }];
+  removeQuota: [AtPath, object];
+  watch: [AtPath & { recursive?: boolean; cursor?: string }, object];
+  cache: [AtPath, object];
+  discover: [AtPath, object];
+  lock: [AtPath & { kind?: LockKind; permits?: number; data?: string }, { token: number; znode: string }];
+  leader: [AtPath, { leader: { data: string; token: number } | null }];
+  register: [WithData, object];
+}
+
+/** The result of each operation that takes `handle`. */
+export interface HandleResults {
+  cached: { nodes: Record<string, string> };
+  instances: { instances: string[] };
+  held: { held: boolean; token: number };
+  stop: object;
+  release: object;
+}
+
+export interface ErrorReport {
+  readonly name: string;
+  readonly message: string;
+  readonly path?: string;
+  readonly part?: number;
+}
+
+export interface Change {
+  readonly event: 'change';
+  readonly type: 'created' | 'changed' | 'deleted' | 'children';
+  readonly path: string;
+  readonly zxid: number;
+  readonly data: string;
+  readonly cursor: string;
+}
+
+export type Notification =
+  | Change
+  | { readonly event: 'cacheChange'; readonly path: string; readonly data: string | null }
+  | { readonly event: 'failed'; readonly error: ErrorReport }
+  | { readonly event: 'lost' | 'sessionLost' | 'held' | 'interrupted' };

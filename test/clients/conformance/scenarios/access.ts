@@ -1,0 +1,110 @@
+import { connect as connectDirectly, serverInfo } from '@grove/client';
+import type { ConnectArguments } from '../protocol';
+import { childCount, failure, type ScenarioContext, type Scenarios } from '../scenario';
+import { ANN } from '../test-clusters';
+
+const READ = 1;
+const ALL = 31;
+/** The errors of a client that cannot connect or whose write times out. */
+const UNREACHABLE = ['TIMEOUT', 'OPERATIONTIMEOUT', 'CONNECTIONLOSS', 'OUTCOMEUNKNOWN', 'OTHER'];
+
+/** Connects and acquires a lock. A client may check its options in either step. */
+async function connectAndLock({ connect, root }: ScenarioContext, options: Partial<ConnectArguments>, timeoutMs?: number): Promise<void> {
+  const client = await connect(options);
+  await client.open('lock', { path: root, ...(timeoutMs !== undefined && { timeoutMs }) });
+}
+
+export const accessScenarios: Scenarios = {
+  'authenticates calls, watches and locks with a password': async ({ connect, client: anonymous, root }) => {
+    const ann = await connect(ANN);
+    expect((await ann.call('whoAmI', {})).identities).toContainEqual({ scheme: 'user', id: 'ann' });
+    const path = `${root}/private`;
+    await ann.call('create', { path, data: '', acl: [{ scheme: 'user', id: 'ann', permissions: ALL }] });
+    const watch = await ann.open('watch', { path });
+    await ann.call('setData', { path, data: 'secret' });
+    expect(await watch.awaitEvents('change')).toMatchObject([{ data: 'secret' }]);
+    await (await ann.open('lock', { path })).ask('release');
+    await ann.call('create', { path: `${path}/ephemeral`, data: '', kind: 'ephemeral' });
+    await failure(anonymous.call('getData', { path, linearizable: true }), 'NOAUTH');
+    await failure(anonymous.open('lock', { path }), 'NOAUTH');
+  },
+
+  'a wrong password fails at once and leaves no lock node': async (context) => {
+    await failure(connectAndLock(context, { user: ANN.user, password: 'guess' }), 'AUTHFAILED');
+    expect(await childCount(context.admin, context.root)).toBe(0);
+  },
+
+  'authenticates with a bearer token, and reports an expired token at once': async (context) => {
+    const { signer } = context.clusters;
+    const client = await context.connect({ token: signer.token({ sub: 'bo' }) });
+    expect((await client.call('whoAmI', {})).identities).toContainEqual({ scheme: 'oidc', id: 'bo' });
+    await failure(connectAndLock(context, { token: signer.token({ sub: 'bo', exp: Date.now() / 1_000 - 600 }) }), 'AUTHFAILED');
+  },
+
+  'reads and replaces an ACL': async ({ client, root: path }) => {
+    const world = { scheme: 'world', id: 'anyone' };
+    expect(await client.call('getAcl', { path })).toMatchObject({ acl: [{ ...world, permissions: ALL }], stat: { aversion: 0 } });
+    const acl = [{ ...world, permissions: READ }];
+    await failure(client.call('setAcl', { path, acl, aversion: 5 }), 'BADVERSION');
+    await failure(client.call('setAcl', { path, acl: [{ scheme: 'unknown', id: 'x', permissions: ALL }] }), 'INVALIDACL');
+    expect(await client.call('setAcl', { path, acl, aversion: 0 })).toMatchObject({ stat: { aversion: 1 } });
+    expect(await client.call('getAcl', { path })).toMatchObject({ acl });
+    await failure(client.call('setData', { path, data: '' }), 'NOAUTH');
+    await failure(client.call('increment', { path: `${path}/counter` }), 'NOAUTH');
+  },
+
+  'a full quota fails writes and locks at once, and leaves no lock node': async ({ admin, client, root: path }) => {
+    await client.call('setQuota', { path, countHard: 2, bytesHard: 10 });
+    await client.call('create', { path: `${path}/locks`, data: 'abc' });
+    expect(await client.call('listQuotas', { path })).toMatchObject({
+      quotas: [{ path, countHard: 2, bytesHard: 10, count: 2, bytes: 3 }],
+    });
+    await failure(client.call('create', { path: `${path}/more`, data: '' }), 'QUOTAEXCEEDED');
+    await failure(client.call('put', { path, data: 'more than ten bytes' }), 'QUOTAEXCEEDED');
+    await failure(client.open('lock', { path: `${path}/locks` }), 'QUOTAEXCEEDED');
+    await failure(client.open('register', { path: `${path}/locks`, data: '' }), 'QUOTAEXCEEDED');
+    await client.call('removeQuota', { path });
+    await client.call('create', { path: `${path}/more`, data: '' });
+    expect(await childCount(admin, `${path}/locks`)).toBe(0);
+  },
+
+  'connects with TLS and with mutual TLS': async ({ clusters: { secure, file }, connect, root }) => {
+    const endpoints = secure.endpoints();
+    const certificate = { scheme: 'x509', id: 'CN=di' };
+    const plain = await connect({ endpoints, tls: { caFile: file('ca') } });
+    expect((await plain.call('whoAmI', {})).identities).not.toContainEqual(certificate);
+    const tls = { caFile: file('ca'), certFile: file('client-cert'), keyFile: file('client-key'), serverName: 'localhost' };
+    const mutual = await connect({ endpoints, tls });
+    expect((await mutual.call('whoAmI', {})).identities).toContainEqual(certificate);
+    await (await mutual.open('lock', { path: root })).ask('release');
+  },
+
+  'refuses a server certificate from another authority or for another name': async (context) => {
+    const { secure, file } = context.clusters;
+    const attempts = [{ caFile: file('other-ca') }, { caFile: file('ca'), serverName: 'other.example' }].map((tls) =>
+      failure(connectAndLock(context, { endpoints: secure.endpoints(), tls, connectTimeoutMs: 1_500 }, 1_500), ...UNREACHABLE),
+    );
+    for (const { message } of await Promise.all(attempts)) expect(message).toMatch(/certificate|handshake|TLS|SSL|verif/i);
+  },
+
+  'reports the cluster ID, and refuses another cluster': async (context) => {
+    const { clusterId = '' } = await serverInfo(context.clusters.main.endpoint(1));
+    expect(context.client.result.clusterId).toBe(clusterId);
+    expect((await context.connect({ clusterId })).result.clusterId).toBe(clusterId);
+    await failure(connectAndLock(context, { endpoints: context.clusters.foreign.endpoints(), clusterId }), 'WRONGCLUSTER');
+  },
+
+  'never fails over to another cluster': async ({ clusters: { main, foreign }, connect, network, driver }) => {
+    const proxies = await network(main.endpoints([1]));
+    const client = await connect({ endpoints: proxies.endpoints });
+    await client.call('sync', { path: '/' });
+    proxies.targets[0] = foreign.endpoint(1);
+    proxies.cut();
+    const path = `/misplaced-${driver.name}`;
+    await failure(client.call('create', { path, data: '', timeoutMs: 1_500 }), 'WRONGCLUSTER', ...UNREACHABLE);
+    proxies.targets[0] = main.endpoint(1);
+    proxies.cut();
+    const other = await connectDirectly({ endpoints: foreign.endpoints() });
+    expect(await other.exists(path).finally(() => other.close())).toBeNull();
+  },
+};

@@ -1,0 +1,144 @@
+import { until } from '../../../cluster/until';
+import { Driver, EVENTUALLY_MS, fromBase64, type Handle } from '../driver';
+import { AT_ONCE_MS, childCount, eventually, failure, type ScenarioContext, type Scenarios } from '../scenario';
+
+/** Waits until `root` has exactly `count` lock nodes. The wait is too short for an abandoned lock node to expire. */
+function queueReaches({ admin, root }: ScenarioContext, count: number): Promise<void> {
+  return eventually(() => childCount(admin, root), count, AT_ONCE_MS);
+}
+
+export async function instancesOf(discovery: Handle): Promise<string[]> {
+  return (await discovery.ask('instances')).instances.map(fromBase64).sort();
+}
+
+export const lockScenarios: Scenarios = {
+  'P12: a lock is granted in arrival order, with growing fencing tokens': async (context) => {
+    const { admin, client, driver, root: path } = context;
+    const first = await client.open('lock', { path });
+    expect(await first.ask('held')).toEqual({ held: true, token: first.result.token });
+    expect(await admin.exists(first.result.znode, { consistency: 'linearizable' })).toMatchObject({ czxid: first.result.token });
+    const second = client.open('lock', { path });
+    await queueReaches(context, 2);
+    const third = client.open('lock', { path });
+    await queueReaches(context, 3);
+    expect([second, third].map((request) => driver.isPending(request))).toEqual([true, true]);
+    await first.ask('release');
+    expect((await second).result.token).toBeGreaterThan(first.result.token);
+    expect(driver.isPending(third)).toBe(true);
+    await (await second).ask('release');
+    expect((await third).result.token).toBeGreaterThan((await second).result.token);
+    await (await third).ask('release');
+    expect(await childCount(admin, path)).toBe(0);
+    expect(first.received('lost')).toEqual([]);
+  },
+
+  'a waiter that times out, is cancelled or is closed leaves no lock node': async (context) => {
+    const { connect, driver, root: path } = context;
+    const holder = await connect();
+    await holder.open('lock', { path });
+    const client = await connect();
+    await failure(client.open('lock', { path, timeoutMs: 300 }), 'TIMEOUT');
+    await queueReaches(context, 1);
+    if (driver.name !== 'python') {
+      const cancelled = client.open('lock', { path });
+      await queueReaches(context, 2);
+      await driver.request('cancel', { request: cancelled.id });
+      await failure(cancelled, 'CANCELLED');
+      await queueReaches(context, 1);
+    }
+    const closed = client.open('lock', { path });
+    await queueReaches(context, 2);
+    await client.call('close', {});
+    await failure(closed, 'CLOSED');
+    await queueReaches(context, 1);
+    await holder.call('close', {});
+    await queueReaches(context, 0);
+  },
+
+  'a lost lock is reported at once, and leaves no lock node': async ({ admin, client, root: path }) => {
+    const lock = await client.open('lock', { path });
+    await admin.delete(lock.result.znode);
+    await eventually(() => lock.received('lost').length, 1, AT_ONCE_MS);
+    expect(await lock.ask('held')).toMatchObject({ held: false });
+    expect((await failure(lock.ask('release'), 'LOCKLOST')).message).toContain(path);
+    expect(await childCount(admin, path)).toBe(0);
+  },
+
+  'Ctrl-C ends a waiter and a holder at once, and leaves no lock node': async ({ admin, clusters, program, root }) => {
+    const start = (): Driver => new Driver(program, ['hold', JSON.stringify({ endpoints: clusters.main.endpoints() }), root]);
+    const programs = [start(), start()];
+    try {
+      const holder = await until('a holder', EVENTUALLY_MS, () => programs.find((each) => each.received(0, 'held').length > 0));
+      await eventually(() => childCount(admin, root), 2);
+      for (const [index, each] of [...programs.filter((other) => other !== holder), holder].entries()) {
+        each.signal('SIGINT');
+        await eventually(() => each.received(0, 'interrupted').length, 1, AT_ONCE_MS);
+        expect(await each.end()).toBe(130);
+        expect(await childCount(admin, root)).toBe(1 - index);
+      }
+    } finally {
+      for (const each of programs) each.signal('SIGKILL');
+    }
+  },
+
+  'readers share a read-write lock, and a writer excludes them': async (context) => {
+    const { client, driver, root: path } = context;
+    const readers = await Promise.all([1, 2].map(() => client.open('lock', { path, kind: 'read' })));
+    const writer = client.open('lock', { path, kind: 'write' });
+    await queueReaches(context, 3);
+    const lateReader = client.open('lock', { path, kind: 'read' });
+    await queueReaches(context, 4);
+    for (const reader of readers) {
+      expect(driver.isPending(writer)).toBe(true);
+      await reader.ask('release');
+    }
+    await writer;
+    expect(driver.isPending(lateReader)).toBe(true);
+    await (await writer).ask('release');
+    await (await lateReader).ask('release');
+  },
+
+  'a semaphore admits as many holders as it has permits': async ({ client, root: path }) => {
+    const semaphore = { path, kind: 'semaphore', permits: 2 } as const;
+    const [first, second] = await Promise.all([client.open('lock', semaphore), client.open('lock', semaphore)]);
+    await failure(client.open('lock', { ...semaphore, timeoutMs: 300 }), 'TIMEOUT');
+    const third = client.open('lock', semaphore);
+    await second.ask('release');
+    await (await third).ask('release');
+    await first.ask('release');
+  },
+
+  'an election has one leader, and the next candidate succeeds it': async (context) => {
+    const { client, root: path } = context;
+    const leader = async (): Promise<unknown> => (await client.call('leader', { path })).leader;
+    expect(await leader()).toBeNull();
+    const first = await client.open('lock', { path, kind: 'leader', data: 'a' });
+    const candidate = client.open('lock', { path, kind: 'leader', data: 'b' });
+    await queueReaches(context, 2);
+    await eventually(leader, { data: 'a', token: first.result.token });
+    await first.ask('release');
+    const second = await candidate;
+    await eventually(leader, { data: 'b', token: second.result.token });
+    await second.ask('release');
+    await eventually(leader, null);
+  },
+
+  'discovery follows registrations, and a deleted registration is restored': async ({ admin, client, connect, root }) => {
+    const path = `${root}/service`;
+    const discovery = await client.open('discover', { path });
+    expect(await instancesOf(discovery)).toEqual([]);
+    const other = await connect();
+    await other.open('register', { path, data: 'a' });
+    const registration = await client.open('register', { path, data: 'b' });
+    await eventually(() => instancesOf(discovery), ['a', 'b']);
+    await other.call('close', {});
+    await eventually(() => instancesOf(discovery), ['b'], AT_ONCE_MS);
+    const [name = ''] = (await admin.getChildren(path, { consistency: 'linearizable' })).children;
+    await admin.delete(`${path}/${name}`);
+    await eventually(() => childCount(admin, path), 1);
+    await eventually(() => instancesOf(discovery), ['b']);
+    await registration.ask('release');
+    await eventually(() => instancesOf(discovery), [], AT_ONCE_MS);
+    await discovery.ask('stop');
+  },
+};

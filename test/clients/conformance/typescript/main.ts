@@ -1,0 +1,104 @@
+/** The conformance driver for the TypeScript client. See ../README.md. */
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { createInterface } from 'node:readline';
+import { connectRecipes, type Recipes } from '@grove/recipes';
+import type { ConnectArguments, HandleResults } from '../protocol';
+import { reportOf, send, type Call } from './messages';
+import { handles, recipeHandlers } from './recipes';
+import { treeHandlers } from './tree';
+
+interface Request {
+  readonly id: number;
+  readonly op: string;
+  readonly client?: number;
+  readonly handle?: number;
+  readonly request?: number;
+  readonly timeoutMs?: number;
+}
+
+const clients = new Map<number, Recipes>();
+const running = new Map<number, AbortController>();
+const handlers: Partial<Record<string, (fields: never, call: Call) => Promise<unknown>>> = {
+  ...treeHandlers,
+  ...recipeHandlers,
+  close: (_, { grove }) => grove.close(),
+};
+
+function connect({ user, password = '', token, tls, ...options }: ConnectArguments): Promise<Recipes> {
+  return connectRecipes({
+    ...options,
+    ...(user !== undefined && { auth: [{ scheme: 'password', credential: `${user}:${password}` }] }),
+    ...(token !== undefined && { auth: [{ scheme: 'bearer', credential: token }] }),
+    ...(tls !== undefined && {
+      tls: {
+        ca: readFileSync(tls.caFile),
+        ...(tls.certFile !== undefined && { cert: readFileSync(tls.certFile) }),
+        ...(tls.keyFile !== undefined && { key: readFileSync(tls.keyFile) }),
+        ...(tls.serverName !== undefined && { serverName: tls.serverName }),
+      },
+    }),
+  });
+}
+
+async function execute(
+  { id, op, client = 0, handle = 0, request = 0, timeoutMs, ...fields }: Request,
+  cancel: AbortSignal,
+): Promise<unknown> {
+  if (op === 'cancel') return running.get(request)?.abort();
+  if (op === 'connect') {
+    const grove = await connect(fields as ConnectArguments);
+    grove.client.onState((state) => {
+      if (state === 'EXPIRED') send({ handle: id, event: 'sessionLost' });
+    });
+    clients.set(id, grove);
+    return { clusterId: grove.client.clusterId };
+  }
+  const method = handles.get(handle)?.[op as keyof HandleResults];
+  if (method !== undefined) return method();
+  const [grove, handler] = [clients.get(client), handlers[op]];
+  if (grove === undefined || handler === undefined) throw new Error(`unknown operation, client or handle in request ${id} (${op})`);
+  return handler(fields as never, {
+    id,
+    grove,
+    signal: timeoutMs === undefined ? cancel : AbortSignal.any([cancel, AbortSignal.timeout(timeoutMs)]),
+  });
+}
+
+async function respond(request: Request): Promise<void> {
+  const { id, client = 0 } = request;
+  const controller = new AbortController();
+  running.set(id, controller);
+  try {
+    send({ id, result: (await execute(request, controller.signal)) ?? {} });
+  } catch (error) {
+    send({ id, error: reportOf(error, clients.get(client)) });
+  } finally {
+    running.delete(id);
+  }
+}
+
+async function serve(): Promise<void> {
+  for await (const line of createInterface({ input: process.stdin })) void respond(JSON.parse(line) as Request);
+  await Promise.all([...clients.values()].map((grove) => grove.close()));
+}
+
+async function holdUntilInterrupted(options: ConnectArguments, path: string): Promise<void> {
+  const grove = await connect(options);
+  process.once('SIGINT', () => void grove.close({ waitForHoldersMs: 10_000 }));
+  try {
+    await grove.lock(path, async () => {
+      send({ event: 'held' });
+      await once(grove.closing, 'abort');
+    });
+  } catch (error) {
+    if (!grove.closing.aborted) throw error;
+  } finally {
+    await grove.close();
+  }
+  send({ event: 'interrupted' });
+  process.exitCode = 130;
+}
+
+const [mode, options = '', path = ''] = process.argv.slice(2);
+void (mode === 'hold' ? holdUntilInterrupted(JSON.parse(options) as ConnectArguments, path) : serve());

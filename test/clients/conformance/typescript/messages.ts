@@ -1,0 +1,44 @@
+import { GroveError, MultiError, ErrorCode } from '@grove/client';
+import { HoldLostError, WaitTimeoutError, type Recipes } from '@grove/recipes';
+import type { ClientOperations, ErrorReport } from '../protocol';
+
+/** What an operation needs besides its own arguments. */
+export interface Call {
+  readonly id: number;
+  readonly grove: Recipes;
+  /** Aborted by `cancel` or after `timeoutMs`. */
+  readonly signal: AbortSignal;
+}
+
+/** Implementations of the named operations. */
+export type Handlers<Op extends keyof ClientOperations> = {
+  readonly [Name in Op]: (fields: ClientOperations[Name][0], call: Call) => Promise<object>;
+};
+
+/** Writes one line. Byte arrays become base64. */
+export function send(message: object): void {
+  const line = JSON.stringify(message, function (this: Record<string, unknown>, key, value: unknown) {
+    const original = this[key];
+    return original instanceof Uint8Array ? Buffer.from(original).toString('base64') : value;
+  });
+  process.stdout.write(`${line}\n`);
+}
+
+export function bytes(base64: string): Buffer {
+  return Buffer.from(base64, 'base64');
+}
+
+/** Describes an error of a call on `grove`. */
+export function reportOf(error: unknown, grove?: Recipes): ErrorReport {
+  if (!(error instanceof Error)) return { name: 'OTHER', message: String(error) };
+  const { message } = error;
+  if (error instanceof HoldLostError) return { name: 'LOCKLOST', message };
+  if (error instanceof WaitTimeoutError || error.name === 'TimeoutError') return { name: 'TIMEOUT', message };
+  if (error.name === 'AbortError') return { name: 'CANCELLED', message };
+  if (!(error instanceof GroveError)) return { name: 'OTHER', message };
+  if (grove?.closing.aborted === true) return { name: 'CLOSED', message };
+  const part = error instanceof MultiError && {
+    part: error.results.findIndex(({ code }) => code !== 0 && code !== ErrorCode.RUNTIMEINCONSISTENCY),
+  };
+  return { name: error.name, message, path: error.path, ...part };
+}

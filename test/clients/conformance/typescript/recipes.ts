@@ -1,0 +1,86 @@
+import type { WatchStream } from '@grove/client';
+import { HoldLostError, type Hold } from '@grove/recipes';
+import type { ClientOperations, HandleResults } from '../protocol';
+import { bytes, reportOf, send, type Call, type Handlers } from './messages';
+
+const EVENT_TYPES = { created: 'created', dataChanged: 'changed', deleted: 'deleted', childrenChanged: 'children' };
+
+/** The operations that each open handle supports. */
+export const handles = new Map<number, Partial<Record<keyof HandleResults, () => unknown>>>();
+
+async function forwardEvents(handle: number, stream: WatchStream): Promise<void> {
+  try {
+    for await (const { type, path, zxid, data = '', cursor } of stream)
+      send({ handle, event: 'change', type: EVENT_TYPES[type], path, zxid, data, cursor });
+  } catch (error) {
+    send({ handle, event: 'failed', error: reportOf(error) });
+  }
+}
+
+function withLock(
+  { path, kind, permits = 0, data = '' }: ClientOperations['lock'][0],
+  call: Call,
+  work: (hold: Hold) => Promise<void>,
+): Promise<void> {
+  const { grove, signal } = call;
+  if (kind === 'read') return grove.readLock(path, work, { signal });
+  if (kind === 'write') return grove.writeLock(path, work, { signal });
+  if (kind === 'semaphore') return grove.semaphore(path, permits, work, { signal });
+  if (kind === 'leader') return grove.elect(path, work, { signal, data: bytes(data) });
+  return grove.lock(path, work, { signal });
+}
+
+export const recipeHandlers: Handlers<'watch' | 'cache' | 'discover' | 'lock' | 'leader' | 'register'> = {
+  watch: async ({ path, recursive = false, cursor }, { id, grove, signal }) => {
+    const stream = grove.client.watchStream(path, {
+      recursive,
+      withData: true,
+      signal,
+      ...(cursor !== undefined && { startCursor: bytes(cursor) }),
+    });
+    await stream.live();
+    handles.set(id, { stop: () => stream.return() });
+    // A stream does not end with its client.
+    grove.closing.addEventListener('abort', () => void stream.return());
+    void forwardEvents(id, stream);
+    return {};
+  },
+  cache: async ({ path }, { id, grove, signal }) => {
+    const cache = await grove.cache(path, { signal });
+    cache.onChange((change) => send({ handle: id, event: 'cacheChange', path: change.path, data: change.znode?.data ?? null }));
+    handles.set(id, {
+      cached: () => ({ nodes: Object.fromEntries([...cache.values()].map((znode) => [znode.path, znode.data])) }),
+      stop: () => cache.close(),
+    });
+    return {};
+  },
+  discover: async ({ path }, { id, grove, signal }) => {
+    const discovery = await grove.discover(path, { signal });
+    handles.set(id, { instances: () => ({ instances: discovery.instances.map(({ data }) => data) }), stop: () => discovery.close() });
+    return {};
+  },
+  lock: (fields, call) =>
+    new Promise((acquired, failed) => {
+      const finished: Promise<void> = withLock(fields, call, (hold) => {
+        const { signal, token, znode } = hold;
+        signal.addEventListener('abort', () => {
+          if (signal.reason instanceof HoldLostError && signal.reason.lost !== 'released') send({ handle: call.id, event: 'lost' });
+        });
+        return new Promise((leave) => {
+          const release = (): Promise<void> => {
+            leave();
+            return finished;
+          };
+          handles.set(call.id, { held: () => ({ held: hold.isHeld, token }), release });
+          acquired({ token, znode });
+        });
+      });
+      finished.catch(failed);
+    }),
+  leader: async ({ path }, { grove, signal }) => ({ leader: await grove.leader(path, { signal }) }),
+  register: async ({ path, data }, { id, grove, signal }) => {
+    const registration = await grove.register(path, bytes(data), { signal });
+    handles.set(id, { release: () => registration.remove() });
+    return {};
+  },
+};
