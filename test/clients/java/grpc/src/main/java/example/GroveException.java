@@ -1,0 +1,56 @@
+package example;
+
+import com.google.protobuf.Any;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.rpc.ErrorInfo;
+import com.google.rpc.RetryInfo;
+import io.grpc.StatusRuntimeException;
+import io.grpc.protobuf.StatusProto;
+import java.util.Set;
+
+/** A failed call, decoded from the details of its gRPC status. */
+public final class GroveException extends Exception {
+    private static final Set<String> RETRYABLE = Set.of(
+            "CONNECTIONLOSS", "OUTCOMEUNKNOWN", "OPERATIONTIMEOUT", "THROTTLEDOP", "UNAVAILABLE", "DEADLINE_EXCEEDED");
+
+    private final String name;
+    private final long retryAfterMs;
+
+    private GroveException(String name, long retryAfterMs, StatusRuntimeException cause) {
+        super(name + " (" + cause.getStatus().getDescription() + ")", cause);
+        this.name = name;
+        this.retryAfterMs = retryAfterMs;
+    }
+
+    static GroveException from(StatusRuntimeException error) {
+        String name = error.getStatus().getCode().name();
+        long retryAfterMs = 0;
+        try {
+            for (Any detail : StatusProto.fromStatusAndTrailers(error.getStatus(), error.getTrailers()).getDetailsList()) {
+                if (detail.is(ErrorInfo.class)) {
+                    name = detail.unpack(ErrorInfo.class).getReason();
+                } else if (detail.is(RetryInfo.class)) {
+                    var delay = detail.unpack(RetryInfo.class).getRetryDelay();
+                    retryAfterMs = delay.getSeconds() * 1_000 + delay.getNanos() / 1_000_000;
+                }
+            }
+        } catch (InvalidProtocolBufferException malformed) {
+            error.addSuppressed(malformed);
+        }
+        return new GroveException(name, retryAfterMs, error);
+    }
+
+    /** Returns Grove's error name, such as NONODE, or the gRPC status code if no replica responded. */
+    public String name() {
+        return name;
+    }
+
+    /** Returns true if the same request may succeed later or on another replica. A write may already have taken effect. */
+    public boolean isRetryable() {
+        return RETRYABLE.contains(name);
+    }
+
+    long retryAfterMs() {
+        return retryAfterMs;
+    }
+}
