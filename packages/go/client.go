@@ -53,7 +53,7 @@ func Connect(ctx context.Context, config Config) (*Client, error) {
 func (c *Client) handshake(ctx context.Context) error {
 	var connected string
 	start := time.Now()
-	err := c.invoke(ctx, call{}, func(_ context.Context, conn *connection, _ *pb.CallOptions) error {
+	err := c.invoke(ctx, call{anonymous: true}, func(_ context.Context, conn *connection, _ *pb.CallOptions) error {
 		connected, c.requestIDRetention = conn.endpoint, fromMillis(conn.info.RequestIdKeptMs)
 		return nil
 	})
@@ -102,7 +102,7 @@ func (c *Client) Zxid() int64 { return c.zxid.Load() }
 
 // ServerInfo returns the version and limits of the replica in use.
 func (c *Client) ServerInfo(ctx context.Context) (info *pb.GetServerInfoResponse, err error) {
-	err = c.invoke(ctx, call{}, func(ctx context.Context, conn *connection, _ *pb.CallOptions) (err error) {
+	err = c.invoke(ctx, call{anonymous: true}, func(ctx context.Context, conn *connection, _ *pb.CallOptions) (err error) {
 		info, err = conn.tree.GetServerInfo(ctx, &pb.GetServerInfoRequest{})
 		return err
 	})

@@ -6,6 +6,7 @@ import (
 	"net/url"
 	"strings"
 	"sync/atomic"
+	"time"
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials"
@@ -30,8 +31,11 @@ type connection struct {
 	// info is the replica's description at the time of the dial.
 	info *pb.GetServerInfoResponse
 	// users counts the calls in progress, plus one while this is the pool's current connection.
-	users   atomic.Int32
+	users atomic.Int32
+	// probing is true while pool.probe checks the replica.
 	probing atomic.Bool
+	// authenticated is true after the replica has accepted the client's credentials.
+	authenticated atomic.Bool
 }
 
 // dial opens a new connection and waits for the replica's first response. The caller must release the connection.
@@ -71,6 +75,14 @@ func (c *connection) limitRequestSize(ctx context.Context, method string, reques
 		options = append(options, grpc.MaxCallSendMsgSize(int(limit)))
 	}
 	return invoke(ctx, method, request, response, channel, options...)
+}
+
+// isResponsive reports whether the replica responds in time and is in contact with its leader.
+func (c *connection) isResponsive(ctx context.Context, timeout time.Duration) bool {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	_, err := c.tree.Sync(ctx, &pb.SyncRequest{Path: "/"})
+	return err == nil || !decodeError(err, c.endpoint, "").Code.isTransient()
 }
 
 // retain adds a user. The caller must already be a user.

@@ -6,8 +6,6 @@ import (
 	"strings"
 	"sync"
 	"time"
-
-	pb "grovekeeper.example/grove/grovev1"
 )
 
 const (
@@ -237,11 +235,7 @@ func (p *pool) probe(conn *connection) {
 	go func() {
 		defer conn.release()
 		defer conn.probing.Store(false)
-		ctx, cancel := context.WithTimeout(p.ctx, time.Second)
-		defer cancel()
-		// Sync also fails on a replica that is cut off from its leader.
-		_, err := conn.tree.Sync(ctx, &pb.SyncRequest{Path: "/"})
-		if err != nil && decodeError(err, conn.endpoint, "").Code.isTransient() {
+		if !conn.isResponsive(p.ctx, time.Second) {
 			p.retire(conn)
 		}
 	}()

@@ -26,12 +26,14 @@ import (
 type scripted struct {
 	pb.UnimplementedCoordinationServiceServer
 	retention time.Duration
+	// loginDelay makes the server slow but responsive. Otherwise it never answers a probe.
+	loginDelay time.Duration
 	// hungConnections is how many connections are accepted but never served, as by a load balancer with a hung backend.
 	hungConnections int32
 	onDelete        func(context.Context, *pb.DeleteRequest) error
 	onWatch         func(*pb.WatchRequest, grpc.ServerStreamingServer[pb.WatchResponse]) error
 
-	connections, deletes, watches, listings atomic.Int32
+	connections, deletes, watches, listings, logins atomic.Int32
 }
 
 const scriptedClusterID = "00000000-0000-4000-8000-000000000001"
@@ -41,10 +43,15 @@ func (s *scripted) GetServerInfo(context.Context, *pb.GetServerInfoRequest) (*pb
 }
 
 func (s *scripted) WhoAmI(context.Context, *pb.WhoAmIRequest) (*pb.WhoAmIResponse, error) {
+	s.logins.Add(1)
+	time.Sleep(s.loginDelay)
 	return &pb.WhoAmIResponse{Zxid: 7}, nil
 }
 
 func (s *scripted) Sync(ctx context.Context, _ *pb.SyncRequest) (*pb.SyncResponse, error) {
+	if s.loginDelay > 0 {
+		return &pb.SyncResponse{}, nil
+	}
 	return nil, hang(ctx, nil)
 }
 
@@ -121,6 +128,13 @@ func TestOneEndpointIsDialedAgainWhileItsBackendHangs(t *testing.T) {
 	before := server.connections.Load()
 	if expect(t, client.Delete(t.Context(), "/a"), nil); server.connections.Load() == before {
 		t.Fatal("the retry used the hung connection")
+	}
+}
+
+func TestSlowPasswordCheckIsNotRepeated(t *testing.T) {
+	server := &scripted{loginDelay: 2500 * time.Millisecond}
+	if server.connect(t, grove.Config{Username: "bob", Password: "secret"}); server.logins.Load() != 1 {
+		t.Fatalf("the password was sent %d times", server.logins.Load())
 	}
 }
 

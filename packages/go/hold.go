@@ -51,7 +51,7 @@ func (h *hold) send(ctx context.Context, kind callKind, wait time.Duration) (res
 	if h.validity > 0 {
 		timeout = min(holdAttemptTimeout, h.validity/4)
 	}
-	err = h.client.invoke(ctx, call{kind, h.path, timeout}, func(ctx context.Context, conn *connection, call *pb.CallOptions) (err error) {
+	err = h.client.invoke(ctx, call{kind: kind, path: h.path, attemptTimeout: timeout}, func(ctx context.Context, conn *connection, call *pb.CallOptions) (err error) {
 		request := h.request(call)
 		request.WaitMs = max(millis(wait), 1)
 		h.mayExist, sent = true, time.Now()
@@ -125,7 +125,7 @@ func (h *hold) release() {
 		return
 	}
 	c := h.client
-	err := c.invoke(c.ctx, call{cleanup, h.path, holdAttemptTimeout}, func(ctx context.Context, conn *connection, call *pb.CallOptions) error {
+	err := c.invoke(c.ctx, call{kind: cleanup, path: h.path, attemptTimeout: holdAttemptTimeout}, func(ctx context.Context, conn *connection, call *pb.CallOptions) error {
 		request := h.request(call)
 		request.Release, request.Data = true, nil
 		_, err := conn.recipes.Hold(ctx, request)

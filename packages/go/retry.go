@@ -40,6 +40,8 @@ type call struct {
 	path string
 	// attemptTimeout is how long the first attempt may take before the client fails over. 0 selects the default.
 	attemptTimeout time.Duration
+	// anonymous is true if the request carries no credentials.
+	anonymous bool
 }
 
 // attempt sends a request once. options contains the credentials and the client's latest zxid.
@@ -116,7 +118,10 @@ type retrier struct {
 
 func (r *retrier) try(ctx context.Context, send attempt, failures int) (failure *Error, canRetry bool) {
 	c := r.client
-	credentials, failure := c.credentials(ctx)
+	var credentials []*pb.Credential
+	if !r.call.anonymous {
+		credentials, failure = c.credentials(ctx)
+	}
 	if failure != nil {
 		// A token source that has worked before can recover, and a lock or watch should survive that.
 		if r.call.kind == background && !hasEnded(ctx) {
@@ -129,10 +134,13 @@ func (r *retrier) try(ctx context.Context, send attempt, failures int) (failure 
 		return failure, failure.Code.isTransient() && r.call.kind != cleanup
 	}
 	defer conn.release()
-	attemptCtx, cancel := context.WithTimeout(c.withClusterID(ctx), r.timeout)
+	attemptCtx, cancel := r.attemptContext(c.withClusterID(ctx), conn, len(credentials) > 0)
 	defer cancel()
 	err := send(attemptCtx, conn, &pb.CallOptions{Credentials: credentials, MinZxid: c.zxid.Load()})
 	if err == nil {
+		if !r.call.anonymous {
+			conn.authenticated.Store(true)
+		}
 		return nil, false
 	}
 	failure = decodeError(err, conn.endpoint, r.call.path)
@@ -162,6 +170,21 @@ func (r *retrier) try(ctx context.Context, send attempt, failures int) (failure 
 		return failure, false
 	}
 	return failure, true
+}
+
+// attemptContext limits one attempt. A busy replica can take seconds to verify a password for the first time, and a
+// failover would only repeat that work elsewhere. Such an attempt therefore continues while the replica is responsive.
+func (r *retrier) attemptContext(ctx context.Context, conn *connection, hasCredentials bool) (context.Context, context.CancelFunc) {
+	if !hasCredentials || conn.authenticated.Load() {
+		return context.WithTimeout(ctx, r.timeout)
+	}
+	ctx, cancel := context.WithTimeout(ctx, maxAttemptTimeout)
+	go func(half time.Duration) {
+		defer cancel()
+		for sleep(ctx, half) && conn.isResponsive(ctx, half) {
+		}
+	}(r.timeout / 2)
+	return ctx, cancel
 }
 
 // outcome returns the final error. A failure that a replica reports without looking up the request ID says nothing

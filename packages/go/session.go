@@ -28,7 +28,7 @@ func (c *Client) NewSession(ctx context.Context) (*Session, error) {
 	}
 	var sent time.Time
 	// A session whose response is lost owns nothing and expires, so the request is safe to retry.
-	r, err := unary(ctx, c, call{}, func(ctx context.Context, conn *connection, _ *pb.CallOptions) (*pb.OpenSessionResponse, error) {
+	r, err := unary(ctx, c, call{anonymous: true}, func(ctx context.Context, conn *connection, _ *pb.CallOptions) (*pb.OpenSessionResponse, error) {
 		sent = time.Now()
 		return conn.tree.OpenSession(ctx, &pb.OpenSessionRequest{TimeoutMs: millis(c.config.SessionTimeout)})
 	})
@@ -89,7 +89,7 @@ func (s *Session) keepAlive() {
 	defer close(s.released)
 	// A confirmation can already be one interval old, so an interval of a third of the timeout would leave no margin.
 	interval := s.timeout / 6
-	renewal := call{kind: background, attemptTimeout: min(interval, defaultAttemptTimeout)}
+	renewal := call{kind: background, anonymous: true, attemptTimeout: min(interval, defaultAttemptTimeout)}
 	for sleep(s.ctx, interval) {
 		err := c.invoke(s.ctx, renewal, func(ctx context.Context, conn *connection, _ *pb.CallOptions) error {
 			sent := time.Now()
@@ -106,7 +106,7 @@ func (s *Session) keepAlive() {
 	if codeOf(s.Err()) == ErrSessionExpired {
 		return
 	}
-	closing := call{kind: cleanup, attemptTimeout: time.Second}
+	closing := call{kind: cleanup, anonymous: true, attemptTimeout: time.Second}
 	_, err := unary(s.ctx, c, closing, func(ctx context.Context, conn *connection, _ *pb.CallOptions) (*pb.CloseSessionResponse, error) {
 		return conn.tree.CloseSession(ctx, &pb.CloseSessionRequest{SessionId: s.id, SessionSecret: s.secret})
 	})
