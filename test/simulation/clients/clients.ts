@@ -57,14 +57,14 @@ export class Clients {
       listener.onStateExposed(replica, process, zxid);
     for (let number = 1; number <= plan.clients; number++) {
       const linkRandom = random.fork();
-      const workload = new Workload(random.fork(), `c${number}`);
+      const workload = new Workload(random.fork(), `c${number}`, plan.planted === null);
       const connect = (replica: SimulatedReplica, client: SimulatedClient, events: ConnectionEvents): ClientLink =>
         this.connect(replica, client, linkRandom, events);
       this.clients.push(new SimulatedClient(number, queue, random.fork(), plan, workload, history, replicas, connect, report, trace));
     }
     for (let number = 1; number <= plan.callers; number++) {
       const callerPlan = { callMs: plan.callMs, delayMsMax, sessionTimeoutMs: plan.sessionTimeoutMs };
-      const workload = new Workload(random.fork(), `u${number}`);
+      const workload = new Workload(random.fork(), `u${number}`, plan.planted === null);
       const onSessionActivity = (replica: SimulatedReplica, sessionId: number): void => listener.onSessionActivity(replica, sessionId);
       this.callers.push(
         new UnaryCaller(number, queue, random.fork(), callerPlan, workload, history, replicas, onResponse, onSessionActivity, trace),

@@ -188,6 +188,12 @@ export class UnaryCaller {
     if (this.trace.enabled) this.trace.add(this.name, `← r${replica.id} ${record.operation.type}: ${code} at ${zxid}`);
     const known = record.answer;
     if (record.abandoned) return;
+    if (code === ErrorCode.UNIMPLEMENTED && record.operation.type === 'put') {
+      // Below its feature level, a put is refused without a log entry.
+      if (known === null) this.open--;
+      record.abandoned = known === null;
+      return;
+    }
     if (known === null) {
       this.open--;
       if (code === ErrorCode.SESSIONEXPIRED && record.sessionId !== 0) {

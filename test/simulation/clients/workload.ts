@@ -44,6 +44,11 @@ export class Workload {
   constructor(
     private readonly random: SeededRandom,
     private readonly client: string,
+    /**
+     * Whether to include put and getSubtree. They change the random sequence, so they are off where a seed must reproduce a known run: in
+     * the compatibility tests and with a planted fault.
+     */
+    private readonly usesPutAndSubtree = false,
   ) {}
 
   /** Returns the setup operations that every client sends first. All clients try to create the root znodes, and only one succeeds. */
@@ -60,6 +65,7 @@ export class Workload {
     const { random } = this;
     if (random.chance(0.28)) return random.chance(0.5) ? this.underQuota() : this.private();
     const at = random.next();
+    if (this.usesPutAndSubtree && at < 0.04) return this.put(this.wPath());
     if (at < 0.18) return { type: 'setData', path: this.wPath(), ...this.value(), version: this.version() };
     if (at < 0.26) return this.create();
     if (at < 0.29)
@@ -96,13 +102,15 @@ export class Workload {
       if (operation.type === 'create' && operation.kind !== 'ephemeral') return operation;
       if (operation.type === 'setData' || operation.type === 'delete' || operation.type === 'setAcl') return operation;
       if (operation.type === 'setQuota' || operation.type === 'removeQuota') return operation;
-      if (operation.type === 'multi') return operation;
+      if (operation.type === 'multi' || operation.type === 'put') return operation;
     }
   }
 
   private read(): Operation {
     const { random } = this;
     const at = random.next();
+    if (this.usesPutAndSubtree && at < 0.04)
+      return { type: 'getSubtree', path: random.pick(['/w', '/a', this.wPath()]), maxDepth: random.below(3) };
     if (at < 0.3) return { type: 'getData', path: this.wPath(), watch: false };
     if (at < 0.42) return { type: 'exists', path: this.ePath(), watch: random.chance(0.5) };
     if (at < 0.5) return { type: 'getData', path: this.ePath(), watch: random.chance(0.5) };
@@ -143,6 +151,7 @@ export class Workload {
   private underQuota(): Operation {
     const { random } = this;
     const at = random.next();
+    if (this.usesPutAndSubtree && at < 0.05) return this.put(this.kPath());
     if (at < 0.35) return { ...this.numbered(this.kPath()), sequential: false };
     if (at < 0.55) return { type: 'setData', path: this.kPath(), ...this.value(), version: null };
     if (at < 0.7) return { type: 'delete', path: this.kPath(), version: null };
@@ -252,6 +261,12 @@ export class Workload {
     if (kind < 0.15) return { ...create, kind: 'container' };
     if (kind < 0.3) return { ...create, kind: 'ttl', ttlMs: 1 + random.below(3_000) };
     return random.chance(0.1) ? { ...create, acl: this.sharedAcl() } : create;
+  }
+
+  private put(path: string): Operation {
+    const { random } = this;
+    const condition = random.chance(0.3) && { expectedMzxid: random.pick([-1, -1, random.below(200)]) };
+    return { type: 'put', path, data: this.data(), parents: random.chance(0.5), ...condition };
   }
 
   private delete(): Extract<MultiPart, { readonly type: 'delete' }> {

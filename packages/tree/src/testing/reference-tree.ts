@@ -286,11 +286,10 @@ export class ReferenceTree {
     const nodesOf = (at: string, levels: number): SubtreeNode[] => {
       const { result } = this.readPart({ type: 'getData', path: at });
       if (result?.type !== 'getData') return [{ path: at, data: new Uint8Array(0), stat: null, unreadable: true }];
-      const value = withoutData
-        ? { data: new Uint8Array(0) }
-        : { data: result.data, ...(result.noData === true && { noData: true as const }) };
+      const data = withoutData ? new Uint8Array(0) : result.data;
+      const isNull = !withoutData && result.noData === true;
       const below = levels === 0 ? [] : this.children(at).flatMap((name) => nodesOf(prefixOf(at) + name, levels - 1));
-      return [{ path: at, stat: result.stat, ...value }, ...below];
+      return [{ path: at, data, stat: result.stat, ...(isNull && { noData: true as const }) }, ...below];
     };
     const nodes = code === 0 ? nodesOf(path, maxDepth === 0 ? Infinity : maxDepth) : [];
     return { zxid: this.zxid, code: 0, result: { type: 'getSubtree', nodes, cursor: encodeCursor(this.zxid, WHOLE_ZXID) } };
