@@ -219,3 +219,11 @@ describe('watches', () => {
     await client.close(1);
   });
 });
+
+test('a getData result is a plain object whose accessors are not enumerable', async () => {
+  await client.create('/plain', text('7'));
+  const result = await client.getData('/plain');
+  expect([result.text, result.json()]).toEqual(['7', 7]);
+  expect(Object.keys(result)).toEqual(['data', 'stat', 'zxid']);
+  expect(Object.getPrototypeOf(result)).toBe(Object.prototype);
+});

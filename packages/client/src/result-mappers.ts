@@ -2,43 +2,14 @@ import { ErrorCode } from '@grove/wire';
 import type { Child, MultiPartResult, MultiReadPartResult, OperationType, ResultOf, Stat } from '@grove/wire';
 import type { ResultMapper } from './promised-request';
 import type { ChildrenPage, DataResult, PartOutcome, PutResult } from './results';
-import { decodeJson, decodeText, withAccessors } from './session/data-accessors';
+import { withAccessors } from './session/data-accessors';
 
 /** Converts responses to the results of the client's methods. Frequent operations share a mapper, to avoid an allocation per call. */
 
 const NO_DATA = new Uint8Array(0);
 
-/** Inherits its accessors, because defining them on each result, as `withAccessors` does, would slow down pipelined reads. */
-class ReadData implements DataResult {
-  declare noData?: true;
-  readonly #path: string;
-
-  constructor(
-    path: string,
-    readonly data: Uint8Array,
-    readonly stat: Stat,
-    readonly zxid: number,
-  ) {
-    this.#path = path;
-  }
-
-  get text(): string {
-    return decodeText(this.#path, this.data);
-  }
-
-  json<T>(): T {
-    return decodeJson(this.#path, this.data) as T;
-  }
-}
-// Without its own `constructor`, a result is printed and compared like a plain object.
-Reflect.deleteProperty(ReadData.prototype, 'constructor');
-
 export const read: ResultMapper<'getData', DataResult> = {
-  of: ({ data, stat, noData }, zxid, path) => {
-    const result = new ReadData(path, data, stat, zxid);
-    if (noData === true) result.noData = noData;
-    return result;
-  },
+  of: ({ data, stat, noData }, zxid, path) => withAccessors(noData === true ? { data, stat, zxid, noData } : { data, stat, zxid }, path),
 };
 export const created: ResultMapper<'create', { readonly path: string; readonly stat: Stat; readonly zxid: number }> = {
   of: ({ path, stat }, zxid) => ({ path, stat, zxid }),

@@ -44,7 +44,7 @@ export class DataFormatError extends Error {
 
 const utf8 = new TextDecoder('utf-8', { fatal: true });
 
-export function decodeText(path: string, data: Uint8Array): string {
+function decodeText(path: string, data: Uint8Array): string {
   try {
     return utf8.decode(data);
   } catch {
