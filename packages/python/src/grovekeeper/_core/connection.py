@@ -22,8 +22,10 @@ from .status import was_never_sent
 
 R = TypeVar("R", bound=Message)
 
-ATTEMPT_TIMEOUT = 2.0
-"""Seconds after which a call moves to the next replica. The limit doubles after each round of failed attempts."""
+SILENCE = 1.5
+"""Seconds without a response or an answer to a ping after which a call moves to the next replica."""
+_SLOW_ATTEMPT = 10.0
+"""Seconds after which a call moves on although its replica answers pings."""
 _PROBE_GRACE = 0.25
 """Seconds that `open` waits for the other endpoints after the first one has responded."""
 _CLOSE_TIMEOUT = 3.0
@@ -56,8 +58,14 @@ class Retries:
     def reset(self) -> None:
         self._failures = self._misconfigured = self._renewals = 0
 
-    def attempt_timeout(self, first: float) -> float:
-        return min(first * (1 << min(self._failures // self._round_length, 4)), self._deadline - now())
+    def scaled(self, seconds: float) -> float:
+        """Doubles a limit after each round of failed attempts, so that calls succeed on a slow network."""
+        return seconds * (1 << min(self._failures // self._round_length, 3))
+
+    def attempt_timeout(self, least: float) -> float:
+        """Returns the limit for one attempt, which leaves time for another replica if possible."""
+        remaining = self._deadline - now()
+        return min(remaining, max(least, min(self.scaled(_SLOW_ATTEMPT), remaining / 2)))
 
     async def after(self, error: errors.GroveError, link: Link, token: str | None) -> None:
         """Waits until the next attempt is due. Raises `error` if it is final or the deadline has passed."""
@@ -191,7 +199,8 @@ class Connection:
         response_type: type[R],
         deadline: float,
         *,
-        attempt_timeout: float = ATTEMPT_TIMEOUT,
+        silence: float = SILENCE,
+        server_wait: float = 0,
         on_send: Callable[[], None] = lambda: None,
         on_failure: Callable[[errors.GroveError], None] = lambda _: None,
     ) -> R:
@@ -201,15 +210,18 @@ class Connection:
         while True:
             encoded, token, link = self.encode(request), self.credentials.token, self.link()
             metadata = self.metadata() + (self.credentials.header() if method == "OpenSession" else ())
-            timeout = retries.attempt_timeout(attempt_timeout)
+            timeout = retries.attempt_timeout(server_wait + silence)
             if timeout <= 0:
                 raise errors.OperationTimeoutError("the timeout elapsed before a replica responded", path)
             on_send()
             try:
-                response = response_type.FromString(await link.unary(method, encoded, metadata, timeout, path))
+                received = await link.unary(
+                    method, encoded, metadata, timeout, path, silence=retries.scaled(silence), server_wait=server_wait
+                )
             except errors.GroveError as error:
                 failure = error
             else:
+                response = response_type.FromString(received)
                 self.saw(getattr(response, "zxid", 0))
                 return response
             if not isinstance(failure, errors.WrongClusterError):
@@ -281,7 +293,7 @@ class Connection:
     async def _compare_endpoints(self, deadline: float) -> None:
         """Checks that the endpoints that respond belong to one cluster, and selects the first of them."""
         links = [Link(endpoint, self.settings.tls) for endpoint in self.settings.endpoints]
-        timeout = min(ATTEMPT_TIMEOUT, (deadline - now()) / 2)
+        timeout = min(SILENCE, (deadline - now()) / 2)
 
         async def cluster_of(link: Link) -> str | None:
             try:

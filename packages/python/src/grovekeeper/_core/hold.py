@@ -7,15 +7,16 @@ import math
 import secrets
 from collections.abc import Callable
 
-from .._errors import DataTooLargeError, GroveError, LockLostError, NoNodeError, WaitTimeoutError
+from .._errors import AuthFailedError, DataTooLargeError, GroveError, LockLostError, NoNodeError, WaitTimeoutError
 from .._proto import coordination_pb2 as pb
 from .._proto import recipe_pb2 as recipe
-from .connection import ATTEMPT_TIMEOUT, TRANSIENT, Connection
+from .connection import TRANSIENT, Connection
 from .lease import EXPIRED, Lease
 from .resource import Resource
 from .runtime import log, now
 
 _REGISTER_RETRY = 2.0
+_TRY_TIMEOUT = 2.0
 
 
 class _LockNode:
@@ -29,7 +30,8 @@ class _LockNode:
         self.timeout = template.timeout_ms / 1000
         self.sent_at = 0.0
         self.answered = False
-        self._attempt_timeout = min(ATTEMPT_TIMEOUT, self.timeout / 5)
+        self._rejected = False
+        self._silence = min(1.0, self.timeout / 6)
 
     @property
     def renewal_interval(self) -> float:
@@ -38,23 +40,32 @@ class _LockNode:
     async def hold(self, deadline: float, wait: float = 0) -> recipe.HoldResponse:
         """Creates or renews the lock node. While it is queued, the server responds after `wait` seconds."""
         self.request.wait_ms = max(1, round(wait * 1000))
-        response = await self._call(deadline, self._attempt_timeout + wait)
+        try:
+            response = await self._call(deadline, wait)
+        except AuthFailedError:
+            self._rejected = True
+            raise
+        self._rejected = False
         self.request.token = response.token or self.request.token
         self.answered = True
         return response
 
     async def release(self) -> None:
+        if self._rejected and not self.answered:
+            # The server would reject the release too, after another slow password check.
+            return
         self.request.release = True
         self.request.ClearField("data")
-        await self._call(now() + self.timeout, min(1.0, self._attempt_timeout))
+        await self._call(now() + self.timeout, 0)
 
-    async def _call(self, deadline: float, attempt_timeout: float) -> recipe.HoldResponse:
+    async def _call(self, deadline: float, wait: float) -> recipe.HoldResponse:
         return await self._connection.call(
             "Hold",
             self.request,
             recipe.HoldResponse,
             deadline,
-            attempt_timeout=attempt_timeout,
+            silence=self._silence,
+            server_wait=wait,
             on_send=self._note_send,
         )
 
@@ -79,7 +90,7 @@ class LockKeeper(Resource):
     @property
     def start_timeout(self) -> float:
         """The limit for `start`. A short wait is extended, so that the cluster has time to report a free lock."""
-        return max(self._wait + 0.25, ATTEMPT_TIMEOUT)
+        return max(self._wait + 0.25, _TRY_TIMEOUT)
 
     @property
     def held(self) -> bool:

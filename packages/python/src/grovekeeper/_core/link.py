@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
+import math
 import queue
 import threading
 from collections.abc import Iterator
@@ -15,7 +16,7 @@ from typing import Any
 
 import grpc
 
-from .._errors import ConnectionLossError
+from .._errors import ConnectionLossError, OperationTimeoutError
 from .._settings import LoadedTls
 from .._version import __version__
 from .runtime import done_within
@@ -37,6 +38,9 @@ _OPTIONS: list[tuple[str, Any]] = [
     ("grpc.primary_user_agent", f"grovekeeper-python/{__version__}"),
 ]
 
+_PING_LIMIT_AFTER_FAILURE = 0.25
+"""Seconds that a replica has to answer a ping after another call on the same link has failed."""
+
 
 def _method_path(method: str) -> str:
     service = "RecipeService" if method in ("Hold", "FollowHolders") else "CoordinationService"
@@ -48,13 +52,20 @@ def _resolve(future: asyncio.Future[Any], value: object) -> None:
         future.set_result(value)
 
 
+async def _first(futures: list[asyncio.Future[None]], seconds: float) -> None:
+    if not any(future.done() for future in futures):
+        timeout = None if math.isinf(seconds) else seconds
+        await asyncio.wait(futures, timeout=timeout, return_when=asyncio.FIRST_COMPLETED)
+
+
 class Link:
     """A channel that is never reused after a failure. It closes when it is retired and its last call has ended."""
 
     def __init__(self, endpoint: str, tls: LoadedTls | None) -> None:
         self.endpoint = endpoint
         self._calls = 0
-        self._retired = False
+        self._retired: asyncio.Future[None] = asyncio.get_running_loop().create_future()
+        self._ping: tuple[grpc.Future[bytes], asyncio.Future[None]] | None = None
         target = f"dns:///{endpoint}"
         if tls is None:
             self._channel = grpc.insecure_channel(target, _OPTIONS)
@@ -64,29 +75,60 @@ class Link:
             self._channel = grpc.secure_channel(target, credentials, _OPTIONS + name)
 
     def retire(self) -> None:
-        if not self._retired:
-            self._retired = True
+        if not self._retired.done():
+            self._retired.set_result(None)
             self._close_if_unused()
 
-    async def unary(self, method: str, request: bytes, metadata: Metadata, timeout: float, path: str) -> bytes:
+    async def unary(
+        self,
+        method: str,
+        request: bytes,
+        metadata: Metadata,
+        timeout: float,
+        path: str,
+        *,
+        silence: float = math.inf,
+        server_wait: float = 0,
+    ) -> bytes:
+        """Makes one call. After `server_wait`, it fails early if the replica answers no ping for `silence` seconds."""
+        with self._in_use(path):
+            call, finished = self._start(method, request, metadata, timeout)
+            try:
+                quiet = server_wait + silence / 3
+                while not finished.done():
+                    await _first([finished] if self._retired.done() else [finished, self._retired], quiet)
+                    if not finished.done() and not await self._responds(finished, silence * 2 / 3):
+                        raise OperationTimeoutError(f"{self.endpoint} did not respond in time", path)
+                    quiet = silence / 3
+                return call.result()
+            except grpc.RpcError as failure:
+                raise error_of(failure, self.endpoint, path) from None
+            finally:
+                call.cancel()
+
+    async def _responds(self, finished: asyncio.Future[None], limit: float) -> bool:
+        """Tells a slow call, such as a password check, from a hung replica. Concurrent calls share one ping."""
+        if self._ping is None or self._ping[1].done():
+            self._ping = self._start("GetServerInfo", b"", (), None)
+        responses = [finished, self._ping[1]]
+        await _first([*responses, self._retired], limit)
+        if self._retired.done():
+            await _first(responses, _PING_LIMIT_AFTER_FAILURE)
+        return any(response.done() for response in responses)
+
+    def _start(
+        self, method: str, request: bytes, metadata: Metadata, timeout: float | None
+    ) -> tuple[grpc.Future[bytes], asyncio.Future[None]]:
         loop = asyncio.get_running_loop()
         finished = loop.create_future()
 
         def on_done(_: object) -> None:
             loop.call_soon_threadsafe(_resolve, finished, None)
 
-        with self._in_use(path):
-            stub: grpc.UnaryUnaryMultiCallable[bytes, bytes] = self._channel.unary_unary(_method_path(method))
-            try:
-                call = stub.future(request, timeout=timeout, metadata=metadata)
-                call.add_done_callback(on_done)
-                try:
-                    await finished
-                finally:
-                    call.cancel()
-                return call.result()
-            except grpc.RpcError as failure:
-                raise error_of(failure, self.endpoint, path) from None
+        stub: grpc.UnaryUnaryMultiCallable[bytes, bytes] = self._channel.unary_unary(_method_path(method))
+        call = stub.future(request, timeout=timeout, metadata=metadata)
+        call.add_done_callback(on_done)
+        return call, finished
 
     @contextlib.contextmanager
     def stream(self, method: str, request: bytes, metadata: Metadata, path: str) -> Iterator[Stream]:
@@ -102,7 +144,7 @@ class Link:
 
     @contextlib.contextmanager
     def _in_use(self, path: str) -> Iterator[None]:
-        if self._retired and self._calls == 0:
+        if self._retired.done() and self._calls == 0:
             raise ConnectionLossError(f"the connection to {self.endpoint} was closed", path)
         self._calls += 1
         try:
@@ -112,7 +154,7 @@ class Link:
             self._close_if_unused()
 
     def _close_if_unused(self) -> None:
-        if self._retired and self._calls == 0:
+        if self._retired.done() and self._calls == 0:
             # Closing waits for gRPC's polling thread, which must not delay the renewals on the event loop.
             threading.Thread(target=self._channel.close, name="grovekeeper-close", daemon=True).start()
 

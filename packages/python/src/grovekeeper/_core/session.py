@@ -7,7 +7,7 @@ import math
 
 from .._errors import GroveError, SessionExpiredError
 from .._proto import coordination_pb2 as pb
-from .connection import ATTEMPT_TIMEOUT, Connection
+from .connection import SILENCE, Connection
 from .resource import Resource
 from .runtime import log, now
 
@@ -51,7 +51,7 @@ class SessionKeeper(Resource):
             request = pb.CloseSessionRequest(session_id=self.id, session_secret=self.secret)
             try:
                 await self.connection.call(
-                    "CloseSession", request, pb.CloseSessionResponse, now() + self.timeout, attempt_timeout=1
+                    "CloseSession", request, pb.CloseSessionResponse, now() + self.timeout, silence=1
                 )
             except SessionExpiredError:
                 return
@@ -62,7 +62,7 @@ class SessionKeeper(Resource):
             pb.KeepAliveRequest(session_id=self.id, session_secret=self.secret),
             pb.KeepAliveResponse,
             math.inf,
-            attempt_timeout=min(ATTEMPT_TIMEOUT, self.timeout / 5),
+            silence=min(SILENCE, self.timeout / 6),
             on_send=self._note_send,
         )
         self._confirmed_at = max(self._confirmed_at, self._sent_at - response.confirmed_ms_ago / 1000)

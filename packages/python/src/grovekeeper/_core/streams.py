@@ -79,12 +79,12 @@ async def _follow(
         encoded, token, link = connection.encode(request), connection.credentials.token, connection.link()
         try:
             with link.stream(method, encoded, connection.metadata(), request.path) as stream:
-                message = await stream.read(retries.attempt_timeout(_OPEN_TIMEOUT))
+                message = await stream.read(retries.scaled(_OPEN_TIMEOUT))
                 if message is None:
                     raise _silent(link, request.path)
                 await consume(link, message)
                 while True:
-                    await consume(link, await stream.read(retries.attempt_timeout(_SILENCE)))
+                    await consume(link, await stream.read(retries.scaled(_SILENCE)))
                     retries.reset()
         except GroveError as error:
             failure = error
