@@ -1,4 +1,5 @@
-import { changePolicy, connect, createPolicy, newUser, transferLeadership, type GroveClient } from '@grove/client';
+import { randomBytes, scryptSync } from 'node:crypto';
+import { changePolicy, connect, createPolicy, transferLeadership, type AccessUser, type GroveClient } from '@grove/client';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { superuser } from '../../cluster/superuser';
 import { FatalProbeError, pause, until } from '../../cluster/until';
@@ -13,6 +14,8 @@ jest.setTimeout(120_000);
 
 const SESSION_TIMEOUT_MS = 3_000;
 const WATCH_DELAY_MS_MAX = 3_000;
+/** A release and the next acquisition may each wait 2 s for a frozen replica. The rest is a margin. */
+const LOCK_STALL_MS_MAX = 5_000;
 const PASSWORD = 'secret';
 
 const programs = driverPrograms();
@@ -42,6 +45,21 @@ async function newNetwork(): Promise<ClientNetwork> {
   const network = await ClientNetwork.start(cluster.endpoints());
   networks.push(network);
   return network;
+}
+
+/** Returns a user with the cheapest hash that Grove accepts, because every restarted replica verifies each password again. */
+function userNamed(name: string): AccessUser {
+  const salt = randomBytes(16);
+  const encoded = [salt, scryptSync(PASSWORD, salt, 32, { N: 2 ** 10 })].map((bytes) => bytes.toString('base64').replace(/=+$/, ''));
+  return { name, id: randomBytes(8).toString('hex'), password: `$scrypt$ln=10,r=8,p=1$${encoded.join('$')}` };
+}
+
+/** Waits until every replica has applied the writes so far. A replica authenticates callers against the policy that it has applied. */
+async function everyReplicaCatchesUp(): Promise<void> {
+  const committed = Math.max(...(await cluster.statuses()).map(({ commitIndex }) => commitIndex));
+  await until('every replica has caught up', EVENTUALLY_MS, async () =>
+    (await cluster.statuses()).every(({ appliedIndex }) => appliedIndex >= committed),
+  );
 }
 
 function report(line: string): void {
@@ -90,18 +108,17 @@ describe('P7, P8, P12: all clients share one lock and one counter', () => {
   }
 
   beforeAll(async () => {
-    const user = await newUser('', PASSWORD);
     await createPolicy(admin, {
       anonymous: true,
-      users: names.map((name, index) => ({ ...user, name, id: String(index).repeat(16) })),
+      users: names.map(userNamed),
       roles: [{ name: 'admin', members: ['oidc:operator'] }],
       rules: [{ path: '/', who: 'world:anyone', allow: ['read', 'write', 'create', 'delete'] }],
     });
     await admin.create(COUNTER, '0');
+    await everyReplicaCatchesUp();
     network = await newNetwork();
     for (const driver of drivers) {
       const client = await driver.connect({ endpoints: cluster.endpoints() });
-      await client.call('sync', { path: COUNTER });
       const watch = await client.open('watch', { path: COUNTER });
       sequences.set(driver.name, () => watch.received('change').map(({ data }) => data));
     }
@@ -126,6 +143,7 @@ describe('P7, P8, P12: all clients share one lock and one counter', () => {
     await everyWorkerProgresses().finally(() => cluster.resume(leader));
     report(`longest interval between two grants with a frozen leader: ${Math.round(resource.longestGapMs)} ms`);
     await cluster.waitReady();
+    expect(resource.longestGapMs).toBeLessThan(LOCK_STALL_MS_MAX);
   });
 
   test('while connections are reset at arbitrary moments', async () => {
@@ -155,8 +173,8 @@ describe('P7, P8, P12: all clients share one lock and one counter', () => {
         () => changePolicy(admin, (policy) => ({ ...policy, users: policy.users.filter((user) => user.name !== name) })),
         async (worker) => {
           await worker.client.call('close', {});
-          const user = await newUser(name, PASSWORD);
-          await changePolicy(admin, (policy) => ({ ...policy, users: [...policy.users, user] }));
+          await changePolicy(admin, (policy) => ({ ...policy, users: [...policy.users, userNamed(name)] }));
+          await everyReplicaCatchesUp();
           worker.client = await connectWorker(worker.client.driver);
         },
       ),
