@@ -8,7 +8,7 @@ import { Driver, EVENTUALLY_MS, type Client, type Lock } from './driver';
 import { driverPrograms } from './driver-programs';
 import { FencedResource } from './fenced-resource';
 import { COUNTER, LOCK, LockWorker, writeIfHeld, type Workload } from './lock-worker';
-import { failure, upTo } from './scenario';
+import { upTo } from './scenario';
 
 jest.setTimeout(120_000);
 
@@ -99,9 +99,9 @@ describe('P7, P8, P12: all clients share one lock and one counter', () => {
         driver.signal('SIGCONT'),
       );
       expect(resource.write((await lock.ask('held')).token)).toBe(false);
-      await failure(writeIfHeld(worker.client, lock, -1), 'NONODE', 'SESSIONEXPIRED', 'OUTCOMEUNKNOWN', 'AUTHFAILED');
+      await expect(writeIfHeld(worker.client, lock, -1)).rejects.toThrow(/failed with (NONODE|SESSIONEXPIRED|OUTCOMEUNKNOWN|AUTHFAILED)/);
       await lock.awaitEvents('lost');
-      await failure(lock.ask('release'), 'LOCKLOST');
+      await expect(lock.ask('release')).rejects.toThrow('failed with LOCKLOST');
       await recover?.(worker);
     });
     await everyWorkerProgresses();

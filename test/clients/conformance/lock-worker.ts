@@ -1,8 +1,11 @@
+import { pause } from '../../cluster/until';
 import { ClientError, type Client, type Lock } from './driver';
 import type { FencedResource } from './fenced-resource';
 
 export const LOCK = '/lock';
 export const COUNTER = '/counter';
+/** The duration of a holder's work. It widens the window for an overlap, and leaves CPU time for restarting replicas. */
+const WORK_MS = 20;
 
 /** The state that the workers of one lock share. */
 export interface Workload {
@@ -68,6 +71,7 @@ export class LockWorker {
   }
 
   private async work(lock: Lock): Promise<void> {
+    await pause(WORK_MS);
     const { held, token } = await lock.ask('held');
     if (held && this.workload.resource.write(token)) await ignoring('NONODE', this.increment(lock));
     this.workload.holders.delete(lock);
