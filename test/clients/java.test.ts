@@ -19,8 +19,13 @@ const hasJava = ['javac', 'mvn'].every((command) => spawnSync(command, ['-versio
 (hasJava ? describe : describe.skip)('the Java guide (needs a JDK and Maven)', () => {
   let cluster: GroveCluster;
   let client: GroveClient;
+  let classPath: string;
 
   beforeAll(async () => {
+    // The download blocks the event loop, so it must finish before a session is opened.
+    const jars = fetchedZooKeeper();
+    if ('missing' in jars) throw new Error(jars.missing);
+    ({ classPath } = jars);
     cluster = await GroveCluster.start({ name: 'java', zooKeeper: true });
     client = await connect({ endpoints: cluster.endpoints() });
   });
@@ -31,11 +36,9 @@ const hasJava = ['javac', 'mvn'].every((command) => spawnSync(command, ['-versio
   });
 
   test('the Curator example writes under a lock', async () => {
-    const jars = fetchedZooKeeper();
-    if ('missing' in jars) throw new Error(jars.missing);
     const source = join(cluster.directory, 'Report.java');
     writeFileSync(source, guideBlock('java.md', 'Curator', 'java'));
-    const { stdout } = await run('java', ['-cp', jars.classPath, source, cluster.zooKeeperEndpoints().join(',')]);
+    const { stdout } = await run('java', ['-cp', classPath, source, cluster.zooKeeperEndpoints().join(',')]);
     expect(stdout).toMatch(/^fencing token [1-9]\d*\n$/);
     expect(Buffer.from((await client.getData('/report', { consistency: 'linearizable' })).data).toString()).toBe('ready');
     expect((await client.exists('/locks/report'))?.numChildren ?? 0).toBe(0);

@@ -19,6 +19,7 @@ interface Request {
 
 const clients = new Map<number, Recipes>();
 const running = new Map<number, AbortController>();
+const timeouts = new Set<AbortSignal>();
 const handlers: Partial<Record<string, (fields: never, call: Call) => Promise<unknown>>> = {
   ...treeHandlers,
   ...recipeHandlers,
@@ -58,11 +59,11 @@ async function execute(
   if (method !== undefined) return method();
   const [grove, handler] = [clients.get(client), handlers[op]];
   if (grove === undefined || handler === undefined) throw new Error(`unknown operation, client or handle in request ${id} (${op})`);
-  return handler(fields as never, {
-    id,
-    grove,
-    signal: timeoutMs === undefined ? cancel : AbortSignal.any([cancel, AbortSignal.timeout(timeoutMs)]),
-  });
+  if (timeoutMs === undefined) return handler(fields as never, { id, grove, signal: cancel });
+  // AbortSignal.any holds its sources weakly, so the timeout signal must stay referenced until the call ends.
+  const timeout = AbortSignal.timeout(timeoutMs);
+  timeouts.add(timeout);
+  return handler(fields as never, { id, grove, signal: AbortSignal.any([cancel, timeout]) }).finally(() => timeouts.delete(timeout));
 }
 
 async function respond(request: Request): Promise<void> {
