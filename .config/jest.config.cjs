@@ -43,6 +43,7 @@ const kubernetes = '<rootDir>/test/kubernetes/';
 const underLoad = [
   'integration/replication/leader-failure',
   'integration/sessions/ephemerals-100000',
+  'integration/recipes/client-calls',
   'chaos/chaos',
   'clients/conformance/faults',
 ].map((file) => `<rootDir>/test/${file}.test.ts`);
