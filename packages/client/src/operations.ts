@@ -1,6 +1,6 @@
 import { ErrorCode } from '@grove/wire';
 import type { MultiPart, Operation, OperationType } from '@grove/wire';
-import { checkKnownOptions, checkOptions } from './argument-checks';
+import { checkKnownOptions, checkOptions, numberOf } from './argument-checks';
 import type { CreateOptions, DeleteOptions, ClientPutOptions, QuotaLimits, VersionOption } from './client-options';
 import { dataOf } from './data';
 import type { DataInput, MultiPartInput } from './data';
@@ -44,7 +44,7 @@ export function quotaOperation(path: string, limits: QuotaLimits): OperationOf<'
 }
 
 function mzxidCondition({ expectedMzxid }: { readonly expectedMzxid?: number | null }): { readonly expectedMzxid?: number } {
-  return expectedMzxid === undefined || expectedMzxid === null ? {} : { expectedMzxid: Number(expectedMzxid) };
+  return expectedMzxid === undefined || expectedMzxid === null ? {} : { expectedMzxid: numberOf(expectedMzxid) };
 }
 
 export function deleteOperation(path: string, options: DeleteOptions): OperationOf<'delete'> {

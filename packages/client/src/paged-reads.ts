@@ -1,5 +1,5 @@
 import type { GetChildrenOperation, ResultOf } from '@grove/wire';
-import { checkKnownOptions } from './argument-checks';
+import { checkKnownOptions, numberOf } from './argument-checks';
 import type { ChildrenOptions, SubtreeOptions } from './client-options';
 import type { OperationOf } from './operations';
 import { checkReadOptions, subtreeTypes } from './option-types';
@@ -58,15 +58,15 @@ export async function* subtreePages(
   options: SubtreeOptions,
 ): AsyncGenerator<Subtree, void, undefined> {
   checkKnownOptions(options, subtreeTypes);
-  const withData = Boolean(options.withData ?? true);
+  const withoutData = !(options.withData ?? true);
   let pageToken: Uint8Array | undefined;
   do {
     const operation: OperationOf<'getSubtree'> = {
       type: 'getSubtree',
       path,
-      pageSize: Number(options.pageSize ?? 0),
-      maxDepth: Number(options.maxDepth ?? 0),
-      withoutData: !withData,
+      pageSize: numberOf(options.pageSize ?? 0),
+      maxDepth: numberOf(options.maxDepth ?? 0),
+      withoutData,
       ...(pageToken !== undefined && { pageToken }),
     };
     const { result, zxid } = await sender.call<'getSubtree', Page<'getSubtree'>>(operation, path, options, page, 'generator');
@@ -75,7 +75,7 @@ export async function* subtreePages(
     const unreadable: string[] = [];
     for (const { path: each, data, stat, noData } of result.nodes) {
       if (stat === null) unreadable.push(each);
-      else nodes.push(withAccessors({ path: each, data, stat, ...(noData === true && { noData }) }, each, withData));
+      else nodes.push(withAccessors({ path: each, data, stat, ...(noData === true && { noData }) }, each, !withoutData));
     }
     yield { nodes, unreadable, cursor: new Uint8Array(result.cursor), zxid };
   } while (pageToken !== undefined);
