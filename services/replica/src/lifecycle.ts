@@ -241,7 +241,9 @@ export class Replica {
     this.connectFrontEnd = new ConnectFrontEnd(configuration.client.browserOrigins, (reason) =>
       logger.log('warn', 'the JSON conversion thread exited unexpectedly', { reason }),
     );
-    this.clientServer.serveNonGrpc(withNodesApi(configuration.client.browserOrigins, this.connectFrontEnd.take));
+    this.clientServer.serveNonGrpc(
+      withNodesApi(configuration.client.browserOrigins, configuration.engine.maxDataBytes, this.connectFrontEnd.take),
+    );
     this.clientServer.hold();
     this.heldSinceMs = this.clock.nowMs();
     const clientPort = await this.clientServer.listen(listenHost, configuration.clientPort);

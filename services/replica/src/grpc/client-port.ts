@@ -15,7 +15,7 @@ export type ClientPort = Omit<GrpcServer, 'adopt'>;
 
 export interface ClientPortSettings {
   readonly client: Configuration['client'];
-  readonly engine: Pick<Configuration['engine'], 'maxFrameBytes' | 'maxBacklogBytes'>;
+  readonly engine: Pick<Configuration['engine'], 'maxDataBytes' | 'maxFrameBytes' | 'maxBacklogBytes'>;
 }
 
 export function clientPort({ client, engine }: ClientPortSettings): GrpcServer {

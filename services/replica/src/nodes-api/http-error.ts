@@ -40,8 +40,12 @@ export function badRequest(message: string): HttpError {
   return refusal(400, 'BADARGUMENTS', message);
 }
 
-export function dataTooLarge(bytes: number): HttpError {
-  return refusal(413, 'DATATOOLARGE', `the body has at least ${bytes} bytes, which exceeds --data-max-bytes; store less data per znode`);
+export function dataTooLarge(bytes: number, bytesMax: number): HttpError {
+  return refusal(
+    413,
+    'DATATOOLARGE',
+    `the body has at least ${bytes} bytes, but the limit is ${bytesMax} (--data-max-bytes); store less data per znode`,
+  );
 }
 
 /** Converts the failure of a method call. */

@@ -7,6 +7,11 @@ import { badRequest, dataTooLarge, HttpError, refusal } from './http-error';
 import { MethodCaller } from './method-caller';
 import { errorReply, type Reply } from './reply';
 
+export interface NodesRequest extends NonGrpcRequest {
+  /** The value of --data-max-bytes. */
+  readonly dataBytesMax: number;
+}
+
 /** Produces the reply to a request whose body has arrived. Throws an HttpError to fail the request. */
 export type Handler = (methods: MethodCaller, body: Buffer) => Reply | Promise<Reply>;
 
@@ -41,7 +46,7 @@ export class NodesCall implements CallEvents {
   private resume: (() => void) | null = null;
 
   constructor(
-    private readonly request: NonGrpcRequest,
+    private readonly request: NodesRequest,
     private readonly corsFields: readonly HeaderField[],
     private readonly handler: Handler,
   ) {
@@ -63,7 +68,7 @@ export class NodesCall implements CallEvents {
   onFault(fault: MessageFault, bytes: number): void {
     this.begin(() => {
       if (fault !== 'too long') throw refusal(429, 'THROTTLEDOP', 'this replica has no buffer space for the body; retry later');
-      throw dataTooLarge(bytes);
+      throw dataTooLarge(bytes, this.request.dataBytesMax);
     });
   }
 

@@ -1,9 +1,9 @@
-import type { CallEvents, Headers } from '@grove/http2';
+import type { CallEvents } from '@grove/http2';
 import type { NonGrpcRequest } from '../grpc/grpc-server';
 import { corsHeaders, originRefusal, preflightHeaders, type CorsRules } from '../json/cors';
 import { browserReadRefusal } from './browser-reads';
 import { badRequest, refusal } from './http-error';
-import { NodesCall, type Handler } from './nodes-call';
+import { NodesCall, type Handler, type NodesRequest } from './nodes-call';
 import { get } from './reads';
 import { errorReply, exposedHeaders, type Reply } from './reply';
 import { isNodesTarget } from './request-target';
@@ -18,25 +18,26 @@ const corsRules: CorsRules = {
 };
 
 /** Serves the plain HTTP API under /v1/nodes, and passes all other requests to `others`. `origins` lists the allowed browser origins. */
-export function withNodesApi(origins: ReadonlySet<string>, others: RequestHandler): RequestHandler {
-  return (request) => {
-    const { headers, isCut } = request;
-    if (isCut || !isNodesTarget(headers.get(':path') ?? '')) return others(request);
+export function withNodesApi(origins: ReadonlySet<string>, dataBytesMax: number, others: RequestHandler): RequestHandler {
+  return (received) => {
+    const { headers, isCut } = received;
+    if (isCut || !isNodesTarget(headers.get(':path') ?? '')) return others(received);
+    const request = { ...received, dataBytesMax };
     const origin = headers.get('origin');
     const isRead = ['GET', 'HEAD'].includes(headers.get(':method') ?? '');
     const denial = origin === undefined && isRead ? browserReadRefusal(headers, origins) : originRefusal(origin, origins);
     if (denial !== null) return new NodesCall(request, [], () => errorReply(refusal(403, 'NOAUTH', denial)));
-    if (origin === undefined) return new NodesCall(request, [], handlerOf(headers));
+    if (origin === undefined) return new NodesCall(request, [], handlerOf(request));
     const fields = corsHeaders(origin, corsRules);
-    if (headers.get(':method') !== 'OPTIONS') return new NodesCall(request, fields, handlerOf(headers));
+    if (headers.get(':method') !== 'OPTIONS') return new NodesCall(request, fields, handlerOf(request));
     return new NodesCall(request, [...fields, ...preflightHeaders(headers, corsRules)], () => ({ status: 204, headers: {} }));
   };
 }
 
-function handlerOf(headers: Headers): Handler {
+function handlerOf({ headers, dataBytesMax }: NodesRequest): Handler {
   const method = headers.get(':method') ?? '';
   return (methods, body) => {
-    if (method === 'PUT') return put(methods, headers, body);
+    if (method === 'PUT') return put(methods, headers, body, dataBytesMax);
     if (!['GET', 'HEAD', 'DELETE'].includes(method)) return methodNotAllowed();
     if (body.length > 0) throw badRequest(`a ${method} request cannot have a body; put options in the query`);
     return method === 'DELETE' ? remove(methods, headers) : get(methods, headers);

@@ -11,7 +11,7 @@ const REQUEST_ID_BYTES = 16;
 const KEY_CHARS_MAX = 255;
 
 /** Serves PUT. */
-export async function put(methods: MethodCaller, headers: Headers, data: Buffer): Promise<Reply> {
+export async function put(methods: MethodCaller, headers: Headers, data: Buffer, dataBytesMax: number): Promise<Reply> {
   const path = parsePutTarget(headers.get(':path') ?? '');
   checkIsRawBody(headers);
   const options = callOptionsOf(headers);
@@ -22,7 +22,7 @@ export async function put(methods: MethodCaller, headers: Headers, data: Buffer)
       : methods.call<'put'>({ type: 'put', path, data, parents: true, ...(condition !== null && { expectedMzxid: condition }) }, options);
   const { zxid, result } = await conditional<Awaited<typeof write>>(write, path, condition).catch((error: unknown) => {
     // The method's own message can name the limit on a message, which is higher than the limit on data.
-    throw hasReason(error, 'DATATOOLARGE') ? dataTooLarge(data.length) : error;
+    throw hasReason(error, 'DATATOOLARGE') && data.length > dataBytesMax ? dataTooLarge(data.length, dataBytesMax) : error;
   });
   const isCreated = result.type === 'put' && result.created;
   return { status: isCreated ? 201 : 204, headers: { ...statHeaders(result.stat), 'grove-zxid': String(zxid) } };

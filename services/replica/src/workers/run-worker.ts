@@ -28,7 +28,7 @@ function serve({ settings, paths }: Extract<WorkerCommand, { type: 'start' }>): 
   for (const path of paths) server.add(path, relay.method(path));
   const { browserOrigins } = settings.client;
   const connect = new ConnectFrontEnd(browserOrigins, (reason) => report({ type: 'jsonThreadLost', reason }));
-  server.serveNonGrpc(withNodesApi(browserOrigins, connect.take));
+  server.serveNonGrpc(withNodesApi(browserOrigins, settings.engine.maxDataBytes, connect.take));
   server.hold();
   new Socket({ fd: FROM_REPLICA, writable: false }).on('data', (chunk: Buffer) => relay.take(chunk)).on('error', () => process.exit(0));
 

@@ -82,7 +82,7 @@ export class WorkerPool implements ClientPort {
     const { client, engine } = this.settings;
     const worker = new WorkerProcess(this.methods, this.turns, this.logger);
     this.workers.add(worker);
-    const limits = { maxFrameBytes: engine.maxFrameBytes, maxBacklogBytes: engine.maxBacklogBytes };
+    const limits = { maxDataBytes: engine.maxDataBytes, maxFrameBytes: engine.maxFrameBytes, maxBacklogBytes: engine.maxBacklogBytes };
     worker.send({ type: 'start', settings: { client: { ...client, tls: this.tls }, engine: limits }, paths: [...this.methods.keys()] });
     if (!this.isHeld) worker.send({ type: 'open' });
     if (!(await worker.waitFor('started')) && !this.isLeaving)
