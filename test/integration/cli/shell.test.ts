@@ -112,6 +112,18 @@ describe('with a shared replica', () => {
     expect(stderr).toMatch(/invalid path ""[^]*NONODE: \/dir\/a\/none[^]*remaining commands were not run/);
   }, 60_000);
 
+  test('a path that ends with . or .. is never deleted or moved', () => {
+    const home = mkdtempSync(join(tmpdir(), 'grove-shell-'));
+    const refused = ['rm -r .', 'rm -rf x ..', 'rm -r none/..', 'rm -r ./', 'deleteall /dots/a/..//', 'delete x/.', 'mv . /elsewhere'];
+    const { stdout, stderr } = spawnSync(process.execPath, [GROVE, 'shell'], {
+      env: { ...process.env, HOME: home, GROVE_ENDPOINTS: replica.endpoints.join(',') },
+      input: ['put /dots/a/x 1', 'cd /dots/a', 'put ... 1', ...refused, 'rm ../a/...', 'ls'].join('\n'),
+      encoding: 'utf8',
+    });
+    rmSync(home, { recursive: true });
+    expect([stdout, stderr.match(/refusing to delete or move/g)?.length]).toEqual(['x\n', refused.length]);
+  }, 60_000);
+
   test.each(['exit', 'hangup'])(
     'ephemeral znodes last until %s, and the shell reports their loss',
     async (ending) => {

@@ -109,6 +109,8 @@ test.each([
     await client.create(`${root}/a/queue`, '', { container: true });
     for (let n = 0; n < 3; n++) await client.create(`${root}/a/queue/item-`, '', { sequential: true });
     await client.delete(`${root}/a/queue/item-0000000000`);
+    await client.create(`${root}/a/drained`, '');
+    for (let n = 0; n < 25; n++) await client.delete((await client.create(`${root}/a/drained/item-`, '', { sequential: true })).path);
     const expected = await contents(`${root}/a`);
     await client.create(`${root}/a/ephemeral`, '', { ephemeral: true });
 
@@ -118,6 +120,7 @@ test.each([
     expect(await contents(`${root}/new/b`)).toEqual(expected);
     expect(await client.exists(`${root}/b`)).toBeNull();
     expect((await client.create(`${root}/new/b/queue/item-`, '', { sequential: true })).path).toMatch(/item-0000000003$/);
+    expect((await client.create(`${root}/new/b/drained/item-`, '', { sequential: true })).path).toMatch(/item-0000000025$/);
   },
   60_000,
 );
@@ -148,6 +151,29 @@ test('cp and mv refuse anything that could lose or expose data, and change nothi
   }
   expect(await contents('/no')).toEqual(before);
   expect(await grove('tree /private')).toMatchObject({ code: 1, out: '/private\n└── bob [permission denied]\n' });
+});
+
+test('errors name a wildcard, a forbidden character, and the znode that lacks a permission', async () => {
+  await createChildren('/why/a', 1);
+  await grove('acl set /why/a world:anyone:crwa');
+  for (const [line, code, text] of [
+    ['rm -rf /why/*', 0, 'wildcards are not expanded'],
+    ['rm /why/?', 1, 'wildcards are not expanded'],
+    ['mv /why/[ab] /why2', 1, 'wildcards are not expanded'],
+    ['put /why/😀 1', 1, 'contains U+1F600'],
+    ['get /why/😀', 1, 'contains U+1F600'],
+    ['mv /why /😀', 1, 'contains U+1F600'],
+    ['mv /why /why2', 1, 'requires the delete permission on /why/a '],
+    ['cp -r /why /why2 --acl world:anyone:r', 1, 'requires the create permission on /why2,'],
+  ] as const) {
+    expect({ line, ...(await grove(line)) }).toMatchObject({ line, ...failure(code, text) });
+  }
+});
+
+test('a counter that cannot be raised causes a note, not a failure', async () => {
+  await createChildren('/counted', 1);
+  await client.delete('/counted/n0');
+  expect(await grove('mv /counted /uncounted --acl world:anyone:r')).toMatchObject(failure(0, '/uncounted may reuse earlier numbers'));
 });
 
 test('a move that fails midway reports the state, and --force completes it', async () => {
@@ -197,9 +223,33 @@ describe('a move whose source changes after it was read', () => {
     await client.create('/staged/n3', 'created again');
     await client.create('/staged/n4/new', '');
     await client.delete('/staged-moved/n5');
-    await deleteCopied(job, record, progress);
+    expect(await deleteCopied(job, record, progress)).toEqual([]);
     expect((await grove('ls /staged')).out).toBe('n1\nn2\nn3\nn4\nn5\n');
   });
+
+  test('reports the copies of deleted znodes and subtrees, also when it is run again', async () => {
+    const job = jobOf('/stale');
+    const progress = new Progress({ progress: () => undefined }, '');
+    await createChildren('/stale/tree', 2);
+    await client.create('/stale/leaf', '');
+    const record = await copyInBatches(job, progress, () => undefined);
+    await client.delete('/stale/leaf');
+    await client.delete('/stale/tree', { subtree: true });
+    await client.setData('/stale', 'changed');
+    const stale = ['/stale-moved/leaf', '/stale-moved/tree'];
+    expect(await deleteCopied(job, record, progress)).toEqual(stale);
+    const { out, err } = await grove('mv -f /stale /stale-moved --json');
+    expect([JSON.parse(out), err]).toMatchObject([{ destinationOnly: stale }, expect.stringContaining(stale.join(', '))]);
+  });
+
+  test('exits with code 1 if a znode is deleted after it was copied', async () => {
+    await createChildren('/racing/many', 600);
+    await client.create('/racing/leaf', '');
+    const moving = grove('mv /racing /raced');
+    while ((await client.exists('/raced/leaf')) === null);
+    await client.delete('/racing/leaf');
+    expect(await moving).toMatchObject(failure(1, '/raced/leaf is a stale copy'));
+  }, 60_000);
 });
 
 test('tree sorts, escapes, limits the depth and prints JSON', async () => {

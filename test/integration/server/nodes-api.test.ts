@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { grove } from '../../cluster/grove-command';
+import type { CommandResult } from '../../cluster/grove-command';
 import { superuser } from '../../cluster/superuser';
 import { until } from '../../cluster/until';
 import { readExamples } from '../../docs/examples';
@@ -90,6 +91,10 @@ jest.setTimeout(60_000);
     expect((await send(`${origin}/grove.v1.CoordinationService/${method}`, args)).status).toBe(200);
   }
 
+  function administer(...args: readonly string[]): Promise<CommandResult> {
+    return grove(cluster.endpoints(), ...(isTls ? ['--tls-ca', join(directory, 'ca.crt')] : []), ...superuser.args, ...args);
+  }
+
   async function untilWaiting(count: number): Promise<void> {
     await until(`${count} requests are waiting`, 10_000, async () =>
       (await (await fetch(cluster.httpUrl(1, '/metrics'))).text()).includes(`\ngrove_watch_streams ${count}\n`),
@@ -128,7 +133,7 @@ jest.setTimeout(60_000);
     }
     for (const bytes of [DATA_BYTES_MAX + 1, 10 * DATA_BYTES_MAX]) {
       const { status, text } = await put(path, `@${file('data', Buffer.alloc(bytes))}`, version);
-      expect([status, text]).toEqual([413, expect.stringMatching(/^DATATOOLARGE: /)]);
+      expect([status, text]).toEqual([413, expect.stringMatching(/^DATATOOLARGE: .* the limit is 1048575 /)]);
     }
     expect((await get(`${path}?stale`, version, '--head')).headers).toMatchObject({ 'content-length': '100000', 'grove-version': '3' });
     expect((await get('/missing', version, '--head')).status).toBe(404);
@@ -192,6 +197,15 @@ jest.setTimeout(60_000);
     expect([(await put('/acl/own', 'a', ...own)).status, (await get('/acl/own', ...own)).text]).toEqual([204, 'a']);
     expect([(await put('/acl/own', 'b')).status, (await get('/acl/own?wait=1m')).status]).toEqual([403, 403]);
     expect(JSON.parse((await get('/acl?recursive&format=json')).text)).toContainEqual({ path: '/acl/own', unreadable: true });
+  });
+
+  test('an error states its remedy', async () => {
+    await put('/hints/a', '');
+    await call('Create', { path: '/hints/closed', acl: [{ identity: { scheme: 'world', id: 'anyone' }, rights: 1 }] });
+    expect((await put('/hints/closed', 'x')).text).toContain('grove acl get');
+    expect((await remove('/hints')).text).toContain('add ?recursive');
+    expect((await administer('quota', 'set', '/hints', '--count', '3')).code).toBe(0);
+    expect(await put('/hints/b', '')).toMatchObject({ status: 507, text: expect.stringContaining('grove quota list') as string });
   });
 
   test('listings keep odd names intact', async () => {
@@ -282,13 +296,23 @@ jest.setTimeout(60_000);
   }
 
   test('a password authenticates, and only clients other than browsers get a Basic challenge', async () => {
-    const tls = isTls ? ['--tls-ca', join(directory, 'ca.crt')] : [];
-    const { out } = await grove(cluster.endpoints(), ...tls, ...superuser.args, 'access', 'init', 'bob');
+    const { out } = await administer('access', 'init', 'bob');
     const bob = ['-u', `bob:${out.trim()}`];
     expect([(await put('/by-bob', 'a', ...bob)).status, (await get('/by-bob', ...bob)).text]).toEqual([201, 'a']);
     const challenge = 'Basic realm="grove", Bearer realm="grove"';
     expect(await put('/by-bob', 'b', '-u', 'bob:wrong')).toMatchObject({ status: 401, headers: { 'www-authenticate': challenge } });
     expect((await get('/by-bob', '-u', 'bob:wrong', '-A', 'Mozilla/5.0')).headers['www-authenticate']).toBe('Bearer realm="grove"');
+  });
+
+  test('the access policy limits a recursive listing, and removing a user ends the wait of that user', async () => {
+    const carol = ['-u', `carol:${(await administer('access', 'user', 'add', 'carol')).out.trim()}`];
+    for (const name of ['public', 'secret']) await put(`/policy/a/${name}`, name);
+    expect((await administer('access', 'deny', '/policy/a/secret', 'user:carol', 'read')).code).toBe(0);
+    for (const version of versions) expect(linesOf(await get('/policy?recursive', version, ...carol))).toContain('/policy/a/public');
+    const listed = JSON.parse((await get('/policy?recursive&format=json', ...carol)).text) as { path: string; data?: string }[];
+    expect(listed.filter(({ data }) => data !== undefined).map(({ path }) => path)).toEqual(['/policy', '/policy/a', '/policy/a/public']);
+    const ended = await afterChange('/policy/a/public?wait=10m', carol, () => administer('access', 'user', 'remove', 'carol'));
+    expect(ended).toMatchObject({ status: 401, headers: { 'grove-error': 'AUTHFAILED' } });
   });
 
   test('a graceful shutdown ends waits with 503', async () => {

@@ -9,6 +9,8 @@ import type { ListedZnode } from '../client/walk-batches';
 import { planAtomicCopy } from '../copy/atomic-copy';
 import { commit, copiedStat, isConflict } from '../copy/copy-plan';
 import type { CopyJob } from '../copy/copy-plan';
+import { destinationOnly } from '../copy/destination-only';
+import { DrainedCounters } from '../copy/drained-counters';
 import { copyInBatches, deleteCopied } from '../copy/staged-copy';
 import { CliError, formatError, hasCode, usageError } from '../errors/cli-error';
 import { parseAcl } from '../input/acl-text';
@@ -25,6 +27,10 @@ const MZXID_CHECK_LEVEL = 4;
 const MESSAGE_MARGIN_BYTES = 4_096;
 /** An upper bound for the encoded result of one operation, excluding its path. The response must also fit in a message. */
 const RESULT_BYTES = 100;
+/** Maximum number of paths in the note about znodes that exist only in the destination. */
+const NOTED_PATHS_MAX = 20;
+
+const RESUME = 'To continue, run the command again with --force, which overwrites the destination with what is in the source';
 
 export interface CopyOptions {
   readonly recursive?: boolean;
@@ -40,13 +46,18 @@ interface CopyRequest extends CopyOptions {
 }
 
 /** How far a copy has come, which determines the state that a failure leaves. */
-type Stage = 'reading' | 'committing' | 'copying' | 'deleting';
+type Stage = 'reading' | 'committing' | 'numbering' | 'copying' | 'deleting';
 
 interface Outcome {
   readonly znodes: number;
   readonly skippedEphemerals: number;
   readonly atomic: boolean;
+  /** After `mv --force`, the roots of the subtrees that exist only in the destination. Omitted if there are none. */
+  readonly destinationOnly?: readonly string[];
 }
+
+/** The error of a move that ran to its end while the source changed. Its message already describes what is left. */
+class SourceChanged extends CliError {}
 
 export function copy(context: Context, source: string, destination: string, options: CopyOptions): Promise<void> {
   return run(context, { ...options, ...checkPaths(source, destination), isMove: false });
@@ -88,7 +99,7 @@ async function run(context: Context, request: CopyRequest): Promise<void> {
     if (outcome.skippedEphemerals > 0) terminal.note(`grove: ephemeral znodes are not copied; skipped ${outcome.skippedEphemerals}`);
     if (context.output === 'json') terminal.out(json({ source, destination, ...outcome }));
   } catch (error) {
-    if (state.stage === 'reading') throw error;
+    if (state.stage === 'reading' || error instanceof SourceChanged) throw error;
     const left = stateLeft(request, state.stage, error);
     if (error instanceof Interrupted) {
       terminal.note(`grove: interrupted. ${left}`);
@@ -99,17 +110,15 @@ async function run(context: Context, request: CopyRequest): Promise<void> {
 }
 
 function causeOf(error: unknown): string {
-  if (!(error instanceof GroveError)) return formatError(error);
-  if (isConflict(error)) return `${error.message}: another client changed the source or the destination`;
-  return hasCode(error, ErrorCode.NOAUTH)
-    ? `${error.message}: permission denied. You need the create permission in the copied ACLs (or pass --acl), and the delete permission to move znodes`
-    : formatError(error);
+  if (error instanceof GroveError && isConflict(error)) return `${error.message}: another client changed the source or the destination`;
+  return formatError(error);
 }
 
 function stateLeft({ source, destination, isMove }: CopyRequest, stage: Exclude<Stage, 'reading'>, error: unknown): string {
-  const resume = 'To continue, run the command again with --force, which overwrites the destination with what is in the source';
-  if (stage === 'copying') return `${source} is unchanged, and ${destination} may be incomplete. ${resume}`;
-  if (stage === 'deleting') return `${destination} has the copy, and part of ${source} may remain. ${resume}`;
+  if (stage === 'numbering')
+    return `The ${isMove ? 'move' : 'copy'} is complete, but parents without sequential children may reuse sequence numbers`;
+  if (stage === 'copying') return `${source} is unchanged, and ${destination} may be incomplete. ${RESUME}`;
+  if (stage === 'deleting') return `${destination} has the copy, and part of ${source} may remain. ${RESUME}`;
   const isUnknown =
     error instanceof Interrupted || hasCode(error, ErrorCode.OUTCOMEUNKNOWN, ErrorCode.CONNECTIONLOSS, ErrorCode.SESSIONEXPIRED);
   return isUnknown
@@ -177,23 +186,46 @@ async function limitsOf({ endpoints, connection, timeoutMs }: Context, client: G
 async function transfer({ terminal }: Context, job: CopyJob, enter: (stage: Stage) => void): Promise<Outcome> {
   const { total, skippedEphemerals, znodes } = await survey(job, new Progress(terminal, 'found'));
   const atomic = znodes === null ? null : await planAtomicCopy(job, znodes);
+  const note = (line: string): void => terminal.note(`grove: ${line}`);
   if (atomic !== null) {
+    const kept = await destinationOnly(job, new Set(atomic.planned.map(({ path }) => path)));
     enter('committing');
     await commit(job, atomic.parts);
-    return { znodes: atomic.znodes, skippedEphemerals, atomic: true };
+    const outcome = { znodes: atomic.planned.length, skippedEphemerals, atomic: true, ...reportKept(kept, note) };
+    enter('numbering');
+    const drained = new DrainedCounters(job);
+    drained.add(atomic.planned);
+    await drained.raise(note);
+    return outcome;
   }
-  if (job.isMove) terminal.note(`grove: ${job.source} is too large to move atomically; copying it first, then deleting it`);
+  if (job.isMove) note(`${job.source} is too large to move atomically; copying it first, then deleting it`);
   enter('copying');
   const copied = new Progress(terminal, 'copied', { total });
-  const record = await copyInBatches(job, copied, (line) => terminal.note(`grove: ${line}`));
+  const record = await copyInBatches(job, copied, note);
+  const kept = reportKept(await destinationOnly(job, record.kinds), note);
   if (job.isMove) {
     enter('deleting');
-    await deleteCopied(job, record, new Progress(terminal, 'deleted', { total }));
-    if ((await job.client.exists(job.source)) !== null) {
-      throw new CliError(`znodes that changed during the move were kept in the source; list them with \`grove tree ${job.source}\``);
-    }
+    await checkMoved(job, await deleteCopied(job, record, new Progress(terminal, 'deleted', { total })), note);
   }
-  return { znodes: copied.done, skippedEphemerals, atomic: false };
+  return { znodes: copied.done, skippedEphemerals, atomic: false, ...kept };
+}
+
+function reportKept(paths: readonly string[], note: (line: string) => void): Pick<Outcome, 'destinationOnly'> {
+  if (paths.length === 0) return {};
+  const more = paths.length > NOTED_PATHS_MAX ? ` and ${paths.length - NOTED_PATHS_MAX} more (--json lists all)` : '';
+  note(
+    `kept znodes that exist only in the destination: ${paths.slice(0, NOTED_PATHS_MAX).join(', ')}${more}. An earlier run may have moved them, or copied them before they were deleted from the source`,
+  );
+  return { destinationOnly: paths };
+}
+
+/** Throws unless the source is gone and the destination has no stale copies. */
+async function checkMoved({ client, source }: CopyJob, stale: readonly string[], note: (line: string) => void): Promise<void> {
+  for (const path of stale) note(`${path} is a stale copy: its original was deleted during the move`);
+  const problems = stale.length === 0 ? [] : ['the destination has stale copies; delete those that you do not need with `grove rm -r`'];
+  if ((await client.exists(source)) !== null)
+    problems.push(`znodes that changed during the move were kept in the source; list them with \`grove tree ${source}\`. ${RESUME}`);
+  if (problems.length > 0) throw new SourceChanged(problems.join('. Also, '));
 }
 
 interface Survey {

@@ -3,7 +3,7 @@ import type { GroveClient } from '@grove/client';
 import { checkPath, withClient } from '../client/context';
 import type { Context } from '../client/context';
 import { deleteSubtree } from '../client/delete-subtree';
-import { CliError, formatError, hasCode, usageError } from '../errors/cli-error';
+import { CliError, WILDCARD_HINT, formatError, hasCode, hasWildcard, usageError } from '../errors/cli-error';
 import { json } from '../output/format';
 import { colored } from '../output/piece';
 import { Progress } from '../output/progress';
@@ -54,8 +54,10 @@ export async function remove(context: Context, paths: readonly string[], options
         results.push({ path, deleted });
       } catch (error) {
         if (!(error instanceof GroveError) || !hasCode(error, ...PATH_ERRORS)) throw error;
-        if (options.force === true && hasCode(error, ErrorCode.NONODE)) results.push({ path, deleted: 0 });
-        else terminal.note(colored('red', 'grove:'), ` ${formatError(error)}`);
+        if (options.force === true && hasCode(error, ErrorCode.NONODE)) {
+          results.push({ path, deleted: 0 });
+          if (hasWildcard(path)) terminal.note(`grove: ${path} does not exist, and ${WILDCARD_HINT}`);
+        } else terminal.note(colored('red', 'grove:'), ` ${formatError(error)}`);
       }
     }
   });

@@ -7,11 +7,11 @@ export function isSequentialName(path: string): boolean {
 }
 
 /**
- * The largest increase that a restore applies to the sequence counter of a parent that has no sequential children. If a larger increase is
+ * The largest increase that a restore or a copy applies to the sequence counter of a parent that has no sequential children. If a larger increase is
  * needed, the counter is not restored. Raising a counter by a million takes about a minute, and such values are common in a recovered
  * cluster: disaster recovery adds a million to the counter of every znode that ever had a child.
  */
-const RAISE_WITHOUT_SEQUENTIAL_CHILD_MAX = 10_000;
+export const RAISE_WITHOUT_SEQUENTIAL_CHILD_MAX = 10_000;
 
 /** The sequence counter of a znode in a backup. */
 export interface SequenceCounter {

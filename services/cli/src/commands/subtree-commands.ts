@@ -17,8 +17,9 @@ DESTINATION is the new path. If it ends with /, the name of SOURCE is appended.
 
   - Data (including null data), ACLs, kinds and TTLs are preserved. A TTL starts again at the destination.
   - Versions, timestamps, zxids, quotas and the rules of the access policy are not preserved.
-  - A parent with sequential children continues their numbering. To advance its sequence number, the command
-    creates and deletes temporary children whose names start with "passing-".
+  - A parent continues its numbering. To advance its sequence number, the command creates and deletes temporary
+    children whose names start with "passing-". A parent without sequential children is advanced after the copy,
+    unless it is a container or is more than 10,000 behind.
   - If a znode of the source is unreadable, the command fails before its first write.
   - Each znode is created with its own ACL, so that ACL must allow you to create the znode's children.
   - --force overwrites data, and keeps znodes that exist only in the destination. It refuses a znode whose kind
@@ -39,6 +40,7 @@ const moveHelp = `${sharedHelp}
     any effect if the source changes in the meantime.
   - A larger subtree is copied first and then deleted. Znodes that change during the move stay in the source, and
     the command exits with code 1. To continue after that or after an interruption, run it again with --force.
+  - If a znode is deleted from the source after it was copied, the command names the copy and exits with code 1.
 
 Examples:
   grove mv /app/old-name /app/new-name

@@ -12,7 +12,7 @@ const READS_AT_A_TIME = 500;
 
 export interface AtomicCopy {
   readonly parts: readonly MultiPart[];
-  readonly znodes: number;
+  readonly planned: readonly PlannedZnode[];
 }
 
 /** Returns one multi that copies or moves `znodes` (parents first), or null if it would exceed the server's limits. */
@@ -26,7 +26,7 @@ export async function planAtomicCopy(job: CopyJob, znodes: readonly ListedZnode[
   const deletes = job.isMove ? planned.map(({ path, stat }) => deleteUnchanged(job, path, stat)).reverse() : [];
   const parts = [...deletes, ...job.parentParts, ...planned.map(({ part }) => part), ...counters];
   const fits = parts.length <= job.partsMax && parts.reduce((sum, part) => sum + sizeOfPart(part), 0) <= job.bytesMax;
-  return fits ? { parts, znodes: planned.length } : null;
+  return fits ? { parts, planned } : null;
 }
 
 /** Returns the operations that raise the sequence counters of parents with sequential children, or null if there are too many. */

@@ -1,3 +1,4 @@
+import { posix } from 'node:path';
 import { ErrorCode, GroveError, MultiError } from '@grove/client';
 import type { Acl, GroveClient, MultiPart, Stat } from '@grove/client';
 import { retryThrottled } from '../client/retry-throttled';
@@ -110,13 +111,26 @@ export function deleteUnchanged({ checksMzxid }: CopyJob, path: string, { versio
 }
 
 /** Runs a multi. If an operation fails, throws an error with that operation's path. */
-export async function commit({ client }: CopyJob, parts: readonly MultiPart[]): Promise<void> {
+export async function commit(job: CopyJob, parts: readonly MultiPart[]): Promise<void> {
+  const { client } = job;
   try {
     await retryThrottled(() => client.multi(parts), client);
   } catch (error) {
     if (!(error instanceof MultiError)) throw error;
-    throw new GroveError(error.code, parts[error.results.findIndex(({ code }) => code === error.code)]?.path ?? '');
+    const part = parts[error.results.findIndex(({ code }) => code === error.code)];
+    const detail = part !== undefined && hasCode(error, ErrorCode.NOAUTH) ? neededPermission(job, part) : '';
+    throw new GroveError(error.code, part?.path ?? '', detail);
   }
+}
+
+/** Names the permission that an operation requires, and the znode whose ACL must grant it. */
+function neededPermission({ destination }: CopyJob, { type, path }: MultiPart): string {
+  const parent = posix.dirname(path);
+  if (type === 'delete') return `deleting it requires the delete permission on ${parent}`;
+  if (type === 'setData') return 'overwriting it requires the write permission on it';
+  if (type !== 'create') return 'checking it requires the read permission on it';
+  const origin = path.startsWith(`${destination}/`) ? ', which has the ACL of its source unless you pass --acl' : '';
+  return `creating it requires the create permission on ${parent}${origin}`;
 }
 
 /** Returns true if a write failed because another client changed a znode after it was read. */

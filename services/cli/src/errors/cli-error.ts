@@ -1,4 +1,5 @@
 import { ErrorCode, GroveError } from '@grove/client';
+import { PATH_CHARACTER_RULE, forbiddenPathCharacter } from '@grove/wire';
 
 /** An expected error with a one-line message for the user. */
 export class CliError extends Error {
@@ -48,17 +49,30 @@ const hints: ReadonlyMap<number, string> = new Map([
   ],
   [ErrorCode.OUTCOMEUNKNOWN, 'the session ended while the write was in flight; check whether the write was applied before you retry'],
   [ErrorCode.SESSIONEXPIRED, 'the cluster received no heartbeat within the session timeout; try again'],
-  [ErrorCode.DATATOOLARGE, "the data exceeds the server's size limit, which is 1 MiB by default"],
+  [ErrorCode.DATATOOLARGE, "the data exceeds the server's size limit, which is 1 MiB minus 1 byte by default"],
   [ErrorCode.LISTTOOLONG, 'the znode has too many children for one response'],
   [ErrorCode.THROTTLEDOP, 'try again when the server has capacity'],
   [ErrorCode.COMPACTED, 'the server no longer has the requested change history; read the current state again'],
 ]);
 
+export const WILDCARD_HINT = 'wildcards are not expanded; list znodes with `grove ls` and pass each path';
+
+/** Returns true if a path looks like a shell pattern. */
+export function hasWildcard(path: string): boolean {
+  return /[*?[]/.test(path);
+}
+
+function hintOf(error: GroveError): string | undefined {
+  if (hasCode(error, ErrorCode.NONODE) && hasWildcard(error.path)) return `the znode or its parent does not exist, and ${WILDCARD_HINT}`;
+  const character = hasCode(error, ErrorCode.BADARGUMENTS) ? forbiddenPathCharacter(error.path) : null;
+  return character === null ? hints.get(error.code) : `the path contains ${character}; ${PATH_CHARACTER_RULE}`;
+}
+
 /** Formats an error as one line for stderr. */
 export function formatError(error: unknown): string {
   if (error instanceof CliError) return error.message;
   if (error instanceof GroveError) {
-    const hint = hints.get(error.code);
+    const hint = hintOf(error);
     return hint === undefined ? error.message : `${error.message} (${hint})`;
   }
   const message = typeof error === 'object' && error !== null && 'message' in error ? error.message : error;

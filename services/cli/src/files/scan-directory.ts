@@ -1,5 +1,6 @@
 import { readFile, readdir, realpath, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
+import { forbiddenPathCharacter } from '@grove/wire';
 import { CliError } from '../errors/cli-error';
 import { DATA_FILE } from './file-kind';
 import { PATH_FILE_SUFFIX, aliasOf, isAlias } from './long-names';
@@ -25,27 +26,14 @@ export interface Scan {
   readonly skipped: readonly string[];
 }
 
-/** Ranges of UTF-16 code units that the server rejects in znode names: control characters, surrogates, private use and specials. */
-const FORBIDDEN: readonly (readonly [number, number])[] = [
-  [0x0000, 0x001f],
-  [0x007f, 0x009f],
-  [0xd800, 0xf8ff],
-  [0xfff0, 0xffff],
-];
-
 const DANGLING_LINK_CODES = ['ENOENT', 'ENOTDIR', 'ELOOP'];
 
 /** Returns the reason why a name is not a valid znode name, or null if it is valid. */
 export function nameProblem(name: Buffer): string | null {
   const text = name.toString('utf8');
   if (!Buffer.from(text, 'utf8').equals(name)) return 'it is not valid UTF-8';
-  for (const character of text) {
-    const unit = character.charCodeAt(0);
-    if (!FORBIDDEN.some(([first, last]) => unit >= first && unit <= last)) continue;
-    const number = (character.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0');
-    return `it contains the character U+${number}, which is not allowed in znode names`;
-  }
-  return null;
+  const character = forbiddenPathCharacter(text);
+  return character === null ? null : `it contains the character ${character}, which is not allowed in znode names`;
 }
 
 /**

@@ -1,9 +1,5 @@
+import { UNIT_MS, parseDuration } from '@grove/wire';
 import { InvalidArgumentError } from 'commander';
-
-const UNIT_MS = { d: 86_400_000, h: 3_600_000, m: 60_000, s: 1_000, ms: 1 } as const;
-const UNITS = Object.entries(UNIT_MS);
-/** Matches amounts with units. Each unit may appear once, and larger units come first. */
-const WITH_UNITS = new RegExp(`^${UNITS.map(([unit]) => String.raw`(?:(\d+(?:\.\d+)?|\.\d+)${unit})?`).join('')}$`);
 
 export interface DurationRule {
   /** The unit of a number without a unit, and of the parser's result. */
@@ -30,9 +26,5 @@ export function durationIn({ unit, allowsZero = false, maxMs = Number.MAX_SAFE_I
 
 /** Returns NaN if the text is not a duration. */
 function millisecondsOf(text: string, bareUnitMs: number): number {
-  if (text.trim() === '') return NaN;
-  const amounts = WITH_UNITS.exec(text);
-  if (amounts === null) return Number(text) * bareUnitMs;
-  // Round to nanoseconds, because 1.1 * 1000 is not an integer in floating point.
-  return UNITS.reduce((sum, [, unitMs], index) => sum + Number((Number(amounts[index + 1] ?? 0) * unitMs).toFixed(6)), 0);
+  return text.trim() === '' ? NaN : (parseDuration(text) ?? Number(text) * bareUnitMs);
 }

@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import type { Command } from 'commander';
+import { usageError } from '../errors/cli-error';
 import type { Completer } from './completer';
 
 /** Names of the command arguments, as shown in the help, that are znode paths. */
@@ -7,6 +8,15 @@ export const ZNODE_ARGUMENTS: ReadonlySet<string> = new Set(['path', 'target', '
 
 /** Commands whose path defaults to the working directory. */
 const DEFAULT_TO_DIRECTORY: ReadonlySet<string> = new Set(['ls', 'tree', 'ephemerals']);
+
+/** Commands that delete the znodes in their first argument. */
+const DELETING: ReadonlySet<string> = new Set(['rm', 'delete', 'deleteall', 'mv']);
+
+/** Rejects a path whose last component is `.` or `..`, as POSIX does. */
+function checkNamesZnode(path: string): void {
+  if (/(^|\/)\.\.?\/*$/.test(path))
+    throw usageError(`refusing to delete or move "${path}", because it ends with . or ..; specify the znode by its name`);
+}
 
 /** The znode against which the shell resolves relative paths. */
 export class WorkingDirectory {
@@ -27,6 +37,7 @@ export class WorkingDirectory {
   resolveArguments(command: Command): void {
     const { sequential, from } = command.opts<{ readonly sequential?: boolean; readonly from?: string }>();
     const values = command.processedArgs as (string | string[] | undefined)[];
+    if (DELETING.has(command.name())) for (const path of [values[0] ?? []].flat()) checkNamesZnode(path);
     for (const [index, argument] of command.registeredArguments.entries()) {
       // With --from, the first argument of `import` is a znode instead of a local directory.
       if (!ZNODE_ARGUMENTS.has(argument.name()) && from === undefined) continue;

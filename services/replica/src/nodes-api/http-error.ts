@@ -13,6 +13,20 @@ const statuses: ReadonlyMap<string, number> = new Map<ErrorName, number>([
   ['QUOTAEXCEEDED', 507],
 ]);
 
+/** The cause and the remedy, for errors whose message from the method may be only a name and a path. */
+const hints: ReadonlyMap<string, string> = new Map<ErrorName, string>([
+  ['NOAUTH', 'permission denied; authenticate as a user who has access, or check `grove acl get` and `grove access show`'],
+  ['AUTHFAILED', "send a valid password (curl's -u USER:PASSWORD) or an Authorization: Bearer token"],
+  ['NOTEMPTY', 'the znode has children; add ?recursive to delete them too'],
+  ['NOCHILDRENFOREPHEMERALS', 'the parent is ephemeral and cannot have children; choose another parent'],
+  ['QUOTAEXCEEDED', 'a quota on this subtree is exhausted; delete data, or raise the quota that `grove quota list` shows'],
+  ['WRONGCLUSTER', 'check the URL and the Grove-Cluster-Id header'],
+  ['NOTREADONLY', 'the replica has no leader; retry on another replica'],
+  ['CONNECTIONLOSS', 'retry, on another replica if possible'],
+  ['THROTTLEDOP', 'retry after the time in the Retry-After header'],
+  ['OUTCOMEUNKNOWN', 'a write may have been applied; read the znode, or retry with the same Idempotency-Key'],
+]);
+
 /** Maximum length of client input quoted in an error message. */
 const QUOTED_CHARS_MAX = 128;
 
@@ -56,7 +70,9 @@ export function httpErrorOf(failure: CallFailure): HttpError {
   const { reason, zxid, retryAfterMs } = details;
   if (reason === 'BADARGUMENTS' && failure.details.endsWith(REQUEST_ID_REUSED))
     return refusal(422, reason, 'the Idempotency-Key was already used for a different request; use a new key');
-  return new HttpError(statuses.get(reason) ?? httpStatus, reason, failure.details, zxid, retryAfterMs);
+  const hint = hints.get(reason);
+  const message = hint === undefined ? failure.details : `${failure.details} (${hint})`;
+  return new HttpError(statuses.get(reason) ?? httpStatus, reason, message, zxid, retryAfterMs);
 }
 
 export function hasReason(error: unknown, reason: ErrorName): error is HttpError {

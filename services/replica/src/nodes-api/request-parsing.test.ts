@@ -37,8 +37,27 @@ describe('request targets', () => {
     'wait=30',
     'wait=-1s',
     'wait=601s',
+    'wait=1h',
+    'wait=30s1m',
   ])('the query %j is rejected', (query) => {
     expect(() => parseReadTarget(`/v1/nodes/a?${query}`)).toThrow(/^BADARGUMENTS/);
+  });
+
+  test.each([
+    ['1m30s', 90_000],
+    ['1.5m', 90_000],
+    ['0.1h', 360_000],
+    ['0s', 0],
+  ])('?wait=%s is %i ms', (text, ms) => {
+    expect(parseReadTarget(`/v1/nodes/a?wait=${text}`).waitMs).toBe(ms);
+  });
+
+  test.each([
+    ['%F0%9F%98%80', 'U+1F600'],
+    ['a%0A', 'U+000A'],
+    ['%EE%80%80', 'U+E000'],
+  ])('the error for the name %s names the character %s', (name, character) => {
+    expect(() => parsePutTarget(`/v1/nodes/${name}`)).toThrow(`contains ${character}`);
   });
 
   test('valid options are parsed', () => {

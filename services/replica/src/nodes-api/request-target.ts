@@ -1,3 +1,4 @@
+import { forbiddenPathCharacter, parseDuration, PATH_CHARACTER_RULE } from '@grove/wire';
 import { badRequest, quoted } from './http-error';
 
 export const NODES_PREFIX = '/v1/nodes';
@@ -17,8 +18,6 @@ export interface ReadTarget {
 }
 
 type Query = ReadonlyMap<string, string>;
-
-const unitMs: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000 };
 
 /** Returns true if a request target (a URL's path and query) belongs to this API. */
 export function isNodesTarget(target: string): boolean {
@@ -76,10 +75,9 @@ function flagOf(query: Query, name: string): boolean {
 
 function waitMsOf(text: string | undefined): number {
   if (text === undefined) return 0;
-  const [, count = '', unit = ''] = /^(\d{1,9})(ms|s|m)$/.exec(text) ?? [];
-  const waitMs = Number(count) * (unitMs[unit] ?? Infinity);
-  if (waitMs <= WAIT_MS_MAX) return waitMs;
-  throw badRequest(`invalid duration ${quoted(text)} for ?wait; use a whole number with a unit, such as 500ms, 30s or 5m, of at most 10m`);
+  const waitMs = parseDuration(text);
+  if (waitMs !== null && waitMs <= WAIT_MS_MAX) return waitMs;
+  throw badRequest(`invalid duration ${quoted(text)} for ?wait; use a duration with units, such as 500ms, 30s or 1m30s, of at most 10m`);
 }
 
 /** Paths are never normalized, so that a proxy which authorizes by URL prefix and the replica agree on the znode. */
@@ -99,5 +97,7 @@ function decodeName(encoded: string): string {
   if (name === '') throw badRequest('the path has an empty name; remove the trailing or repeated slash');
   if (name === '.' || name === '..') throw badRequest(`the path contains '${name}'; use the absolute path`);
   if (name.includes('/')) throw badRequest('a name cannot contain a slash (%2F); separate names with an unencoded /');
+  const character = forbiddenPathCharacter(name);
+  if (character !== null) throw badRequest(`the name ${quoted(encoded)} contains ${character}; ${PATH_CHARACTER_RULE}`);
   return name;
 }

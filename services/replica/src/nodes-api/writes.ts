@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { Headers } from '@grove/http2';
 import type { CallOptions } from '@grove/wire';
-import { badRequest, dataTooLarge, hasReason, HttpError, quoted, refusal } from './http-error';
+import { badRequest, dataTooLarge, hasReason, quoted, refusal } from './http-error';
 import type { MethodCaller } from './method-caller';
 import { parseWriteCondition, preconditionFailed, type WriteCondition } from './preconditions';
 import { statHeaders, type Reply } from './reply';
@@ -35,13 +35,8 @@ export async function remove(methods: MethodCaller, headers: Headers): Promise<R
   const condition = parseWriteCondition(headers, 'DELETE');
   const expected = typeof condition === 'number' && { expectedMzxid: condition };
   const write = methods.call<'delete'>({ type: 'delete', path, version: null, subtree: isRecursive, ...expected }, options);
-  try {
-    const { zxid } = await conditional(write, path, condition);
-    return { status: 204, headers: { 'grove-zxid': String(zxid) } };
-  } catch (error) {
-    if (!hasReason(error, 'NOTEMPTY')) throw error;
-    throw new HttpError(error.status, error.reason, `${error.message}: the znode has children; add ?recursive to delete them too`);
-  }
+  const { zxid } = await conditional(write, path, condition);
+  return { status: 204, headers: { 'grove-zxid': String(zxid) } };
 }
 
 /** Reports a failed precondition as 412, also if the cause is a missing znode. */
