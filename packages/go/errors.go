@@ -1,6 +1,7 @@
 package grove
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -86,6 +87,18 @@ const codePrefix = "ERROR_CODE_"
 
 var clientCodeNames = map[Code]string{
 	ErrClosed: "CLOSED", ErrCanceled: "CANCELED", ErrLockLost: "LOCKLOST", ErrLockBusy: "LOCKBUSY", ErrTLS: "TLS",
+}
+
+// explanations are the messages of errors that a replica reports without one.
+var explanations = map[Code]string{
+	ErrNoNode:                  "the znode or its parent does not exist",
+	ErrNodeExists:              "the znode already exists",
+	ErrNotEmpty:                "the znode has children; delete them first",
+	ErrBadVersion:              "the znode has changed; read it again and retry",
+	ErrNoChildrenForEphemerals: "the parent is ephemeral; use another parent",
+	ErrNoAuth:                  "the access policy or the ACL denies the operation; compare them with Client.WhoAmI",
+	ErrQuotaExceeded:           "the write would exceed a hard quota; delete data, or raise the quota",
+	ErrSessionExpired:          "the session has ended; open a new one",
 }
 
 // Error returns the name of the code, such as NONODE.
@@ -187,6 +200,9 @@ func decodeError(err error, endpoint, path string) *Error {
 	}
 	s := status.Convert(err)
 	e := newError(codeOfStatus(s), path, "%s: %s", endpoint, s.Message())
+	if s.Code() == codes.DeadlineExceeded {
+		e.Message = endpoint + " did not respond in time; check that the cluster is available"
+	}
 	for _, detail := range s.Details() {
 		switch detail := detail.(type) {
 		case *errdetails.RetryInfo:
@@ -202,6 +218,7 @@ func decodeError(err error, endpoint, path string) *Error {
 				e.Path = failed
 				e.Message = strings.TrimPrefix(strings.TrimPrefix(e.Message, failed), ": ")
 			}
+			e.Message = cmp.Or(e.Message, explanations[e.Code])
 			e.Zxid, _ = strconv.ParseInt(detail.Metadata["zxid"], 10, 64)
 			if part, err := strconv.Atoi(detail.Metadata["part"]); err == nil {
 				e.Part = part

@@ -109,10 +109,13 @@ type options struct {
 	maxWait    *time.Duration
 }
 
+// collect applies a list of options. A nil option has no effect, so that a caller can set an option conditionally.
 func collect[O option](list []O) *options {
 	o := &options{}
 	for _, each := range list {
-		each.apply(o)
+		if option(each) != nil {
+			each.apply(o)
+		}
 	}
 	return o
 }
@@ -241,5 +244,6 @@ func HolderData(data []byte) LockOption {
 }
 
 // MaxWait fails with [ErrLockBusy] if others still hold the lock after d. MaxWait(0) only takes a lock that is free.
-// If the cluster does not respond, the call fails with [ErrOperationTimeout] 2 s after d.
+// If the cluster does not respond, the call fails with [ErrOperationTimeout] up to 5 s after d, which includes the
+// attempt to leave the queue.
 func MaxWait(d time.Duration) LockOption { return setter(func(o *options) { o.maxWait = &d }) }

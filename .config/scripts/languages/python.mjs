@@ -34,7 +34,7 @@ export function checks() {
 export function fixes() {
   const python = pythonWithTools();
   return [
-    { command: [python, '-m', 'ruff', 'check', '--no-cache', '--fix', ...strict] },
+    { command: [python, '-m', 'ruff', 'check', '--no-cache', '--fix-only', ...strict] },
     { command: [python, '-m', 'ruff', 'format', '--no-cache', ...strict] },
     { command: [python, generator], directory: project },
   ];

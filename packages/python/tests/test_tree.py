@@ -118,3 +118,13 @@ def test_invalid_arguments_change_nothing(client: Client, call: Callable[[Any], 
     with pytest.raises((TypeError, ValueError)):
         call(client)
     assert client.exists("/a") is None
+
+
+def test_errors_name_the_invalid_argument(client: Client) -> None:
+    untyped: Any = client
+    with pytest.raises(TypeError, match="version must be an int"):
+        untyped.set("/a", "1", version="0")
+    with pytest.raises(TypeError, match="subtree must be True or False"):
+        untyped.delete("/a", subtree="false")
+    with client.cache("/a") as cache, pytest.raises(ValueError, match="has an empty name"):
+        cache.children("/a/")

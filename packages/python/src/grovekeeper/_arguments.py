@@ -31,6 +31,13 @@ def checked_flag(name: str, value: bool) -> bool:
     return value
 
 
+def checked_condition(name: str, value: int | None) -> int | None:
+    """Checks an expected version or mzxid. None means no condition."""
+    if value is not None and (isinstance(value, bool) or not isinstance(value, int)):
+        raise TypeError(f"{name} must be an int or None, not {type(value).__name__}")
+    return value
+
+
 def checked_wait(timeout: float | None, name: str = "timeout") -> float:
     """Returns the limit of a wait in seconds. None means no limit, and 0 means no waiting."""
     if timeout is None:

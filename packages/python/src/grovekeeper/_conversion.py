@@ -56,6 +56,8 @@ def event_of(event: pb.WatchEvent, request: pb.WatchRequest) -> Event:
 
 
 def encode_event_types(types: Iterable[EventType]) -> list[pb.EventType]:
+    if isinstance(types, str):
+        raise TypeError(f"types must be a list, such as [{types!r}]")
     numbers = {name: number for number, name in _EVENT_TYPES.items()}
     try:
         return [numbers[name] for name in types]

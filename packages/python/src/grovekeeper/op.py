@@ -10,7 +10,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Protocol
 
-from ._arguments import checked_data, checked_duration, checked_flag, checked_path
+from ._arguments import checked_condition, checked_data, checked_duration, checked_flag, checked_path
 from ._conversion import encode_acl
 from ._proto import coordination_pb2 as pb
 from ._types import Acl, Data, Stat, WriteResult, Znode
@@ -60,17 +60,19 @@ def create(
         path=checked_path(path),
         data=checked_data(data),
         kind=kinds[0] if kinds else pb.NODE_KIND_PERSISTENT,
-        sequential=sequential,
+        sequential=checked_flag("sequential", sequential),
         ttl_ms=0 if ttl is None else math.ceil(checked_duration("ttl", ttl) * 1000),
         acl=encode_acl(acl),
-        parents=parents,
+        parents=checked_flag("parents", parents),
     )
     return Operation(path, pb.MultiPart(create=request), ephemeral)
 
 
 def set(path: str, data: Data, *, version: int | None = None) -> Operation:
     """Replaces the data of a znode."""
-    request = pb.SetDataRequest(path=checked_path(path), data=checked_data(data), version=version)
+    request = pb.SetDataRequest(
+        path=checked_path(path), data=checked_data(data), version=checked_condition("version", version)
+    )
     return Operation(path, pb.MultiPart(set_data=request))
 
 
@@ -78,13 +80,21 @@ def delete(
     path: str, *, version: int | None = None, expected_mzxid: int | None = None, subtree: bool = False
 ) -> Operation:
     """Deletes a znode."""
-    request = pb.DeleteRequest(path=checked_path(path), version=version, expected_mzxid=expected_mzxid, subtree=subtree)
+    request = pb.DeleteRequest(
+        path=checked_path(path),
+        version=checked_condition("version", version),
+        expected_mzxid=checked_condition("expected_mzxid", expected_mzxid),
+        subtree=checked_flag("subtree", subtree),
+    )
     return Operation(path, pb.MultiPart(delete=request))
 
 
 def check(path: str, *, version: int | None = None) -> Operation:
     """Fails the transaction unless the znode exists and, if `version` is given, has that version."""
-    return Operation(path, pb.MultiPart(check=pb.CheckRequest(path=checked_path(path), version=version)))
+    return Operation(
+        path,
+        pb.MultiPart(check=pb.CheckRequest(path=checked_path(path), version=checked_condition("version", version))),
+    )
 
 
 def check_not_exists(path: str) -> Operation:

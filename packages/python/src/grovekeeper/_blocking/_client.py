@@ -95,6 +95,7 @@ class Client(Tree):
         Args:
             data: Describes this caller to others.
             timeout: Raise WaitTimeoutError after this many seconds; 0 tries once. Default: wait without a limit.
+                If the cluster does not respond, the error can take up to 3 s longer.
         """
         return self._acquire(self._hold_request(path, recipe.HOLD_KIND_EXCLUSIVE, data), timeout)
 

@@ -10,7 +10,7 @@ from typing import TypeVar
 from google.protobuf.message import Message
 
 from .. import op
-from .._arguments import checked_data, checked_flag, checked_path
+from .._arguments import checked_condition, checked_data, checked_flag, checked_path
 from .._conversion import acl_of, encode_acl, encode_quota, quota_usage_of, server_info_of, stat_of
 from .._core.connection import Connection
 from .._core.runtime import now
@@ -204,8 +204,8 @@ class Tree:
         request = pb.PutRequest(
             path=checked_path(path),
             data=checked_data(data),
-            expected_mzxid=expected_mzxid,
-            parents=parents,
+            expected_mzxid=checked_condition("expected_mzxid", expected_mzxid),
+            parents=checked_flag("parents", parents),
             acl=encode_acl(acl),
         )
         response = self._write("Put", request, pb.PutResponse, self._connection.deadline(timeout))
@@ -227,7 +227,7 @@ class Tree:
         """
         deadline = self._connection.deadline(timeout)
         read = pb.GetDataRequest(path=checked_path(path), call=_freshness(True, 0))
-        write = pb.PutRequest(path=path, parents=parents, acl=encode_acl(acl))
+        write = pb.PutRequest(path=path, parents=checked_flag("parents", parents), acl=encode_acl(acl))
         backoff = 0.004
         while True:
             try:
@@ -313,7 +313,9 @@ class Tree:
         self, path: str, acl: Iterable[Acl], *, aversion: int | None = None, timeout: float | None = None
     ) -> WriteResult:
         """Replaces a znode's ACL. Raises BadVersionError if `aversion` is not the znode's ACL version."""
-        request = pb.SetAclRequest(path=checked_path(path), acl=encode_acl(list(acl)), aversion=aversion)
+        request = pb.SetAclRequest(
+            path=checked_path(path), acl=encode_acl(list(acl)), aversion=checked_condition("aversion", aversion)
+        )
         response = self._write("SetAcl", request, pb.SetAclResponse, self._connection.deadline(timeout))
         return WriteResult(path, stat_of(response.stat), response.zxid)
 

@@ -112,6 +112,8 @@ class Cache(View[SubtreeMirror, dict[str, Znode]]):
         root = self._resource.path
         if checked_path(path) != root and not path.startswith(root.rstrip("/") + "/"):
             raise ValueError(f"{path} is outside the cached subtree {root}")
+        if path != "/" and "" in path.split("/")[1:]:
+            raise ValueError(f"{path} has an empty name; remove the extra /")
         return path
 
 
