@@ -7,12 +7,13 @@ import { copyInBatches, deleteCopied } from '../../../services/cli/src/copy/stag
 import { Progress } from '../../../services/cli/src/output/progress';
 import { run } from '../../../services/cli/src/program';
 import { GroveCluster } from '../../cluster/grove-cluster';
+import { superuser } from '../../cluster/superuser';
 import { until } from '../../cluster/until';
 import { withCluster } from '../../cluster/with-cluster';
 import { ReleasedFile, releasedProgram } from '../../compat/release';
 
 const PARTS_MAX = 40;
-const flags = { 'multi-max-parts': PARTS_MAX };
+const flags = { ...superuser.flags, 'multi-max-parts': PARTS_MAX };
 const WITHOUT_ADMIN: readonly Acl[] = [
   { rights: Right.read | Right.write | Right.create | Right.delete, identity: { scheme: 'world', id: 'anyone' } },
 ];
@@ -279,10 +280,32 @@ test('the commands work with a released server below feature level 4', async () 
   });
 }, 60_000);
 
+test.each([1, 50])(
+  'mv refuses a subtree of %i znodes and a hidden one, and changes nothing',
+  async (count) => {
+    const admin = superuser.args.join(' ');
+    await createChildren('/hiding/a', count);
+    await client.create('/hiding/a/secret', '');
+    await grove(`${admin} access init`);
+    try {
+      expect(await grove(`${admin} access deny /hiding/a/secret world:anyone read`)).toMatchObject({ code: 0 });
+      expect((await grove('mv /hiding /hidden')).err).toMatch(/NOAUTH.*hides or protects.*grove access show/);
+      expect(await client.exists('/hidden')).toBeNull();
+    } finally {
+      await grove(`${admin} access remove --force`);
+      await client.delete('/hiding', { subtree: true });
+    }
+  },
+  30_000,
+);
+
 test('version works and top --watch continues while the replica is down', async () => {
   let interrupt = (): void => undefined;
   const output = { out: '', err: '' };
-  const watching = grove('top --watch --interval 50ms --json', { output, interrupted: new Promise((resolve) => (interrupt = resolve)) });
+  const watching = grove(`${superuser.args.join(' ')} top --watch --interval 50ms --json`, {
+    output,
+    interrupted: new Promise((resolve) => (interrupt = resolve)),
+  });
   await until('a sample is printed', 20_000, () => output.out !== '');
   await cluster.kill(1);
   await until('the outage is reported', 20_000, () => output.err.includes('retrying'));

@@ -11,7 +11,7 @@ import { commit, copiedStat, isConflict } from '../copy/copy-plan';
 import type { CopyJob } from '../copy/copy-plan';
 import { destinationOnly } from '../copy/destination-only';
 import { DrainedCounters } from '../copy/drained-counters';
-import { copyInBatches, deleteCopied } from '../copy/staged-copy';
+import { checkDeletable, copyInBatches, deleteCopied } from '../copy/staged-copy';
 import { CliError, formatError, hasCode, usageError } from '../errors/cli-error';
 import { parseAcl } from '../input/acl-text';
 import { relativePath } from '../mirror/side';
@@ -118,7 +118,8 @@ function stateLeft({ source, destination, isMove }: CopyRequest, stage: Exclude<
   if (stage === 'numbering')
     return `The ${isMove ? 'move' : 'copy'} is complete, but parents without sequential children may reuse sequence numbers`;
   if (stage === 'copying') return `${source} is unchanged, and ${destination} may be incomplete. ${RESUME}`;
-  if (stage === 'deleting') return `${destination} has the copy, and part of ${source} may remain. ${RESUME}`;
+  if (stage === 'deleting')
+    return `Part of ${source} may remain, and ${destination} may lack znodes that changed or that the access policy hides. ${RESUME}`;
   const isUnknown =
     error instanceof Interrupted || hasCode(error, ErrorCode.OUTCOMEUNKNOWN, ErrorCode.CONNECTIONLOSS, ErrorCode.SESSIONEXPIRED);
   return isUnknown
@@ -198,7 +199,10 @@ async function transfer({ terminal }: Context, job: CopyJob, enter: (stage: Stag
     await drained.raise(note);
     return outcome;
   }
-  if (job.isMove) note(`${job.source} is too large to move atomically; copying it first, then deleting it`);
+  if (job.isMove) {
+    await checkDeletable(job);
+    note(`${job.source} is too large to move atomically; copying it first, then deleting it`);
+  }
   enter('copying');
   const copied = new Progress(terminal, 'copied', { total });
   const record = await copyInBatches(job, copied, note);

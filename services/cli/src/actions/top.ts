@@ -3,7 +3,7 @@ import type { Traffic } from '@grove/client';
 import { roundedRate, trafficRates, type Rate } from '@grove/diagnosis';
 import { unlessInterrupted } from '../client/context';
 import type { Context } from '../client/context';
-import { probeOptions } from '../diagnostics/probe';
+import { probeFailureOf, probeOptions } from '../diagnostics/probe';
 import { probeAllReplicas } from '../diagnostics/probe-replicas';
 import { callProbed } from '../diagnostics/replica-calls';
 import { replicaLabel } from '../diagnostics/replica-label';
@@ -102,7 +102,7 @@ async function collectTraffic(context: Context): Promise<Sample> {
       try {
         reports.push({ replica, traffic: await callProbed(each, (calls) => calls.listTraffic(ROWS_PER_REPLICA, probeOptions(context))) });
       } catch (error) {
-        missing.push({ label, reason: error instanceof Error ? error.message : String(error) });
+        missing.push({ label, reason: probeFailureOf(context, error).reason });
       }
     }),
   );

@@ -20,13 +20,14 @@ DESTINATION is the new path. If it ends with /, the name of SOURCE is appended.
   - A parent continues its numbering. To advance its sequence number, the command creates and deletes temporary
     children whose names start with "passing-". A parent without sequential children is advanced after the copy,
     unless it is a container or is more than 10,000 behind.
-  - If a znode of the source is unreadable, the command fails before its first write.
+  - If the ACL of a source znode denies reading, the command fails before its first write.
   - Each znode is created with its own ACL, so that ACL must allow you to create the znode's children.
   - --force overwrites data, and keeps znodes that exist only in the destination. It refuses a znode whose kind
     or ACL differs from the source.`;
 
 const copyHelp = `${sharedHelp}
   - Ephemeral znodes are skipped, with a note.
+  - Znodes that the access policy hides from you cannot be detected, and are omitted without a note.
   - A copy that fits in one transaction appears atomically. A larger copy is written in batches; if it is
     interrupted, run it again with --force. Neither is a snapshot of a source that is changing.
 
@@ -35,7 +36,7 @@ Examples:
   grove cp /app/config/db /staging/       create /staging/db`;
 
 const moveHelp = `${sharedHelp}
-  - A subtree that contains an ephemeral znode is refused.
+  - A subtree that contains an ephemeral znode, or a znode that the access policy hides from you, is refused.
   - A move that fits in one transaction (by default, about 10,000 znodes and 4 MiB) is atomic. It fails without
     any effect if the source changes in the meantime.
   - A larger subtree is copied first and then deleted. Znodes that change during the move stay in the source, and

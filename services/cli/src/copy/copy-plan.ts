@@ -126,7 +126,8 @@ export async function commit(job: CopyJob, parts: readonly MultiPart[]): Promise
 /** Names the permission that an operation requires, and the znode whose ACL must grant it. */
 function neededPermission({ destination }: CopyJob, { type, path }: MultiPart): string {
   const parent = posix.dirname(path);
-  if (type === 'delete') return `deleting it requires the delete permission on ${parent}`;
+  if (type === 'delete')
+    return `deleting it requires the delete permission on ${parent} and that no access policy rule hides or protects it or a descendant`;
   if (type === 'setData') return 'overwriting it requires the write permission on it';
   if (type !== 'create') return 'checking it requires the read permission on it';
   const origin = path.startsWith(`${destination}/`) ? ', which has the ACL of its source unless you pass --acl' : '';

@@ -41,6 +41,19 @@ async function walkSource(job: CopyJob, visitor: Parameters<typeof walkBatches>[
   await walkBatches(job.client, [{ path: job.source, stat: await job.client.exists(job.source) }], visitor);
 }
 
+/**
+ * Throws NOAUTH if the root of the source cannot be deleted. The server also denies that delete if the access policy hides or protects a
+ * descendant, which no listing shows. A multi that deletes one znode twice always fails, so it changes nothing.
+ */
+export async function checkDeletable(job: CopyJob): Promise<void> {
+  const part: MultiPart = { type: 'delete', path: job.source, version: null };
+  try {
+    await commit(job, [part, part]);
+  } catch (error) {
+    if (!isConflict(error)) throw error;
+  }
+}
+
 export async function copyInBatches(job: CopyJob, progress: Progress, note: (line: string) => void): Promise<CopyRecord> {
   const { client, source, destination } = job;
   const { zxid: startZxid } = await client.sync();

@@ -65,10 +65,12 @@ export async function probe(
 
 export function probeFailureOf(context: Context, error: unknown): ProbeFailure {
   const code = error instanceof GroveError ? error.code : 0;
-  const reason = error instanceof GroveError ? error.message.replace(/^[A-Z]+: /, '') : formatError(error);
+  const noResponse = `no response within ${Math.min(PROBE_TIMEOUT_MS, context.timeoutMs) / 1_000} s`;
+  const message = error instanceof GroveError ? error.message.replace(/^[A-Z]+: /, '') : formatError(error);
+  // The gRPC library's message for a timeout lists its internal state.
+  const reason = message.replace(/Deadline exceeded.*/s, noResponse);
   if (code === ErrorCode.OPERATIONTIMEOUT) {
-    const seconds = Math.min(PROBE_TIMEOUT_MS, context.timeoutMs) / 1_000;
-    return { kind: 'hangs', reason: error instanceof RelayError ? reason : `no response within ${seconds} s` };
+    return { kind: 'hangs', reason: error instanceof RelayError ? reason : noResponse };
   }
   if (code === ErrorCode.NOAUTH || code === ErrorCode.AUTHFAILED) return { kind: 'refuses', reason };
   if (code === ErrorCode.UNIMPLEMENTED) return { kind: error instanceof RelayError ? 'unrelayed' : 'old', reason };

@@ -59,6 +59,17 @@ test.each([
   expect(await completionOf(program, line, sources)).toMatchObject({ typed, found: [found] });
 });
 
+test.each([
+  [['a b'], ['a b"']],
+  [
+    ['a b', 'a c'],
+    ['a b', 'a c'],
+  ],
+])('in the shell, the matches %j close the quote only if there is one', async (matches, found) => {
+  const inShell = { ...sources, paths: (): Promise<string[]> => Promise.resolve(matches), closesQuotes: true };
+  expect(await completionOf(program, 'get "a', inShell)).toMatchObject({ found });
+});
+
 test('for bash, returns only the part after the last word break', async () => {
   expect(afterWordBreak(await completionOf(program, 'get /a:b=c', sources))).toEqual([String.raw`c-a\ b`]);
   expect(afterWordBreak(await completionOf(program, `get '/a:b=c`, sources))).toEqual(['/a:b=c-a b']);

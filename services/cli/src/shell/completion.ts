@@ -10,6 +10,8 @@ export interface CompletionSources {
   readonly files: Completer;
   /** True if `paths` also completes relative paths. */
   readonly hasRelativePaths?: boolean;
+  /** True to close an open quote after the only matching znode. Unix shells do that themselves. */
+  readonly closesQuotes?: boolean;
 }
 
 /** Names of the command arguments, as shown in the help, that are completed as a local file. */
@@ -96,7 +98,9 @@ export async function completionOf(program: Command, line: string, sources: Comp
   };
   const found = await candidatesOf(program, all, { ...sources, paths });
   // Do not append a space to a completed znode path or directory, because the user may want to continue the path.
-  const end = (word: string): string => (znodes.has(word) || /^\/|\/$/.test(word) ? '' : `${quote ?? ''} `);
+  const pathEnd = (word: string): string =>
+    sources.closesQuotes === true && found.length === 1 && !word.endsWith('/') ? (quote ?? '') : '';
+  const end = (word: string): string => (znodes.has(word) || /^\/|\/$/.test(word) ? pathEnd(word) : `${quote ?? ''} `);
   return {
     typed: quoted(all[all.length - 1] ?? '', quote),
     found: found.map((each) => `${quoted(each, quote)}${end(each)}`),

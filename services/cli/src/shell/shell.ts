@@ -67,7 +67,12 @@ export async function shell(terminal: Terminal, context: () => Context, program:
     historySize: HISTORY_MAX,
     removeHistoryDuplicates: true,
     completer: (line: string, done: (error: null, result: [string[], string]) => void) => {
-      void completionOf(commands, line, { paths: directory.completer(paths.of), files: localFiles, hasRelativePaths: true })
+      void completionOf(commands, line, {
+        paths: directory.completer(paths.of),
+        files: localFiles,
+        hasRelativePaths: true,
+        closesQuotes: true,
+      })
         .then(afterLastSlash)
         .then(({ typed, found }) => done(null, [found, typed]));
     },
