@@ -115,7 +115,10 @@ export async function deleteCopied(job: CopyJob, { startZxid, aversions, kinds }
   await walkSource(job, {
     leave: async (znodes) => {
       for (const batch of multiBatches(job, znodes.flatMap(deletion), 2, bytesOf)) {
-        if (!(await tryCommit(batch))) await inParallel(batch, RETRIES_AT_A_TIME, async (one) => void (await tryCommit([one])));
+        if (await tryCommit(batch)) continue;
+        await inParallel(batch, RETRIES_AT_A_TIME, async (one) => {
+          await tryCommit([one]);
+        });
       }
     },
   });
