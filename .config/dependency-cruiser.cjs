@@ -28,6 +28,8 @@ const everyPackage = [
   'console',
   'local-cluster',
   'backup',
+  'continuous-backup',
+  'history',
   'migration',
 ];
 

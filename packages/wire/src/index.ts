@@ -64,3 +64,4 @@ export type { AddWatchOperation, CheckWatchesOperation, RemoveWatchesOperation, 
 export type { WatchMode, WatchOperation, WatcherType } from './client/watch-operations';
 export * from './maintenance/terminate-session';
 export * from './maintenance/import-state';
+export type * from './history/history-types';

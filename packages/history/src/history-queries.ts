@@ -1,0 +1,50 @@
+import type { DiffRequest, DiffResponse, ListChangesRequest, ListChangesResponse, ReadAtRequest, ReadAtResponse } from '@grove/wire';
+
+/** The caller of a query and the state that it sees, as plain data that can be sent to another process. */
+export interface QueryContext {
+  /** The zxid of the current state. The history contains it. */
+  readonly nowZxid: number;
+  /** The caller's `scheme:id` identities, including those of its session, before the policy resolves groups and roles. */
+  readonly identities: readonly string[];
+  /** The document of the current access policy, or null if there is none. */
+  readonly policy: Uint8Array | null;
+  /** A query that would hold more memory than this fails with LISTTOOLONG. */
+  readonly memoryMaxBytes: number;
+}
+
+/** Asks for the events that a watch has missed. */
+export interface MissedEventsRequest {
+  readonly path: string;
+  readonly recursive: boolean;
+  /** Events are returned for the changes after this position, up to `nowZxid`. */
+  readonly after: { readonly zxid: number; readonly ordinal: number };
+  /** As in WatchRequest: a mask of `1 << EventType` bits, or 0 for all types. */
+  readonly types: number;
+  readonly withData: boolean;
+  readonly withPreviousData: boolean;
+}
+
+/** The next events of a watch, exactly as the in-memory history would have produced them. */
+export interface MissedEvents {
+  /** Encoded grove.v1.WatchEvent messages, each with its cursor. Empty if the response only reports progress. */
+  readonly events: readonly Uint8Array[];
+  /** All changes up to this position have been examined. */
+  readonly position: { readonly zxid: number; readonly ordinal: number };
+}
+
+/**
+ * The queries on a replica's history. Each yields at least one response, and throws a `HistoryError` on failure. A response has at most
+ * 1,000 items, and exceeds 512 KiB only by its last item.
+ */
+export interface HistoryQueries {
+  listChanges(request: ListChangesRequest, context: QueryContext): AsyncIterable<ListChangesResponse>;
+  readAt(request: ReadAtRequest, context: QueryContext): AsyncIterable<ReadAtResponse>;
+  diff(request: DiffRequest, context: QueryContext): AsyncIterable<DiffResponse>;
+  /**
+   * Like `diff`, for use inside the replica only, because data and ACLs keep their credential hashes. The differences begin with the
+   * ancestors of the path that existed at `from` and do not exist at `to`. They also include every znode whose sequence counter is lower
+   * at `to`. Fails with NOAUTH if the caller may not read the root; other znodes that it may not read have a null Stat.
+   */
+  diffForRestore(request: DiffRequest, context: QueryContext): AsyncIterable<DiffResponse>;
+  missedEvents(request: MissedEventsRequest, context: QueryContext): AsyncIterable<MissedEvents>;
+}

@@ -1,0 +1,7 @@
+export { HistoryError } from './history-error';
+export type * from './history-queries';
+export type * from './history-source';
+export * from './files';
+export * from './log';
+export * from './query';
+export * from './restore';

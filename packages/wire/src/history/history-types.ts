@@ -1,0 +1,150 @@
+import type { Acl, Identity } from '../client/acl';
+import type { Stat } from '../client/stat';
+
+/** The messages of proto/grove/v1/history.proto, which documents each field. Requests omit `call`. */
+
+/** A state of the tree: the one after the write with a zxid, or after the last write at or before a time. */
+export type Moment = { readonly zxid: number } | { readonly timeMs: number };
+
+/** A state of the tree, identified by both its zxid and its time. */
+export interface HistoryPoint {
+  readonly zxid: number;
+  /** Milliseconds since the Unix epoch. */
+  readonly timeMs: number;
+}
+
+/** A period of the history, including both ends. */
+export interface HistoryRange {
+  readonly first: HistoryPoint;
+  readonly last: HistoryPoint;
+}
+
+/** What one replica retains. */
+export interface HistoryInfo {
+  readonly replica: number;
+  /** The retained periods, oldest first. */
+  readonly ranges: readonly HistoryRange[];
+  /** The disk space that the history uses. */
+  readonly bytes: number;
+  readonly maxBytes: number;
+  readonly retentionMs: number;
+  /** Why the replica is not recording history. Empty while it is recording. */
+  readonly inactiveReason: string;
+  /** The zxid of the last purge that the replica has completed, or 0. */
+  readonly purgedZxid: number;
+}
+
+/** A znode as it was at some moment. */
+export interface PastZnode {
+  readonly path: string;
+  /** Empty if the data was null, was not requested, or is unreadable. */
+  readonly data: Uint8Array;
+  /** True if the data was null rather than empty. */
+  readonly noData: boolean;
+  /** Null if the caller may know the znode's name but may not read it. */
+  readonly stat: Stat | null;
+  /** The ACL, without credential hashes. */
+  readonly acl: readonly Acl[];
+}
+
+/** The kind of a change to a znode. */
+export type ChangeType = 'created' | 'deleted' | 'dataChanged' | 'aclChanged' | 'sequenceAdvanced';
+/** What made a change: a client's write, the end of a session, or the cluster itself. */
+export type ChangeCause = 'write' | 'sessionClosed' | 'sessionExpired' | 'cluster';
+
+/** One change to one znode. */
+export interface Change {
+  readonly zxid: number;
+  readonly timeMs: number;
+  readonly type: ChangeType;
+  readonly path: string;
+  readonly cause: ChangeCause;
+  /** The session that made the change, or 0. */
+  readonly sessionId: number;
+  /** The writer's identities, if they are known and the caller may see them. */
+  readonly identities: readonly Identity[];
+  /** Null for a creation. */
+  readonly before: PastZnode | null;
+  /** Null for a deletion. */
+  readonly after: PastZnode | null;
+  /** The position of the change, for listing the changes before it. */
+  readonly cursor: Uint8Array;
+}
+
+export interface ListChangesRequest {
+  readonly path: string;
+  readonly recursive: boolean;
+  readonly since: Moment | null;
+  readonly until: Moment | null;
+  readonly limit: number;
+  readonly withoutData: boolean;
+  readonly beforeCursor: Uint8Array;
+}
+
+export interface ListChangesResponse {
+  readonly changes: readonly Change[];
+  readonly range: HistoryRange;
+  readonly hasMore: boolean;
+}
+
+export interface ReadAtRequest {
+  readonly path: string;
+  readonly at: Moment | null;
+  readonly depth: number;
+  readonly withoutData: boolean;
+}
+
+export interface ReadAtResponse {
+  readonly at: HistoryPoint;
+  readonly znodes: readonly PastZnode[];
+}
+
+export interface DiffRequest {
+  readonly path: string;
+  readonly recursive: boolean;
+  readonly from: Moment | null;
+  readonly to: Moment | null;
+  readonly withoutData: boolean;
+}
+
+/** A znode that differs between two moments. */
+export interface Difference {
+  readonly path: string;
+  /** Null if the znode did not exist at the earlier moment. */
+  readonly before: PastZnode | null;
+  /** Null if the znode did not exist at the later moment. */
+  readonly after: PastZnode | null;
+  readonly dataDiffers: boolean;
+  readonly aclDiffers: boolean;
+}
+
+export interface DiffResponse {
+  readonly range: HistoryRange;
+  readonly differences: readonly Difference[];
+}
+
+export interface RestoreRequest {
+  readonly path: string;
+  readonly at: Moment | null;
+  readonly dryRun: boolean;
+  readonly overwrite: boolean;
+  readonly deleteNewer: boolean;
+  readonly previewedZxid: number;
+  readonly withoutDescendants: boolean;
+}
+
+/** What a restore does, or would do, with one znode. */
+export type RestoreAction = 'create' | 'overwrite' | 'delete' | 'keepChanged' | 'keepNewer' | 'skipEphemeral' | 'conflict' | 'failed';
+
+/** One znode of a restore. */
+export interface RestoreStep {
+  readonly path: string;
+  readonly action: RestoreAction;
+  /** The reason for a conflict or failure, or what differs in a changed znode. */
+  readonly reason: string;
+}
+
+export interface RestoreResponse {
+  readonly range: HistoryRange;
+  readonly steps: readonly RestoreStep[];
+}
