@@ -3,6 +3,7 @@ import { useEffect, useState } from 'preact/hooks';
 import { CallError } from './calls';
 import { ago, bytes, formatCount } from './human';
 import { hashOf } from './route';
+import { PathText, UserText } from './user-text';
 
 /** Components shared by several views. */
 
@@ -53,7 +54,9 @@ export function ErrorNote({ error }: { readonly error: unknown }) {
   return (
     <p class="error" role="alert">
       {meaning !== undefined && <strong>{meaning} </strong>}
-      <span class={meaning === undefined ? '' : 'faint'}>{error instanceof Error ? error.message : 'unknown error'}</span>
+      <span class={meaning === undefined ? '' : 'faint'}>
+        <UserText text={error instanceof Error ? error.message : 'unknown error'} />
+      </span>
     </p>
   );
 }
@@ -62,7 +65,7 @@ export function ErrorNote({ error }: { readonly error: unknown }) {
 export function PathLink({ path }: { readonly path: string }) {
   return (
     <a class="path" href={hashOf('tree', path)}>
-      {path}
+      <PathText path={path} />
     </a>
   );
 }

@@ -1,5 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
+import { escapeInvisible } from './invisible-characters';
+import { UserText } from './user-text';
 
 /** A modal dialog. Escape closes it and restores the previous focus. */
 export function Dialog({
@@ -20,13 +22,15 @@ export function Dialog({
   return (
     <dialog
       ref={element}
-      aria-label={title}
+      aria-label={escapeInvisible(title)}
       onCancel={(event: Event) => {
         event.preventDefault();
         onClose();
       }}
     >
-      <h2>{title}</h2>
+      <h2>
+        <UserText text={title} />
+      </h2>
       {children}
     </dialog>
   );

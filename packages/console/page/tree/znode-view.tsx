@@ -3,7 +3,11 @@ import { CallError } from '../calls';
 import { usePolling } from '../cluster/use-polling';
 import { useKeys } from '../keys';
 import { ErrorNote } from '../components';
+import { HistoryTab } from '../history/history-tab';
 import { go, hashOf } from '../route';
+import { useStore } from '../store';
+import { Tabs } from '../tabs';
+import { UserText } from '../user-text';
 import { CreateDialog } from './create-dialog';
 import { DataView } from './data-view';
 import { DeleteDialog } from './delete-dialog';
@@ -14,6 +18,7 @@ import { ancestorsOf, nameOf } from './paths';
 import { AclView, StatView } from './stat-view';
 import { unsaved } from './unsaved';
 import { isEphemeral, type Acl, type Stat, type Znode } from './znode';
+import { znodeTab, znodeTabs } from './znode-tab';
 
 interface GetAclResponse {
   readonly acl?: readonly Acl[];
@@ -30,6 +35,7 @@ const pollIntervalMs = 250;
 export function ZnodeView({ path }: { readonly path: string }) {
   const { znode, changes, error } = useZnode(path);
   const acl = useAcl(path, znode?.stat);
+  const tab = useStore(znodeTab);
   const article = useRef<HTMLElement>(null);
   const [open, setOpen] = useState<'editor' | 'create' | 'delete' | null>(() => (unsaved.has(path) ? 'editor' : null));
   const close = (): void => setOpen(null);
@@ -58,10 +64,10 @@ export function ZnodeView({ path }: { readonly path: string }) {
       <h1 class="path">
         {ancestorsOf(path).map((ancestor) => (
           <a key={ancestor} href={hashOf('tree', ancestor)}>
-            {ancestor === '/' ? '/' : `${nameOf(ancestor)}/`}
+            {ancestor !== '/' && <UserText text={nameOf(ancestor)} />}/
           </a>
         ))}
-        {nameOf(path)}
+        <UserText text={nameOf(path)} />
       </h1>
       <div class="actions">
         <button type="button" disabled={!isThere} onClick={() => setOpen('editor')} title="Edit data (e)">
@@ -79,20 +85,23 @@ export function ZnodeView({ path }: { readonly path: string }) {
       ) : (
         <ErrorNote error={error} />
       )}
-      {isGone && znode === null && <LostEdit path={path} />}
-      {znode !== null && (
-        <>
-          {open === 'editor' ? (
-            <Editor path={path} current={znode} onClose={close} />
-          ) : (
-            <section class={changes === 0 ? '' : flashes[changes % 2]} aria-label="Value" aria-live="polite">
-              <DataView znode={znode} />
-            </section>
-          )}
-          <StatView stat={stat} />
-          {acl !== null && <AclView acl={acl} />}
-        </>
-      )}
+      <Tabs label="Znode details" names={znodeTabs} selected={tab} onSelect={(name) => znodeTab.set(name)}>
+        {tab === 'Data' && isGone && znode === null && <LostEdit path={path} />}
+        {tab === 'Data' && znode !== null && (
+          <>
+            {open === 'editor' ? (
+              <Editor path={path} current={znode} onClose={close} />
+            ) : (
+              <section class={changes === 0 ? '' : flashes[changes % 2]} aria-label="Value" aria-live="polite">
+                <DataView znode={znode} />
+              </section>
+            )}
+            <StatView stat={stat} />
+          </>
+        )}
+        {tab === 'ACL' && acl !== null && <AclView acl={acl} />}
+        {tab === 'History' && <HistoryTab path={path} />}
+      </Tabs>
       {open === 'create' && <CreateDialog parent={path} onClose={close} />}
       {open === 'delete' && <DeleteDialog path={path} onClose={close} />}
     </article>
