@@ -65,3 +65,5 @@ export type { WatchMode, WatchOperation, WatcherType } from './client/watch-oper
 export * from './maintenance/terminate-session';
 export * from './maintenance/import-state';
 export type * from './history/history-types';
+export * from './history/history-requests';
+export * from './history/history-responses';
