@@ -48,7 +48,7 @@ const situations: Partial<Record<Code, readonly Applies[]>> = {
   // NOAUTH is tested in permissions.test.ts, and for quota operations in situations.test.ts.
   NOAUTH: [
     oneOf('create', 'delete', 'setData', 'multi', 'exists', 'getData', 'getChildren', 'getAllChildrenNumber', 'setAcl', 'getAcl'),
-    oneOf('put', 'getSubtree', 'setQuota', 'removeQuota', 'listQuotas'),
+    oneOf('put', 'getSubtree', 'advanceSequence', 'setQuota', 'removeQuota', 'listQuotas'),
   ],
   // LISTTOOLONG is tested in oversized-responses.test.ts.
   LISTTOOLONG: [oneOf('getChildren', 'getEphemerals', 'listQuotas')],
@@ -83,6 +83,7 @@ const requestErrors: Partial<Record<OperationType, readonly Code[]>> = {
     'NOTEMPTY',
   ],
   setAcl: ['BADARGUMENTS', 'INVALIDACL', 'NONODE', 'NOAUTH', 'BADVERSION'],
+  advanceSequence: ['BADARGUMENTS', 'NONODE'],
   setQuota: ['BADARGUMENTS', 'NONODE'],
   removeQuota: ['BADARGUMENTS', 'NONODE'],
   exists: ['BADARGUMENTS', 'NONODE'],

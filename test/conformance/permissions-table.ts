@@ -84,6 +84,7 @@ export const rules: readonly Rule[] = [
     call: (znode) => ({ type: 'setAcl', path: znode, acl: OPEN, aversion: WRONG_VERSION }),
     allowed: 'BADVERSION',
   },
+  { name: 'advanceSequence', needs: ['ADMIN'], call: (znode) => ({ type: 'advanceSequence', path: znode, next: 0 }), allowed: 'OK' },
   { name: 'getAcl', needs: ['READ', 'ADMIN'], call: (znode) => ({ type: 'getAcl', path: znode }), allowed: 'OK' },
 ];
 

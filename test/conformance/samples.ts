@@ -12,6 +12,7 @@ export const samples: Partial<Readonly<Record<OperationType, Operation>>> = {
   getData: read('getData', '/p'),
   getChildren: read('getChildren', '/p'),
   getSubtree: { type: 'getSubtree', path: '/p' },
+  advanceSequence: { type: 'advanceSequence', path: '/leaf', next: 7 },
   setAcl: { type: 'setAcl', path: '/leaf', acl: OPEN, aversion: null },
   getAcl: { type: 'getAcl', path: '/p' },
   getAllChildrenNumber: { type: 'getAllChildrenNumber', path: '/p' },
@@ -39,4 +40,14 @@ export const samples: Partial<Readonly<Record<OperationType, Operation>>> = {
 /** Operations available only on the session stream, because their effects last only as long as the connection. */
 export const streamOnly: readonly OperationType[] = ['addWatch', 'removeWatches', 'setWatches', 'checkWatches', 'addAuth'];
 
-export const writes: readonly OperationType[] = ['create', 'delete', 'setData', 'put', 'multi', 'setAcl', 'setQuota', 'removeQuota'];
+export const writes: readonly OperationType[] = [
+  'create',
+  'delete',
+  'setData',
+  'put',
+  'multi',
+  'setAcl',
+  'advanceSequence',
+  'setQuota',
+  'removeQuota',
+];

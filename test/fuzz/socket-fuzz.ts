@@ -36,6 +36,7 @@ const UNARY = [
   'Multi',
   'MultiRead',
   'SetAcl',
+  'AdvanceSequence',
   'OpenSession',
   'Watch',
 ].map((name) => `${COORDINATION}/${name}`);

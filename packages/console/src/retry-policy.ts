@@ -4,7 +4,7 @@ import type { Credential } from './replica-connection';
 const requestIdBytes = 16;
 
 /** Writes that the cluster deduplicates by request ID. */
-const writesWithId = new Set(['Create', 'Delete', 'SetData', 'Put', 'Multi', 'SetAcl', 'SetQuota', 'RemoveQuota']);
+const writesWithId = new Set(['Create', 'Delete', 'SetData', 'Put', 'Multi', 'SetAcl', 'AdvanceSequence', 'SetQuota', 'RemoveQuota']);
 
 /** Read-only RPCs. */
 const reads = new Set([

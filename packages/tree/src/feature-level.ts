@@ -38,6 +38,8 @@ export const Feature = {
   zookeeperImport: 4,
   /** Enables Kerberos logins, and the `kerberos` scheme in ACLs and in the access policy. */
   kerberos: 4,
+  /** The advanceSequence operation raises a znode's sequence counter. */
+  advanceSequence: 4,
 } as const;
 
 /** The highest feature level that this version supports. Levels 0 and 1 both mean the first release. */

@@ -18,6 +18,7 @@ import { OperationDecoder } from './operations/operation-decoder';
 import { ownedEphemerals } from './operations/owned-ephemerals';
 import { QuotaOperations } from './operations/quota-operations';
 import { Reader } from './operations/reader';
+import { advanceSequence } from './operations/sequence-advance';
 import { SessionExecutor } from './operations/session-executor';
 import { ValueRecorder } from './operations/value-recorder';
 import { ZnodeReaper } from './operations/znode-reaper';
@@ -604,6 +605,12 @@ export class Tree implements TreeApi {
         case OperationField.setAcl:
           code = this.accessOperations.setAcl(entry.buffer, operation);
           break;
+        case OperationField.advanceSequence:
+          code =
+            this.state.featureLevel >= Feature.advanceSequence
+              ? advanceSequence(this.state.store, this.access, commands, entry.buffer, operation)
+              : ErrorCode.UNIMPLEMENTED;
+          break;
         default:
           code = isRead(operation.field) ? ErrorCode.UNIMPLEMENTED : commands.execute(entry.buffer, operation, session);
       }
@@ -617,7 +624,11 @@ export class Tree implements TreeApi {
     if (code === ErrorCode.OK) {
       if (isPut) {
         encoder.putResult(OperationField.put, commands.row, operation.field === OperationField.create);
-      } else if (operation.field === OperationField.setData || operation.field === OperationField.setAcl) {
+      } else if (
+        operation.field === OperationField.setData ||
+        operation.field === OperationField.setAcl ||
+        operation.field === OperationField.advanceSequence
+      ) {
         encoder.statResult(operation.field, commands.row);
       } else if (operation.field === OperationField.create) {
         encoder.createResult(OperationField.create, commands.row);

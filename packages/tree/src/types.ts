@@ -180,7 +180,7 @@ export type SessionChange =
  * Kinds of change records. There is no kind for a change to a znode's child list, because that change is implied by the child's creation or
  * deletion.
  */
-export type ChangeKind = 'created' | 'deleted' | 'dataChanged' | 'aclChanged';
+export type ChangeKind = 'created' | 'deleted' | 'dataChanged' | 'aclChanged' | 'sequenceAdvanced';
 
 /** One change to the tree. Changes are totally ordered by (zxid, ordinal). */
 export interface ChangeRecord {

@@ -211,6 +211,7 @@ export class WatchTable<W> implements WatchTableApi<W> {
         this.fireChildren(path);
         break;
       case 'aclChanged':
+      case 'sequenceAdvanced':
         return true;
     }
     if (this.recipients.size > 0) {

@@ -122,7 +122,7 @@ export class Model {
 
 /** ACL changes do not trigger watches. */
 function triggersWatches(change: ReferenceChange): change is ReferenceChange & ModelChange {
-  return change.kind !== 'aclChanged';
+  return change.kind !== 'aclChanged' && change.kind !== 'sequenceAdvanced';
 }
 
 function toModelResponse(response: ReferenceAnswer | null): ModelResponse {

@@ -66,6 +66,8 @@ export class Workload {
     if (random.chance(0.28)) return random.chance(0.5) ? this.underQuota() : this.private();
     const at = random.next();
     if (this.usesPutAndSubtree && at < 0.04) return this.put(this.wPath());
+    if (this.usesPutAndSubtree && at < 0.05)
+      return { type: 'advanceSequence', path: random.pick(['/q', this.wPath()]), next: random.below(500) };
     if (at < 0.18) return { type: 'setData', path: this.wPath(), ...this.value(), version: this.version() };
     if (at < 0.26) return this.create();
     if (at < 0.29)

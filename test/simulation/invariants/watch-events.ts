@@ -10,6 +10,10 @@ import { KINDS_OF, oneShotOf } from './watch-requests';
 
 const READ = 1;
 
+function firesWatches(kind: ReferenceChange['kind']): kind is 'created' | 'deleted' | 'dataChanged' {
+  return kind !== 'aclChanged' && kind !== 'sequenceAdvanced';
+}
+
 /**
  * Checks watch events across all connections of a session (P6, P7). Events must be complete, ordered, not duplicated, caused by a change,
  * and delivered only to clients with READ permission. Each event must arrive before any response that shows its change.
@@ -40,7 +44,7 @@ export function eventsOf(
   const matchesFilter = (type: WatchEventType): boolean => types.length === 0 || types.includes(type);
   const mayRead = (acl: ReferenceChange['acl']): boolean => grants(acl, READ, { session: identities, call: [] });
   for (const change of changes) {
-    if (change.zxid <= afterZxid || change.kind === 'aclChanged') continue;
+    if (change.zxid <= afterZxid || !firesWatches(change.kind)) continue;
     const { zxid } = change;
     const isHit = (recursive ? isWithin(change.path, path) : change.path === path) && matchesFilter(change.kind);
     if (isHit && mayRead(change.acl)) {
@@ -197,18 +201,18 @@ function isExpectedEvent(armed: OneShotWatch, event: ObservedEvent, changes: rea
   // For a deletion event, check only that the znode is deleted as of the event's zxid. If the deletion is no longer in the watch history,
   // the server finds it by inspecting the tree, and the event then has the tree's zxid rather than the zxid of the deletion.
   if (event.eventType === 'deleted') {
-    const last = changes.filter(({ path, zxid, kind }) => path === armed.path && zxid <= event.zxid && kind !== 'aclChanged').at(-1);
+    const last = changes.filter(({ path, zxid, kind }) => path === armed.path && zxid <= event.zxid && firesWatches(kind)).at(-1);
     if (last?.kind === 'deleted' && last.zxid > armed.zxid) return true;
   }
   // For a creation event, accept any creation of the znode at the event's zxid, because the event may refer to a later creation than the
   // expected one.
   if (armed.watch === 'exists' && event.eventType === 'created') {
-    const last = changes.filter(({ path, zxid, kind }) => path === armed.path && zxid <= event.zxid && kind !== 'aclChanged').at(-1);
+    const last = changes.filter(({ path, zxid, kind }) => path === armed.path && zxid <= event.zxid && firesWatches(kind)).at(-1);
     if (last?.kind === 'created' && last.zxid === event.zxid) return true;
   }
   // Any other event reflects the state at the time that the watch was restored: it reports the last change of the znode or of its children.
   return changes.some((change) => {
-    if (change.zxid <= armed.zxid || change.zxid !== event.zxid || change.kind === 'aclChanged') return false;
+    if (change.zxid <= armed.zxid || change.zxid !== event.zxid || !firesWatches(change.kind)) return false;
     if (armed.watch === 'child') {
       return event.eventType === 'childrenChanged' && change.kind !== 'dataChanged' && parentOf(change.path) === armed.path;
     }
@@ -219,7 +223,7 @@ function isExpectedEvent(armed: OneShotWatch, event: ObservedEvent, changes: rea
 
 function firstEvent(watch: WatchName, path: string, afterZxid: number, changes: readonly ReferenceChange[]): ObservedEvent | undefined {
   for (const change of changes) {
-    if (change.zxid <= afterZxid || change.kind === 'aclChanged') continue;
+    if (change.zxid <= afterZxid || !firesWatches(change.kind)) continue;
     const { zxid } = change;
     if (watch !== 'child' && change.path === path) return { eventType: change.kind, path, zxid };
     if (watch === 'child' && change.kind !== 'dataChanged' && parentOf(change.path) === path) {

@@ -71,6 +71,8 @@ export class FakeTree {
         const own = [...this.znodes].filter(([path, znode]) => znode.owner === sessionId && path.startsWith(operation.prefix));
         return { code: 0, result: { type: 'getEphemerals', paths: own.map(([path]) => path) } };
       }
+      case 'advanceSequence':
+        return { code: ErrorCode.UNIMPLEMENTED };
       case 'setAcl':
         return this.onZnode(operation.path, (znode) => {
           if (operation.aversion !== null && operation.aversion !== znode.aversion) return ErrorCode.BADVERSION;

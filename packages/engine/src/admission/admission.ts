@@ -85,6 +85,7 @@ export class Admission {
   refusal(field: number, buffer: Uint8Array, start: number, end: number, outstanding: number, waits = false): number {
     const { limits, pressure } = this;
     if (field === OperationField.put && this.featureLevel() < Feature.put) return ErrorCode.UNIMPLEMENTED;
+    if (field === OperationField.advanceSequence && this.featureLevel() < Feature.advanceSequence) return ErrorCode.UNIMPLEMENTED;
     if (outstanding >= limits.maxOutstandingRequests || !(waits || this.hasCapacity)) return ErrorCode.THROTTLEDOP;
     if (pressure.refused !== 0 && grows(pressure.refused, field, buffer.subarray(start, end), this.dataSizeOf, this.exists))
       return waits ? ErrorCode.QUOTAEXCEEDED : ErrorCode.THROTTLEDOP;
@@ -208,7 +209,7 @@ export class Admission {
       case ErrorCode.INVALIDACL:
         return `an ACL can have at most ${fixedLimits.maxAclEntries} entries`;
       case ErrorCode.UNIMPLEMENTED:
-        return `put and expected_mzxid require feature level ${Feature.put}; upgrade all replicas, then run grove member raise`;
+        return `put, expected_mzxid and advanceSequence require feature level ${Feature.put}; upgrade all replicas, then run grove member raise`;
       case ErrorCode.THROTTLEDOP:
         return this.pressure.refused === 0 ? TOO_MANY_OUTSTANDING : this.pressure.reason;
       default:

@@ -14,14 +14,19 @@ function call(cluster: TestCluster, replica: number, operation: Extract<Operatio
   return answers[0];
 }
 
-test('below feature level 4, put and expected_mzxid are refused with the remedy, and the session continues', () => {
+test('below feature level 4, put, expected_mzxid and advanceSequence are refused with the remedy, and the session continues', () => {
   const cluster = new TestCluster(3, { featureLevel: 3 });
   cluster.start();
   cluster.untilReady();
   const client = new TestClient(cluster).open(1);
   client.do(create('/a'));
   const refusal = { code: ErrorCode.UNIMPLEMENTED, message: expect.stringContaining('grove member raise') as string };
-  for (const operation of [put, remove, { type: 'multi', parts: [remove] } as const]) {
+  for (const operation of [
+    put,
+    remove,
+    { type: 'advanceSequence', path: '/a', next: 5 } as const,
+    { type: 'multi', parts: [remove] } as const,
+  ]) {
     expect(client.do(operation)).toMatchObject(refusal);
     expect(call(cluster, 2, operation)).toMatchObject(refusal);
   }

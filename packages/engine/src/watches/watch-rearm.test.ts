@@ -26,6 +26,7 @@ test.each([
   ['persistentRecursive', '/p', 'dataChanged', '/p/n', ['3 /p/n']],
   ['persistentRecursive', '/p', 'deleted', '/p', ['2 /p']],
   ['persistentRecursive', '/p', 'aclChanged', '/p', []],
+  ['persistentRecursive', '/p', 'sequenceAdvanced', '/p', []],
 ] as const)('a missed change for a %s watch on %s: %s %s', (kind, watched, change, path, expected) => {
   const events: string[] = [];
   replay(kind, watched, { zxid: 1, ordinal: 0, kind: change, path, acl: 0, parentAcl: 0 }, (type, at) => events.push(`${type} ${at}`));

@@ -191,6 +191,7 @@ function* replayMissed(
     turn.spend(RECORD_WORK);
     if (turn.isSpent) yield;
     const change = history.at(at);
+    if (change.kind === 'sequenceAdvanced') continue;
     if (change.path === POLICY_PATH) missed.accessChanged = true;
     if (!isVisible(tree, reader, change.path, change.kind === 'dataChanged')) continue;
     const { path, zxid } = change;
@@ -217,7 +218,7 @@ function* replayMissed(
 
 /** Emits the events that one persistent watch receives for a past change, following ZooKeeper's rules. */
 export function replay(kind: string, watched: string, change: ChangeRecord, emit: Emit): void {
-  if (change.kind === 'aclChanged') return;
+  if (change.kind === 'aclChanged' || change.kind === 'sequenceAdvanced') return;
   if (kind === 'persistentRecursive') {
     if (isAtOrBelow(change.path, watched)) emit(eventOf(change), change.path, change.zxid);
     return;

@@ -243,6 +243,9 @@ export class OperationDecoder {
       case Slot.withoutData:
         operation.withoutData = truth;
         return;
+      case Slot.nextSequence:
+        operation.nextSequence = this.low | 0;
+        return;
       case Slot.maxDepth:
         operation.maxDepth = this.low | 0;
         return;

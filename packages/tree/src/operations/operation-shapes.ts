@@ -24,6 +24,7 @@ export const Slot = {
   expectedMzxid: 16,
   withoutData: 17,
   maxDepth: 18,
+  nextSequence: 19,
 } as const;
 
 /** The `Slot` into which each field of a message is decoded, indexed by field number. */
@@ -49,6 +50,7 @@ export const SHAPES = new Map<number, Shape>([
   [OperationField.put, PUT_SHAPE],
   [OperationField.close, []],
   [OperationField.setAcl, SET_ACL_SHAPE],
+  [OperationField.advanceSequence, [0, Slot.path, Slot.nextSequence]],
   [OperationField.setQuota, SET_QUOTA_SHAPE],
   [OperationField.removeQuota, PATH_SHAPE],
   [OperationField.exists, READ_SHAPE],

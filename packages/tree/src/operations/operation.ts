@@ -43,6 +43,7 @@ export class Operation {
   expectedMzxid: number | null = null;
   withoutData = false;
   maxDepth = 0;
+  nextSequence = 0;
 
   reset(field: number): void {
     this.field = field;
@@ -69,5 +70,6 @@ export class Operation {
     this.expectedMzxid = null;
     this.withoutData = false;
     this.maxDepth = 0;
+    this.nextSequence = 0;
   }
 }

@@ -18,9 +18,9 @@ const SEGMENT_PATH_BYTES = 128 * 1024;
 /** Bytes that each record counts towards the history's size limit, in addition to its path. */
 const RECORD_BYTES = 32;
 
-const KINDS: readonly ChangeKind[] = ['created', 'deleted', 'dataChanged', 'aclChanged'];
+const KINDS: readonly ChangeKind[] = ['created', 'deleted', 'dataChanged', 'aclChanged', 'sequenceAdvanced'];
 /** Numeric codes of the change kinds, in memory and in snapshots. */
-export const ChangeNumber = { created: 0, deleted: 1, dataChanged: 2, aclChanged: 3 } as const;
+export const ChangeNumber = { created: 0, deleted: 1, dataChanged: 2, aclChanged: 3, sequenceAdvanced: 4 } as const;
 
 export class HistorySegment {
   readonly zxids = new Float64Array(SEGMENT_RECORDS);

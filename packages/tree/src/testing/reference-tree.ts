@@ -55,7 +55,7 @@ export interface ReferenceAnswer {
 export interface ReferenceChange {
   readonly zxid: number;
   readonly ordinal: number;
-  readonly kind: 'created' | 'deleted' | 'dataChanged' | 'aclChanged';
+  readonly kind: 'created' | 'deleted' | 'dataChanged' | 'aclChanged' | 'sequenceAdvanced';
   readonly path: string;
   /** The ACLs of the znode and its parent at the time of the change. */
   readonly acl: ReferenceAcl;
@@ -428,6 +428,8 @@ export class ReferenceTree {
         return this.put(operation, sessionId);
       case 'setAcl':
         return this.setAcl(operation);
+      case 'advanceSequence':
+        return this.advanceSequence(operation.path, operation.next);
       case 'setQuota':
         return this.setQuota(operation.path, operation.quota);
       case 'removeQuota':
@@ -539,6 +541,19 @@ export class ReferenceTree {
     znode.aversion += 1;
     this.note('aclChanged', path, znode);
     return { zxid: this.zxid, code: 0, result: { type: 'setAcl', stat: this.statOf(path) } };
+  }
+
+  private advanceSequence(path: string, next: number): ReferenceAnswer {
+    if (this.featureLevel < Feature.advanceSequence) return this.refuse(ErrorCode.UNIMPLEMENTED);
+    if (!isValid(path) || next < 0) return this.refuse(ErrorCode.BADARGUMENTS);
+    const znode = this.znodes.get(path);
+    if (znode === undefined) return this.refuse(ErrorCode.NONODE);
+    if (!this.allows(path, RIGHT.admin)) return this.refuse(ErrorCode.NOAUTH);
+    if (znode.creations < next) {
+      znode.creations = next;
+      this.note('sequenceAdvanced', path, znode);
+    }
+    return { zxid: this.zxid, code: 0, result: { type: 'advanceSequence', stat: this.statOf(path) } };
   }
 
   private getAcl(path: string): ReferenceAnswer {

@@ -10,6 +10,7 @@ export const OperationField = {
   removeQuota: 23,
   addAuth: 24,
   put: 25,
+  advanceSequence: 26,
   exists: 32,
   getData: 33,
   getChildren: 34,

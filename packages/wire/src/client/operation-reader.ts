@@ -253,6 +253,17 @@ function readSetAcl(reader: ByteReader): SetAclOperation {
   return { type: 'setAcl', path, acl, aversion: aversion === -1 ? null : aversion };
 }
 
+function readAdvanceSequence(reader: ByteReader): Operation {
+  let path = '';
+  let next = 0;
+  while (reader.next()) {
+    if (reader.key === ((1 << 3) | 2)) path = reader.string();
+    else if (reader.key === 2 << 3) next = reader.int32();
+    else reader.skip();
+  }
+  return { type: 'advanceSequence', path, next };
+}
+
 function readSetQuota(reader: ByteReader): Operation {
   let path = '';
   let quota: Quota = { countHard: 0, countSoft: 0, bytesHard: 0, bytesSoft: 0 };
@@ -294,6 +305,8 @@ function readBody(field: number, reader: ByteReader): Operation | null {
       return { type: 'close' };
     case OperationField.setAcl:
       return readSetAcl(reader);
+    case OperationField.advanceSequence:
+      return readAdvanceSequence(reader);
     case OperationField.setQuota:
       return readSetQuota(reader);
     case OperationField.removeQuota:

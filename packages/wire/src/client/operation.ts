@@ -130,6 +130,7 @@ export type Operation =
   | { readonly type: 'multi'; readonly parts: readonly MultiPart[] }
   | { readonly type: 'close' }
   | SetAclOperation
+  | { readonly type: 'advanceSequence'; readonly path: string; readonly next: number }
   | { readonly type: 'setQuota'; readonly path: string; readonly quota: Quota }
   | { readonly type: 'removeQuota'; readonly path: string }
   | { readonly type: 'addAuth'; readonly credential: Credential }
@@ -278,6 +279,10 @@ function writeBody(writer: ByteWriter, operation: Exclude<Operation, { readonly 
       writer.stringField(1, operation.path);
       for (const acl of operation.acl) writeAcl(writer, 2, acl);
       if (operation.aversion !== null) writer.presentIntegerField(3, operation.aversion);
+      break;
+    case 'advanceSequence':
+      writer.stringField(1, operation.path);
+      if (operation.next !== 0) writer.presentIntegerField(2, operation.next);
       break;
     case 'setQuota':
       writer.stringField(1, operation.path);

@@ -98,6 +98,7 @@ export type OperationResult =
   | GetSubtreeResult
   | { readonly type: 'multi'; readonly results: readonly MultiPartResult[] }
   | { readonly type: 'setAcl'; readonly stat: Stat }
+  | { readonly type: 'advanceSequence'; readonly stat: Stat }
   | { readonly type: 'getAcl'; readonly acl: readonly Acl[]; readonly stat: Stat }
   | { readonly type: 'getAllChildrenNumber'; readonly count: number }
   | { readonly type: 'getEphemerals'; readonly paths: readonly string[] }
@@ -320,6 +321,7 @@ export function readResult(type: OperationType, reader: ByteReader): OperationRe
     case 'delete':
       return readDeleteResult(reader);
     case 'setData':
+    case 'advanceSequence':
     case 'setAcl':
     case 'exists':
       return { type, stat: readStatResult(reader) };
@@ -383,6 +385,7 @@ export function writeResult(writer: ByteWriter, field: number, result: Operation
       writer.integerField(1, result.deleted ?? 0);
       break;
     case 'setData':
+    case 'advanceSequence':
     case 'setAcl':
     case 'exists':
       writeStat(writer, 1, result.stat);

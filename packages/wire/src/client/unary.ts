@@ -34,6 +34,7 @@ export const unaryKinds = [
   'listQuotas',
   'put',
   'getSubtree',
+  'advanceSequence',
 ] as const satisfies readonly OperationType[];
 
 export type UnaryKind = (typeof unaryKinds)[number];

@@ -4232,6 +4232,96 @@ export namespace grove {
       public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.SetAclResponse;
     }
 
+    /** Properties of an AdvanceSequenceRequest. */
+    interface IAdvanceSequenceRequest {
+      /** AdvanceSequenceRequest path */
+      path?: string | null;
+
+      /** AdvanceSequenceRequest next */
+      next?: number | null;
+
+      /** AdvanceSequenceRequest call */
+      call?: grove.v1.ICallOptions | null;
+    }
+
+    /** Represents an AdvanceSequenceRequest. */
+    class AdvanceSequenceRequest implements IAdvanceSequenceRequest {
+      /**
+       * Constructs a new AdvanceSequenceRequest.
+       * @param [properties] Properties to set
+       */
+      constructor(properties?: grove.v1.IAdvanceSequenceRequest);
+
+      /** AdvanceSequenceRequest path. */
+      public path: string;
+
+      /** AdvanceSequenceRequest next. */
+      public next: number;
+
+      /** AdvanceSequenceRequest call. */
+      public call?: grove.v1.ICallOptions | null;
+
+      /**
+       * Encodes the specified AdvanceSequenceRequest message. Does not implicitly {@link grove.v1.AdvanceSequenceRequest.verify|verify} messages.
+       * @param message AdvanceSequenceRequest message or plain object to encode
+       * @param [writer] Writer to encode to
+       * @returns Writer
+       */
+      public static encode(message: grove.v1.IAdvanceSequenceRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+      /**
+       * Decodes an AdvanceSequenceRequest message from the specified reader or buffer.
+       * @param reader Reader or buffer to decode from
+       * @param [length] Message length if known beforehand
+       * @returns AdvanceSequenceRequest
+       * @throws {Error} If the payload is not a reader or valid buffer
+       * @throws {$protobuf.util.ProtocolError} If required fields are missing
+       */
+      public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.AdvanceSequenceRequest;
+    }
+
+    /** Properties of an AdvanceSequenceResponse. */
+    interface IAdvanceSequenceResponse {
+      /** AdvanceSequenceResponse stat */
+      stat?: grove.v1.IStat | null;
+
+      /** AdvanceSequenceResponse zxid */
+      zxid?: number | Long | null;
+    }
+
+    /** Represents an AdvanceSequenceResponse. */
+    class AdvanceSequenceResponse implements IAdvanceSequenceResponse {
+      /**
+       * Constructs a new AdvanceSequenceResponse.
+       * @param [properties] Properties to set
+       */
+      constructor(properties?: grove.v1.IAdvanceSequenceResponse);
+
+      /** AdvanceSequenceResponse stat. */
+      public stat?: grove.v1.IStat | null;
+
+      /** AdvanceSequenceResponse zxid. */
+      public zxid: number | Long;
+
+      /**
+       * Encodes the specified AdvanceSequenceResponse message. Does not implicitly {@link grove.v1.AdvanceSequenceResponse.verify|verify} messages.
+       * @param message AdvanceSequenceResponse message or plain object to encode
+       * @param [writer] Writer to encode to
+       * @returns Writer
+       */
+      public static encode(message: grove.v1.IAdvanceSequenceResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+      /**
+       * Decodes an AdvanceSequenceResponse message from the specified reader or buffer.
+       * @param reader Reader or buffer to decode from
+       * @param [length] Message length if known beforehand
+       * @returns AdvanceSequenceResponse
+       * @throws {Error} If the payload is not a reader or valid buffer
+       * @throws {$protobuf.util.ProtocolError} If required fields are missing
+       */
+      public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.AdvanceSequenceResponse;
+    }
+
     /** Properties of a GetAclRequest. */
     interface IGetAclRequest {
       /** GetAclRequest path */
@@ -5668,6 +5758,9 @@ export namespace grove {
       /** Request put */
       put?: grove.v1.IPutRequest | null;
 
+      /** Request advanceSequence */
+      advanceSequence?: grove.v1.IAdvanceSequenceRequest | null;
+
       /** Request exists */
       exists?: grove.v1.IExistsRequest | null;
 
@@ -5764,6 +5857,9 @@ export namespace grove {
       /** Request put. */
       public put?: grove.v1.IPutRequest | null;
 
+      /** Request advanceSequence. */
+      public advanceSequence?: grove.v1.IAdvanceSequenceRequest | null;
+
       /** Request exists. */
       public exists?: grove.v1.IExistsRequest | null;
 
@@ -5821,6 +5917,7 @@ export namespace grove {
         | 'removeQuota'
         | 'addAuth'
         | 'put'
+        | 'advanceSequence'
         | 'exists'
         | 'getData'
         | 'getChildren'
@@ -6293,6 +6390,9 @@ export namespace grove {
       /** Answer put */
       put?: grove.v1.IPutResponse | null;
 
+      /** Answer advanceSequence */
+      advanceSequence?: grove.v1.IAdvanceSequenceResponse | null;
+
       /** Answer exists */
       exists?: grove.v1.IExistsResponse | null;
 
@@ -6392,6 +6492,9 @@ export namespace grove {
       /** Answer put. */
       public put?: grove.v1.IPutResponse | null;
 
+      /** Answer advanceSequence. */
+      public advanceSequence?: grove.v1.IAdvanceSequenceResponse | null;
+
       /** Answer exists. */
       public exists?: grove.v1.IExistsResponse | null;
 
@@ -6449,6 +6552,7 @@ export namespace grove {
         | 'removeQuota'
         | 'addAuth'
         | 'put'
+        | 'advanceSequence'
         | 'exists'
         | 'getData'
         | 'getChildren'

@@ -5854,6 +5854,132 @@ $root.grove = (function () {
       return SetAclResponse;
     })();
 
+    v1.AdvanceSequenceRequest = (function () {
+      function AdvanceSequenceRequest(properties) {
+        if (properties)
+          for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+            if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
+      }
+
+      AdvanceSequenceRequest.prototype.path = '';
+      AdvanceSequenceRequest.prototype.next = 0;
+      AdvanceSequenceRequest.prototype.call = null;
+
+      AdvanceSequenceRequest.encode = function encode(message, writer, q) {
+        if (!writer) writer = $Writer.create();
+        if (q === undefined) q = 0;
+        if (q > $util.recursionLimit) throw Error('max depth exceeded');
+        if (message.path != null && Object.hasOwnProperty.call(message, 'path')) writer.uint32(10).string(message.path);
+        if (message.next != null && Object.hasOwnProperty.call(message, 'next')) writer.uint32(16).int32(message.next);
+        if (message.call != null && Object.hasOwnProperty.call(message, 'call'))
+          $root.grove.v1.CallOptions.encode(message.call, writer.uint32(122).fork(), q + 1).ldelim();
+        return writer;
+      };
+
+      AdvanceSequenceRequest.decode = function decode(reader, length, error, long) {
+        if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
+        if (long === undefined) long = 0;
+        if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
+        var end, message;
+        if (length === undefined) end = reader.len;
+        else {
+          end = reader.pos + length;
+          if (end > reader.len) throw RangeError('index out of range');
+          length = reader.len;
+          reader.len = end;
+        }
+        message = new $root.grove.v1.AdvanceSequenceRequest();
+        while (reader.pos < end) {
+          var tag = reader.uint32();
+          if (tag === error) break;
+          switch (tag >>> 3) {
+            case 1: {
+              message.path = reader.string();
+              break;
+            }
+            case 2: {
+              message.next = reader.int32();
+              break;
+            }
+            case 15: {
+              message.call = $root.grove.v1.CallOptions.decode(reader, reader.uint32(), undefined, long + 1);
+              break;
+            }
+            default:
+              reader.skipType(tag & 7, long);
+              break;
+          }
+        }
+        if (length !== undefined) {
+          if (reader.pos !== end) throw RangeError('index out of range');
+          reader.len = length;
+        }
+        return message;
+      };
+
+      return AdvanceSequenceRequest;
+    })();
+
+    v1.AdvanceSequenceResponse = (function () {
+      function AdvanceSequenceResponse(properties) {
+        if (properties)
+          for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+            if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
+      }
+
+      AdvanceSequenceResponse.prototype.stat = null;
+      AdvanceSequenceResponse.prototype.zxid = $util.Long ? $util.Long.fromBits(0, 0, false) : 0;
+
+      AdvanceSequenceResponse.encode = function encode(message, writer, q) {
+        if (!writer) writer = $Writer.create();
+        if (q === undefined) q = 0;
+        if (q > $util.recursionLimit) throw Error('max depth exceeded');
+        if (message.stat != null && Object.hasOwnProperty.call(message, 'stat'))
+          $root.grove.v1.Stat.encode(message.stat, writer.uint32(10).fork(), q + 1).ldelim();
+        if (message.zxid != null && Object.hasOwnProperty.call(message, 'zxid')) writer.uint32(120).int64(message.zxid);
+        return writer;
+      };
+
+      AdvanceSequenceResponse.decode = function decode(reader, length, error, long) {
+        if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
+        if (long === undefined) long = 0;
+        if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
+        var end, message;
+        if (length === undefined) end = reader.len;
+        else {
+          end = reader.pos + length;
+          if (end > reader.len) throw RangeError('index out of range');
+          length = reader.len;
+          reader.len = end;
+        }
+        message = new $root.grove.v1.AdvanceSequenceResponse();
+        while (reader.pos < end) {
+          var tag = reader.uint32();
+          if (tag === error) break;
+          switch (tag >>> 3) {
+            case 1: {
+              message.stat = $root.grove.v1.Stat.decode(reader, reader.uint32(), undefined, long + 1);
+              break;
+            }
+            case 15: {
+              message.zxid = reader.int64();
+              break;
+            }
+            default:
+              reader.skipType(tag & 7, long);
+              break;
+          }
+        }
+        if (length !== undefined) {
+          if (reader.pos !== end) throw RangeError('index out of range');
+          reader.len = length;
+        }
+        return message;
+      };
+
+      return AdvanceSequenceResponse;
+    })();
+
     v1.GetAclRequest = (function () {
       function GetAclRequest(properties) {
         if (properties)
@@ -7904,6 +8030,7 @@ $root.grove = (function () {
       Request.prototype.removeQuota = null;
       Request.prototype.addAuth = null;
       Request.prototype.put = null;
+      Request.prototype.advanceSequence = null;
       Request.prototype.exists = null;
       Request.prototype.getData = null;
       Request.prototype.getChildren = null;
@@ -7935,6 +8062,7 @@ $root.grove = (function () {
             'removeQuota',
             'addAuth',
             'put',
+            'advanceSequence',
             'exists',
             'getData',
             'getChildren',
@@ -7983,6 +8111,8 @@ $root.grove = (function () {
           $root.grove.v1.AddAuthRequest.encode(message.addAuth, writer.uint32(194).fork(), q + 1).ldelim();
         if (message.put != null && Object.hasOwnProperty.call(message, 'put'))
           $root.grove.v1.PutRequest.encode(message.put, writer.uint32(202).fork(), q + 1).ldelim();
+        if (message.advanceSequence != null && Object.hasOwnProperty.call(message, 'advanceSequence'))
+          $root.grove.v1.AdvanceSequenceRequest.encode(message.advanceSequence, writer.uint32(210).fork(), q + 1).ldelim();
         if (message.exists != null && Object.hasOwnProperty.call(message, 'exists'))
           $root.grove.v1.ExistsRequest.encode(message.exists, writer.uint32(258).fork(), q + 1).ldelim();
         if (message.getData != null && Object.hasOwnProperty.call(message, 'getData'))
@@ -8087,6 +8217,10 @@ $root.grove = (function () {
             }
             case 25: {
               message.put = $root.grove.v1.PutRequest.decode(reader, reader.uint32(), undefined, long + 1);
+              break;
+            }
+            case 26: {
+              message.advanceSequence = $root.grove.v1.AdvanceSequenceRequest.decode(reader, reader.uint32(), undefined, long + 1);
               break;
             }
             case 32: {
@@ -8741,6 +8875,7 @@ $root.grove = (function () {
       Answer.prototype.removeQuota = null;
       Answer.prototype.addAuth = null;
       Answer.prototype.put = null;
+      Answer.prototype.advanceSequence = null;
       Answer.prototype.exists = null;
       Answer.prototype.getData = null;
       Answer.prototype.getChildren = null;
@@ -8772,6 +8907,7 @@ $root.grove = (function () {
             'removeQuota',
             'addAuth',
             'put',
+            'advanceSequence',
             'exists',
             'getData',
             'getChildren',
@@ -8822,6 +8958,8 @@ $root.grove = (function () {
           $root.grove.v1.AddAuthResponse.encode(message.addAuth, writer.uint32(194).fork(), q + 1).ldelim();
         if (message.put != null && Object.hasOwnProperty.call(message, 'put'))
           $root.grove.v1.PutResponse.encode(message.put, writer.uint32(202).fork(), q + 1).ldelim();
+        if (message.advanceSequence != null && Object.hasOwnProperty.call(message, 'advanceSequence'))
+          $root.grove.v1.AdvanceSequenceResponse.encode(message.advanceSequence, writer.uint32(210).fork(), q + 1).ldelim();
         if (message.exists != null && Object.hasOwnProperty.call(message, 'exists'))
           $root.grove.v1.ExistsResponse.encode(message.exists, writer.uint32(258).fork(), q + 1).ldelim();
         if (message.getData != null && Object.hasOwnProperty.call(message, 'getData'))
@@ -8930,6 +9068,10 @@ $root.grove = (function () {
             }
             case 25: {
               message.put = $root.grove.v1.PutResponse.decode(reader, reader.uint32(), undefined, long + 1);
+              break;
+            }
+            case 26: {
+              message.advanceSequence = $root.grove.v1.AdvanceSequenceResponse.decode(reader, reader.uint32(), undefined, long + 1);
               break;
             }
             case 32: {

@@ -95,6 +95,7 @@ export function randomValues(seed: number) {
     { type: 'setAcl', path: path(), acl: [acl(), acl()].slice(below(3)), aversion: version() },
     { type: 'setQuota', path: path(), quota: quota() },
     { type: 'removeQuota', path: path() },
+    { type: 'advanceSequence', path: path(), next: version() ?? -1 },
     { type: 'addAuth', credential: { scheme: pick(['digest', ''], ''), credential: bytes() } },
     {
       type: 'put',
@@ -174,6 +175,7 @@ export function randomValues(seed: number) {
     },
     { type: 'close' },
     { type: 'setAcl', stat: stat() },
+    { type: 'advanceSequence', stat: stat() },
     { type: 'setQuota' },
     { type: 'removeQuota' },
     { type: 'addAuth' },

@@ -239,6 +239,7 @@ describe('client server', () => {
       'Multi',
       'Sync',
       'SetAcl',
+      'AdvanceSequence',
       'GetAcl',
       'GetAllChildrenNumber',
       'GetEphemerals',

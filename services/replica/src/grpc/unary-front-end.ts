@@ -22,6 +22,7 @@ const kinds: { readonly [Kind in UnaryKind as Capitalize<Kind>]: Kind } = {
   RemoveQuota: 'removeQuota',
   ListQuotas: 'listQuotas',
   Put: 'put',
+  AdvanceSequence: 'advanceSequence',
   GetSubtree: 'getSubtree',
 };
 

@@ -1,0 +1,32 @@
+import { ErrorCode } from '@grove/wire';
+import { Field } from '../memory/znode-columns';
+import { ChangeNumber } from '../state/change-history';
+import type { ZnodeStore } from '../state/znode-store';
+import { Permission, type AccessCheck } from './access-check';
+import type { CommandExecutor } from './command-executor';
+import type { Operation } from './operation';
+
+/** Executes advanceSequence and returns an error code. On success, `commands.row` identifies the znode. */
+export function advanceSequence(
+  store: ZnodeStore,
+  access: AccessCheck,
+  commands: CommandExecutor,
+  buffer: Uint8Array,
+  { pathStart, pathEnd, nextSequence }: Operation,
+): number {
+  if (!commands.isValidPath(buffer, pathStart, pathEnd, false)) return commands.badArguments('invalid path');
+  if (nextSequence < 0) return commands.badArguments('the next sequence number must not be negative');
+  if (!access.rules.allows(buffer, pathStart, pathEnd, Permission.admin)) return ErrorCode.NOAUTH;
+  const row = store.index.find(buffer, pathStart, pathEnd, commands.scan.hash);
+  if (row === 0) return ErrorCode.NONODE;
+  if (!access.allows(row, Permission.admin)) return ErrorCode.NOAUTH;
+  // The comparison is unsigned, because a counter that has wrapped around is past every positive number.
+  if (store.columns.get(row, Field.creations) >>> 0 < nextSequence) {
+    store.beginChange(row);
+    store.columns.set(row, Field.creations, nextSequence);
+    store.endChange(row);
+    commands.recordChange(ChangeNumber.sequenceAdvanced, row);
+  }
+  commands.row = row;
+  return ErrorCode.OK;
+}
