@@ -18,6 +18,8 @@ import type { UpdateOptions, VersionOption, WatchHandle } from './client-options
 import { dataOf } from './data';
 import type { DataInput, MultiPartInput } from './data';
 import type { GrpcTransport } from './grpc-transport';
+import { GroveHistory } from './history/grove-history';
+import { HistoryCalls } from './history/history-calls';
 import { TIMER_MS_MAX } from './node-clock';
 import { createOperation, deleteOperation, multiOperation, putOperation, quotaOperation, versionOf } from './operations';
 import type { OperationOf } from './operations';
@@ -49,6 +51,8 @@ export class GroveClient implements AsyncDisposable {
   private readonly closeRequest = new AbortController();
   /** A signal that is aborted as soon as `close` is called, before the cluster deletes the session's ephemeral znodes. */
   readonly closing: AbortSignal = this.closeRequest.signal;
+  /** Lists past changes, reads past states and restores them. */
+  readonly history: GroveHistory;
   private readonly sender: RequestSender;
   private readonly auth: SessionAuth;
 
@@ -63,6 +67,7 @@ export class GroveClient implements AsyncDisposable {
   ) {
     this.sender = new RequestSender(core);
     this.auth = new SessionAuth(core, this.sender, transport);
+    this.history = new GroveHistory(new HistoryCalls({ ...streamOptions, core, auth: this.auth.accepted, closing: this.closing }));
   }
 
   /** The current session state, recomputed from the clock on every read. Check it before acting as a lock holder. */

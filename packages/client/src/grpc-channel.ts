@@ -1,4 +1,4 @@
-import { Client, Metadata, credentials as grpcCredentials, status as grpcStatus } from '@grpc/grpc-js';
+import { Client, Metadata, connectivityState, credentials as grpcCredentials, status as grpcStatus } from '@grpc/grpc-js';
 import type { ChannelCredentials, ClientOptions, ServiceError } from '@grpc/grpc-js';
 import { CLUSTER_ID_METADATA, ErrorCode, decodeStatusDetails, errorCodeOf } from '@grove/wire';
 import type { StatusDetails } from '@grove/wire';
@@ -34,6 +34,21 @@ export function openChannel(address: string, channelCredentials: ChannelCredenti
   const name = sniNameFor(endpoint, channelCredentials);
   const options = name === undefined ? channelOptions : { ...channelOptions, 'grpc.ssl_target_name_override': name };
   return new Client(endpoint, channelCredentials ?? grpcCredentials.createInsecure(), options);
+}
+
+/** Waits for the channel to connect. Rejects on the first failure so that the next endpoint can be tried. */
+export function connected(channel: Client, endpoint: string, deadlineMs: number): Promise<void> {
+  const at = channel.getChannel();
+  return new Promise((resolve, reject) => {
+    const check = (error?: Error): void => {
+      const state = at.getConnectivityState(true);
+      if (state === connectivityState.READY) resolve();
+      else if (error !== undefined || state === connectivityState.TRANSIENT_FAILURE || state === connectivityState.SHUTDOWN) {
+        reject(new GroveError(ErrorCode.CONNECTIONLOSS, '', `${endpoint} cannot be reached`));
+      } else at.watchConnectivityState(state, deadlineMs, check);
+    };
+    check();
+  });
 }
 
 /** The destination of a call. */

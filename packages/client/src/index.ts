@@ -13,6 +13,11 @@ export { examine, listSessions, listTraffic } from './diagnostics';
 export type { SessionsFilter } from './diagnostics';
 export type { Endpoints } from './endpoints';
 export { GrpcTransport } from './grpc-transport';
+export { GroveHistory, historyInfo } from './history/grove-history';
+export type { ChangesOptions, DiffOptions, HistoryMoment, PastChildrenOptions } from './history/history-options';
+export type { PastSubtreeOptions, RestoreOptions } from './history/history-options';
+export type { ChangeList, DiffResult, HistoricalZnode, PastChildren, PastData, PastSubtree } from './history/history-results';
+export type { RestoreResult, ZnodeChange, ZnodeDifference } from './history/history-results';
 export { anyone, caller, digestIdentity, openAcl, ownAcl, readOnlyAcl } from './identities';
 export { changeMembers, listMembers } from './membership';
 export type { MembershipOptions } from './membership';
@@ -42,3 +47,5 @@ export type { ClusterMember, DryRun, MemberAddress, MemberState, Membership, Mem
 export type { Examination, Finding, SessionDetails, Traffic, TrafficShare, Severity } from '@grove/wire';
 export type { ReadPart, ReplicaStatus, SavedSnapshotHeader, ServerInfo, Stat, WatchEvent, WatchEventType, WatcherType } from '@grove/wire';
 export type { AccessPolicy, AccessRole, AccessRule, AccessUser, RightName } from '@grove/wire';
+export type { Change, ChangeCause, ChangeType, Difference, HistoryInfo, HistoryPoint, HistoryRange } from '@grove/wire';
+export type { PastZnode, RestoreAction, RestoreStep } from '@grove/wire';

@@ -1,4 +1,3 @@
-import { connectivityState } from '@grpc/grpc-js';
 import type { Client, ServiceError } from '@grpc/grpc-js';
 import { ErrorCode, decodeMembership, encodeListMembersRequest, encodeMembershipChange } from '@grove/wire';
 import type { CallOptions, Membership, MembershipChange } from '@grove/wire';
@@ -10,7 +9,7 @@ import { checkEndpoints } from './cluster-check';
 import { credentialsWithin } from './credential-deadline';
 import { parseEndpoints } from './endpoints';
 import type { Endpoints } from './endpoints';
-import { asBuffer, methods, openChannel, toGroveError } from './grpc-channel';
+import { asBuffer, connected, methods, openChannel, toGroveError } from './grpc-channel';
 import type { CallTarget } from './grpc-channel';
 import { unaryTypes } from './option-types';
 import { GroveError } from './session';
@@ -144,21 +143,6 @@ async function withFailover<T>(
     }
   }
   throw last;
-}
-
-/** Waits for the channel to connect. Rejects on the first failure so that the next endpoint can be tried. */
-function connected(channel: Client, endpoint: string, deadlineMs: number): Promise<void> {
-  const at = channel.getChannel();
-  return new Promise((resolve, reject) => {
-    const check = (error?: Error): void => {
-      const state = at.getConnectivityState(true);
-      if (state === connectivityState.READY) resolve();
-      else if (error !== undefined || state === connectivityState.TRANSIENT_FAILURE || state === connectivityState.SHUTDOWN) {
-        reject(new GroveError(ErrorCode.CONNECTIONLOSS, '', `${endpoint} cannot be reached`));
-      } else at.watchConnectivityState(state, deadlineMs, check);
-    };
-    check();
-  });
 }
 
 /** Reads the membership. A read has no side effects, so an unknown outcome is reported as a retryable timeout. */

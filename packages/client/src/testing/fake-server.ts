@@ -31,6 +31,8 @@ import type {
   WatchRequest,
 } from '@grove/wire';
 import { asBuffer, identity, methods } from '../grpc-channel';
+import { HISTORY_SERVICE } from '../history/history-calls';
+import { FakeHistory } from './fake-history';
 import { FakeTree } from './fake-tree';
 import type { FakeZnode } from './fake-tree';
 
@@ -89,6 +91,7 @@ export interface FakeSnapshot {
  */
 export class FakeServer {
   readonly tree = new FakeTree();
+  readonly history = new FakeHistory();
   readonly watchRequests: WatchRequest[] = [];
   readonly watchStreams = new Set<ServerWritableStream<Buffer, Buffer>>();
   membership: Membership = { version: 7, featureLevel: 2, members: [1, 2, 3].map((replica) => fakeMember(replica, true)) };
@@ -114,6 +117,7 @@ export class FakeServer {
   private readonly server = new Server();
   private readonly sessions = new Map<number, { lastSequence: number; readonly answers: Map<number, Uint8Array> }>();
   private readonly streams = new Set<ServerDuplexStream<Buffer, Buffer>>();
+  private readonly stalledHistoryCalls: ServerWritableStream<Buffer, Buffer>[] = [];
   private writes = 0;
 
   constructor(private readonly credentials: ServerCredentials = ServerCredentials.createInsecure()) {}
@@ -141,6 +145,7 @@ export class FakeServer {
         else done(failure(code, 'refused'));
       },
     });
+    this.addHistoryService();
     const port = await new Promise<number>((resolve, reject) => {
       this.server.bindAsync('127.0.0.1:0', this.credentials, (error, bound) => (error === null ? resolve(bound) : reject(error)));
     });
@@ -165,6 +170,25 @@ export class FakeServer {
   endWatches(code: number): void {
     for (const stream of this.watchStreams) stream.emit('error', failure(code, 'ended'));
     this.watchStreams.clear();
+  }
+
+  endHistoryCalls(code: number): void {
+    for (const stream of this.stalledHistoryCalls.splice(0)) stream.emit('error', failure(code, 'ended'));
+  }
+
+  private addHistoryService(): void {
+    for (const [name, serve] of Object.entries(this.history.methods)) {
+      const handler = (stream: ServerWritableStream<Buffer, Buffer>): void => {
+        const { reply, ...received } = serve(stream.request);
+        this.history.calls.push({ method: name, ...received });
+        for (const item of reply) if (typeof item === 'object') stream.write(asBuffer(item));
+        const last = reply.at(-1);
+        if (last === 'stall') this.stalledHistoryCalls.push(stream);
+        else if (typeof last === 'number') stream.emit('error', failure(last, 'refused'));
+        else stream.end();
+      };
+      this.server.addService({ [name]: method(`${HISTORY_SERVICE}/${name}`, false, true) }, { [name]: handler });
+    }
   }
 
   private change(request: Buffer): number {

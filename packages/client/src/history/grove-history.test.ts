@@ -1,0 +1,153 @@
+import { ErrorCode } from '@grove/wire';
+import type { ListChangesRequest, ListChangesResponse, RestoreStep } from '@grove/wire';
+import type { GroveClient } from '../client';
+import { connect } from '../connect';
+import { fakeChange, fakePastZnode, fakePoint, fakeRange } from '../testing/fake-history';
+import type { FakeHistory, FakeReply } from '../testing/fake-history';
+import { FakeServer } from '../testing/fake-server';
+import type { ChangeList } from './history-results';
+
+const NOW = 9;
+let servers: [FakeServer, FakeServer];
+let one: FakeHistory;
+let two: FakeHistory;
+let client: GroveClient;
+
+beforeEach(async () => {
+  servers = [new FakeServer(), new FakeServer()];
+  [{ history: one }, { history: two }] = servers;
+  const endpoints = await Promise.all(servers.map((server) => server.listen()));
+  client = await connect({ endpoints, shuffleEndpoints: false, giveUpAfterMs: 1_000 });
+});
+afterEach(async () => {
+  await client.close(0);
+  for (const server of servers) server.stop();
+});
+
+/** Simulates a replica that has one change for each zxid after `first`, and optionally fails after its first response. */
+function historyFrom(first: number, failure?: number): (request: ListChangesRequest) => FakeReply<ListChangesResponse> {
+  return ({ since, until, limit, beforeCursor }) => {
+    const last = until !== null && 'zxid' in until ? until.zxid : NOW;
+    if (last < first) return [ErrorCode.COMPACTED];
+    const range = fakeRange(Math.max(first, since !== null && 'zxid' in since ? since.zxid : 0), last);
+    const all = [];
+    for (let zxid = Math.min(last, (beforeCursor[0] ?? Infinity) - 1); zxid > range.first.zxid; zxid--) all.push(fakeChange(zxid));
+    if (failure !== undefined) return [{ changes: all.slice(0, 2), range, hasMore: false }, failure];
+    return [{ changes: all.slice(0, limit || Infinity), range, hasMore: limit > 0 && all.length > limit }];
+  };
+}
+
+async function zxidsOf(list: ChangeList, zxids: number[] = []): Promise<number[]> {
+  for await (const { zxid } of list) zxids.push(zxid);
+  return zxids;
+}
+
+test.each([ErrorCode.COMPACTED, ErrorCode.UNIMPLEMENTED, ErrorCode.THROTTLEDOP, ErrorCode.CONNECTIONLOSS])(
+  'restarts a read on the next replica after error %d',
+  async (code) => {
+    const at = fakePoint(3);
+    one.readAt = () => [{ at, znodes: [fakePastZnode('/a')] }, code];
+    two.readAt = () => [
+      { at, znodes: [fakePastZnode('/a', '{"n":1}')] },
+      { at, znodes: [fakePastZnode('/a/b')] },
+    ];
+    expect(await client.history.getChildren('/a', 3)).toMatchObject({ children: ['b'], at });
+    expect((await client.history.getData('/a', new Date(5))).json()).toEqual({ n: 1 });
+    expect(two.calls[1]).toMatchObject({ request: { at: { timeMs: 5 }, depth: 0 }, call: { sessionId: client.sessionId } });
+  },
+);
+
+test('does not fail over after an error that every replica would return', async () => {
+  one.diff = () => [ErrorCode.NOAUTH];
+  await expect(client.history.diff('/a', 1)).rejects.toMatchObject({ name: 'NOAUTH' });
+  expect(two.calls).toEqual([]);
+});
+
+test('reports COMPACTED without waiting for a replica that is down', async () => {
+  one.readAt = () => [ErrorCode.COMPACTED];
+  servers[1].stop();
+  await expect(client.history.subtree('/a', 1)).rejects.toMatchObject({ name: 'COMPACTED' });
+  expect(one.calls).toHaveLength(1);
+});
+
+test('waits for a busy replica', async () => {
+  one.purge = () => (one.calls.length < 2 ? [ErrorCode.THROTTLEDOP] : [{ zxid: 4 }]);
+  expect(await client.history.purge()).toEqual({ zxid: 4 });
+});
+
+test('gives up if the cluster is down', async () => {
+  for (const server of servers) server.stop();
+  await expect(client.history.info()).rejects.toMatchObject({ name: 'CONNECTIONLOSS' });
+});
+
+test('continues a list of changes after a replica fails', async () => {
+  one.changes = historyFrom(0, ErrorCode.CONNECTIONLOSS);
+  two.changes = historyFrom(0);
+  const list = client.history.changes('/a', { limit: 5 });
+  expect(await zxidsOf(list)).toEqual([9, 8, 7, 6, 5]);
+  expect(list).toMatchObject({ hasMore: true, range: fakeRange(0, NOW) });
+});
+
+test.each([
+  [{}, [9, 8, 7, 6, 5, 4], false],
+  [{ since: 4 }, [9, 8, 7, 6, 5], false],
+  [{ limit: 2 }, [9, 8], true],
+  [{ limit: 6 }, [9, 8, 7, 6, 5, 4], false],
+])('takes older changes from a replica with a longer history: %j', async (options, zxids, hasMore) => {
+  one.changes = historyFrom(7);
+  two.changes = historyFrom(3);
+  const list = client.history.changes('/a', options);
+  expect(await zxidsOf(list)).toEqual(zxids);
+  expect(list.hasMore).toBe(hasMore);
+});
+
+test('fails after the last retained change if `since` is older than every history', async () => {
+  one.changes = historyFrom(7);
+  two.changes = historyFrom(8);
+  const zxids: number[] = [];
+  await expect(zxidsOf(client.history.changes('/a', { since: 2 }), zxids)).rejects.toMatchObject({ name: 'COMPACTED', zxid: 7 });
+  expect(zxids).toEqual([9, 8]);
+});
+
+test('continues a restore on another replica against the same two states', async () => {
+  const step = (path: string): RestoreStep => ({ path, action: 'keepChanged', reason: '' });
+  let isReported = false;
+  one.restore = () => [{ range: fakeRange(3, 8), steps: [step('/a')] }, 'stall'];
+  two.restore = () => [{ range: fakeRange(3, 9), steps: [step('/a'), step('/a/b')] }];
+  const reported: string[] = [];
+  const onProgress = (steps: readonly RestoreStep[]): void => {
+    reported.push(...steps.map(({ path }) => path));
+    if (!isReported) servers[0].endHistoryCalls(ErrorCode.CONNECTIONLOSS);
+    isReported = true;
+  };
+  const result = await client.history.restore('/a', new Date(5), { onProgress });
+  expect(reported).toEqual(['/a', '/a/b']);
+  expect(result).toMatchObject({ counts: { keepChanged: 2, create: 0 }, range: fakeRange(3, 8) });
+  expect(two.calls[0]?.request).toMatchObject({ at: { zxid: 3 }, previewedZxid: 8, overwrite: false, deleteNewer: false });
+});
+
+test('ends a stalled call on abort and on close', async () => {
+  const controller = new AbortController();
+  const { signal } = controller;
+  one.restore = () => [{ range: fakeRange(1, 2), steps: [{ path: '/a', action: 'create', reason: '' }] }, 'stall'];
+  const restoring = client.history.restore('/a', 1, { signal, onProgress: () => controller.abort(new Error('enough')) });
+  await expect(restoring).rejects.toMatchObject({ name: 'OUTCOMEUNKNOWN', cause: { message: 'enough' } });
+  await expect(client.history.info({ signal })).rejects.toBe(signal.reason);
+  one.diff = () => {
+    void client.close();
+    return ['stall'];
+  };
+  await expect(client.history.diff('/a', 1)).rejects.toThrow('the client was closed');
+});
+
+test.each([
+  ['a string as a moment', () => client.history.getData('/a', '5' as never)],
+  ['an invalid Date', () => client.history.diff('/a', new Date(NaN))],
+  ['a missing moment', () => client.history.restore('/a', undefined as never)],
+  ['a misspelled option', () => client.history.restore('/a', 1, { dry: true } as never)],
+  ['a string as a flag', () => client.history.restore('/a', 1, { dryRun: 'true' } as never)],
+  ['a limit of 0', async () => zxidsOf(client.history.changes('/a', { limit: 0 }))],
+])('rejects %s before sending anything', async (_name, call) => {
+  await expect(call()).rejects.toThrow(TypeError);
+  expect(one.calls).toEqual([]);
+});

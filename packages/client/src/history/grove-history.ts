@@ -1,0 +1,231 @@
+import {
+  ErrorCode,
+  decodeDiffResponse,
+  decodeGetHistoryInfoResponse,
+  decodePurgeHistoryResponse,
+  decodeReadAtResponse,
+  decodeRestoreResponse,
+  encodeDiffRequest,
+  encodeGetHistoryInfoRequest,
+  encodePurgeHistoryRequest,
+  encodeReadAtRequest,
+  encodeRestoreRequest,
+} from '@grove/wire';
+import type { HistoryInfo, HistoryRange, RestoreStep, Stat } from '@grove/wire';
+import { checkKnownOptions } from '../argument-checks';
+import { authenticatedCall } from '../authenticated-call';
+import type { AbortOptions } from '../client-options';
+import { GroveError } from '../session';
+import type { UnaryOptions } from '../unary';
+import { FailoverChangeList } from './change-list';
+import { HISTORY_SERVICE } from './history-calls';
+import type { HistoryCalls } from './history-calls';
+import { abortTypes, changesTypes, checkPathType, diffTypes, momentOf, optionalMomentOf } from './history-options';
+import { pastChildrenTypes, pastSubtreeTypes, restoreTypes } from './history-options';
+import type { ChangesOptions, DiffOptions, HistoryMoment, PastChildrenOptions } from './history-options';
+import type { PastSubtreeOptions, RestoreOptions } from './history-options';
+import { historicalZnode, withHistoricalZnodes } from './history-results';
+import type { ChangeList, DiffResult, HistoricalZnode, PastChildren, PastData, PastSubtree, RestoreResult } from './history-results';
+
+/**
+ * Queries about the past, and undo; see {@link GroveClient.history}. Requires feature level 4.
+ *
+ * The calls use the session's identities. They see every write that was acknowledged before the call, but are not ordered with operations
+ * that are still pending. Each replica has its own history, so a call tries all endpoints. While none is available, it retries for
+ * `giveUpAfterMs`, or 30 s if that is not set. Besides the errors listed for each method, a call can fail with COMPACTED (no reachable
+ * replica retains the moment), UNIMPLEMENTED (history is disabled), BADARGUMENTS (the moment is in the future), LISTTOOLONG (the subtree
+ * is too large for one query), THROTTLEDOP or CONNECTIONLOSS. An unknown option is a TypeError.
+ */
+export class GroveHistory {
+  /** @internal */
+  constructor(private readonly calls: HistoryCalls) {}
+
+  /** Returns what the connected replica retains. Use {@link historyInfo} to ask a specific replica. */
+  async info(options: AbortOptions = {}): Promise<HistoryInfo> {
+    checkKnownOptions(options, abortTypes);
+    const [info] = await this.calls.all({
+      method: 'GetHistoryInfo',
+      path: '',
+      encode: encodeGetHistoryInfoRequest,
+      decode: decodeGetHistoryInfoResponse,
+      signal: options.signal,
+    });
+    return info;
+  }
+
+  /**
+   * Iterates over the changes to a znode or subtree, newest first. Each change is returned once, even if a replica fails. The path need
+   * not exist. Changes that the caller may not read are omitted.
+   * @throws {@link GroveError} COMPACTED, after the last retained change, if `since` is older than the history.
+   */
+  changes(path: string, options: ChangesOptions = {}): ChangeList {
+    checkPathType(path);
+    checkKnownOptions(options, changesTypes);
+    const request = {
+      path,
+      recursive: options.recursive ?? false,
+      since: optionalMomentOf(options.since),
+      until: optionalMomentOf(options.until),
+      limit: options.limit ?? 0,
+      withoutData: options.withData === false,
+      beforeCursor: options.beforeCursor ?? new Uint8Array(0),
+    };
+    return new FailoverChangeList(this.calls, request, options.signal);
+  }
+
+  /**
+   * Returns the data, Stat and ACL that a znode had at a moment.
+   * @throws {@link GroveError} NONODE or NOAUTH.
+   */
+  async getData(path: string, at: HistoryMoment, options: AbortOptions = {}): Promise<PastData> {
+    checkKnownOptions(options, abortTypes);
+    const subtree = await this.readAt(path, at, 0, options);
+    return Object.assign(rootOf(path, subtree), { at: subtree.at });
+  }
+
+  /**
+   * Returns the children that a znode had at a moment.
+   * @throws {@link GroveError} NONODE or NOAUTH.
+   */
+  async getChildren(path: string, at: HistoryMoment, options: PastChildrenOptions = {}): Promise<PastChildren> {
+    checkKnownOptions(options, pastChildrenTypes);
+    const subtree = await this.readAt(path, at, 1, { ...options, withData: options.withData ?? false });
+    const nodes = subtree.nodes.slice(1);
+    const children = nodes.map((child) => child.path.slice(child.path.lastIndexOf('/') + 1));
+    return { children, nodes, stat: rootOf(path, subtree).stat, at: subtree.at };
+  }
+
+  /**
+   * Returns a znode and its descendants as they were at a moment. The result is a consistent snapshot.
+   * @throws {@link GroveError} NONODE or NOAUTH.
+   */
+  async subtree(path: string, at: HistoryMoment, options: PastSubtreeOptions = {}): Promise<PastSubtree> {
+    checkKnownOptions(options, pastSubtreeTypes);
+    const depth = options.maxDepth ?? 0;
+    return this.readAt(path, at, depth === 0 ? -1 : depth, options);
+  }
+
+  /** Returns the znodes that differ between the moment `from` and now, or the moment `to`. The path need not exist at either. */
+  async diff(path: string, from: HistoryMoment, options: DiffOptions = {}): Promise<DiffResult> {
+    checkPathType(path);
+    checkKnownOptions(options, diffTypes);
+    const withData = options.withData ?? true;
+    const to = optionalMomentOf(options.to);
+    const request = { path, recursive: options.recursive ?? false, from: momentOf(from), to, withoutData: !withData };
+    const responses = await this.calls.all({
+      method: 'Diff',
+      path,
+      encode: (call) => encodeDiffRequest(request, call),
+      decode: decodeDiffResponse,
+      signal: options.signal,
+    });
+    const differences = responses.flatMap((response) => response.differences.map((each) => withHistoricalZnodes(each, withData)));
+    return { differences, range: responses[0].range };
+  }
+
+  /**
+   * Returns a subtree to its state at a moment, with new writes. By default, it recreates deleted znodes with their data, ACLs and sequence
+   * counters, and neither overwrites nor deletes anything. A znode that cannot be restored does not reject the call, so check
+   * `counts.failed`, `counts.conflict` and `counts.keepChanged`.
+   *
+   * A restore is not atomic. If the call rejects, the completed writes remain, and repeating the call continues the work. If a replica
+   * fails, another continues, and the last steps of the failed replica may be missing from the result.
+   * @throws {@link GroveError} NOAUTH, or OUTCOMEUNKNOWN if the call is aborted after it was sent.
+   */
+  async restore(path: string, at: HistoryMoment, options: RestoreOptions = {}): Promise<RestoreResult> {
+    checkPathType(path);
+    checkKnownOptions(options, restoreTypes);
+    let request = {
+      path,
+      at: momentOf(at),
+      dryRun: options.dryRun ?? false,
+      overwrite: options.overwrite ?? false,
+      deleteNewer: options.deleteNewer ?? false,
+      previewedZxid: options.previewedZxid ?? 0,
+      withoutDescendants: options.recursive === false,
+    };
+    const responses = this.calls.responses({
+      method: 'Restore',
+      path,
+      encode: (call) => encodeRestoreRequest(request, call),
+      decode: decodeRestoreResponse,
+      signal: options.signal,
+      isWrite: !request.dryRun,
+    });
+    const steps = new Map<string, RestoreStep>();
+    const reported = new Set<string>();
+    let range: HistoryRange | undefined;
+    for await (const { response, isFirst } of responses) {
+      // A dry run starts again on another replica, so that its steps describe one state.
+      if (range === undefined || (isFirst && request.dryRun)) {
+        ({ range } = response);
+        steps.clear();
+        // A later attempt must not overwrite what has changed since the first one started.
+        const previewedZxid = request.previewedZxid || (request.dryRun ? 0 : range.last.zxid);
+        request = { ...request, at: { zxid: range.first.zxid }, previewedZxid };
+      }
+      const unreported = response.steps.filter((step) => !reported.has(step.path));
+      for (const step of response.steps) {
+        steps.set(step.path, step);
+        reported.add(step.path);
+      }
+      if (unreported.length > 0) options.onProgress?.(unreported);
+    }
+    if (range === undefined) throw new GroveError(ErrorCode.MARSHALLINGERROR, path, 'the replica sent no response');
+    const counts = { create: 0, overwrite: 0, delete: 0, keepChanged: 0, keepNewer: 0, skipEphemeral: 0, conflict: 0, failed: 0 };
+    for (const { action } of steps.values()) counts[action] += 1;
+    return { steps: [...steps.values()], counts, range };
+  }
+
+  /**
+   * Irreversibly deletes the history on every replica, and returns the zxid of the purge after one replica has done so. Another replica has
+   * completed the purge once its `purgedZxid` is at least that zxid. Backups are not affected.
+   * @throws {@link GroveError} NOAUTH if the cluster has a superuser or an access policy, and the caller is not a superuser.
+   */
+  async purge(options: AbortOptions = {}): Promise<{ readonly zxid: number }> {
+    checkKnownOptions(options, abortTypes);
+    const [response] = await this.calls.all({
+      method: 'PurgeHistory',
+      path: '',
+      encode: encodePurgeHistoryRequest,
+      decode: decodePurgeHistoryResponse,
+      signal: options.signal,
+      isWrite: true,
+    });
+    return response;
+  }
+
+  private async readAt(path: string, at: HistoryMoment, depth: number, options: PastChildrenOptions): Promise<PastSubtree> {
+    checkPathType(path);
+    const withData = options.withData ?? true;
+    const request = { path, at: momentOf(at), depth, withoutData: !withData };
+    const responses = await this.calls.all({
+      method: 'ReadAt',
+      path,
+      encode: (call) => encodeReadAtRequest(request, call),
+      decode: decodeReadAtResponse,
+      signal: options.signal,
+    });
+    return { nodes: responses.flatMap(({ znodes }) => znodes.map((znode) => historicalZnode(znode, withData))), at: responses[0].at };
+  }
+}
+
+function rootOf(path: string, { nodes: [root] }: PastSubtree): HistoricalZnode & { readonly stat: Stat } {
+  if (root === undefined) throw new GroveError(ErrorCode.NONODE, path);
+  if (root.stat === null) throw new GroveError(ErrorCode.NOAUTH, path);
+  return root as HistoricalZnode & { readonly stat: Stat };
+}
+
+/**
+ * Returns what the replica at `endpoint` (`host:port`) retains. The replica responds even if it has no leader.
+ * @throws {@link GroveError} CONNECTIONLOSS, OPERATIONTIMEOUT, or UNIMPLEMENTED if the replica's version has no history.
+ */
+export function historyInfo(endpoint: string, options: UnaryOptions = {}): Promise<HistoryInfo> {
+  return authenticatedCall(
+    endpoint,
+    `${HISTORY_SERVICE}/GetHistoryInfo`,
+    (call) => encodeGetHistoryInfoRequest({ ...call, allowReadOnly: true }),
+    decodeGetHistoryInfoResponse,
+    options,
+  );
+}
