@@ -12,16 +12,22 @@ export interface QueryContext {
   readonly memoryMaxBytes: number;
 }
 
-/** Asks for the events that a watch has missed. */
-export interface MissedEventsRequest {
+/** A Watch stream, or one of a session's persistent watches. */
+export interface MissedWatch {
   readonly path: string;
   readonly recursive: boolean;
-  /** Events are returned for the changes after this position, up to `nowZxid`. */
-  readonly after: { readonly zxid: number; readonly ordinal: number };
   /** As in WatchRequest: a mask of `1 << EventType` bits, or 0 for all types. */
   readonly types: number;
   readonly withData: boolean;
   readonly withPreviousData: boolean;
+}
+
+/** Asks for the events that the watches of one client have missed. */
+export interface MissedEventsRequest {
+  /** As in a `WatchTable` with one watcher, an event that matches several watches is returned once, with the values that any of them wants. */
+  readonly watches: readonly MissedWatch[];
+  /** Events are returned for the changes after this position, up to `nowZxid`. */
+  readonly after: { readonly zxid: number; readonly ordinal: number };
 }
 
 /** The next events of a watch, exactly as the in-memory history would have produced them. */
