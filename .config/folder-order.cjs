@@ -10,7 +10,20 @@ exports.layouts = [
   },
   {
     source: 'packages/engine',
-    order: ['consensus', 'log', 'state', 'reads', 'authentication', 'admission', 'traffic', 'watches', 'clients', 'delivery', 'membership'],
+    order: [
+      'consensus',
+      'log',
+      'state',
+      'history',
+      'reads',
+      'authentication',
+      'admission',
+      'traffic',
+      'watches',
+      'clients',
+      'delivery',
+      'membership',
+    ],
     shared: ['ports', 'api', 'options', 'defaults'],
   },
   {

@@ -409,6 +409,32 @@ export interface HistoryApi {
   at(position: number): ChangeRecord;
   /** Returns the first position whose (zxid, ordinal) is greater than the given pair. */
   positionAfter(zxid: number, ordinal: number): number;
+  /** Sets the reader of all later records, or removes it. A record is passed to the reader by `drain`, or else before it is dropped. */
+  setReader(reader: ChangeReader | null): void;
+  /** Passes the records that the reader has not received yet. */
+  drain(): void;
+}
+
+/** Change records by column. The path of record `i` is `paths[pathEnds[i - 1], pathEnds[i])`; the first path starts at 0. */
+export interface ChangeColumns {
+  readonly zxids: Float64Array;
+  readonly ordinals: Int32Array;
+  readonly kinds: Uint8Array;
+  readonly parts: Int32Array;
+  readonly aclRefs: Int32Array;
+  readonly parentAclRefs: Int32Array;
+  readonly pathEnds: Int32Array;
+  readonly paths: Uint8Array;
+}
+
+/** Receives every change record once, in order. Its methods may be called while an entry is being applied, so they must not use the tree. */
+export interface ChangeReader {
+  /** Receives the records [start, end). `aclOf` returns a copy of an encoded ACL. The columns and ACL IDs are valid only during the call. */
+  read(columns: ChangeColumns, start: number, end: number, aclOf: (id: number) => Uint8Array): void;
+  /** Called at once if the record at `position` gives new data to a znode under /zookeeper, where the tree writes data of its own. */
+  onSystemData(position: number, path: string): void;
+  /** Called if the state changes in a way that no record describes, as in an import. */
+  onCleared(): void;
 }
 
 /**

@@ -54,6 +54,10 @@ export class Snapshots {
   private refused: SnapshotMeta | null = null;
   /** Callbacks to run when the snapshot in progress completes, is aborted or fails. */
   private readonly onTaken: (() => void)[] = [];
+  /** Delays the completion of a snapshot, after which a restart no longer replays the entries before it. */
+  beforeCompletion = (proceed: () => void): void => {
+    proceed();
+  };
 
   constructor(
     private readonly kv: KeyValueStore,
@@ -192,6 +196,10 @@ export class Snapshots {
         else this.clock.defer(next);
       });
     };
+    const finish = (): void => {
+      if (this.stopped) abort();
+      else writer.finish(end);
+    };
     const next = (): void => {
       if (this.stopped) {
         abort();
@@ -206,7 +214,7 @@ export class Snapshots {
         writer.add(slice);
       }
       if (isAtEnd ? writer.isChunkBegun : writer.isChunkFull) write();
-      else if (isAtEnd) writer.finish(end);
+      else if (isAtEnd) this.beforeCompletion(finish);
       // Write a little per tick so that other work is not delayed.
       else this.clock.defer(next);
     };

@@ -1,7 +1,7 @@
 import { copyBytes } from '../memory/byte-arena';
 import { invalidReference } from '../memory/invalid-reference';
-import { readUtf8 } from '../memory/utf8';
-import type { ChangeKind, ChangeRecord, HistoryApi } from '../types';
+import { readUtf8, utf8Bytes } from '../memory/utf8';
+import type { ChangeKind, ChangeReader, ChangeRecord, HistoryApi } from '../types';
 import type { AclTable } from './acl-table';
 
 /**
@@ -17,6 +17,7 @@ const SEGMENT_RECORDS = 4096;
 const SEGMENT_PATH_BYTES = 128 * 1024;
 /** Bytes that each record counts towards the history's size limit, in addition to its path. */
 const RECORD_BYTES = 32;
+const SYSTEM_PREFIX = utf8Bytes('/zookeeper/');
 
 const KINDS: readonly ChangeKind[] = ['created', 'deleted', 'dataChanged', 'aclChanged', 'sequenceAdvanced'];
 /** Numeric codes of the change kinds, in memory and in snapshots. */
@@ -76,6 +77,9 @@ export class ChangeHistory implements HistoryApi {
    */
   private shrunkAt = 0;
   private aclsCheckedAt = 0;
+  private reader: ChangeReader | null = null;
+  /** The position of the first record that the reader has not received. */
+  private unreadPosition = 0;
 
   constructor(
     private readonly maxBytes: number,
@@ -109,10 +113,39 @@ export class ChangeHistory implements HistoryApi {
     segment.count = index + 1;
     this.nextPosition += 1;
     this.heldBytes += RECORD_BYTES + pathLength;
+    if (
+      this.reader !== null &&
+      isSystemPath(paths, pathStart, pathLength) &&
+      (kind === ChangeNumber.created || kind === ChangeNumber.dataChanged)
+    ) {
+      this.reader.onSystemData(this.nextPosition - 1, readUtf8(paths, pathStart, pathStart + pathLength));
+    }
     while (this.heldBytes > this.maxBytes) {
       this.dropOldest();
     }
   }
+
+  setReader(reader: ChangeReader | null): void {
+    this.reader = reader;
+    this.unreadPosition = this.nextPosition;
+  }
+
+  drain(): void {
+    while (this.reader !== null && this.unreadPosition < this.nextPosition) {
+      const segment = this.segmentOf(this.unreadPosition);
+      const start = this.unreadPosition - segment.firstPosition;
+      this.unreadPosition = segment.firstPosition + segment.count;
+      this.reader.read(segment, start, segment.count, this.copyAcl);
+    }
+  }
+
+  private readonly copyAcl = (id: number): Uint8Array => {
+    const copy = new Uint8Array(this.acls.length(id));
+    this.acls.bytes(id, (bytes, start, end) => {
+      copy.set(bytes.subarray(start, end));
+    });
+    return copy;
+  };
 
   at(position: number): ChangeRecord {
     const segment = this.segmentOf(position);
@@ -217,6 +250,7 @@ export class ChangeHistory implements HistoryApi {
   clear(firstZxid: number): void {
     while (this.oldestPosition < this.nextPosition) this.dropOldest();
     this.firstZxid = firstZxid;
+    this.reader?.onCleared();
   }
 
   /** Starts an empty history at the position of the oldest history record in a snapshot. */
@@ -239,6 +273,7 @@ export class ChangeHistory implements HistoryApi {
   }
 
   private dropOldest(): void {
+    if (this.oldestPosition >= this.unreadPosition) this.drain();
     const segment = this.segments[0];
     if (segment === undefined) throw invalidReference('history position', this.oldestPosition);
     const index = this.oldestPosition - segment.firstPosition;
@@ -270,4 +305,10 @@ export class ChangeHistory implements HistoryApi {
     }
     return found;
   }
+}
+
+function isSystemPath(bytes: Uint8Array, start: number, length: number): boolean {
+  if (length <= SYSTEM_PREFIX.length) return false;
+  for (let i = 1; i < SYSTEM_PREFIX.length; i += 1) if (bytes[start + i] !== SYSTEM_PREFIX[i]) return false;
+  return true;
 }

@@ -19,6 +19,13 @@ import { fourLetterWords } from './zookeeper-words';
 export interface Configuration {
   readonly engine: EngineOptions;
   readonly dataDir: string;
+  /** The history on disk. A `queryMemoryBytes` of 0 stands for the default. */
+  readonly history: {
+    readonly retentionMs: number;
+    readonly diskMaxBytes: number;
+    readonly queriesMax: number;
+    readonly queryMemoryBytes: number;
+  };
   readonly logLevel: LogLevelName;
   /** URL of the OpenTelemetry collector, or null if tracing is disabled. */
   readonly otlpEndpoint: string | null;
@@ -301,6 +308,12 @@ function buildConfiguration(
   return {
     engine: engineOptions(values, bootstrap, memoryBytes),
     dataDir: values['data-dir'],
+    history: {
+      retentionMs: values['history-retention-ms'],
+      diskMaxBytes: values['history-disk-max-bytes'],
+      queriesMax: values['history-queries-max'],
+      queryMemoryBytes: values['history-query-memory-bytes'],
+    },
     logLevel: values['log-level'] as LogLevelName,
     otlpEndpoint: parseOtlpEndpoint(values['otlp-endpoint']),
     listenHost: values['listen-host'] === '' ? defaultListenHost(self.peerAddress) : values['listen-host'],

@@ -494,6 +494,27 @@ export const settingGroups = {
       'Size of the in-memory cache of recent log entries for replication to followers, in bytes.',
     ),
   },
+  'History on disk': {
+    'history-retention-ms': number(
+      3 * day,
+      0,
+      Number.MAX_SAFE_INTEGER,
+      'How long past changes, including deleted data, are kept on disk for queries and restores, in milliseconds. Time during which the replica is stopped does not count. 0 disables the history and deletes it.',
+    ),
+    'history-disk-max-bytes': number(
+      2 * gibibyte,
+      1024 * 1024,
+      Number.MAX_SAFE_INTEGER,
+      'Disk space limit for the history, in bytes. The oldest history is deleted at the limit, and also if free disk space is low. Allow at least four times the size of a snapshot.',
+    ),
+    'history-queries-max': number(4, 1, 1_000, 'Maximum number of concurrent history queries on this replica.'),
+    'history-query-memory-bytes': number(
+      0,
+      0,
+      Number.MAX_SAFE_INTEGER,
+      'Memory limit for history queries, in bytes. If 0, the limit is 1/8 of (available memory minus 200 MiB), between 32 MiB and 1 GiB.',
+    ),
+  },
   Shutdown: {
     'shutdown-quorum-wait-ms': number(
       0,
