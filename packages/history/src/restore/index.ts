@@ -1,1 +1,2 @@
-export {};
+export { restore } from './restore';
+export type { RestoreDeps, RestoreOperation } from './restore-deps';
