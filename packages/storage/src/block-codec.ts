@@ -121,6 +121,14 @@ export function previousChainOf(block: Block): number {
   return viewOf(block.bytes).getUint32(32, true);
 }
 
+/** Returns the header fields that identify a block, or null if `bytes` does not have the shape of a block. Does not verify the checksum. */
+export function peekBlock(bytes: Uint8Array): Pick<Block, 'firstIndex' | 'chain'> | null {
+  if (bytes.length < BLOCK_HEADER_BYTES) return null;
+  const view = viewOf(bytes);
+  if (view.getUint32(0, true) !== MAGIC || bytes.length !== BLOCK_HEADER_BYTES + view.getUint32(28, true)) return null;
+  return { firstIndex: readUint64(view, 16), chain: view.getUint32(CHAIN_OFFSET, true) };
+}
+
 /**
  * Decodes and verifies a block. If `prev` is given, also checks that the block directly follows that position. The result references
  * `bytes` without copying. Never throws: for an invalid block, the result contains the reason.

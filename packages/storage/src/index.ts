@@ -10,6 +10,7 @@ export {
   endOf,
   LOG_ORIGIN,
   openBlock,
+  peekBlock,
   type OpenedBlock,
 } from './block-codec';
 export { MemoryKeyValueStore, type MemoryDiskOptions } from './testing/memory-key-value-store';

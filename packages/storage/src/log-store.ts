@@ -335,6 +335,16 @@ export class LogStore {
   }
 
   /**
+   * Calls back once every block passed to `persist` has reached the key-value store, whose files another process can read. A block may be
+   * applied before this replica has written it, and then stays in the journal for a moment.
+   */
+  flush(done: (error: Error | null) => void): void {
+    // A read makes the journal flush its records.
+    const job = this.queue.reserve((error) => (error === null ? this.kv.get(LogKey.base, (readError) => done(readError)) : done(error)));
+    this.queue.complete(job);
+  }
+
+  /**
    * Records the commit index, so that a replica that restarts without a quorum can apply entries beyond its snapshot. Called periodically.
    * The index is written together with the next appended blocks, because a separate unsynced batch would force the next write to bypass the
    * journal.

@@ -32,8 +32,8 @@ export interface KeyValueStore {
   scan(range: ScanRange, done: (error: Error | null, rows: readonly KeyValueRow[]) => void): void;
   /** Deletes every key in [gte, lt), without syncing. */
   clear(gte: Uint8Array, lt: Uint8Array, done: (error: Error | null) => void): void;
-  /** Asks the store to reclaim the space of deleted keys early. */
-  reclaim?(): void;
+  /** Asks the store to reclaim the space of deleted keys early. `done` runs after the attempt, which needs free disk space. */
+  reclaim?(done?: (error: Error | null) => void): void;
   close(done: (error: Error | null) => void): void;
 }
 

@@ -131,8 +131,8 @@ export class SegmentedStore implements KeyValueStore {
     });
   }
 
-  reclaim(): void {
-    this.newest.reclaim?.();
+  reclaim(done?: Done): void {
+    this.newest.reclaim?.(done);
   }
 
   close(done: Done): void {

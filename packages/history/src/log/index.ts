@@ -1,1 +1,2 @@
-export {};
+export { openBlockSource } from './block-source';
+export { RetainedLog } from './retained-log';

@@ -99,6 +99,8 @@ export class RocksDbStore implements KeyValueStore {
   private onIdle: (() => void) | null = null;
   private background: BackgroundErrorMonitor | null = null;
   private isReclaiming = false;
+  /** Callers of `reclaim` that wait for the next compaction, because the current one may not cover their deletions. */
+  private readonly reclaimWaiters: Done[] = [];
   private isClosing = false;
   /** Hook that runs at the start of `close`. */
   onClose: (() => void) | null = null;
@@ -163,13 +165,21 @@ export class RocksDbStore implements KeyValueStore {
    * At most one compaction runs at a time, concurrently with writes. If the disk has no space for a copy of the live data, the compaction
    * fails and changes nothing. The background error monitor reports all other errors.
    */
-  reclaim(): void {
-    if (this.isReclaiming || this.isClosing || this.failure !== null) return;
+  reclaim(done?: Done): void {
+    if (done !== undefined) this.reclaimWaiters.push(done);
+    if (this.isReclaiming) return;
+    const waiters = this.reclaimWaiters.splice(0);
+    if (this.isClosing || this.failure !== null) {
+      for (const waiter of waiters) this.refuse(this.failure ?? new Error('the store is closed'), waiter);
+      return;
+    }
     this.isReclaiming = true;
     this.reads += 1;
     this.database.compactRange(FIRST_KEY, LAST_KEY, () => {
       this.isReclaiming = false;
       this.readEnded(null);
+      if (this.reclaimWaiters.length > 0) this.reclaim();
+      for (const waiter of waiters) waiter(this.failure);
     });
   }
 

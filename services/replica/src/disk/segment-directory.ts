@@ -1,6 +1,8 @@
 import { existsSync, readdirSync, rm, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import type { RetainedLog } from '@grove/history';
 import type { SegmentDirectory } from '@grove/storage';
+import { RetainedSegment } from './retained-segment';
 import { openRocksDb } from './rocksdb-store';
 import { syncDirectory } from './sync-directory';
 
@@ -12,7 +14,12 @@ const RECURSIVE = { recursive: true, force: true };
  * Manages the log segments on disk. Each segment is a RocksDB database in a subdirectory of the log directory. The caller must hold the
  * log's lock.
  */
-export function openSegmentDirectory(log: string, writeBufferSize: number, onFailure: (error: Error) => void): SegmentDirectory {
+export function openSegmentDirectory(
+  log: string,
+  writeBufferSize: number,
+  retained: RetainedLog,
+  onFailure: (error: Error) => void,
+): SegmentDirectory {
   const pathOf = (number: number): string => join(log, `stretch-${number}`);
   const numbers: number[] = [];
   for (const number of segmentNumbers(log)) {
@@ -24,7 +31,9 @@ export function openSegmentDirectory(log: string, writeBufferSize: number, onFai
     numbers,
     open(number, done) {
       const isNew = !existsSync(pathOf(number));
-      openRocksDb(pathOf(number), { writeBufferSize }, onFailure, (error, store) => {
+      retained.beforeOpen(pathOf(number));
+      openRocksDb(pathOf(number), { writeBufferSize }, onFailure, (error, database) => {
+        const store = database === null ? null : new RetainedSegment(database, pathOf(number), writeBufferSize, retained);
         if (store !== null) syncDirectory(log, (syncError) => done(syncError, syncError === null ? store : null));
         else if (isNew && RESOURCE_EXHAUSTED.test(error?.message ?? '')) rm(pathOf(number), RECURSIVE, () => done(null, null));
         else done(error, null);

@@ -1,11 +1,13 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { RetainedLog } from '@grove/history';
 import { SegmentedStore, type JournalFile, type KeyValueStore, type TailMarkerFile } from '@grove/storage';
 import { Feature } from '@grove/tree';
 import { ensureNativeBinding } from '../native-binding';
 import { probeForCrash } from './crash-probe';
 import { JOURNAL_IS_SUPPORTED, JOURNAL_PAGES, openJournalFile, type FileJournal } from './journal-file';
 import { OpeningMarker } from './opening-marker';
+import { RetainedSegment } from './retained-segment';
 import { isCorruption, logWriteBufferBytes, openRocksDb, type RocksDbStore, type StoreUse } from './rocksdb-store';
 import { openSegmentDirectory } from './segment-directory';
 import { openTailMarkerFile, type FileTailMarker } from './tail-marker-file';
@@ -24,6 +26,8 @@ export interface Stores {
   readonly snapshots: KeyValueStore;
   readonly witness: TailMarkerFile;
   readonly journal?: JournalFile;
+  /** Keeps the log's blocks for the history. */
+  readonly retainedLog?: RetainedLog;
   /**
    * Records that startup has finished reading the stores. If the process exits before this is called, the next startup checks the stores
    * for corruption.
@@ -64,17 +68,20 @@ export async function openStores(
     logMarker.clear();
     snapshotsMarker.clear();
   };
+  const retainedLog = new RetainedLog(dataDir);
+  retainedLog.beforeOpen(join(dataDir, 'log'));
   // Open all stores concurrently, so that each store replays its write-ahead log on its own thread. If any store fails to open, the process
   // exits, so the other stores need no cleanup.
   const [log, snapshots, witness, journal] = await Promise.all([
     openOrQuarantine(dataDir, 'log', logMarker, { ...options, onFailure }, (first, directory, onError) =>
-      openLog(first, directory, snapshotEveryBytes / SEGMENTS_PER_SNAPSHOT, onError),
+      openLog(first, directory, snapshotEveryBytes / SEGMENTS_PER_SNAPSHOT, retainedLog, onError),
     ),
     openOrQuarantine(dataDir, 'snapshots', snapshotsMarker, { ...options, onFailure }, (store) => Promise.resolve(store)),
     openTailMarker(dataDir),
     JOURNAL_IS_SUPPORTED ? openJournal(dataDir) : null,
   ]);
-  return { witness, log, snapshots, markStarted, ...(journal === null ? {} : { journal }) };
+  retainedLog.resume();
+  return { witness, log, snapshots, retainedLog, markStarted, ...(journal === null ? {} : { journal }) };
 }
 
 function openTailMarker(dataDir: string): Promise<FileTailMarker> {
@@ -158,10 +165,18 @@ function openOne(directory: string, use: StoreUse, onFailure: (error: Error) => 
   });
 }
 
-function openLog(first: RocksDbStore, directory: string, bytesMax: number, onFailure: (error: Error) => void): Promise<KeyValueStore> {
+function openLog(
+  database: RocksDbStore,
+  directory: string,
+  bytesMax: number,
+  retained: RetainedLog,
+  onFailure: (error: Error) => void,
+): Promise<KeyValueStore> {
+  const writeBufferBytes = logWriteBufferBytes(directory);
+  const first = new RetainedSegment(database, directory, writeBufferBytes, retained);
   // Limit a log segment to half of its RocksDB write buffer, so that the segment is closed before the buffer fills and has to be flushed.
-  const segmentBytes = Math.ceil(Math.min(SEGMENT_BYTES_MAX, bytesMax, logWriteBufferBytes(directory) / 2));
-  const segments = openSegmentDirectory(directory, 2 * segmentBytes, onFailure);
+  const segmentBytes = Math.ceil(Math.min(SEGMENT_BYTES_MAX, bytesMax, writeBufferBytes / 2));
+  const segments = openSegmentDirectory(directory, 2 * segmentBytes, retained, onFailure);
   return new Promise((resolve, reject) => {
     SegmentedStore.open(first, segments, { segmentBytes, level: Feature.logStretches, onFailure }, (error, store) =>
       store === null ? first.close(() => reject(error ?? new Error('failed to open the log store'))) : resolve(store),

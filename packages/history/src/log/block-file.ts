@@ -1,0 +1,116 @@
+import { closeSync, openSync } from 'node:fs';
+import { openBlock, peekBlock } from '@grove/storage';
+import type { BlockReference } from '../history-source';
+import type { IndexRange } from './log-files';
+import type { PagedFile } from './paged-file';
+import { openTableFile } from './table-file';
+import { openWalFile } from './wal-file';
+
+interface StoredBlock extends BlockReference {
+  readonly bytes: Uint8Array;
+}
+
+/** Finds log blocks in one write-ahead log or table. It keeps one page in memory, and sees the pages that existed when it was opened. */
+export class BlockFile {
+  private current: { readonly page: number; readonly blocks: readonly StoredBlock[] } = { page: -1, blocks: [] };
+  /** The lowest and highest first index in each page that has been read, or null for a page in which no block begins. */
+  private readonly ranges = new Map<number, IndexRange | null>();
+
+  private constructor(
+    private readonly fd: number,
+    private readonly file: PagedFile,
+  ) {}
+
+  static open(path: string): BlockFile {
+    const fd = openSync(path, 'r');
+    try {
+      return new BlockFile(fd, path.endsWith('.sst') ? openTableFile(fd) : openWalFile(fd));
+    } catch (error) {
+      closeSync(fd);
+      throw error;
+    }
+  }
+
+  /**
+   * Returns the first indexes of the blocks at both ends of the file, or null if it has no blocks. No applied block is above this range,
+   * because a running replica never truncates one. After a truncation, a block may be below it.
+   */
+  range(): IndexRange | null {
+    const first = this.nextWithBlocks(0, this.file.pages - 1)?.range.first;
+    if (first === undefined) return null;
+    for (let page = this.file.pages - 1; page >= 0; page--) {
+      const range = this.rangeOf(page);
+      if (range !== null) return { first: Math.min(first, range.first), last: range.last };
+    }
+    return null;
+  }
+
+  /** Returns a verified block by binary search, which can miss it if the log was truncated while the file was written. */
+  search(reference: BlockReference): Uint8Array | null {
+    const { firstIndex } = reference;
+    if (contains(this.ranges.get(this.current.page) ?? null, firstIndex)) return this.blockIn(this.current.page, reference);
+    let low = 0;
+    let high = this.file.pages - 1;
+    while (low <= high) {
+      const middle = (low + high) >>> 1;
+      const found = this.nextWithBlocks(middle, high);
+      if (found === null || firstIndex < found.range.first) high = middle - 1;
+      else if (firstIndex > found.range.last) low = found.page + 1;
+      else return this.blockIn(found.page, reference);
+    }
+    return null;
+  }
+
+  /** Returns a verified block by examining every page. */
+  scan(reference: BlockReference): Uint8Array | null {
+    for (let page = 0; page < this.file.pages; page++) {
+      const block = contains(this.rangeOf(page), reference.firstIndex) ? this.blockIn(page, reference) : null;
+      if (block !== null) return block;
+    }
+    return null;
+  }
+
+  close(): void {
+    closeSync(this.fd);
+  }
+
+  private blockIn(page: number, { firstIndex, chain }: BlockReference): Uint8Array | null {
+    const block = this.load(page).find((one) => one.firstIndex === firstIndex && one.chain === chain && openBlock(one.bytes, null).ok);
+    // Copy the block, so that a caller who keeps it does not keep the whole page.
+    return block === undefined ? null : new Uint8Array(block.bytes);
+  }
+
+  private nextWithBlocks(from: number, to: number): { page: number; range: IndexRange } | null {
+    for (let page = from; page <= to; page++) {
+      const range = this.rangeOf(page);
+      if (range !== null) return { page, range };
+    }
+    return null;
+  }
+
+  private rangeOf(page: number): IndexRange | null {
+    if (!this.ranges.has(page)) this.load(page);
+    return this.ranges.get(page) ?? null;
+  }
+
+  private load(page: number): readonly StoredBlock[] {
+    if (this.current.page === page) return this.current.blocks;
+    const blocks: StoredBlock[] = [];
+    let first = Infinity;
+    let last = 0;
+    for (const bytes of this.file.valuesIn(page)) {
+      const header = peekBlock(bytes);
+      if (header === null) continue;
+      blocks.push({ firstIndex: header.firstIndex, chain: header.chain, bytes });
+      first = Math.min(first, header.firstIndex);
+      last = Math.max(last, header.firstIndex);
+    }
+    this.ranges.set(page, blocks.length === 0 ? null : { first, last });
+    this.current = { page, blocks };
+    return blocks;
+  }
+}
+
+export function contains(range: IndexRange | null, index: number): boolean {
+  return range !== null && range.first <= index && index <= range.last;
+}
