@@ -8,6 +8,7 @@ export type Moment = { readonly zxid: number } | { readonly timeMs: number };
 
 /** A state of the tree, identified by both its zxid and its time. */
 export interface HistoryPoint {
+  /** The zxid of the state. */
   readonly zxid: number;
   /** Milliseconds since the Unix epoch. */
   readonly timeMs: number;
@@ -15,18 +16,23 @@ export interface HistoryPoint {
 
 /** A period of the history, including both ends. */
 export interface HistoryRange {
+  /** The oldest state. */
   readonly first: HistoryPoint;
+  /** The newest state. */
   readonly last: HistoryPoint;
 }
 
 /** What one replica retains. */
 export interface HistoryInfo {
+  /** The replica ID. */
   readonly replica: number;
   /** The retained periods, oldest first. */
   readonly ranges: readonly HistoryRange[];
   /** The disk space that the history uses. */
   readonly bytes: number;
+  /** The replica's limit on `bytes`. */
   readonly maxBytes: number;
+  /** The replica's retention period, in milliseconds. */
   readonly retentionMs: number;
   /** Why the replica is not recording history. Empty while it is recording. */
   readonly inactiveReason: string;
@@ -36,6 +42,7 @@ export interface HistoryInfo {
 
 /** A znode as it was at some moment. */
 export interface PastZnode {
+  /** The absolute path. */
   readonly path: string;
   /** Empty if the data was null, was not requested, or is unreadable. */
   readonly data: Uint8Array;
@@ -54,10 +61,15 @@ export type ChangeCause = 'write' | 'sessionClosed' | 'sessionExpired' | 'cluste
 
 /** One change to one znode. */
 export interface Change {
+  /** The zxid of the write. All changes of one write share it. */
   readonly zxid: number;
+  /** The time of the write, in milliseconds since the Unix epoch. */
   readonly timeMs: number;
+  /** The kind of change. */
   readonly type: ChangeType;
+  /** The absolute path of the znode. */
   readonly path: string;
+  /** What made the change. */
   readonly cause: ChangeCause;
   /** The session that made the change, or 0. */
   readonly sessionId: number;
@@ -109,12 +121,15 @@ export interface DiffRequest {
 
 /** A znode that differs between two moments. */
 export interface Difference {
+  /** The absolute path. */
   readonly path: string;
   /** Null if the znode did not exist at the earlier moment. */
   readonly before: PastZnode | null;
   /** Null if the znode did not exist at the later moment. */
   readonly after: PastZnode | null;
+  /** True if the znode exists at both moments, with different data. */
   readonly dataDiffers: boolean;
+  /** True if the znode exists at both moments, with different ACLs. */
   readonly aclDiffers: boolean;
 }
 
@@ -138,7 +153,9 @@ export type RestoreAction = 'create' | 'overwrite' | 'delete' | 'keepChanged' | 
 
 /** One znode of a restore. */
 export interface RestoreStep {
+  /** The absolute path. */
   readonly path: string;
+  /** What the restore does, or would do, with the znode. */
   readonly action: RestoreAction;
   /** The reason for a conflict or failure, or what differs in a changed znode. */
   readonly reason: string;
