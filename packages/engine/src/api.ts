@@ -202,6 +202,76 @@ export interface PartSink {
   end(code: number, message: string, retryAfterMs?: number): void;
 }
 
+/** Why a call was refused or ended. */
+export interface Refusal {
+  readonly code: number;
+  readonly message: string;
+  readonly retryAfterMs?: number;
+}
+
+/** The state and the caller for which a query on the disk history runs, as plain data that can be sent to another process. */
+export interface QueryView {
+  /** The zxid of the current state. */
+  readonly nowZxid: number;
+  /** The caller's credentials, including those of its session, before the policy resolves them. */
+  readonly identities: readonly string[];
+  /** The document of the access policy, or null if there is none. */
+  readonly policy: Uint8Array | null;
+}
+
+/** An authenticated call of HistoryService. */
+export interface HistoryAccess {
+  readonly view: QueryView;
+  /** The value of `Caller.authenticated` for operations on behalf of this call. */
+  readonly authenticated: readonly string[];
+  /** Returns why the call must end instead of sending another response that was computed for `view`, or null if it may continue. */
+  revocation(): Refusal | null;
+  /** Writes an audit record for a query that failed with NOAUTH. */
+  auditDenial(operation: string, path: string): void;
+}
+
+/** A watch's position: it has seen every change up to this one. */
+export interface ChangePosition {
+  readonly zxid: number;
+  readonly ordinal: number;
+}
+
+/** A Watch stream, or one of a session's persistent watches. */
+export interface MissedWatch {
+  readonly path: string;
+  readonly recursive: boolean;
+  /** A mask of `1 << EventType` bits, or 0 for all types. */
+  readonly types: number;
+  readonly withData: boolean;
+  readonly withPreviousData: boolean;
+}
+
+/** How a read of missed events has ended. It is `interrupted` if it had to make room for other queries, and may then be repeated. */
+export type MissedEventsEnd = { readonly type: 'complete' | 'interrupted' } | ({ readonly type: 'failed' } & Refusal);
+
+/** Receives one read of missed events. Its methods are never called synchronously by the port, and never after `cancel`. */
+export interface MissedEventsListener {
+  /** Called when the read leaves the queue. Returns the query for the events after `after`, up to `view.nowZxid`. */
+  begin(): { readonly watches: readonly MissedWatch[]; readonly after: ChangePosition; readonly view: QueryView };
+  /** Passes the encoded WatchEvent messages up to `position`. No further page follows until `next` is called. */
+  onPage(page: { readonly events: readonly Uint8Array[]; readonly position: ChangePosition }): void;
+  /** A failure with CONNECTIONLOSS is temporary. */
+  onEnd(end: MissedEventsEnd): void;
+}
+
+export interface MissedEventsRead {
+  next(): void;
+  cancel(): void;
+}
+
+/** Reads watch events from the disk history. */
+export interface MissedEventsPort {
+  /** Returns true if the disk history is continuous from the state at this zxid to the present. */
+  retains(zxid: number): boolean;
+  /** Queues a read. The queue has no limit, because each read belongs to a watch, and watches are limited. */
+  read(listener: MissedEventsListener): MissedEventsRead;
+}
+
 export interface EngineStatus {
   readonly replica: ReplicaId;
   readonly role: 'leader' | 'follower' | 'learner' | 'candidate';
@@ -346,6 +416,8 @@ export interface EngineApi extends PeerEvents {
   /** Closes a session without requiring its secret. The caller of this method is responsible for checking permissions. */
   terminateSession(sessionId: number, done: (result: SessionResult<{ zxid: number }>) => void): void;
   openWatch(call: WatchCall, sink: WatchSink): { cancel(): void };
+  /** Authenticates a call of HistoryService and catches up with the leader. The caller of this method runs the query. */
+  admitHistoryCall(call: MembershipCall, done: (result: SessionResult<HistoryAccess>) => void): void;
   listMembers(call: MembershipCall, done: (result: SessionResult<Membership>) => void): void;
   /**
    * Adds or removes members or changes their addresses, and calls `done` after the change is committed. Requires a superuser. With

@@ -4,6 +4,7 @@ import { ErrorCode, encodeControl } from '@grove/wire';
 import type { ImportPhase } from '@grove/wire';
 import { sha256 } from '@noble/hashes/sha2';
 import { Admission } from './admission/admission';
+import type { MissedEventsPort } from './api';
 import { CallerIdentities } from './authentication/caller';
 import { ClusterPressure } from './admission/cluster-pressure';
 import { DiskReserve } from './admission/disk-reserve';
@@ -69,6 +70,7 @@ export class ClientServices implements ConnectionHost, UnaryServices {
   readonly stateImport: StateImport;
   readonly watchStreams: WatchStreams;
   readonly watchBudget: WatchBudget;
+  readonly missedEvents: MissedEventsPort | undefined;
   readonly requestMemory: RequestMemory;
   readonly frames = new OutgoingFrames();
   readonly traffic = new TrafficCounts();
@@ -95,6 +97,7 @@ export class ClientServices implements ConnectionHost, UnaryServices {
     this.replica = options.replica;
     this.shares = new TrafficSampler(this.nowMsOfClock);
     this.limits = options;
+    this.missedEvents = ports.missedEvents;
     this.callers = new CallerIdentities(options);
     this.logins = new Authenticator(this.callers, ports, {
       tree: () => this.currentTree,
@@ -206,6 +209,7 @@ export class ClientServices implements ConnectionHost, UnaryServices {
     this.watchStreams = new WatchStreams({
       ...watchDeps,
       budget: this.watchBudget,
+      missedEvents: ports.missedEvents,
       maxBacklogBytes: options.maxBacklogBytes,
       barrier,
       isFresh: () => this.isFresh(),

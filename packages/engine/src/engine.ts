@@ -3,6 +3,7 @@ import type { Block, ClusterConfig, ReplicaId } from '@grove/raft';
 import { ByteWriter, ErrorCode, SessionResponseBuilder, Shortage } from '@grove/wire';
 import type { ImportBatch, ImportPhase, Lineage, Membership, MembershipChange } from '@grove/wire';
 import { REMOVED } from './client-eviction';
+import { admitHistoryCall } from './clients/history-calls';
 import { SessionConnection } from './clients/session-connection';
 import { Bootstrap } from './consensus/bootstrap';
 import { OwnStatusMonitor } from './consensus/own-status-monitor';
@@ -22,6 +23,7 @@ import type {
   Credential,
   EngineApi,
   EngineStatus,
+  HistoryAccess,
   MembershipCall,
   PartSink,
   SessionCredentials,
@@ -344,6 +346,12 @@ export class Engine implements EngineApi {
     const live = this.serving;
     if (live === null) done(this.unavailable());
     else live.clients.unary.terminateSession(sessionId, done);
+  }
+
+  admitHistoryCall(call: MembershipCall, done: (result: SessionResult<HistoryAccess>) => void): void {
+    const live = this.serving;
+    if (live === null) done(this.unavailable());
+    else admitHistoryCall(live.clients, call, () => (this.serving === null ? this.unavailable() : null), done);
   }
 
   listMembers(call: MembershipCall, done: (result: SessionResult<Membership>) => void): void {

@@ -2,6 +2,7 @@ import type { ReplicaId } from '@grove/raft';
 import type { JournalFile, KeyValueStore, TailMarkerFile } from '@grove/storage';
 import type { Auditor } from '@grove/tree';
 import type { Lineage } from '@grove/wire';
+import type { MissedEventsPort } from './api';
 
 /** An opaque handle returned by `Clock.setTimer`. */
 export type TimerHandle = unknown;
@@ -228,5 +229,7 @@ export interface EnginePorts {
   /** Verifies passwords and tokens. If absent, all passwords and tokens are rejected. */
   readonly verifier?: Verifier;
   readonly audit?: AuditLog;
+  /** Lets watches resume from the disk history. If absent, a watch that has left the in-memory history fails with COMPACTED. */
+  readonly missedEvents?: MissedEventsPort;
   readonly host: Host;
 }

@@ -3,7 +3,7 @@ import { ErrorCode, OperationField, WHOLE_ZXID, encodeCursor } from '@grove/wire
 import type { SessionResponseBuilder } from '@grove/wire';
 import { readWork } from '../reads/read-budget';
 import { Replay } from '../watches/watch-rearm';
-import type { Emit } from '../watches/watch-rearm';
+import type { AlreadyReplayed, Emit } from '../watches/watch-rearm';
 import type { ReadingConnection, SessionWatcher } from './connection-roles';
 import { emptyAnswer } from './empty-answer';
 import type { SessionServices } from './session-services';
@@ -23,6 +23,8 @@ export class ReadExecutor {
   /** The setWatches request at the head of the queue, if that request is being processed over several ticks. Otherwise null. */
   private pendingSetWatches: Generator<undefined, number> | null = null;
   private holdsApply = false;
+  /** The setWatches requests of the last replay from disk, and its result. */
+  fromDisk: { readonly requestIds: ReadonlySet<number>; readonly replayed: AlreadyReplayed } | null = null;
 
   constructor(
     private readonly host: SessionServices,
@@ -70,7 +72,7 @@ export class ReadExecutor {
    */
   setWatches(id: number, operation: Uint8Array): boolean {
     const { host, watcher } = this;
-    const pendingSetWatches = this.pendingSetWatches ?? this.begin(operation);
+    const pendingSetWatches = this.pendingSetWatches ?? this.begin(id, operation);
     const step = pendingSetWatches.next();
     // If restoring one-shot watches fails, clients do not report the error to the application. End the stream instead of returning an
     // error, so that the client reconnects, possibly to a replica that has capacity.
@@ -94,8 +96,8 @@ export class ReadExecutor {
   }
 
   /** Defers a setWatches request to a later tick, and pauses the apply loop so that the request still sees the current state. */
-  setWatchesLater(operation: Uint8Array): void {
-    this.hold(this.begin(operation));
+  setWatchesLater(id: number, operation: Uint8Array): void {
+    this.hold(this.begin(id, operation));
   }
 
   /** Called when the connection ends. Releases the reserved watch memory and lets the apply loop resume. */
@@ -105,8 +107,9 @@ export class ReadExecutor {
     this.pendingSetWatches = null;
   }
 
-  private begin(operation: Uint8Array): Generator<undefined, number> {
-    const pendingSetWatches = setWatches(operation, this.watching(), this.replay(), this.host.readTurn, () => {
+  private begin(id: number, operation: Uint8Array): Generator<undefined, number> {
+    const replayed = this.fromDisk?.requestIds.has(id) === true ? this.fromDisk.replayed : undefined;
+    const pendingSetWatches = setWatches(operation, { ...this.watching(), replayed }, this.replay(), this.host.readTurn, () => {
       const { appliedZxid } = this.host.tree();
       this.watcher.bookmark(appliedZxid, encodeCursor(appliedZxid, WHOLE_ZXID), true);
     });

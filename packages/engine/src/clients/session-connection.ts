@@ -27,6 +27,8 @@ import { FRAME_BYTES_MAX } from './read-executor';
 import { QueuedKind, RequestQueue } from './request-queue';
 import { SessionLogin } from './session-login';
 import { SessionReads } from './session-reads';
+import { SessionReplay } from './session-replay';
+import type { ReplayDeps } from './session-replay';
 import type { SessionServices } from './session-services';
 import { SessionStart } from './session-start';
 import type { StartedSession } from './session-start';
@@ -90,6 +92,8 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   private readonly held: HeldFrames;
   private readonly backlog: ClientBacklog;
   readonly reads: SessionReads;
+  /** Set while missed watch events are read from disk. It holds all requests meanwhile. */
+  private replay: SessionReplay | null = null;
   /** Position (zxid and ordinal) of the last event that was sent. */
   private eventZxid = 0;
   private eventOrdinal = 0;
@@ -234,12 +238,14 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     this.wasDrained = this.isSending;
     if (this.isSending) this.host.markDirty(this);
     else this.reads.drain();
+    this.replay?.wake();
   }
 
   /** Called periodically. Disconnects the client if its reads have been paused for a full session timeout, or if its login has expired. */
   checkClient(nowMs: number): void {
     if (this.backlog.isUnreadFor(this.timeoutMs, nowMs)) this.end(ErrorCode.THROTTLEDOP, CLIENT_NOT_READING);
     else this.login.evaluate();
+    this.replay?.checkProgress(nowMs);
   }
 
   onOpen(timeoutMs: number, allowReadOnly: boolean): void {
@@ -312,7 +318,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
 
   onPing(id: number): void {
     if (!this.isServed) return;
-    this.builder.pong(id, this.host.events.deliveredZxid, this.confirmedMsAgo());
+    this.builder.pong(id, this.replay?.deliveredZxid ?? this.host.events.deliveredZxid, this.confirmedMsAgo());
     this.host.markDirty(this);
   }
 
@@ -340,6 +346,12 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
       this.login.hold(frame, request);
       return;
     }
+    if (request.operationField === OperationField.setWatches && !this.reads.wasReplayed(request.id))
+      this.replay ??= SessionReplay.ifNeeded(this.replayDeps(), frame, request);
+    if (this.replay !== null) {
+      this.replay.hold(frame, request);
+      return;
+    }
     this.host.shares.count(request.operationField, frame, request.operationStart, request.operationEnd, this.sessionId, this.caller);
     if (request.operationField === OperationField.getSubtree) {
       // The previous page may have been read on another replica.
@@ -349,6 +361,15 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     else if (request.operationField === OperationField.addAuth) this.takeCredential(frame, request);
     else if (isWrite(request.operationField)) this.takeWrite(frame, request);
     else this.reads.take(frame, request);
+  }
+
+  private replayDeps(): ReplayDeps {
+    const { host, queue, builder, backlog } = this;
+    const onFinished: ReplayDeps['onFinished'] = (requestIds, replayed) => {
+      this.replay = null;
+      this.reads.onReplayed(requestIds, replayed);
+    };
+    return { host, connection: this, queue, builder, backlog, onFinished };
   }
 
   /** Handles a request on a read-only connection. A rejected write consumes no sequence number. */
@@ -540,6 +561,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     if (this.wasDrained) this.drained();
     if (this.held.length > 0) this.takeHeld(() => !this.writes.isWindowFull);
     this.flush();
+    this.replay?.onOutput();
   }
 
   answerIfAlone(): void {
@@ -588,6 +610,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     this.held.clear();
     this.host.watches.removeWatcher(this);
     this.reads.abort();
+    this.replay?.abort();
     this.host.dropped(this);
   }
 }

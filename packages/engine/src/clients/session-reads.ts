@@ -2,6 +2,7 @@ import { ErrorCode, OperationField } from '@grove/wire';
 import type { RequestView, SessionResponseBuilder } from '@grove/wire';
 import { BLOCKING_WORK_PER_TURN, BlockingReadAllowance } from '../reads/read-budget';
 import type { WaitingReader } from '../reads/read-budget';
+import type { AlreadyReplayed } from '../watches/watch-rearm';
 import type { ClientBacklog } from './client-backlog';
 import type { ReadingConnection } from './connection-roles';
 import { emptyAnswer } from './empty-answer';
@@ -175,7 +176,7 @@ export class SessionReads implements WaitingReader {
       if (isSpent && !isRefused) {
         // Consecutive setWatches requests must see the same state. Otherwise a watch set by the first request could deliver an event that
         // the second request also replays.
-        if (isBehindSetWatches && field === OperationField.setWatches) this.executor.setWatchesLater(this.headOperation());
+        if (isBehindSetWatches && field === OperationField.setWatches) this.executor.setWatchesLater(id, this.headOperation());
         readTurn.wait(this);
         isDone = false;
         break;
@@ -257,6 +258,15 @@ export class SessionReads implements WaitingReader {
     else this.builder.failure(id, appliedZxid, code, message, retryAfterMs);
     this.host.markDirty(this.connection);
     this.connection.endAfter(id);
+  }
+
+  /** Records that the missed events of these setWatches requests were replayed from disk. */
+  onReplayed(requestIds: ReadonlySet<number>, replayed: AlreadyReplayed): void {
+    this.executor.fromDisk = { requestIds, replayed };
+  }
+
+  wasReplayed(id: number): boolean {
+    return this.executor.fromDisk?.requestIds.has(id) === true;
   }
 
   /** Cancels pending reads when the connection ends. */

@@ -1,5 +1,6 @@
 import type { TreeApi, WatchTableApi } from '@grove/tree';
 import type { Admission } from '../admission/admission';
+import type { MissedEventsPort } from '../api';
 import type { Authenticator } from '../authentication/authenticator';
 import type { RequestMemory } from '../admission/request-memory';
 import type { TrafficSampler } from '../traffic/traffic-sampler';
@@ -29,6 +30,7 @@ export interface SessionServices {
   readonly reports: SessionReports;
   readonly watches: WatchTableApi<SessionWatcher>;
   readonly watchBudget: WatchBudget;
+  readonly missedEvents?: MissedEventsPort | undefined;
   readonly requestMemory: RequestMemory;
   /** Progress of event delivery for applied entries. */
   readonly events: { readonly isPending: boolean; readonly deliveredZxid: number };

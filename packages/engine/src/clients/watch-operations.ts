@@ -5,7 +5,7 @@ import type { ReadBudget } from '../reads/read-budget';
 import { isVisible } from '../watches/event-visibility';
 import type { WatchBudget } from '../watches/watch-budget';
 import { rearm } from '../watches/watch-rearm';
-import type { Emit } from '../watches/watch-rearm';
+import type { AlreadyReplayed, Emit } from '../watches/watch-rearm';
 import { decodeAddWatch, decodeSetWatches, decodeWatcher } from '../watches/watch-requests';
 
 const WATCH_OPERATIONS: readonly number[] = [
@@ -28,6 +28,8 @@ export interface WatchContext<W> {
   readonly logins: Authenticator;
   readonly maxWatches: number;
   readonly budget: WatchBudget;
+  /** For a setWatches request: the events that were already replayed from disk. */
+  readonly replayed?: AlreadyReplayed | undefined;
 }
 
 /** Returns true if one more watch fits within the session's limit and the replica's budget, or if the watch is already set. */
@@ -65,7 +67,7 @@ export function* setWatches<W>(
   const bytes = request.paths.reduce((sum, { path }) => sum + watches.bytesToAdd(path, watcher), 0);
   if (!watching.budget.admits(bytes, watches.countOf(watcher))) return OVER_BUDGET;
   watching.budget.reserve(watcher, bytes);
-  return yield* rearm(request, tree, watches, watcher, emit, watching.reader, turn, onAccessChanged);
+  return yield* rearm(request, tree, watches, watcher, emit, watching.reader, turn, onAccessChanged, watching.replayed);
 }
 
 /** Executes addWatch, removeWatches or checkWatches and returns an ErrorCode. */

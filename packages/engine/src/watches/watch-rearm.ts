@@ -2,11 +2,13 @@ import { EventType, Visibility, WatchTable } from '@grove/tree';
 import type { ChangeRecord, EventTypeNumber, ReadCaller, TreeApi, WatchTableApi } from '@grove/tree';
 import { ErrorCode, POLICY_PATH, WHOLE_ZXID, decodeCursor } from '@grove/wire';
 import type { EncodedEventDetails } from '@grove/wire';
+import type { ChangePosition } from '../api';
 import { readWork } from '../reads/read-budget';
 import type { ReadBudget } from '../reads/read-budget';
+import { isInMemory } from './disk-replay';
 import { detailsBytes } from './event-details';
 import { mayReceive, isVisible, visibleDetails, withoutValues } from './event-visibility';
-import type { SetWatches } from './watch-requests';
+import type { SetWatches, WatchToSet } from './watch-requests';
 
 export type Emit = (type: EventTypeNumber, path: string, zxid: number, details?: EncodedEventDetails) => void;
 
@@ -51,6 +53,24 @@ interface MissedChanges {
   accessChanged: boolean;
 }
 
+/** The result of a replay from disk that preceded a setWatches request. */
+export interface AlreadyReplayed {
+  /** The persistent watches have received the events up to this position. */
+  readonly position: ChangePosition;
+  /** As `replayedOwn` and `replayedBelow` in `MissedChanges`. */
+  readonly own: ReadonlySet<string>;
+  readonly below: ReadonlySet<string>;
+}
+
+/** Returns the position from which the request resumes, or null if its cursor is invalid. */
+export function positionOf(request: SetWatches): ChangePosition | null {
+  return request.cursor === undefined ? { zxid: request.relativeZxid, ordinal: WHOLE_ZXID } : decodeCursor(request.cursor);
+}
+
+export function isPersistent({ kind }: WatchToSet): boolean {
+  return kind === 'persistent' || kind === 'persistentRecursive';
+}
+
 /**
  * Restores a client's watches after it reconnects, and replays the events that it missed since its last zxid or cursor. Returns an
  * ErrorCode.
@@ -78,17 +98,20 @@ export function* rearm<W>(
   reader: ReadCaller,
   turn: Pick<ReadBudget, 'isSpent' | 'spend'>,
   onAccessChanged?: () => void,
+  replayed?: AlreadyReplayed,
 ): Generator<undefined, number, undefined> {
   const since = request.relativeZxid;
   const { history } = tree;
-  const cursor = request.cursor === undefined ? { zxid: since, ordinal: WHOLE_ZXID } : decodeCursor(request.cursor);
+  const cursor = positionOf(request);
   if (cursor === null || (request.cursor !== undefined && cursor.zxid > tree.appliedZxid)) return ErrorCode.BADARGUMENTS;
-  const persistent = request.paths.filter(({ kind }) => kind === 'persistent' || kind === 'persistentRecursive');
-  const complete = history.firstZxid <= (cursor.ordinal === WHOLE_ZXID ? cursor.zxid + 1 : cursor.zxid);
-  if (persistent.length > 0 && !complete && !request.asZooKeeper) return ErrorCode.COMPACTED;
+  const persistent = request.paths.filter(isPersistent);
+  const complete = isInMemory(history, cursor);
+  const from = replayed?.position ?? cursor;
+  const canReplay = isInMemory(history, from);
+  if (persistent.length > 0 && !canReplay && !request.asZooKeeper) return ErrorCode.COMPACTED;
 
-  const missed = complete
-    ? yield* replayMissed(request, history.positionAfter(cursor.zxid, cursor.ordinal), tree, emit, reader, turn)
+  const missed = canReplay
+    ? yield* replayMissed(request, history.positionAfter(from.zxid, from.ordinal), tree, emit, reader, turn)
     : emptyMissed();
   for (const { kind, path, options } of persistent) {
     table.add(kind, path, watcher, options);
@@ -123,13 +146,13 @@ export function* rearm<W>(
     }
     const last = missed.last.get(path);
     if (kind === 'child') {
-      if (missed.replayedBelow.has(path)) continue;
+      if (missed.replayedBelow.has(path) || replayed?.below.has(path) === true) continue;
       if (stat === null) fire(EventType.deleted, path, last?.zxid ?? tree.appliedZxid, last?.acl);
       else if (stat.pzxid > since) fire(EventType.childrenChanged, path, stat.pzxid, missed.lastBelow.get(path)?.parentAcl ?? stat.acl);
       else table.add(kind, path, watcher);
       continue;
     }
-    if (missed.replayedOwn.has(path)) continue;
+    if (missed.replayedOwn.has(path) || replayed?.own.has(path) === true) continue;
     const first = missed.first.get(path);
     if (kind === 'exists' && request.asZooKeeper) {
       if (stat === null) table.add(kind, path, watcher);

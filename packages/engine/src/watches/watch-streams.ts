@@ -3,9 +3,11 @@ import type { ChangeRecord, ReadCaller, TreeApi } from '@grove/tree';
 import { ByteWriter, ErrorCode, writeWatchEvent, WHOLE_ZXID, decodeCursor, encodeCursor } from '@grove/wire';
 import type { CallerResult } from '../authentication/caller';
 import type { Authenticator } from '../authentication/authenticator';
-import type { WatchCall, WatchSink } from '../api';
+import type { MissedEventsPort, MissedWatch, WatchCall, WatchSink } from '../api';
 import { FRESH_WAIT_MS, NOT_FRESH, RETRY_AFTER_MS } from '../reads/freshness';
 import type { ReadBarrier } from '../reads/read-barrier';
+import { DiskReplay, eventsField, isInMemory, isOnDisk } from './disk-replay';
+import type { ReplayClient } from './disk-replay';
 import { mayReceive, isVisible, visibleDetails } from './event-visibility';
 import { StreamBacklog } from './stream-backlog';
 import type { WatchBudget } from './watch-budget';
@@ -14,6 +16,7 @@ import { replay } from './watch-rearm';
 export interface WatchServices {
   readonly barrier: ReadBarrier;
   readonly budget: Pick<WatchBudget, 'admits' | 'refusal'>;
+  readonly missedEvents?: MissedEventsPort | undefined;
   /** Limit on the total unread responses of all streams. */
   readonly maxBacklogBytes: number;
   /** Returns true if this replica is caught up and in contact with its leader. */
@@ -53,6 +56,8 @@ const BOOKMARK_INTERVAL_MS = { byDefault: 5_000, least: 500, most: 60_000 };
 /** Maximum number of bookmarks (responses that only report progress) per tick, because thousands of streams may be due at once. */
 const BOOKMARKS_PER_TURN = 500;
 
+const NOT_AVAILABLE = 'the requested events are no longer available';
+
 /** Estimated memory overhead of a stream, including the front end's objects. */
 const STREAM_BYTES = 2 * 1024;
 
@@ -67,6 +72,8 @@ interface Stream {
   readonly wanted: number;
   /** The next history position to examine, or -1 until the stream has started. */
   position: number;
+  /** Set while the stream is behind the in-memory history and reads from disk. It then does not use `position`. */
+  disk: DiskReplay | null;
   /** The zxid and ordinal of the last change examined. */
   zxid: number;
   ordinal: number;
@@ -77,7 +84,8 @@ interface Stream {
 
 /**
  * Implements the Watch RPC. Each stream tracks its position in the change history, so no event is lost or duplicated (P7). A slow stream
- * uses no extra memory: it falls behind, and ends with COMPACTED once its position is dropped from the history.
+ * uses no extra memory: it falls behind. Once its position is dropped from the in-memory history, it continues from the disk history, or
+ * ends with COMPACTED if that does not reach back either.
  */
 export class WatchStreams {
   private readonly streams = new Set<Stream>();
@@ -132,6 +140,7 @@ export class WatchStreams {
       reader: { sessionId: call.sessionId ?? 0, identities: authResult.ok ? authResult.identities : [] },
       wanted,
       position: -1,
+      disk: null,
       zxid: 0,
       ordinal: 0,
       lastSentMs: nowMs,
@@ -212,22 +221,63 @@ export class WatchStreams {
       stream.ordinal = WHOLE_ZXID;
       stream.position = tree.history.nextPosition;
     } else {
-      // If the cursor points into the middle of a zxid, the history must still contain the remaining changes of that zxid.
-      const firstNeededZxid = cursor.ordinal === WHOLE_ZXID ? cursor.zxid + 1 : cursor.zxid;
-      if (firstNeededZxid < tree.history.firstZxid) {
-        this.fail(
-          stream,
-          ErrorCode.COMPACTED,
-          `the requested events are no longer available: the history begins at zxid ${tree.history.firstZxid}`,
-        );
-        return;
-      }
       stream.zxid = cursor.zxid;
       stream.ordinal = cursor.ordinal;
-      stream.position = tree.history.positionAfter(cursor.zxid, cursor.ordinal);
+      if (!this.seek(stream)) {
+        this.fail(stream, ErrorCode.COMPACTED, `${NOT_AVAILABLE}: the history begins at zxid ${tree.history.firstZxid}`);
+        return;
+      }
     }
     this.respond(stream, EMPTY_EVENTS, 0, stream.zxid, stream.ordinal, nowMs);
     this.host.wantFlush();
+  }
+
+  /** Continues the stream after its cursor, from memory if possible and otherwise from disk. Returns false if neither reaches back. */
+  private seek(stream: Stream): boolean {
+    const { history } = this.host.tree();
+    const port = this.host.missedEvents;
+    const cursor = { zxid: stream.zxid, ordinal: stream.ordinal };
+    stream.disk = null;
+    if (isInMemory(history, cursor)) {
+      stream.position = history.positionAfter(cursor.zxid, cursor.ordinal);
+      return true;
+    }
+    if (!isOnDisk(port, cursor)) return false;
+    stream.position = 0;
+    stream.disk = new DiskReplay(port, () => this.host.tree(), this.replayClient(stream), cursor);
+    stream.disk.start();
+    return true;
+  }
+
+  private replayClient(stream: Stream): ReplayClient {
+    const followDisk = (): void => {
+      stream.zxid = stream.disk?.position.zxid ?? stream.zxid;
+      stream.ordinal = stream.disk?.position.ordinal ?? stream.ordinal;
+      this.idleUntilMs = 0;
+      this.host.wantFlush();
+    };
+    return {
+      reader: stream.reader,
+      onRead: () => [missedWatchOf(stream.call)],
+      onEvents: (events) => {
+        if (!this.authorize(stream)) return;
+        followDisk();
+        if (events.length > 0) this.respond(stream, eventsField(events), events.length, stream.zxid, stream.ordinal, this.host.nowMs());
+      },
+      onComplete: () => {
+        followDisk();
+        if (!this.seek(stream)) this.failBehind(stream);
+      },
+      onUnavailable: (reason) => {
+        this.fail(stream, ErrorCode.COMPACTED, `${NOT_AVAILABLE}: ${reason}`);
+      },
+    };
+  }
+
+  private failBehind(stream: Stream): void {
+    const { firstZxid } = this.host.tree().history;
+    const message = `the watch fell too far behind: the change history begins at zxid ${firstZxid}, but this stream was at zxid ${stream.zxid}`;
+    this.fail(stream, ErrorCode.COMPACTED, message);
   }
 
   /** Advances all streams at the end of a tick. Each history record is decoded once and shared. */
@@ -279,7 +329,12 @@ export class WatchStreams {
         idleUntilMs = 0;
         continue;
       }
-      if (stream.position < history.nextPosition) {
+      if (stream.disk === null && stream.position < history.oldestPosition && !this.seek(stream)) {
+        this.failBehind(stream);
+        continue;
+      }
+      if (stream.disk !== null) stream.disk.proceed();
+      else if (stream.position < history.nextPosition) {
         idleUntilMs = 0;
         if (budget <= 0) {
           this.host.wantFlush();
@@ -318,14 +373,6 @@ export class WatchStreams {
 
   private advance(stream: Stream, tree: TreeApi, recordAt: (position: number) => ChangeRecord, nowMs: number, records: number): void {
     const history = tree.history;
-    if (stream.position < history.oldestPosition) {
-      this.fail(
-        stream,
-        ErrorCode.COMPACTED,
-        `the watch fell too far behind: the change history begins at zxid ${history.firstZxid}, but this stream was at zxid ${stream.zxid}`,
-      );
-      return;
-    }
     const until = Math.min(history.nextPosition, stream.position + records);
     const { call } = stream;
     // The buffer for encoded events is allocated lazily, because most streams have no events in most ticks.
@@ -380,6 +427,7 @@ export class WatchStreams {
   }
 
   private remove(stream: Stream): void {
+    stream.disk?.cancel();
     if (this.streams.delete(stream)) this.bytes -= stream.bytes;
   }
 
@@ -415,6 +463,10 @@ function detached(call: WatchCall): WatchCall {
     startCursor: new Uint8Array(startCursor),
     sessionSecret: Uint8Array.from(sessionSecret),
   };
+}
+
+function missedWatchOf({ path, recursive, types, withData = false, withPreviousData = false }: WatchCall): MissedWatch {
+  return { path, recursive, types: types.reduce((mask, type) => mask | (1 << type), 0), withData, withPreviousData };
 }
 
 /** Returns the newest zxid that the client has seen. The stream must not start from an older state. */

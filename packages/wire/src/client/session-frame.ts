@@ -274,6 +274,14 @@ export class SessionResponseBuilder {
     writer.endMessage(outer);
   }
 
+  /** Appends an encoded WatchEvent. */
+  encodedEvent(event: Uint8Array): void {
+    const writer = (this.writer ??= writerPool.take());
+    const outer = writer.beginMessage(1);
+    writer.presentBytesField(3, event);
+    writer.endMessage(outer);
+  }
+
   pong(id: number, zxid: number, confirmedMsAgo: number): void {
     const writer = (this.writer ??= writerPool.take());
     const outer = writer.beginMessage(1);

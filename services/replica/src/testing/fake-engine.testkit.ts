@@ -19,6 +19,7 @@ import type {
   WatchCall,
   WatchSink,
 } from '@grove/engine';
+import { ErrorCode } from '@grove/wire';
 import type { ImportBatch, ImportPhase, Membership, MembershipChange } from '@grove/wire';
 
 export interface PeerMessage {
@@ -180,6 +181,10 @@ export class FakeEngine implements EngineApi {
 
   importPhase: ImportPhase = 'none';
   private readonly importListeners = new Set<() => void>();
+
+  admitHistoryCall(_call: MembershipCall, done: (result: SessionResult<never>) => void): void {
+    done({ ok: false, code: ErrorCode.UNIMPLEMENTED, message: 'the fake engine has no history' });
+  }
 
   importState(_call: MembershipCall, batch: ImportBatch, done: (result: SessionResult<{ zxid: number }>) => void): void {
     done({ ok: true, value: { zxid: batch.sourceZxid + 1 } });

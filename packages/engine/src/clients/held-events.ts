@@ -1,0 +1,104 @@
+import type { ReadCaller } from '@grove/tree';
+import { ByteWriter, encodeCursor, writeWatchEvent } from '@grove/wire';
+import type { EncodedEventDetails } from '@grove/wire';
+import type { WatchToSet } from '../watches/watch-requests';
+import type { SessionWatcher } from './connection-roles';
+import { FRAME_BYTES_MAX } from './read-executor';
+import type { SessionServices } from './session-services';
+
+/** Estimated memory overhead of one held event. */
+const EVENT_OVERHEAD_BYTES = 128;
+/** The fraction of a client's backlog limit that its held events may use. They are all sent in one tick. */
+const BACKLOG_SHARE = 1 / 2;
+
+/**
+ * Watches on behalf of a session whose missed events are being read from disk, and holds the live events until that read is complete. The
+ * session can therefore catch up even if the in-memory history is shorter than a read takes.
+ */
+export class HeldEvents implements SessionWatcher {
+  /** The encoded events, grouped into frames. Null if they did not fit in memory, or after `release`. */
+  frames: Uint8Array[][] | null = [];
+  private readonly afterZxid: number;
+  private readonly writer = new ByteWriter(256);
+  private bytes = 0;
+  private frameBytes = 0;
+  private lastZxid = 0;
+  private lastOrdinal = 0;
+
+  /** Holds the events of the entries after the current state. */
+  constructor(
+    private readonly host: SessionServices,
+    private readonly connection: SessionWatcher,
+    watches: readonly WatchToSet[],
+  ) {
+    this.afterZxid = host.tree().appliedZxid;
+    const bytes = watches.reduce((sum, { path }) => sum + host.watches.bytesToAdd(path, this), 0);
+    if (!host.watchBudget.admits(bytes, 0)) this.frames = null;
+    else for (const { kind, path, options } of watches) host.watches.add(kind, path, this, options);
+  }
+
+  get sessionId(): number {
+    return this.connection.sessionId;
+  }
+
+  get generation(): number {
+    return this.connection.generation;
+  }
+
+  get reader(): ReadCaller {
+    return this.connection.reader;
+  }
+
+  get isStarting(): boolean {
+    return this.connection.isStarting;
+  }
+
+  get isServed(): boolean {
+    return this.connection.isServed;
+  }
+
+  get isEnded(): boolean {
+    return this.connection.isEnded;
+  }
+
+  end(code: number, message: string): void {
+    this.connection.end(code, message);
+  }
+
+  event(type: number, path: string, zxid: number, ordinal: number, details: EncodedEventDetails | undefined): void {
+    const { frames, host } = this;
+    // The events of the current state may still be in delivery. The disk has them too.
+    if (frames === null || zxid <= this.afterZxid) return;
+    writeWatchEvent(this.writer, type, path, zxid, { ...details, cursor: encodeCursor(zxid, ordinal) });
+    const event = this.writer.take();
+    const bytes = event.length + EVENT_OVERHEAD_BYTES;
+    if (this.bytes + bytes > host.limits.maxClientBacklogBytes * BACKLOG_SHARE || !host.requestMemory.admits(this.bytes, bytes)) {
+      this.release();
+      return;
+    }
+    this.bytes += bytes;
+    host.requestMemory.bytes += bytes;
+    // The two events of one change share a cursor, so they must stay in the same frame.
+    const isSameChange = zxid === this.lastZxid && ordinal === this.lastOrdinal;
+    if (frames.length === 0 || (this.frameBytes >= FRAME_BYTES_MAX && !isSameChange)) {
+      frames.push([]);
+      this.frameBytes = 0;
+    }
+    frames.at(-1)?.push(event);
+    this.frameBytes += event.length;
+    this.lastZxid = zxid;
+    this.lastOrdinal = ordinal;
+  }
+
+  bookmark(): void {
+    // A replay from disk always ends with a bookmark that has `access_changed` set, which supersedes this one.
+  }
+
+  /** Removes the watches and discards the events. */
+  release(): void {
+    this.host.watches.removeWatcher(this);
+    this.host.requestMemory.bytes -= this.bytes;
+    this.bytes = 0;
+    this.frames = null;
+  }
+}

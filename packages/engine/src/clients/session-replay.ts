@@ -1,0 +1,245 @@
+import type { ReadCaller } from '@grove/tree';
+import { ErrorCode, OperationField, WHOLE_ZXID, decodeWatchResponse } from '@grove/wire';
+import type { RequestView, SessionResponseBuilder } from '@grove/wire';
+import type { ChangePosition, MissedEventsPort, MissedWatch } from '../api';
+import type { WaitingReader } from '../reads/read-budget';
+import { DiskReplay, eventsField, firstMissedZxid, isInMemory, isOnDisk } from '../watches/disk-replay';
+import type { ReplayClient } from '../watches/disk-replay';
+import { isPersistent, positionOf } from '../watches/watch-rearm';
+import type { AlreadyReplayed } from '../watches/watch-rearm';
+import { decodeSetWatches } from '../watches/watch-requests';
+import type { SetWatches, WatchToSet } from '../watches/watch-requests';
+import type { ClientBacklog } from './client-backlog';
+import type { AuthenticatingConnection, ReadingConnection } from './connection-roles';
+import { HeldEvents } from './held-events';
+import type { RequestQueue } from './request-queue';
+import type { SessionServices } from './session-services';
+
+/**
+ * The session's other requests wait for the replay, so it is abandoned after this long without progress, or after this many reads that did
+ * not reach the in-memory history. The setWatches requests then fail with COMPACTED.
+ */
+const STALLED_MS_MAX = 30_000;
+const READS_MAX = 10;
+
+/** The parts of a connection that a replay uses. */
+export interface ReplayDeps {
+  readonly host: SessionServices;
+  readonly connection: ReadingConnection & AuthenticatingConnection;
+  readonly queue: RequestQueue;
+  readonly builder: SessionResponseBuilder;
+  readonly backlog: ClientBacklog;
+  /** Called before the held requests are passed back to the connection, with the IDs of the requests whose events were replayed. */
+  onFinished(requestIds: ReadonlySet<number>, replayed: AlreadyReplayed): void;
+}
+
+/**
+ * Replays the missed events of a session's persistent watches from disk, before its setWatches requests are executed as usual from the
+ * position that was reached. Entries are applied meanwhile. Those requests and all later ones are held, and writes are not forwarded, so
+ * no response can overtake an event (P6).
+ *
+ * Consecutive setWatches requests with the same position share one replay, which reports each event once.
+ */
+export class SessionReplay implements ReplayClient, WaitingReader {
+  /** The replay first waits for the responses to earlier requests, because they may change the session's identities. */
+  private phase: 'waiting' | 'reading' | 'read' | 'abandoned' | 'finished' = 'waiting';
+  private readonly disk: DiskReplay;
+  private readonly held: { readonly frame: Uint8Array; readonly request: RequestView }[] = [];
+  private heldBytes = 0;
+  private readonly requestIds = new Set<number>();
+  private readonly watches: WatchToSet[] = [];
+  /** The paths of the one-shot watches in the same requests. A replayed event consumes such a watch. */
+  private readonly oneShotPaths = new Set<string>();
+  private readonly own = new Set<string>();
+  private readonly below = new Set<string>();
+  /** True while a further setWatches request can share this replay. */
+  private isJoinable = true;
+  private live: HeldEvents | null = null;
+  private reads = 0;
+  private progressMs = 0;
+  private holdsApply = false;
+
+  private constructor(
+    private readonly deps: ReplayDeps,
+    port: MissedEventsPort,
+    private readonly from: ChangePosition,
+  ) {
+    this.disk = new DiskReplay(port, () => deps.host.tree(), this, from);
+  }
+
+  /** Returns a replay if only the disk has the events that this setWatches request has missed. Pass the request to `hold` next. */
+  static ifNeeded(deps: ReplayDeps, frame: Uint8Array, view: RequestView): SessionReplay | null {
+    const { host } = deps;
+    const port = host.missedEvents;
+    const request = port === undefined ? null : decodeSetWatches(frame.subarray(view.operationStart, view.operationEnd));
+    const position = request === null ? null : positionOf(request);
+    if (request === null || position === null || isInMemory(host.tree().history, position) || !isOnDisk(port, position)) return null;
+    return isReplayable(host, request, host.watches.countOf(deps.connection)) ? new SessionReplay(deps, port, position) : null;
+  }
+
+  get reader(): ReadCaller {
+    return this.deps.connection.reader;
+  }
+
+  /** The zxid up to which all events have been sent. */
+  get deliveredZxid(): number {
+    return firstMissedZxid(this.disk.position) - 1;
+  }
+
+  /** Holds a request until the replay has finished. */
+  hold(frame: Uint8Array, request: RequestView): void {
+    const { host, connection } = this.deps;
+    const bytes = this.held.at(-1)?.frame === frame ? 0 : frame.length;
+    const fits = this.heldBytes + bytes <= host.limits.maxClientBacklogBytes && host.requestMemory.admits(this.heldBytes, bytes);
+    if (!fits || this.held.length >= 2 * host.limits.maxOutstandingRequests) {
+      connection.end(ErrorCode.THROTTLEDOP, 'too many requests are waiting for missed watch events to be read from disk');
+      return;
+    }
+    this.held.push({ frame, request: { ...request } });
+    this.heldBytes += bytes;
+    host.requestMemory.bytes += bytes;
+    this.isJoinable &&= request.operationField === OperationField.setWatches;
+    if (this.isJoinable) this.join(request.id, decodeSetWatches(frame.subarray(request.operationStart, request.operationEnd)));
+  }
+
+  private join(id: number, request: SetWatches | null): void {
+    const position = request === null ? null : positionOf(request);
+    if (request === null || position?.zxid !== this.from.zxid || position.ordinal !== this.from.ordinal) return;
+    if (!isReplayable(this.deps.host, request, this.watches.length)) return;
+    this.requestIds.add(id);
+    for (const watch of request.paths) {
+      if (isPersistent(watch)) this.watches.push(watch);
+      else this.oneShotPaths.add(watch.path);
+    }
+    if (this.phase === 'reading') this.disk.start();
+    else this.wake();
+  }
+
+  /** Continues at the end of this tick. */
+  wake(): void {
+    this.deps.host.readTurn.wait(this);
+  }
+
+  /** Called after the connection has produced output. */
+  onOutput(): void {
+    if (this.phase === 'waiting' && this.deps.queue.length === 0) this.wake();
+  }
+
+  /** Called periodically. */
+  checkProgress(nowMs: number): void {
+    if (this.phase === 'reading' && nowMs - this.progressMs > STALLED_MS_MAX) this.onUnavailable();
+  }
+
+  drain(): void {
+    const { host, queue, backlog, builder } = this.deps;
+    if (this.phase === 'finished' || queue.length > 0) return;
+    if (backlog.isFull(builder.byteLength)) this.releaseApply();
+    else if (this.phase === 'waiting') this.read();
+    else if (this.phase === 'reading') this.disk.proceed();
+    else if (!host.events.isPending) this.handOver();
+    else {
+      // The held events must end with a complete entry, so keep the next entry from being applied.
+      if (!this.holdsApply) host.holdApply(this);
+      this.holdsApply = true;
+      this.wake();
+    }
+  }
+
+  private read(): void {
+    this.phase = 'reading';
+    this.reads += 1;
+    this.progressMs = this.deps.host.nowMs();
+    this.disk.start();
+  }
+
+  onRead(): readonly MissedWatch[] {
+    this.live?.release();
+    this.live = new HeldEvents(this.deps.host, this.deps.connection, this.watches);
+    return this.watches.map(({ kind, path, options }) => ({
+      path,
+      recursive: kind === 'persistentRecursive',
+      ...(options ?? { types: 0, withData: false, withPreviousData: false }),
+    }));
+  }
+
+  onEvents(events: readonly Uint8Array[]): void {
+    this.isJoinable = false;
+    this.progressMs = this.deps.host.nowMs();
+    this.send(events);
+    this.wake();
+  }
+
+  onComplete(): void {
+    this.isJoinable = false;
+    this.phase = 'read';
+    this.wake();
+  }
+
+  onUnavailable(): void {
+    this.isJoinable = false;
+    this.disk.cancel();
+    this.live?.release();
+    this.phase = 'abandoned';
+    this.wake();
+  }
+
+  /** Sends the held events and executes the held requests, or reads again if events are still missing. */
+  private handOver(): void {
+    const { host, connection } = this.deps;
+    const tree = host.tree();
+    const frames = this.live?.frames ?? null;
+    if (frames === null && this.phase === 'read' && this.reads < READS_MAX && !isInMemory(tree.history, this.disk.position)) {
+      this.releaseApply();
+      this.read();
+      return;
+    }
+    for (const events of frames ?? []) this.send(events);
+    const position = frames === null ? this.disk.position : { zxid: tree.appliedZxid, ordinal: WHOLE_ZXID };
+    const held = [...this.held];
+    this.abort();
+    this.deps.onFinished(this.requestIds, { position, own: this.own, below: this.below });
+    for (const { frame, request } of held) connection.onRequest(frame, request);
+  }
+
+  /** Sends events in one frame. */
+  private send(events: readonly Uint8Array[]): void {
+    const { builder, connection } = this.deps;
+    if (events.length === 0 || !connection.isServed) return;
+    for (const event of events) builder.encodedEvent(event);
+    connection.sendBuffered();
+    if (this.oneShotPaths.size === 0) return;
+    for (const { type, path } of decodeWatchResponse(eventsField(events))?.events ?? []) {
+      if (!this.oneShotPaths.has(path)) continue;
+      if (type !== 'childrenChanged') this.own.add(path);
+      if (type === 'childrenChanged' || type === 'deleted') this.below.add(path);
+    }
+  }
+
+  /** Cancels the replay and frees its memory. */
+  abort(): void {
+    const { host } = this.deps;
+    this.phase = 'finished';
+    this.disk.cancel();
+    this.live?.release();
+    this.releaseApply();
+    host.readTurn.forget(this);
+    host.requestMemory.bytes -= this.heldBytes;
+    this.heldBytes = 0;
+    this.held.length = 0;
+  }
+
+  private releaseApply(): void {
+    if (this.holdsApply) this.deps.host.releaseApply(this);
+    this.holdsApply = false;
+  }
+}
+
+/**
+ * Returns true if the request has persistent watches and is valid. ZooKeeper clients are excluded, because they do not expect missed
+ * events and keep their watches in any case.
+ */
+function isReplayable(host: SessionServices, request: SetWatches, otherWatches: number): boolean {
+  const { paths } = request;
+  if (request.asZooKeeper === true || otherWatches + paths.length > host.limits.maxWatchesPerSession) return false;
+  return paths.some(isPersistent) && paths.every(({ path }) => host.tree().isValidPath(path));
+}
