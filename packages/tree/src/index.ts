@@ -24,3 +24,4 @@ export type { Login } from './state/login';
 export { openerMarkers } from './state/session-opener';
 export { importedSecretHash } from './state/imported-secret';
 export { storedAcl, whyNotImportable } from './imports/importable';
+export * from './past';

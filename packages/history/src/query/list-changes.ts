@@ -1,0 +1,138 @@
+import { ChangeNumber } from '@grove/tree';
+import { decodeCursor, encodeCursor, Right } from '@grove/wire';
+import type { Change, ChangeType, HistoryRange, ListChangesRequest, ListChangesResponse } from '@grove/wire';
+import type { QueryContext } from '../history-queries';
+import type { ChangeBatch, HistorySource } from '../history-source';
+import { kindOf, pathEndOf, pathStartOf, type Position } from './batch-columns';
+import { ChangeAuthors, type ChangeAuthor } from './change-author';
+import { ChangeWindow, FIRST_WINDOW_CHANGES, WINDOW_GROWTH } from './change-window';
+import { Moments } from './moments';
+import { PathScope } from './path-scope';
+import { badArguments } from './query-errors';
+import { endOfZxid, QueryState } from './query-state';
+import { FIXED_BYTES, identityBytes, ResponsePages, znodeBytes } from './response-pages';
+import { Numeric } from './znode-states';
+import { ifReadable, isGranted, ZnodeView } from './znode-view';
+
+interface Details {
+  readonly type: ChangeType;
+  readonly timeMs: number;
+  readonly author: ChangeAuthor;
+}
+type Window = ChangeWindow<Details>;
+type WindowChange = Window['changes'][number];
+
+export async function* listChanges(
+  source: HistorySource,
+  request: ListChangesRequest,
+  context: QueryContext,
+): AsyncIterable<ListChangesResponse> {
+  const { limit, withoutData } = request;
+  if (limit < 0) throw badArguments('the limit must not be negative; use 0 for all changes');
+  const scope = PathScope.of(request.path, request.recursive ? Infinity : 0);
+  let query = new QueryState(source, context, !withoutData);
+  query.authorize(scope);
+  const period = await periodOf(new Moments(source.changes, context.nowZxid), request);
+  const { range } = period;
+  let { upTo } = period;
+  const pages = new ResponsePages<Change>();
+  let left = limit === 0 ? Infinity : limit;
+  // One more change than the limit shows whether there are more.
+  for (let size = limit === 0 ? FIRST_WINDOW_CHANGES : limit + 1; ; size *= WINDOW_GROWTH) {
+    const window = new ChangeWindow<Details>(query, scope, size);
+    const isLast = await fill(window, scope, endOfZxid(range.first.zxid), upTo);
+    const oldest = window.changes.at(-1);
+    if (oldest === undefined) break;
+    const values = await window.replay('newestFirst');
+    const readableStates = ({ before, after }: WindowChange): number[] => [before, after].map((state) => ifReadable(window.query, state));
+    const visible = window.changes.filter((change) => readableStates(change).some((state) => state !== 0));
+    const listed = visible.slice(0, left);
+    await values.completeStats(listed.flatMap(readableStates));
+    const view = new ZnodeView(query, values, 'client', !withoutData);
+    const needingData = (item: number): number[] => (withoutData ? [] : listed.slice(item, item + 1).flatMap(readableStates));
+    for await (const [start, end] of values.runs(listed.length, needingData)) {
+      for (const captured of listed.slice(start, end)) {
+        const change = changeOf(query, view, captured);
+        const full = pages.add(change, changeBytes(change));
+        if (full !== null) yield { changes: full, range, hasMore: false };
+      }
+    }
+    left -= visible.length;
+    if (isLast || left < 0) break;
+    upTo = positionBefore(oldest);
+    query = new QueryState(source, context, !withoutData);
+  }
+  yield { changes: pages.take(), range, hasMore: left < 0 };
+}
+
+function positionBefore({ zxid, ordinal }: Position): Position {
+  return ordinal === 0 ? endOfZxid(zxid - 1) : { zxid, ordinal: ordinal - 1 };
+}
+
+/** Returns the period to search, and the position of the newest change that may be listed. */
+async function periodOf(moments: Moments, request: ListChangesRequest): Promise<{ range: HistoryRange; upTo: Position }> {
+  const { since, until, beforeCursor } = request;
+  const cursor = beforeCursor.length === 0 ? undefined : decodeCursor(beforeCursor);
+  if (cursor === null) throw badArguments('the cursor is not valid; pass the cursor of a listed change');
+  const untilPoint = await moments.pointOf(until);
+  const sinceZxid = since === null ? null : await moments.zxidOf(since);
+  const sinceIsLater =
+    sinceZxid === null ? since !== null && 'timeMs' in since && since.timeMs > untilPoint.timeMs : sinceZxid > untilPoint.zxid;
+  if (sinceIsLater) throw badArguments('the start of the period is after its end; swap them');
+  const followsCursor = cursor !== undefined && cursor.zxid <= untilPoint.zxid;
+  const last = followsCursor ? await moments.pointOf({ zxid: cursor.zxid }) : untilPoint;
+  const oldest = moments.rangeOf(last.zxid).first;
+  const first = sinceZxid === null || sinceZxid <= oldest.zxid ? oldest : await moments.pointOf({ zxid: Math.min(sinceZxid, last.zxid) });
+  return { range: { first, last }, upTo: followsCursor ? positionBefore(cursor) : endOfZxid(last.zxid) };
+}
+
+/** Adds the newest changes in (after, upTo] that the caller may be allowed to read. Returns true if there are no others. */
+async function fill(window: Window, scope: PathScope, after: Position, upTo: Position): Promise<boolean> {
+  const { query } = window;
+  const authors = new ChangeAuthors(query);
+  for await (const { batch, start, end } of query.changes(after, upTo, 'newestFirst')) {
+    for (let index = end - 1; index >= start; index -= 1) {
+      if (!isCandidate(query, scope, batch, index)) continue;
+      const zxid = batch.zxids[index] ?? 0;
+      if (!query.log.has(zxid)) await query.log.load(zxid);
+      window.add(batch, index, { type: kindOf(batch, index), timeMs: batch.timeOf(zxid), author: authors.authorAt(batch, zxid) });
+      if (window.isFull) return false;
+    }
+  }
+  return true;
+}
+
+function isCandidate(query: QueryState, scope: PathScope, batch: ChangeBatch, index: number): boolean {
+  const { access } = query;
+  const start = pathStartOf(batch, index);
+  const end = pathEndOf(batch, index);
+  if (!scope.includes(batch.paths, start, end) || !access.policyGrants(batch.paths, start, end, Right.read)) return false;
+  // The name of a descendant requires READ on its parent.
+  if (end - start > scope.root.length && !access.aclGrants(query.aclOf(batch, batch.parentAcls[index]), Right.read)) return false;
+  // The record of an ACL change has only the new ACL, and the previous one may have granted READ.
+  return batch.kinds[index] === ChangeNumber.aclChanged || access.aclGrants(query.aclOf(batch, batch.acls[index]), Right.read);
+}
+
+function changeOf(query: QueryState, view: ZnodeView, change: WindowChange): Change {
+  const { zxid, before, after } = change;
+  const { type, timeMs, author } = change.details;
+  const path = query.paths.textOf(change.path);
+  const isAdmin = isGranted(query, before, Right.admin) || isGranted(query, after, Right.admin);
+  return {
+    zxid,
+    timeMs,
+    type,
+    path,
+    cause: author.cause,
+    sessionId: author.cause === 'sessionExpired' ? query.states.number(before, Numeric.owner) : author.sessionId,
+    identities: isAdmin ? author.identities : [],
+    before: view.optionalZnodeOf(before, path),
+    after: view.optionalZnodeOf(after, path),
+    cursor: encodeCursor(zxid, change.ordinal),
+  };
+}
+
+function changeBytes({ path, before, after, identities }: Change): number {
+  const bytes = FIXED_BYTES + Buffer.byteLength(path) + znodeBytes(before) + znodeBytes(after);
+  return identities.reduce((sum, identity) => sum + identityBytes(identity), bytes);
+}

@@ -1,0 +1,68 @@
+import { bodyOf, openBlock } from '@grove/storage';
+import { OperationDecoder, type DecodedOperation } from '@grove/tree';
+import { BlockBodyReader, EntryKind, ErrorCode, OperationField, type EntryView } from '@grove/wire';
+import type { HistorySource } from '../history-source';
+import type { QueryBudget } from './query-budget';
+import { inconsistentHistory } from './query-errors';
+
+/** Reads log entries by zxid. It holds one block at a time, so callers should read in zxid order, in either direction. */
+export class LogEntries {
+  private firstIndex = 0;
+  private lastIndex = -1;
+  /** Null if the block is not a block of entries. */
+  private reader: BlockBodyReader | null = null;
+  /** The entries of the block that have been decoded so far. */
+  private entries: EntryView[] = [];
+  private readonly decoder = new OperationDecoder();
+  private decodedEntry: EntryView | null = null;
+
+  constructor(
+    private readonly source: HistorySource,
+    private readonly budget: QueryBudget,
+  ) {}
+
+  /** Returns true if `entryAt` can return the entry without a call to `load`. */
+  has(zxid: number): boolean {
+    return zxid >= this.firstIndex && zxid <= this.lastIndex;
+  }
+
+  /** Loads the block that contains a zxid. This invalidates the bytes of earlier entries. */
+  async load(zxid: number): Promise<void> {
+    await this.budget.pause();
+    const opened = openBlock(await this.source.blocks.block(await this.source.changes.blockOf(zxid)), null);
+    if (!opened.ok) throw inconsistentHistory(`the log block of zxid ${zxid} is unreadable (${opened.reason})`);
+    const { block } = opened;
+    this.firstIndex = block.firstIndex;
+    this.lastIndex = block.lastIndex;
+    this.reader = block.type === 'entries' ? new BlockBodyReader(bodyOf(block), block.lastIndex - block.firstIndex + 1) : null;
+    this.entries = [];
+    if (!this.has(zxid)) throw inconsistentHistory(`the log block recorded for zxid ${zxid} does not contain it`);
+  }
+
+  /** Returns an entry of the loaded block, or null if the block has no entries, as for a membership change. */
+  entryAt(zxid: number): EntryView | null {
+    const { reader, entries } = this;
+    const index = zxid - this.firstIndex;
+    while (entries.length <= index && reader?.next() === true) entries.push({ ...reader.entry });
+    return entries[index] ?? null;
+  }
+
+  /** Returns the write at a zxid of the loaded block, and its operation or one part of its multi. Valid until the next call. */
+  writeAt(zxid: number, part: number): { readonly entry: EntryView; readonly operation: DecodedOperation } {
+    const { decoder } = this;
+    const entry = this.entryAt(zxid);
+    if (entry?.kind !== EntryKind.command) throw notAWrite(zxid);
+    if (entry !== this.decodedEntry) {
+      if (decoder.decode(entry.buffer, entry.operationStart, entry.operationEnd) !== ErrorCode.OK) throw notAWrite(zxid);
+      this.decodedEntry = entry;
+    }
+    if (decoder.operation.field !== OperationField.multi) return { entry, operation: decoder.operation };
+    const operation = decoder.parts[part];
+    if (operation === undefined || part >= decoder.partCount) throw notAWrite(zxid);
+    return { entry, operation };
+  }
+}
+
+function notAWrite(zxid: number): Error {
+  return inconsistentHistory(`the log entry at zxid ${zxid} does not contain the recorded write`);
+}

@@ -1,0 +1,166 @@
+import { EventType, readUtf8, RequestedValues } from '@grove/tree';
+import { ByteReader, ByteWriter, encodeCursor, POLICY_PATH, WHOLE_ZXID, writeStat, writeWatchEvent } from '@grove/wire';
+import type { EncodedEventDetails, Stat } from '@grove/wire';
+import type { MissedEvents, MissedEventsRequest, QueryContext } from '../history-queries';
+import type { HistorySource } from '../history-source';
+import { pathEndOf, pathStartOf, positionOf, type Position } from './batch-columns';
+import { ChangeWindow, FIRST_WINDOW_CHANGES, WINDOW_GROWTH } from './change-window';
+import { Moments } from './moments';
+import { endOfZxid, QueryState } from './query-state';
+import { ResponsePages } from './response-pages';
+import type { ValueLoader } from './value-loader';
+import { WatchMatcher, type Match } from './watch-matcher';
+import { Flag } from './znode-states';
+import { holdsQuotaUsage, ifReadable } from './znode-view';
+
+/** Progress is reported after examining this many changes, even if they produce no events. */
+const PROGRESS_CHANGES = 1024 * 1024;
+
+type Window = ChangeWindow<Match>;
+type WindowChange = Window['changes'][number];
+
+export async function* missedEvents(
+  source: HistorySource,
+  request: MissedEventsRequest,
+  context: QueryContext,
+): AsyncIterable<MissedEvents> {
+  const { after, watches } = request;
+  const moments = new Moments(source.changes, context.nowZxid);
+  await moments.zxidOf({ zxid: after.zxid });
+  moments.requireContinuous(after.ordinal === WHOLE_ZXID ? after.zxid : after.zxid - 1, context.nowZxid);
+  const events = new EventReplay(source, context, new WatchMatcher(watches), after);
+  yield* watches.some(({ withData, withPreviousData }) => withData || withPreviousData) ? events.withValues() : events.withoutValues();
+}
+
+/** Produces watch events from change records. */
+class EventReplay {
+  private readonly end: Position;
+  private readonly pages = new ResponsePages<Uint8Array>();
+  private readonly writer = new ByteWriter(256);
+
+  /** All events up to `position` have been added to a page. */
+  constructor(
+    private readonly source: HistorySource,
+    private readonly context: QueryContext,
+    private readonly matcher: WatchMatcher,
+    private position: Position,
+  ) {
+    this.end = endOfZxid(context.nowZxid);
+  }
+
+  async *withoutValues(): AsyncIterable<MissedEvents> {
+    const query = new QueryState(this.source, this.context, false);
+    let examined = 0;
+    for await (const { batch, start, end } of query.changes(this.position, this.end, 'oldestFirst')) {
+      for (let index = start; index < end; index += 1) {
+        const match = this.matcher.match(query, batch, index);
+        if (match === null) continue;
+        const path = readUtf8(batch.paths, pathStartOf(batch, index), pathEndOf(batch, index));
+        const full = this.add(positionOf(batch, index), match, path, {});
+        if (full !== null) yield full;
+      }
+      examined += end - start;
+      if (examined >= PROGRESS_CHANGES) {
+        examined = 0;
+        yield this.flush(positionOf(batch, end - 1));
+      }
+    }
+    yield this.flush(this.end);
+  }
+
+  async *withValues(): AsyncIterable<MissedEvents> {
+    for (let size = FIRST_WINDOW_CHANGES; this.position !== this.end; size *= WINDOW_GROWTH) {
+      const window = new ChangeWindow<Match>(new QueryState(this.source, this.context, true), this.matcher.scope, size);
+      const examined = await this.fill(window);
+      yield* this.eventsOf(window);
+      yield this.flush(examined);
+    }
+  }
+
+  /** Adds the next changes that produce events. Returns the position of the last change examined. */
+  private async fill(window: Window): Promise<Position> {
+    const { query } = window;
+    let examined = 0;
+    for await (const { batch, start, end } of query.changes(this.position, this.end, 'oldestFirst')) {
+      for (let index = start; index < end; index += 1) {
+        const match = this.matcher.match(query, batch, index);
+        if (match === null) continue;
+        window.add(batch, index, match);
+        if (window.isFull) return positionOf(batch, index);
+      }
+      examined += end - start;
+      if (examined >= PROGRESS_CHANGES) return positionOf(batch, end - 1);
+    }
+    return this.end;
+  }
+
+  private async *eventsOf(window: Window): AsyncIterable<MissedEvents> {
+    const { query, changes } = window;
+    const values = changes.some(({ details }) => details.values !== 0) ? await window.replay('oldestFirst') : null;
+    const statesOf = ({ details, before, after }: WindowChange): number[] => [
+      (details.values & RequestedValues.previousData) === 0 ? 0 : ifReadable(query, before),
+      (details.values & RequestedValues.data) === 0 ? 0 : ifReadable(query, after),
+    ];
+    await values?.completeStats(changes.flatMap(statesOf));
+    const runs = values?.runs(changes.length, (item) => changes.slice(item, item + 1).flatMap(statesOf)) ?? [[0, changes.length]];
+    for await (const [start, end] of runs) {
+      for (const change of changes.slice(start, end)) {
+        const path = query.paths.textOf(change.path);
+        const full = this.add(change, change.details, path, values === null ? {} : valuesOf(query, values, change, path));
+        if (full !== null) yield full;
+      }
+    }
+  }
+
+  /** Adds the events of a change to one page. Returns the preceding events if they fill a response. */
+  private add({ zxid, ordinal }: Position, match: Match, path: string, values: EncodedEventDetails): MissedEvents | null {
+    const { writer, position } = this;
+    const cursor = encodeCursor(zxid, ordinal);
+    const events: Uint8Array[] = [];
+    const encode = (type: number, eventPath: string, details: EncodedEventDetails): void => {
+      writer.reset();
+      writeWatchEvent(writer, type, eventPath, zxid, details);
+      events.push(new Uint8Array(writer.view()));
+    };
+    if (match.type !== null) encode(match.type, path, { ...values, cursor });
+    if (match.notifiesParent) encode(EventType.childrenChanged, path.slice(0, Math.max(1, path.lastIndexOf('/'))), { cursor });
+    const full = this.pages.addAll(
+      events,
+      events.reduce((bytes, event) => bytes + event.length, 0),
+    );
+    this.position = { zxid, ordinal };
+    return full === null ? null : { events: full, position };
+  }
+
+  private flush(position: Position): MissedEvents {
+    this.position = position;
+    return { events: this.pages.take(), position };
+  }
+}
+
+/** Returns the values of an event, as `visibleDetails` in packages/engine does for a recent change. */
+function valuesOf(query: QueryState, values: ValueLoader, change: WindowChange, path: string): EncodedEventDetails {
+  const { states, access } = query;
+  const { before, after, details } = change;
+  const wantsData = (details.values & RequestedValues.data) !== 0;
+  const wantsPrevious = (details.values & RequestedValues.previousData) !== 0;
+  // The policy document contains credential hashes. A client that receives no value reads the znode instead.
+  if (ifReadable(query, before || after) === 0 || path === POLICY_PATH || holdsQuotaUsage(query, change.path)) {
+    return { ...(wantsData && { dataAbsent: true }), ...(wantsPrevious && { previousDataAbsent: true }) };
+  }
+  const childFields = access.hidesChildrenOf(path) ? { pzxid: 0, cversion: 0, numChildren: 0 } : {};
+  return {
+    ...(wantsData && { data: values.dataOf(after), stat: encodeStat({ ...states.statOf(after), ...childFields }) }),
+    ...(wantsData && states.hasFlag(after, Flag.noData) && { noData: true }),
+    ...(wantsPrevious && { previousData: values.dataOf(before) }),
+    ...(wantsPrevious && states.hasFlag(before, Flag.noData) && { noPreviousData: true }),
+  };
+}
+
+function encodeStat(stat: Stat): Uint8Array {
+  const writer = new ByteWriter(128);
+  writeStat(writer, 1, stat);
+  const reader = new ByteReader(writer.view());
+  reader.next();
+  return reader.bytes();
+}

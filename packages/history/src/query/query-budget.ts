@@ -1,0 +1,35 @@
+import { setImmediate } from 'node:timers/promises';
+import { ErrorCode } from '@grove/wire';
+import { HistoryError } from '../history-error';
+
+/** A query yields to the event loop after running for this long. */
+const TURN_MS = 20;
+/** A loop over znodes calls `pause` once per this many iterations. */
+export const PAUSE_INTERVAL = 2048;
+
+/** Limits the memory that a query holds, and the time for which it blocks the event loop. */
+export class QueryBudget {
+  usedBytes = 0;
+  private turnStartMs = performance.now();
+
+  constructor(readonly maxBytes: number) {}
+
+  /** Accounts for memory that is taken or, if `bytes` is negative, released. Throws LISTTOOLONG beyond the limit. */
+  charge(bytes: number): void {
+    this.usedBytes += bytes;
+    if (this.usedBytes > this.maxBytes) throw memoryExceeded(this.maxBytes);
+  }
+
+  async pause(): Promise<void> {
+    if (performance.now() - this.turnStartMs < TURN_MS) return;
+    await setImmediate();
+    this.turnStartMs = performance.now();
+  }
+}
+
+function memoryExceeded(maxBytes: number): HistoryError {
+  return new HistoryError(
+    ErrorCode.LISTTOOLONG,
+    `the query needs more than ${maxBytes} bytes of memory; query a smaller subtree, or raise --history-query-memory-bytes`,
+  );
+}

@@ -1,0 +1,19 @@
+import { ErrorCode } from '@grove/wire';
+import { HistoryError } from '../history-error';
+
+export function badArguments(message: string): HistoryError {
+  return new HistoryError(ErrorCode.BADARGUMENTS, message);
+}
+
+export function hiddenByPolicy(): HistoryError {
+  return new HistoryError(ErrorCode.NOAUTH, 'the access policy does not grant READ on the path');
+}
+
+export function deniedByAcl(zxid: number): HistoryError {
+  return new HistoryError(ErrorCode.NOAUTH, `the ACL that the znode had at zxid ${zxid} does not grant READ`);
+}
+
+/** Reports files that contradict each other. The code is COMPACTED, so that clients try the other replicas. */
+export function inconsistentHistory(cause: string): HistoryError {
+  return new HistoryError(ErrorCode.COMPACTED, `the history of this replica is inconsistent: ${cause}; query another replica`);
+}
