@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { jsonOf, type ClusterCall, type ProxiedResponse } from './cluster-call';
 import { forwardStream } from './forward-stream';
 import { sendError } from './error-response';
+import { HistoryProxy, isHistoryStream } from './history-proxy';
 import { MemberRouter } from './member-router';
 import { isReadOnly, withCallOptions, isIdempotent } from './retry-policy';
 import { ReplicaUnavailableError, ReplicaConnections, type Credential, type ReplicaTls } from './replica-connection';
@@ -34,11 +35,13 @@ export class ClusterProxy {
   private readonly connections: ReplicaConnections;
   private current = 0;
   private readonly members: MemberRouter;
+  private readonly history: HistoryProxy;
 
   constructor(options: ClusterProxyOptions) {
     this.endpoints = options.endpoints;
     this.credentials = options.auth ?? [];
     this.connections = new ReplicaConnections(options.tls, options.clusterId);
+    this.history = new HistoryProxy(this.endpoints, this.connections, this.credentials);
     this.members = new MemberRouter({
       endpoints: options.endpoints,
       callAny: (call, signal) => this.callWithFailover(call, signal),
@@ -54,6 +57,10 @@ export class ClusterProxy {
     const gone = new AbortController();
     response.once('close', () => gone.abort());
     try {
+      if (isHistoryStream(call)) {
+        await this.history.answer(call, response, gone.signal);
+        return;
+      }
       const proxied = await (call.replica === null
         ? this.callWithFailover(call, gone.signal)
         : this.members.call(call.replica, call, gone.signal));

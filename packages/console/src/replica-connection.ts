@@ -49,9 +49,9 @@ export class ReplicaConnections {
 
   /**
    * Sends a POST request to a replica, and resolves when the response headers arrive. Rejects with ReplicaUnavailableError on a connection
-   * failure or after `timeoutMs`.
+   * failure or after `timeoutMs`, unless that is null.
    */
-  post(endpoint: string, path: string, body: Buffer, timeoutMs: number, signal: AbortSignal): Promise<IncomingMessage> {
+  post(endpoint: string, path: string, body: Buffer, timeoutMs: number | null, signal: AbortSignal): Promise<IncomingMessage> {
     return new Promise((resolve, reject) => {
       let wasSent = false;
       const headers = {
@@ -60,7 +60,10 @@ export class ReplicaConnections {
         ...(this.clusterId !== undefined && { 'grove-cluster-id': this.clusterId }),
       };
       const request = this.open({ ...addressOf(endpoint), method: 'POST', path, headers, agent: this.agent, signal });
-      const timer = setTimeout(() => request.destroy(new Error(`no response within ${timeoutMs / 1000} s`)), timeoutMs);
+      const timer =
+        timeoutMs === null
+          ? undefined
+          : setTimeout(() => request.destroy(new Error(`no response within ${timeoutMs / 1000} s`)), timeoutMs);
       request.once('socket', (socket) => {
         if (!socket.connecting) wasSent = true;
         else socket.once(this.connected, () => (wasSent = true));

@@ -27,6 +27,7 @@ const reads = new Set([
   'ListSessions',
   'ListTraffic',
   'Examine',
+  'GetHistoryInfo',
 ]);
 
 /** RPCs whose request has no `call` field (the field that carries credentials and the request ID). */
