@@ -2,12 +2,13 @@ import { connectRecipes, type Recipes } from '@grove/recipes';
 import type { Browser, Page } from 'playwright-core';
 import { GroveCluster } from '../cluster/grove-cluster';
 import { UnaryClient } from '../cluster/unary-client';
+import { until } from '../cluster/until';
 import { describeInBrowser, startBrowser } from './chromium';
 import { RunningConsole } from './running-console';
 
 const minutes = 60_000;
 
-describeInBrowser('the Locks, Sessions and Cluster views in a browser', () => {
+describeInBrowser('the Locks, Sessions, Services and Cluster views in a browser', () => {
   let cluster: GroveCluster;
   let grove: RunningConsole;
   let browser: Browser;
@@ -81,6 +82,139 @@ describeInBrowser('the Locks, Sessions and Cluster views in a browser', () => {
       await rows(address).getByRole('link').click();
       await page.getByRole('heading', { name: '1 ephemeral znode' }).waitFor();
       await page.getByRole('link', { name: '/registered' }).waitFor();
+    },
+    minutes,
+  );
+
+  const clientAt = (index: number): Recipes => {
+    const client = clients[index];
+    if (client === undefined) throw new Error('there are three clients');
+    return client;
+  };
+  const goTo = (hash: string) => page.goto(new URL(hash, grove.url).href);
+  const dialog = () => page.getByRole('dialog');
+
+  test(
+    'the list of locks counts holders and waiters as the queue does',
+    async () => {
+      const { client } = clientAt(0);
+      await client.create('/shared', '');
+      for (const tag of ['__READ__', '__READ__', '__WRIT__', '__READ__', '__READ__']) {
+        await client.create(`/shared/${tag}`, '', { ephemeral: true, sequential: true });
+      }
+      await open('Locks');
+      await page.getByRole('link', { name: '/shared 2 holders, 3 waiters' }).click();
+      await page.getByRole('heading', { name: 'Held by 2 clients, 3 waiters' }).waitFor();
+      await client.delete('/shared/__WRIT__0000000002');
+      await page.getByRole('heading', { name: 'Held by 4 clients, no waiters' }).waitFor();
+      await page.getByRole('link', { name: '/shared 4 holders' }).waitFor();
+      for (const name of await client.getChildren('/shared').then(({ children }) => children)) await client.delete(`/shared/${name}`);
+    },
+    minutes,
+  );
+
+  test(
+    'releases a lock after a warning',
+    async () => {
+      const first = await clientAt(0).lock('/locks/stuck', { data: '<i>a</i>\u202e' });
+      const next = clientAt(1).lock('/locks/stuck', { data: 'b' });
+      await goTo('#/locks/locks/stuck');
+      await page.getByRole('button', { name: 'Release' }).click();
+      await dialog().getByText('<i>a</i>\\u202e').waitFor();
+      await dialog().getByText('only fencing tokens protect the resource').waitFor();
+      await dialog().getByRole('button', { name: 'Release lock' }).click();
+      await page.getByRole('heading', { name: 'Held by b, no waiters' }).waitFor();
+      await dialog().waitFor({ state: 'detached' });
+      await until('the first holder to detect the loss', 10_000, () => first.signal.aborted);
+      await (await next).release();
+    },
+    minutes,
+  );
+
+  test(
+    'does not release a successor that has the same path, and explains a missing permission',
+    async () => {
+      const { client } = clientAt(0);
+      const path = '/reused/lock-0000000000';
+      await client.create('/reused', '');
+      await client.create(path, 'old', { ephemeral: true });
+      await goTo('#/locks/reused');
+      await page.getByRole('button', { name: 'Release' }).click();
+      await client.delete(path);
+      await client.create(path, 'new', { ephemeral: true });
+      await dialog().getByRole('button', { name: 'Release lock' }).click();
+      await dialog().getByText('Nothing was deleted').waitFor();
+      await dialog().getByRole('button', { name: 'Close' }).click();
+
+      await client.setAcl('/reused', [{ rights: 1 | 16, identity: { scheme: 'world', id: 'anyone' } }]);
+      await rows('new').getByRole('button', { name: 'Release' }).click();
+      await dialog().getByRole('button', { name: 'Release lock' }).click();
+      await dialog().getByRole('alert').getByText('requires the DELETE permission').waitFor();
+      expect(await client.exists(path)).not.toBeNull();
+    },
+    minutes,
+  );
+
+  test(
+    'closes a session after a warning, and explains a refusal',
+    async () => {
+      await using doomed = await connectRecipes({ endpoints: cluster.endpoints() });
+      await doomed.client.create('/<b>owned\u202e', '', { ephemeral: true });
+      await goTo(`#/sessions/${doomed.client.sessionId}`);
+      await page.getByRole('link', { name: '/<b>owned\\u202e' }).waitFor();
+      await page.getByRole('button', { name: 'Close session' }).click();
+      await dialog().getByText('only fencing tokens protect the resource').waitFor();
+      const refusal = { status: 403, json: { code: 'permission_denied', message: 'NOAUTH' } };
+      await page.route('**/TerminateSession', (route) => route.fulfill(refusal), { times: 1 });
+      await dialog().getByRole('button', { name: 'Close session' }).click();
+      await dialog().getByText('Only a superuser can close a session').waitFor();
+      await dialog().getByRole('button', { name: 'Close session' }).click();
+      await page.getByText('This session has ended').waitFor();
+      expect(await clientAt(0).client.exists('/<b>owned\u202e', { consistency: 'linearizable' })).toBeNull();
+    },
+    minutes,
+  );
+
+  test(
+    'lists services live, including malformed registrations and those of Curator',
+    async () => {
+      const one = clientAt(0);
+      await one.register('/elsewhere/db', 'db:5432');
+      await open('Services');
+      await page.getByRole('heading', { name: 'No services are registered below /services' }).waitFor();
+      const web = await one.register('/services/web', JSON.stringify({ host: 'a', port: 80, zone: '<b>x</b>\u202e' }));
+      await rows(/a:80.*zone: <b>x<\/b>\\u202e/)
+        .getByRole('link', { name: String(one.client.sessionId), exact: true })
+        .waitFor();
+      await web.update('{"host":');
+      await rows('{"host":').waitFor();
+      await one.register('/services/web', Uint8Array.of(0, 255));
+      await rows('2 bytes of data').waitFor();
+      const curator = { name: 'api', id: '1', address: 'c', port: 81, sslPort: null, registrationTimeUTC: 1, serviceType: 'STATIC' };
+      await one.client.put('/services/api/1', JSON.stringify(curator), { parents: true });
+      await rows('c:81').waitFor();
+      await web.remove();
+      await page.getByText('2 services, 2 instances').waitFor();
+      await page.getByRole('navigation', { name: 'Other services' }).getByRole('link', { name: '/elsewhere/db' }).click();
+      await rows('db:5432').waitFor();
+    },
+    minutes,
+  );
+
+  test(
+    'finds one of 1,000 instances',
+    async () => {
+      await using many = await connectRecipes({ endpoints: cluster.endpoints() });
+      await many.client.put('/fleet/web', '', { parents: true });
+      const options = { ephemeral: true, sequential: true };
+      await Promise.all(Array.from({ length: 1_000 }, (_, at) => many.client.create('/fleet/web/instance-', `host-${at}:80`, options)));
+      await goTo('#/services/fleet');
+      await page.getByText('1 service, 1,000 instances').waitFor();
+      expect(await page.getByRole('row').count()).toBe(21);
+      await page.getByRole('button', { name: 'Show 200 more of 980' }).click();
+      await rows('host-219:80').waitFor();
+      await page.getByRole('searchbox').fill('host-999:');
+      await rows('host-999:80').waitFor();
     },
     minutes,
   );

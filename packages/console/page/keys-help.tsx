@@ -1,7 +1,7 @@
 import { Dialog } from './dialog';
 
 const keys: readonly (readonly [string, string])[] = [
-  ['1 2 3 4', 'Switch to Tree, Locks, Sessions or Cluster'],
+  ['1 2 3 4 5', 'Switch to Tree, Locks, Sessions, Cluster or Services'],
   ['/', 'Search'],
   ['↑ ↓', 'Move to the previous or next znode'],
   ['→ ←', 'Expand or move to the first child; collapse or move to the parent'],
@@ -9,6 +9,7 @@ const keys: readonly (readonly [string, string])[] = [
   ['Enter', 'Open the znode'],
   ['e  n  Delete', 'Edit the open znode, create a child, or delete the znode'],
   ['Ctrl+Enter', 'Save changes'],
+  ['Ctrl+F', 'Search in the editor'],
   ['Escape', 'Close the search, editor or dialog and return to the tree'],
   ['?', 'Show keyboard shortcuts'],
 ];

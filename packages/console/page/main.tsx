@@ -7,15 +7,22 @@ import { useKeys } from './keys';
 import { KeysHelp } from './keys-help';
 import { LocksView } from './locks/locks-view';
 import { go, hashOf, route, views, type ViewName } from './route';
+import { ServicesView } from './services/services-view';
 import { SessionsView } from './sessions/sessions-view';
 import { useStore } from './store';
 import { ThemeSwitch } from './theme';
 import { isAuthenticated } from './token';
 import { TreeView } from './tree/tree-view';
 
-const titles: Readonly<Record<ViewName, string>> = { tree: 'Tree', locks: 'Locks', sessions: 'Sessions', cluster: 'Cluster' };
+const titles: Readonly<Record<ViewName, string>> = {
+  tree: 'Tree',
+  locks: 'Locks',
+  sessions: 'Sessions',
+  cluster: 'Cluster',
+  services: 'Services',
+};
 /** The component of each view. A component receives the part of the URL fragment that follows the view's name. */
-const components = { tree: TreeView, locks: LocksView, sessions: SessionsView, cluster: ClusterView };
+const components = { tree: TreeView, locks: LocksView, sessions: SessionsView, cluster: ClusterView, services: ServicesView };
 
 function App() {
   const { view, rest } = useStore(route);

@@ -1,6 +1,6 @@
 import { Store } from './store';
 
-export const views = ['tree', 'locks', 'sessions', 'cluster'] as const;
+export const views = ['tree', 'locks', 'sessions', 'cluster', 'services'] as const;
 export type ViewName = (typeof views)[number];
 
 /** A parsed URL fragment. For `#/tree/app/a%20b`, `view` is `tree` and `rest` is `/app/a b`. */

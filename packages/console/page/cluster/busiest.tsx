@@ -2,6 +2,7 @@ import type { ComponentChildren, JSX } from 'preact';
 import type { Rate, TrafficRates } from '@grove/diagnosis';
 import { PathLink } from '../components';
 import { hashOf } from '../route';
+import { UserText } from '../user-text';
 import { rateText } from './rate-format';
 
 const SHOWN = 8;
@@ -26,7 +27,7 @@ function ClientLink({ rate: { name, replica } }: { readonly rate: Rate }): JSX.E
   if (name === '') return <>unknown address</>;
   return (
     <a href={hashOf('sessions', `/of/${name}`)} title={replica === null ? '' : `connected to replica ${replica}`}>
-      {name}
+      <UserText text={name} />
     </a>
   );
 }

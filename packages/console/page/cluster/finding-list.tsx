@@ -1,5 +1,6 @@
-import { Fragment, type JSX } from 'preact';
+import type { JSX } from 'preact';
 import type { ClusterFinding } from '@grove/diagnosis';
+import { UserText } from '../user-text';
 
 const severityWords = { problem: 'Problem', warning: 'Warning', note: 'Note' } as const;
 
@@ -26,5 +27,17 @@ export function FindingList({ findings }: { readonly findings: readonly ClusterF
 
 /** Renders text between backticks as code. */
 function WithCommands({ text }: { readonly text: string }): JSX.Element {
-  return <>{text.split('`').map((part, at) => (at % 2 === 1 ? <code key={at}>{part}</code> : <Fragment key={at}>{part}</Fragment>))}</>;
+  return (
+    <>
+      {text.split('`').map((part, at) =>
+        at % 2 === 1 ? (
+          <code key={at}>
+            <UserText text={part} />
+          </code>
+        ) : (
+          <UserText key={at} text={part} isMultiline />
+        ),
+      )}
+    </>
+  );
 }

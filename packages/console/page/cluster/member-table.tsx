@@ -3,6 +3,7 @@ import type { ClusterMember } from '@grove/wire';
 import type { ProbedReplica } from '@grove/diagnosis';
 import { duration, formatCount } from '../human';
 import { Bytes } from '../components';
+import { UserText } from '../user-text';
 import { memberState } from './member-state';
 import type { ClusterPoll } from './use-cluster';
 
@@ -47,7 +48,10 @@ function MemberRow({ asked, member, poll }: RowProps): JSX.Element {
   return (
     <tr data-replica={replica}>
       <th scope="row">
-        {replica} <span class="faint">{endpoint}</span>
+        {replica}{' '}
+        <span class="faint">
+          <UserText text={endpoint} />
+        </span>
       </th>
       <td data-label="State">
         <span class={`state is-${tone}`}>{text}</span>

@@ -1,41 +1,18 @@
-import { call } from '../calls';
-import { sessionOf, type SessionJson } from '../cluster/examination-json';
+import { readEphemerals } from '../sessions/read-ephemerals';
 import { locksAmong, type BusyLock } from './locks-among';
 
-/** Maximum number of ListSessions pages to read. This many pages hold a few thousand sessions. */
-const PAGES_MAX = 20;
 const SHOWN_MAX = 12;
 
 export interface BusyLocks {
   readonly locks: readonly BusyLock[];
   /** Number of sessions scanned. */
   readonly sessions: number;
-  /** True if the scan covered every session and all of their ephemeral znodes. */
+  /** True if the scan covered every session and all of their ephemeral znodes. Otherwise, a lock may have more clients than were counted. */
   readonly isComplete: boolean;
 }
 
-/**
- * Returns the most contended locks. Any replica can serve the request, because the owners of ephemeral znodes are part of the replicated
- * state.
- */
+/** Returns the most contended locks. */
 export async function busiestLocks(): Promise<BusyLocks> {
-  const paths: string[] = [];
-  let sessions = 0;
-  let isCut = false;
-  let afterSessionId = '0';
-  for (let page = 0; page < PAGES_MAX; page += 1) {
-    const response = await call<{ readonly sessions?: readonly SessionJson[]; readonly nextAfter?: string }>(
-      'ListSessions',
-      { afterSessionId },
-      { service: 'DiagnosticsService' },
-    );
-    for (const session of (response.sessions ?? []).map(sessionOf)) {
-      paths.push(...session.paths);
-      sessions += 1;
-      isCut ||= session.ephemerals > session.paths.length;
-    }
-    afterSessionId = response.nextAfter ?? '0';
-    if (afterSessionId === '0') break;
-  }
-  return { locks: locksAmong(paths).slice(0, SHOWN_MAX), sessions, isComplete: afterSessionId === '0' && !isCut };
+  const { paths, sessions, isComplete } = await readEphemerals();
+  return { locks: locksAmong(paths).slice(0, SHOWN_MAX), sessions, isComplete };
 }

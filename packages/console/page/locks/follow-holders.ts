@@ -1,9 +1,13 @@
 import { stream, type CallError } from '../calls';
+import { fromBase64 } from '../tree/bytes';
+import { textOf } from '../tree/data-display';
 
 /** A holder or waiter of a lock. */
 export interface Holder {
   readonly znode: string;
   readonly holds: boolean;
+  /** The fencing token, or 0 if the caller may not read the lock node. */
+  readonly token: number;
   /** The lock node's data as text. Empty if it has none. */
   readonly name: string;
   /**
@@ -24,6 +28,7 @@ interface HoldersJson {
   readonly holders?: readonly {
     readonly znode?: string;
     readonly holds?: boolean;
+    readonly token?: string;
     readonly data?: string;
     readonly sinceMs?: string;
     readonly sessionId?: string;
@@ -33,6 +38,7 @@ interface HoldersJson {
 
 /** Maximum number of holders and waiters to show. Any further entries are only counted. */
 const HOLDERS_MAX = 500;
+const NAME_CHARACTERS_MAX = 200;
 /** Idle timeout of the stream. The server sends the list every few seconds even if nothing changed. */
 const IDLE_TIMEOUT_MS = 15_000;
 const RETRY_DELAY_MS = 1_000;
@@ -84,9 +90,10 @@ export function followHolders(path: string, onQueue: (queue: Queue) => void, fai
 function queueOf({ holders = [], count = 0 }: HoldersJson): Queue {
   return {
     count,
-    holders: holders.map(({ znode = '', holds = false, data = '', sinceMs = '0', sessionId = '0' }) => ({
+    holders: holders.map(({ znode = '', holds = false, token = '0', data = '', sinceMs = '0', sessionId = '0' }) => ({
       znode,
       holds,
+      token: Number(token),
       name: nameIn(data),
       sinceMs: Number(sinceMs),
       sessionId: Number(sessionId),
@@ -96,12 +103,7 @@ function queueOf({ holders = [], count = 0 }: HoldersJson): Queue {
 
 /** Decodes a lock node's base64 data into a display name. If the data is not text, returns the size of the data instead. */
 export function nameIn(data: string): string {
-  const bytes = Uint8Array.from(atob(data), (character) => character.charCodeAt(0));
-  try {
-    const text = new TextDecoder('utf-8', { fatal: true }).decode(bytes);
-    if (!/[\p{Cc}\p{Cf}]/u.test(text.trim())) return text.trim();
-  } catch {
-    // The data is not valid UTF-8, so fall back to showing its size.
-  }
-  return `${bytes.length} bytes of data`;
+  const bytes = fromBase64(data);
+  const text = textOf(bytes)?.trim() ?? `${bytes.length} bytes of data`;
+  return text.length > NAME_CHARACTERS_MAX ? `${text.slice(0, NAME_CHARACTERS_MAX)}…` : text;
 }

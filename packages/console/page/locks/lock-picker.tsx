@@ -3,13 +3,22 @@ import type { JSX } from 'preact';
 import { LOW_DUTY_CYCLE, usePolling } from '../cluster/use-polling';
 import { formatCount } from '../human';
 import { hashOf } from '../route';
+import { PathText } from '../user-text';
 import { busiestLocks, type BusyLocks } from './busy-locks';
+import type { BusyLock } from './locks-among';
+import { queueNote } from './queue-counts';
 import { recentLocks } from './recent-locks';
 
 const POLL_INTERVAL_MS = 5_000;
 
+interface Props {
+  readonly chosen: string;
+  /** The current counts of the chosen lock. They replace the polled counts, so that the list agrees with the queue beside it. */
+  readonly live: BusyLock | null;
+}
+
 /** Sidebar that lists active and recently viewed locks. */
-export function LockPicker({ chosen }: { readonly chosen: string }): JSX.Element {
+export function LockPicker({ chosen, live }: Props): JSX.Element {
   const [busy, setBusy] = useState<BusyLocks | 'untold' | null>(null);
   usePolling(
     POLL_INTERVAL_MS,
@@ -22,6 +31,11 @@ export function LockPicker({ chosen }: { readonly chosen: string }): JSX.Element
     LOW_DUTY_CYCLE,
   );
   const locks = busy === 'untold' || busy === null ? [] : busy.locks;
+  const isComplete = busy !== 'untold' && busy?.isComplete === true;
+  const noteOf = (lock: BusyLock): string => {
+    if (lock.path === live?.path) return queueNote(live);
+    return isComplete ? queueNote(lock) : `${formatCount(lock.holding + lock.waiting)}+ clients`;
+  };
   const recent = recentLocks().filter((path) => !locks.some((lock) => lock.path === path));
   return (
     <nav class="lock-choice" aria-label="Locks">
@@ -30,9 +44,9 @@ export function LockPicker({ chosen }: { readonly chosen: string }): JSX.Element
       {busy === 'untold' && <p class="faint">Could not list active locks. Enter a lock path instead.</p>}
       {busy !== 'untold' && busy?.locks.length === 0 && <p class="faint">{noneText(busy)}</p>}
       <ul>
-        {locks.map(({ path, lockNodeCount }) => (
-          <li key={path}>
-            <LockLink path={path} chosen={chosen} note={lockNodeCount === 1 ? 'held' : `${formatCount(lockNodeCount - 1)} queued`} />
+        {locks.map((lock) => (
+          <li key={lock.path}>
+            <LockLink path={lock.path} chosen={chosen} note={noteOf(lock)} />
           </li>
         ))}
       </ul>
@@ -60,7 +74,9 @@ function noneText({ sessions, isComplete }: BusyLocks): string {
 function LockLink({ path, chosen, note }: { readonly path: string; readonly chosen: string; readonly note?: string }): JSX.Element {
   return (
     <a href={hashOf('locks', path)} aria-current={path === chosen ? 'true' : undefined}>
-      <span class="path">{path}</span>
+      <span class="path">
+        <PathText path={path} />
+      </span>
       {note !== undefined && <span class="faint">{note}</span>}
     </a>
   );

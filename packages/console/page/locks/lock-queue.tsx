@@ -1,15 +1,20 @@
-import { useEffect, useRef } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import type { JSX } from 'preact';
 import { formatCount } from '../human';
 import { Ago, ErrorNote, PathLink } from '../components';
+import { escapeInvisible } from '../invisible-characters';
 import { hashOf } from '../route';
+import { UserText } from '../user-text';
 import type { Holder } from './follow-holders';
+import type { BusyLock } from './locks-among';
+import { countQueue, queueHeading } from './queue-counts';
+import { ReleaseDialog } from './release-dialog';
 import { shortPath } from './short-path';
 import { useAddresses } from './use-addresses';
 import { useHolders } from './use-holders';
 
 /** Live table of a lock's holders and waiters, in queue order. */
-export function LockQueue({ path }: { readonly path: string }): JSX.Element {
+export function LockQueue({ path, onCounts }: { readonly path: string; readonly onCounts: (lock: BusyLock) => void }): JSX.Element {
   const { queue, error } = useHolders(path);
   const addresses = useAddresses(path, queue);
   const known = useRef<ReadonlySet<string> | null>(null);
@@ -18,6 +23,10 @@ export function LockQueue({ path }: { readonly path: string }): JSX.Element {
   useEffect(() => {
     if (queue !== null) known.current = states;
   });
+  const [releasing, setReleasing] = useState<Holder | null>(null);
+  useEffect(() => {
+    if (queue !== null) onCounts({ path, ...countQueue(queue.holders, queue.count) });
+  }, [queue]);
   if (queue === null) return error === null ? <p class="faint">Loading lock holders…</p> : <ErrorNote error={error} />;
   const { holders, count } = queue;
   return (
@@ -27,7 +36,9 @@ export function LockQueue({ path }: { readonly path: string }): JSX.Element {
           Connection lost. Showing the last known state while reconnecting…
         </p>
       )}
-      <h2 aria-live="polite">{summary(holders, count)}</h2>
+      <h2 aria-live="polite">
+        <UserText text={queueHeading(countQueue(holders, count), holders.find(({ holds }) => holds)?.name ?? '')} />
+      </h2>
       {holders.length === 0 ? (
         <p class="faint">
           Clients appear here as soon as they request this lock with Grove's recipes, <code>grove lock</code>, Curator or kazoo.{' '}
@@ -43,6 +54,7 @@ export function LockQueue({ path }: { readonly path: string }): JSX.Element {
               <th scope="col">Since</th>
               <th scope="col">Session</th>
               <th scope="col">Znode</th>
+              <th scope="col" aria-label="Actions" />
             </tr>
           </thead>
           <tbody>
@@ -53,18 +65,14 @@ export function LockQueue({ path }: { readonly path: string }): JSX.Element {
                 position={at + 1}
                 address={addresses.get(holder.sessionId) ?? ''}
                 isNew={before !== null && !before.has(stateOf(holder))}
+                onRelease={() => setReleasing(holder)}
               />
             ))}
           </tbody>
         </table>
       )}
-      {count > holders.length && <p class="faint">{`${formatCount(count - holders.length)} more waiters are not shown.`}</p>}
-      {holders.length > 0 && (
-        <p class="faint">
-          To release a stuck lock, stop the client that holds it. If you delete its lock node or close its session instead, the next waiter
-          acquires the lock immediately, and only fencing tokens protect the resource from the previous holder.
-        </p>
-      )}
+      {count > holders.length && <p class="faint">{`${formatCount(count - holders.length)} more lock nodes are not shown.`}</p>}
+      {releasing !== null && <ReleaseDialog path={path} holder={releasing} onClose={() => setReleasing(null)} />}
     </>
   );
 }
@@ -74,24 +82,16 @@ function stateOf({ znode, holds }: Holder): string {
   return `${holds ? 'holds' : 'waits'} ${znode}`;
 }
 
-function summary(holders: readonly Holder[], count: number): string {
-  const holding = holders.filter(({ holds }) => holds);
-  const waiting = count - holding.length;
-  if (count === 0) return 'Not held, no waiters';
-  const [first] = holding;
-  const who = holding.length === 1 && first !== undefined ? `Held by ${first.name || 'one client'}` : `Held by ${holding.length} clients`;
-  return `${who}, ${waiting === 0 ? 'no waiters' : `${formatCount(waiting)} ${waiting === 1 ? 'waiter' : 'waiters'}`}`;
-}
-
 interface RowProps {
   readonly holder: Holder;
   readonly position: number;
   readonly address: string;
   readonly isNew: boolean;
+  readonly onRelease: () => void;
 }
 
-function HolderRow({ holder, position, address, isNew }: RowProps): JSX.Element {
-  const { znode, holds, name, sinceMs, sessionId } = holder;
+function HolderRow({ holder, position, address, isNew, onRelease }: RowProps): JSX.Element {
+  const { znode, holds, token, name, sinceMs, sessionId } = holder;
   return (
     <tr class={isNew ? 'flash' : ''} data-holds={holds}>
       <td data-label="Position">
@@ -99,14 +99,27 @@ function HolderRow({ holder, position, address, isNew }: RowProps): JSX.Element 
           <span class="faint">{position}.</span> <span class={`state is-${holds ? 'good' : 'plain'}`}>{holds ? 'holding' : 'waiting'}</span>
         </span>
       </td>
-      <td data-label="Name">{name || <span class="faint">unnamed</span>}</td>
+      <td data-label="Name">{name === '' ? <span class="faint">unnamed</span> : <UserText text={name} />}</td>
       <td data-label="Address">{address || <span class="faint">unknown</span>}</td>
       <td data-label="Since">{sinceMs === 0 ? '–' : <Ago ms={sinceMs} />}</td>
       <td data-label="Session">{sessionId === 0 ? '–' : <a href={hashOf('sessions', `/${sessionId}`)}>{sessionId}</a>}</td>
       <td data-label="Znode">
-        <a class="path" href={hashOf('tree', znode)} title={znode}>
-          {shortPath(znode).slice(znode.lastIndexOf('/') + 1)}
+        <a class="path" href={hashOf('tree', znode)} title={escapeInvisible(znode)}>
+          <UserText text={shortPath(znode).slice(znode.lastIndexOf('/') + 1)} />
         </a>
+      </td>
+      <td>
+        {holds && (
+          <button
+            type="button"
+            class="danger"
+            disabled={token === 0}
+            title={token === 0 ? 'Releasing requires permission to read the lock node' : undefined}
+            onClick={onRelease}
+          >
+            Release
+          </button>
+        )}
       </td>
     </tr>
   );

@@ -1,10 +1,10 @@
-import { parseLockNode } from '@grove/lock-rules';
+import { LockQueue, parseLockNode } from '@grove/lock-rules';
+import { nameOf, parentOf } from '../tree/paths';
+import { countQueue, type QueueCounts } from './queue-counts';
 
 /** A lock that has at least one holder or waiter. */
-export interface BusyLock {
+export interface BusyLock extends QueueCounts {
   readonly path: string;
-  /** Number of holders and waiters. */
-  readonly lockNodeCount: number;
 }
 
 /**
@@ -17,12 +17,17 @@ export function isLockNode(name: string): boolean {
 
 /** Finds the locks among the given ephemeral znode paths, most contended first. */
 export function locksAmong(paths: readonly string[]): readonly BusyLock[] {
-  const lockNodeCounts = new Map<string, number>();
+  const namesByLock = new Map<string, string[]>();
   for (const path of paths) {
-    const slash = path.lastIndexOf('/');
-    const parent = path.slice(0, slash) || '/';
-    if (isLockNode(path.slice(slash + 1))) lockNodeCounts.set(parent, (lockNodeCounts.get(parent) ?? 0) + 1);
+    if (!isLockNode(nameOf(path))) continue;
+    const names = namesByLock.get(parentOf(path)) ?? [];
+    names.push(nameOf(path));
+    namesByLock.set(parentOf(path), names);
   }
-  const locks = [...lockNodeCounts].map(([path, count]) => ({ path, lockNodeCount: count }));
-  return locks.sort((one, other) => other.lockNodeCount - one.lockNodeCount || (one.path < other.path ? -1 : 1));
+  const locks = [...namesByLock].map(([path, names]) => {
+    const queue = new LockQueue(names);
+    const states = queue.nodes.map((_, at) => ({ holds: queue.ahead(at) === 0 }));
+    return { path, ...countQueue(states, states.length) };
+  });
+  return locks.sort((one, other) => other.waiting - one.waiting || other.holding - one.holding || (one.path < other.path ? -1 : 1));
 }

@@ -3,12 +3,14 @@ import type { JSX } from 'preact';
 import { go } from '../route';
 import { LockPicker } from './lock-picker';
 import { LockQueue } from './lock-queue';
+import type { BusyLock } from './locks-among';
 import { rememberLock } from './recent-locks';
 
 /** The Locks view. `rest` is the path of the selected lock. */
 export function LocksView({ rest }: { readonly rest: string }): JSX.Element {
   const path = normalizePath(rest);
   const [typed, setTyped] = useState(path);
+  const [live, setLive] = useState<BusyLock | null>(null);
   useEffect(() => {
     setTyped(path);
     if (path !== '') rememberLock(path);
@@ -41,10 +43,10 @@ export function LocksView({ rest }: { readonly rest: string }): JSX.Element {
         {path === '' ? (
           <p class="faint">Select a lock or enter its path to see its holders and waiters in real time.</p>
         ) : (
-          <LockQueue key={path} path={path} />
+          <LockQueue key={path} path={path} onCounts={setLive} />
         )}
       </section>
-      <LockPicker chosen={path} />
+      <LockPicker chosen={path} live={live?.path === path ? live : null} />
     </div>
   );
 }

@@ -7,7 +7,10 @@ import { usePolling } from '../cluster/use-polling';
 import { duration, formatCount } from '../human';
 import { shortPath } from '../locks/short-path';
 import { ErrorNote } from '../components';
+import { escapeInvisible } from '../invisible-characters';
 import { hashOf } from '../route';
+import { PathText } from '../user-text';
+import { CloseSessionDialog } from './close-session-dialog';
 import { lastSeenText } from './last-seen-text';
 import { readSessions, type SessionsRead } from './read-sessions';
 
@@ -50,14 +53,23 @@ export function SessionDetails({ sessionId }: { readonly sessionId: number }): J
     [sessionId],
   );
   const { session, read, error } = state;
+  const [closing, setClosing] = useState<KnownSession | null>(null);
   return (
     <aside class="session-details" aria-label={`Session ${sessionId}`}>
       <div class="title">
         <h2>Session {sessionId}</h2>
-        <a href={hashOf('sessions')}>Close</a>
+        <a href={hashOf('sessions')}>Hide</a>
       </div>
       {error !== null && <ErrorNote error={error} />}
       {session !== null && <SessionFields session={session} />}
+      {session !== null && (
+        <div class="actions">
+          <button type="button" class="danger" onClick={() => setClosing(session)}>
+            Close session
+          </button>
+        </div>
+      )}
+      {closing !== null && <CloseSessionDialog session={closing} onClose={() => setClosing(null)} />}
       {read?.hasResponse === false && <StateUnavailable missing={read.missing} />}
       {read?.hasResponse === true && session === null && (
         <p>This session has ended. Its ephemeral znodes, including locks and service registrations, were deleted.</p>
@@ -94,8 +106,8 @@ function SessionFields({ session }: { readonly session: KnownSession }): JSX.Ele
       <ul class="owned">
         {paths.map((path) => (
           <li key={path}>
-            <a class="path" href={hashOf('tree', path)} title={path}>
-              {shortPath(path)}
+            <a class="path" href={hashOf('tree', path)} title={escapeInvisible(path)}>
+              <PathText path={shortPath(path)} />
             </a>{' '}
             <LockOf path={path} />
           </li>

@@ -2,6 +2,7 @@ import type { JSX } from 'preact';
 import type { KnownSession } from '@grove/diagnosis';
 import { formatCount } from '../human';
 import { hashOf } from '../route';
+import { PathText } from '../user-text';
 import { shortPath } from '../locks/short-path';
 import { lastSeenText } from './last-seen-text';
 import { PATHS_SHOWN } from './read-sessions';
@@ -94,7 +95,13 @@ function SessionRow({ session, index, isOpened }: RowProps): JSX.Element {
         </a>
       </td>
       <td class={`column-silent ${isFading ? 'is-fading' : ''}`}>{lastSeenText(silentMs)}</td>
-      <td class="column-owns">{ephemerals === 0 ? <span class="faint">none</span> : `${paths.map(shortPath).join(' ')}${more}`}</td>
+      <td class="column-owns">
+        {ephemerals === 0 ? (
+          <span class="faint">none</span>
+        ) : (
+          [...paths.map((path, at) => [at > 0 && ' ', <PathText path={shortPath(path)} />]), more]
+        )}
+      </td>
       <td class="column-replica">{replica ?? '–'}</td>
       <td class="column-session">{sessionId}</td>
     </tr>

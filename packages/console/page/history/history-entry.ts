@@ -1,0 +1,86 @@
+import { countText } from '../count-text';
+import { formatCount } from '../human';
+import { commonRootOf, isWithin } from '../tree-relations';
+import type { Change, ChangeType } from './history-calls';
+
+/** An entry keeps this many of its changes for display, and counts the others. */
+export const CHANGES_KEPT = 200;
+/** The longest pause between two writes of one recursive deletion. */
+const DELETION_PAUSE_MS_MAX = 2_000;
+
+/** A change, and whether it was read with its data. */
+export interface ListedChange extends Change {
+  readonly hasData: boolean;
+}
+
+const verbs: Readonly<Record<ChangeType, string>> = {
+  CHANGE_TYPE_CREATED: 'Created',
+  CHANGE_TYPE_DELETED: 'Deleted',
+  CHANGE_TYPE_DATA_CHANGED: 'Set data of',
+  CHANGE_TYPE_ACL_CHANGED: 'Set ACL of',
+  CHANGE_TYPE_SEQUENCE_ADVANCED: 'Advanced sequence counter of',
+};
+
+export function verbOf(type: ChangeType): string {
+  return verbs[type];
+}
+
+/**
+ * One item of the History tab: the changes of one write, newest first. A recursive deletion is one entry even if it took several writes, as
+ * it does for a large subtree or with ZooKeeper's clients, so that restoring the state before the entry undoes all of it.
+ */
+export class HistoryEntry {
+  readonly kept: ListedChange[];
+  oldest: ListedChange;
+  count = 1;
+  writes = 1;
+  /** The root of the smallest subtree that contains all changes. */
+  root: string;
+  /** The type that all changes share, or null if they differ. */
+  type: ChangeType | null;
+  /** True if `root` itself is one of the changed znodes. */
+  private includesRoot = true;
+
+  constructor(readonly newest: ListedChange) {
+    this.kept = [newest];
+    this.oldest = newest;
+    this.root = newest.path;
+    this.type = newest.type;
+  }
+
+  /** Adds the next older change and returns true if it belongs to this entry. Otherwise returns false. */
+  add(change: ListedChange): boolean {
+    if (change.zxid !== this.oldest.zxid) {
+      if (!this.continuesDeletion(change)) return false;
+      this.writes += 1;
+    }
+    const root = commonRootOf(this.root, change.path);
+    this.includesRoot = change.path === root || (this.includesRoot && root === this.root);
+    this.root = root;
+    if (change.type !== this.type) this.type = null;
+    if (this.kept.length < CHANGES_KEPT) this.kept.push(change);
+    this.oldest = change;
+    this.count += 1;
+    return true;
+  }
+
+  /** The words before and after `root` that describe the entry. */
+  get summary(): readonly [string, string] {
+    const { type, count } = this;
+    if (type !== null && count === 1) return [verbOf(type), ''];
+    if (type === 'CHANGE_TYPE_CREATED' || type === 'CHANGE_TYPE_DELETED') {
+      if (this.includesRoot) return [verbOf(type), `and ${countText(count - 1, 'descendant')}`];
+      return [`${verbOf(type)} ${countText(count, 'znode')} below`, ''];
+    }
+    return [`${formatCount(count)} changes in`, ''];
+  }
+
+  private continuesDeletion(change: Change): boolean {
+    const { oldest } = this;
+    const isDeletion = this.type === 'CHANGE_TYPE_DELETED' && change.type === this.type && this.includesRoot;
+    if (!isDeletion || change.path === this.root || !isWithin(change.path, this.root)) return false;
+    const writerOf = ({ cause, sessionId, identities }: Change): string => JSON.stringify([cause, sessionId, identities]);
+    const pauseMs = Number(oldest.timeMs ?? 0) - Number(change.timeMs ?? 0);
+    return change.cause === 'CHANGE_CAUSE_WRITE' && writerOf(change) === writerOf(oldest) && pauseMs <= DELETION_PAUSE_MS_MAX;
+  }
+}

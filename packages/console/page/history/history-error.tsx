@@ -1,0 +1,37 @@
+import type { JSX } from 'preact';
+import { CallError } from '../calls';
+import { ErrorNote } from '../components';
+import { UserText } from '../user-text';
+
+/** Returns the cause and the remedy of an error that is specific to the history, or null for other errors. */
+export function explainHistoryError({ code, reason, message }: CallError): readonly [cause: string, remedy: string] | null {
+  if (code === 'unimplemented') {
+    if (/feature level/i.test(message)) {
+      return [
+        'The history requires feature level 4.',
+        'Recording starts after all replicas are upgraded and the feature level has been raised.',
+      ];
+    }
+    if (reason === '') return ['This version of Grove has no history.', 'Upgrade the replicas.'];
+    return ['The history is disabled.', 'To record changes, start the replicas with a --history-retention-ms greater than 0.'];
+  }
+  if (reason === 'COMPACTED') return ['That moment is not retained.', 'Choose a later moment, or recover an earlier state from a backup.'];
+  if (reason === 'LISTTOOLONG') return ['This subtree is too large for one query.', 'Open a smaller subtree, or exclude the descendants.'];
+  return null;
+}
+
+/** Renders an error of a history RPC, or nothing if there is no error. */
+export function HistoryError({ error }: { readonly error: unknown }): JSX.Element {
+  const explanation = error instanceof CallError ? explainHistoryError(error) : null;
+  if (explanation === null || !(error instanceof CallError)) return <ErrorNote error={error} />;
+  return (
+    <div class="warning" role="alert">
+      <p>
+        <strong>{explanation[0]}</strong> {explanation[1]}
+      </p>
+      <p class="faint">
+        <UserText text={error.message} />
+      </p>
+    </div>
+  );
+}

@@ -1,0 +1,161 @@
+import type { JSX } from 'preact';
+import { useEffect, useRef, useState } from 'preact/hooks';
+import { countText } from '../count-text';
+import { Dialog } from '../dialog';
+import { formatCount } from '../human';
+import { HistoryError } from './history-error';
+import { LocalTime } from './local-time';
+import { startRestore, type RestoreChoices, type RestoreReport, type RestoreRun, type RestoreTarget } from './restore-run';
+import { RestoreSteps } from './restore-steps';
+
+interface Props {
+  readonly target: RestoreTarget;
+  readonly onClose: (mayHaveWritten: boolean) => void;
+}
+
+const choiceLabels: readonly (readonly [keyof RestoreChoices, string])[] = [
+  ['withDescendants', 'Include descendants'],
+  ['overwrite', 'Overwrite the data and ACL of znodes that have changed since then'],
+  ['deleteNewer', 'Delete znodes that were created since then'],
+];
+
+/** Previews a restore, and performs it after the user has confirmed that preview. */
+export function RestoreDialog({ target, onClose }: Props): JSX.Element {
+  const [choices, setChoices] = useState<RestoreChoices>({ withDescendants: target.withDescendants, overwrite: false, deleteNewer: false });
+  /** The latest preview and the choices that it was made with. Only a preview of the current choices can be confirmed. */
+  const [previewed, setPreviewed] = useState<{ readonly choices: RestoreChoices; readonly run: RestoreRun } | null>(null);
+  const [run, setRun] = useState<RestoreRun | null>(null);
+  const stop = useRef<(() => void) | null>(null);
+  useEffect(
+    () => startRestore(target, choices, null, (next) => next.state !== 'canceled' && setPreviewed({ choices, run: next })),
+    [choices],
+  );
+  useEffect(() => () => stop.current?.(), []);
+  const isRunning = run?.state === 'running';
+  useEffect(() => {
+    const warn = (event: Event): void => event.preventDefault();
+    if (isRunning) addEventListener('beforeunload', warn);
+    return () => removeEventListener('beforeunload', warn);
+  }, [isRunning]);
+
+  const preview = previewed?.choices === choices ? previewed.run : null;
+  const isReady = preview?.state === 'done' && preview.report.written > 0;
+  const close = (): void => (isRunning ? stop.current?.() : onClose(stop.current !== null));
+  const confirm = (): void => {
+    if (isReady) stop.current = startRestore(target, choices, preview.report, setRun);
+  };
+  const previewAgain = (): void => {
+    setRun(null);
+    setChoices({ ...choices });
+  };
+  const hasEndedBadly =
+    run === null ? preview?.state === 'failed' : !isRunning && (run.state !== 'done' || run.report.count('FAILED', 'CONFLICT') > 0);
+  const timeMs = previewed?.run.report.range.first?.timeMs;
+  return (
+    <Dialog title={`Restore ${target.path}`} onClose={close}>
+      <div class="restore">
+        <p>
+          To its state at zxid {target.zxid}
+          {timeMs !== undefined && [' (', <LocalTime ms={timeMs} />, ')']}.
+        </p>
+        {run === null ? (
+          <>
+            <div role="group" aria-label="Options">
+              {choiceLabels.map(([name, label]) => (
+                <label key={name} class="choice">
+                  <input
+                    type="checkbox"
+                    checked={choices[name]}
+                    onChange={(event) => setChoices({ ...choices, [name]: event.currentTarget.checked })}
+                  />
+                  {label}
+                </label>
+              ))}
+            </div>
+            <Preview run={preview} />
+          </>
+        ) : (
+          <Outcome run={run} planned={preview?.report.written ?? 0} />
+        )}
+      </div>
+      <div class="actions">
+        {hasEndedBadly && (
+          <button type="button" onClick={previewAgain}>
+            Preview again
+          </button>
+        )}
+        <button type="button" autofocus onClick={close}>
+          {run === null ? 'Cancel' : isRunning ? 'Stop' : 'Close'}
+        </button>
+        {run === null && (
+          <button
+            type="button"
+            class={isReady && preview.report.count('OVERWRITE', 'DELETE') > 0 ? 'danger' : 'main'}
+            disabled={!isReady}
+            onClick={confirm}
+          >
+            {isReady ? `Restore ${countText(preview.report.written, 'znode')}` : 'Restore'}
+          </button>
+        )}
+      </div>
+    </Dialog>
+  );
+}
+
+function Preview({ run }: { readonly run: RestoreRun | null }): JSX.Element {
+  if (run?.state === 'failed') return <HistoryError error={run.error} />;
+  if (run?.state !== 'done') {
+    const total = run?.report.total ?? 0;
+    return (
+      <p class="faint" role="status">{`Comparing with the current state…${total === 0 ? '' : ` ${countText(total, 'znode')} so far`}`}</p>
+    );
+  }
+  return (
+    <>
+      <RestoreSteps report={run.report} isPreview />
+      <p class={run.report.written === 0 ? '' : 'faint'} role="status">
+        {previewText(run.report)}
+      </p>
+    </>
+  );
+}
+
+function previewText(report: RestoreReport): string {
+  if (report.written > 0) return 'A restore is not atomic. A znode that changes after this preview is kept and reported.';
+  if (report.total === 0) return 'Nothing to restore: there is no difference from that state.';
+  const hints = [
+    ...(report.count('KEEP_CHANGED') > 0 ? ['To undo the changes, select Overwrite.'] : []),
+    ...(report.count('KEEP_NEWER') > 0 ? ['To remove the newer znodes, select Delete.'] : []),
+  ];
+  return ['Nothing to restore with these options.', ...hints].join(' ');
+}
+
+function Outcome({ run: { state, report, error }, planned }: { readonly run: RestoreRun; readonly planned: number }): JSX.Element {
+  const problems = report.count('FAILED', 'CONFLICT');
+  const written = `${formatCount(report.written)} of ${countText(planned, 'znode')}`;
+  if (state === 'running') {
+    return (
+      <>
+        <p role="status">{`Restoring… ${written}`}</p>
+        <progress max={planned} value={report.written} aria-label="Restored znodes" />
+      </>
+    );
+  }
+  const texts = {
+    done:
+      problems === 0
+        ? `Restored ${countText(report.written, 'znode')}.`
+        : `The restore is incomplete: ${formatCount(report.written)} restored, ${formatCount(problems)} not restored.`,
+    canceled: `Stopped after at least ${written}. Completed writes remain; preview again to continue.`,
+    failed: `The restore was interrupted after at least ${written}. Completed writes remain; preview again to continue.`,
+  };
+  return (
+    <>
+      <p class={state === 'done' && problems === 0 ? 'restored' : 'warning'} role="status">
+        {texts[state]}
+      </p>
+      <HistoryError error={error} />
+      <RestoreSteps report={report} isPreview={false} />
+    </>
+  );
+}

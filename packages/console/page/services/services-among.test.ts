@@ -1,0 +1,56 @@
+import { registrationOf } from './registration';
+import { filterServices, servicesAmong, type SubtreeNode } from './services-among';
+
+const curator =
+  '{"name":"a","id":"1","address":"h","port":null,"sslPort":443,"payload":{"z":1},"registrationTimeUTC":1,"serviceType":"STATIC"}';
+
+test.each([
+  ['{"host":"a","port":80,"zone":"b"}', 'a:80', [['zone', 'b']]],
+  ['{"ip":"::1","port":"80"}', '[::1]:80', []],
+  ['{"url":"https://a/","port":80}', 'https://a/', [['port', '80']]],
+  [curator, 'h:443', [['payload', '{"z":1}']]],
+  [' 10.0.0.7:80\r\n', '10.0.0.7:80', []],
+  ['', '', []],
+  ['{"host":', '', [['', '{"host":']]],
+  ['[1]', '', [['', '[1]']]],
+  ['{"host":{"a":1}}', '', [['host', '{"a":1}']]],
+  ['{"__proto__":1}', '', [['__proto__', '1']]],
+  ['{"id":12345678901234567890}', '', [['id', 'about 1.23457e+19']]],
+  ['\u0000\u0001', '', [['', '2 bytes of data']]],
+])('interprets the registration %j', (text, address, metadata) => {
+  expect(registrationOf(btoa(text), text.length)).toMatchObject({ address, metadata });
+});
+
+test('limits what it keeps of a large or deeply nested registration', () => {
+  const texts = ['x'.repeat(1_000_000), 'x'.repeat(60_000), `{"a":${'['.repeat(30_000)}${']'.repeat(30_000)}}`];
+  for (const text of texts) expect(JSON.stringify(registrationOf(btoa(text), text.length)).length).toBeLessThan(400);
+});
+
+const ephemeral = (path: string, czxid: number, text = ''): SubtreeNode => ({
+  path,
+  data: btoa(text),
+  stat: { kind: 'NODE_KIND_EPHEMERAL', czxid: String(czxid) },
+});
+const services = servicesAmong('/s', [
+  { path: '/s', stat: { numChildren: 5 } },
+  { path: '/s/idle', stat: {} },
+  { path: '/s/config', data: btoa('x'), stat: { dataLength: 1 } },
+  { path: '/s/web10/static', data: btoa(curator), stat: {} },
+  ephemeral('/s/web9/instance-0000000002', 9, 'b:80'),
+  ephemeral('/s/web9/plain', 3, 'a:80'),
+  { path: '/s/web9/instance-0000000003', unreadable: true },
+  ephemeral('/s/leader/lock-0000000001', 4),
+]);
+
+test('groups the instances by service, and ignores locks and other znodes', () => {
+  expect(services.map(({ path, instances }) => [path, instances.map(({ address }) => address)])).toEqual([
+    ['/s/idle', []],
+    ['/s/web9', ['a:80', 'b:80', '']],
+    ['/s/web10', ['h:443']],
+  ]);
+});
+
+test('filters by service or by instance', () => {
+  const counts = (search: string): number[] => filterServices(services, search).map(({ instances }) => instances.length);
+  expect(['', 'WEB9', ' b:80', 'payload', 'none'].map(counts)).toEqual([[0, 3, 1], [3], [1], [1], []]);
+});
