@@ -5,7 +5,7 @@
 exports.layouts = [
   {
     source: 'packages/tree',
-    order: ['memory', 'state', 'policy', 'operations', 'imports', 'snapshot'],
+    order: ['memory', 'state', 'policy', 'operations', 'imports', 'snapshot', 'past'],
     shared: ['types', 'feature-level', 'tree-limits'],
   },
   {
