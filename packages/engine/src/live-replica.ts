@@ -8,6 +8,7 @@ import type { Consensus, ConsensusEvents } from './consensus/consensus';
 import { PeerAddresses } from './consensus/peer-addresses';
 import type { DigestCheckpoint, DigestReport } from './consensus/peer-codec';
 import type { RollbackDetector } from './consensus/rollback-detector';
+import { HistoryRecorder } from './history/history-recorder';
 import { BlockTimes } from './log/block-times';
 import { Forwarder } from './log/forwarder';
 import { SlowRequests } from './log/slow-requests';
@@ -53,6 +54,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
   private readonly digests: DigestGuard;
   private readonly divergence: Divergence;
   private readonly snapshots: SnapshotSchedule;
+  private readonly recorder: HistoryRecorder | null;
   private stopped = false;
   /**
    * The configuration as of the applied index. It is tracked here because Raft first reports the new commit index, and only then reports
@@ -97,6 +99,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     this.membership = this.createMembership(options, bootstrapLevel, admittedVersion);
     this.snapshots = this.createSnapshotSchedule(options, snapshots);
     this.savedSnapshots = this.createSavedSnapshots(options, snapshots);
+    this.recorder = this.createRecorder(options, snapshots);
     this.eviction = this.createEviction();
     this.inbox = this.createPeerInbox(options);
     this.periodicTasks = this.createPeriodicTasks(options);
@@ -105,6 +108,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
 
   private start(): void {
     this.connectPeers();
+    this.recorder?.start();
     this.writes.findEpoch();
     this.periodicTasks.start();
     // Apply the entries known to be committed right away, so that they are readable even without a quorum.
@@ -163,7 +167,18 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
           this.membership.failAll();
         },
       },
-      snapshots,
+      {
+        stop: () => {
+          snapshots.stop();
+        },
+        discardAfter: (zxid, done) => {
+          const discard = (): void => {
+            snapshots.discardAfter(zxid, done);
+          };
+          if (this.recorder === null) discard();
+          else this.recorder.discard(discard);
+        },
+      },
       clock,
       host,
     );
@@ -245,6 +260,33 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     });
   }
 
+  private createRecorder(options: EngineOptions, snapshots: Snapshots): HistoryRecorder | null {
+    const { clock, diskSpace, history: store, host } = this.ports;
+    if (store === undefined) return null;
+    const recorder = new HistoryRecorder({
+      store,
+      incarnation: this.recovered.incarnation,
+      logStore: this.recovered.log,
+      apply: this.writes.apply,
+      snapshots,
+      schedule: this.snapshots,
+      clock,
+      log: (level, message, fields) => {
+        host.log(level, message, fields);
+      },
+      diskSpace,
+      diskReserveBytes: options.diskReserveBytes,
+      tree: () => this.tree(),
+      snapshotBytes: () => this.clients.memory.liveBytes,
+      isDisputed: () => this.digests.isDisputed,
+    });
+    snapshots.beforeCompletion = (proceed): void => {
+      recorder.sync(proceed);
+    };
+    this.clients.disk.reclaimableBytes = (): number => store.reclaimableBytes;
+    return recorder;
+  }
+
   private createEviction(): ClientEviction {
     return new ClientEviction({
       clients: this.clients,
@@ -263,6 +305,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
       leader: this.leader,
       eviction: this.eviction,
       rollbackDetector: this.rollbackDetector,
+      recorder: this.recorder,
       checkPeers: (nowMs) => {
         if (this.addresses.hasExpiredGrace(nowMs)) this.connectPeers();
       },
@@ -507,6 +550,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
   private replaceState(tree: TreeApi, meta: SnapshotMeta): void {
     this.committedConfig = meta.config;
     this.writes.replaceState(tree, meta);
+    this.recorder?.onStateReplaced();
     this.eviction.onSnapshotInstalled();
     this.membership.onSnapshot();
     this.connectPeers();
@@ -579,6 +623,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     this.clients.stop();
     this.membership.failAll();
     this.snapshots.stop();
+    this.recorder?.stop();
     this.consensus.stop();
     this.periodicTasks.stop();
   }

@@ -2,6 +2,7 @@ import type { ClientEviction } from './client-eviction';
 import type { ClientServices } from './client-services';
 import type { KnownLeader } from './clients/known-leader';
 import type { RollbackDetector } from './consensus/rollback-detector';
+import type { HistoryRecorder } from './history/history-recorder';
 import { PeriodicTimer } from './periodic-timer';
 import { promotion } from './membership/configuration-rules';
 import type { MembershipService } from './membership/membership-service';
@@ -28,6 +29,7 @@ export interface PeriodicTasksDeps {
   readonly leader: KnownLeader;
   readonly eviction: ClientEviction;
   readonly rollbackDetector: RollbackDetector;
+  readonly recorder: HistoryRecorder | null;
   /** Disconnects removed peers whose grace period has ended. */
   checkPeers(nowMs: number): void;
   wantFlush(): void;
@@ -107,6 +109,7 @@ export class PeriodicTasks {
     clients.unary.sweep(nowMs);
     membership.poll();
     this.deps.checkPeers(nowMs);
+    this.deps.recorder?.poll(nowMs);
     clients.disk.poll(nowMs);
     clients.tree().compact();
     clients.memory.poll();

@@ -1,6 +1,6 @@
-import type { ReplicaId } from '@grove/raft';
+import type { LogPosition, ReplicaId } from '@grove/raft';
 import type { JournalFile, KeyValueStore, TailMarkerFile } from '@grove/storage';
-import type { Auditor } from '@grove/tree';
+import type { Auditor, ChangeColumns } from '@grove/tree';
 import type { Lineage } from '@grove/wire';
 import type { MissedEventsPort } from './api';
 
@@ -212,6 +212,97 @@ export interface AuditLog extends Auditor {
   readonly recordedZxid: number;
 }
 
+/** The identities that a session had from `fromZxid` on. */
+export interface SessionIdentities {
+  readonly sessionId: number;
+  readonly fromZxid: number;
+  readonly identities: readonly string[];
+}
+
+/** The changes that consecutive applied blocks made. */
+export interface RecordedChanges {
+  /** The zxid before the first block. */
+  readonly after: number;
+  /** The number of changes. The columns may be longer. */
+  readonly count: number;
+  /** ACL ID `n` stands for `acls[n - 1]`, and 0 for the open ACL. */
+  readonly columns: ChangeColumns;
+  readonly acls: readonly Uint8Array[];
+  /** The data that a change wrote, by the change's index, if the log entry may not contain the data. */
+  readonly literals: ReadonlyMap<number, Uint8Array>;
+  readonly sessions: readonly SessionIdentities[];
+  /** For each block, its last index, its chain value and the tree's time after it. There is at least one block. */
+  readonly blocks: { readonly lastIndexes: readonly number[]; readonly chains: readonly number[]; readonly timesMs: readonly number[] };
+  /** The total size of the blocks. */
+  readonly logBytes: number;
+}
+
+/** A snapshot that is offered to the history as a base. */
+export interface BaseOffer {
+  readonly zxid: number;
+  readonly chain: number;
+  readonly timeMs: number;
+  readonly chunks: number;
+  readonly bytes: number;
+}
+
+/** Receives the sealed chunks of a base snapshot, in order. It closes after the last chunk, or if the base is no longer needed. */
+export interface BaseSink {
+  /** `busy` asks the caller to wait for the disk. */
+  readonly state: 'ready' | 'busy' | 'closed';
+  add(sealedChunk: Uint8Array): void;
+  /** Discards an incomplete base. */
+  abort(): void;
+}
+
+/** What a `HistoryStore` can ask of the engine. */
+export interface HistorySupplier {
+  /** The reason why the cluster's state rules out recording, or null. */
+  readonly obstacle: string | null;
+  /** The size of the newest stored snapshot, or 0. */
+  readonly stateBytes: number;
+  /** Calls `done` after all changes that are applied now have been passed to the store. The call may be synchronous. */
+  passOn(done: () => void): void;
+  /** Calls `done` after another process can read all applied blocks in the log. */
+  flushLog(done: () => void): void;
+  /** Offers the current position to the store, if the store is not recording. */
+  resume(): void;
+}
+
+/** The history on disk. No method throws or waits for the disk; after a failure, the store stops recording for a while. */
+export interface HistoryStore {
+  /** Called first. A history that was recorded in a data directory with another incarnation is deleted. */
+  connect(incarnation: string, supplier: HistorySupplier): void;
+  /**
+   * Returns true if the store now expects the changes after `position`. It continues its last range if that range ends at `position`, and
+   * otherwise begins a new range. Returns false if it already has later changes or cannot record.
+   */
+  recordFrom(position: LogPosition): boolean;
+  /** True from a successful `recordFrom` until either side stops the recording. Batches are ignored while it is false. */
+  readonly isRecording: boolean;
+  stopRecording(): void;
+  /** Copies a batch. */
+  append(changes: RecordedChanges): void;
+  /** Calls `done` asynchronously, after all earlier calls have taken effect durably or have failed. */
+  sync(done: () => void): void;
+  readonly isBaseDue: boolean;
+  /** Announces that a base will be offered, and returns the lowest zxid that it may have. */
+  expectBase(): number;
+  /** Returns null if the store refuses the base. */
+  beginBase(offer: BaseOffer): BaseSink | null;
+  /** The disk space in use, and the part of it that the store can release at short notice. */
+  readonly bytes: number;
+  readonly reclaimableBytes: number;
+  /** Sets the size up to which the history leaves enough free disk space. */
+  setDiskBudget(bytes: number): void;
+  /** Applies the retention limits. Called several times per second. */
+  poll(nowMs: number, wallMs: number): void;
+  /** Deletes the whole history because it may be wrong. */
+  discard(reason: string): void;
+  /** Deletes the whole history durably, and then begins a new range, but not before `zxid`. */
+  purge(zxid: number, done: (error: Error | null) => void): void;
+}
+
 export interface EnginePorts {
   readonly clock: Clock;
   readonly random: Random;
@@ -231,5 +322,7 @@ export interface EnginePorts {
   readonly audit?: AuditLog;
   /** Lets watches resume from the disk history. If absent, a watch that has left the in-memory history fails with COMPACTED. */
   readonly missedEvents?: MissedEventsPort;
+  /** If absent, no history is kept on disk. */
+  readonly history?: HistoryStore;
   readonly host: Host;
 }

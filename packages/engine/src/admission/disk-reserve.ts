@@ -34,6 +34,8 @@ export interface ReserveOptions {
  * process can take the space that deleting it frees.
  */
 export class DiskReserve {
+  /** Returns the space that the history releases when the disk fills up. That space does not count as used. */
+  reclaimableBytes = (): number => 0;
   private low = false;
   private free: number | null = null;
   private queriedMs: number | null = null;
@@ -77,20 +79,21 @@ export class DiskReserve {
     this.queriedMs = nowMs;
     this.dueMs = nowMs + POLL_INTERVAL_MS;
     const writtenBefore = this.writtenBytes;
+    const reclaimable = this.reclaimableBytes();
     space.freeBytes((freeBytes) => {
       this.queriedMs = null;
       this.writtenBytes -= writtenBefore;
-      this.onMeasured(freeBytes);
+      this.onMeasured(freeBytes, reclaimable);
     });
   }
 
-  private onMeasured(freeBytes: number | null): void {
+  private onMeasured(freeBytes: number | null, reclaimable: number): void {
     this.free = freeBytes;
     // Keep the current state if the free-space query failed. If the disk is really full, the next write fails and stops the process.
     if (freeBytes === null) return;
     const { reserveBytes, log } = this.host;
     const snapshotBytes = this.host.snapshotBytes();
-    if (!this.low && freeBytes < reserveBytes + snapshotBytes) {
+    if (!this.low && freeBytes + reclaimable < reserveBytes + snapshotBytes) {
       this.low = true;
       log('error', 'free disk space is below the reserved minimum; free up space or enlarge the disk', {
         freeBytes,

@@ -1,7 +1,7 @@
 import { votersOf } from '@grove/raft';
 import type { Block, ClusterConfig, LogPosition } from '@grove/raft';
 import { bodyOf } from '@grove/storage';
-import type { Origin, Outcome, TreeApi } from '@grove/tree';
+import type { EntryView, Origin, Outcome, TreeApi } from '@grove/tree';
 import { BlockBodyReader, clusterIdText, encodeUtf8 } from '@grove/wire';
 import type { Clock } from '../ports';
 
@@ -23,6 +23,14 @@ export interface ApplyEvents {
    * Called after each pass of the apply loop that completes at least one block of entries. The next block may already be partly applied.
    */
   onProgress(appliedIndex: number, entries: number, durationMs: number): void;
+}
+
+/** Follows the applied log. */
+export interface ApplyObserver {
+  /** Called just before an entry is applied. `entry` is valid only during the call. */
+  beforeEntry(zxid: number, entry: EntryView): void;
+  /** Called after a block of any type is applied, while the state corresponds exactly to the end of the block. */
+  onBlockApplied(block: Block): void;
 }
 
 /**
@@ -74,6 +82,7 @@ export class ApplyLoop {
   appliedBytes = 0;
   /** Bytes of the blocks that are appended but not applied. */
   heldBytes = 0;
+  observer: ApplyObserver | null = null;
 
   private readonly outcome: Outcome = { disposition: 'applied', code: 0, answer: new Uint8Array(0), repeated: false };
 
@@ -230,6 +239,7 @@ export class ApplyLoop {
     this.position = { index: block.lastIndex, term: block.term, chain: block.chain };
     this.appliedBytes += block.bytes.length;
     this.heldBytes -= block.bytes.length;
+    this.observer?.onBlockApplied(block);
     return true;
   }
 
@@ -244,6 +254,7 @@ export class ApplyLoop {
       // Set the clock offset together with the block's first entry, so that the state at any zxid is the same on all replicas.
       if (this.doneInBlock === 0 && reader.clockOffsetMs !== null) this.tree.setClockOffset(reader.clockOffsetMs);
       this.doneInBlock += 1;
+      this.observer?.beforeEntry(zxid, entry);
       this.tree.apply(zxid, stamp, origin, entry, this.outcome);
       this.events.onEntry(zxid, origin, this.outcome);
       if (this.clock.nowMs() - this.turnStartMs > TURN_BUDGET_MS) this.isSpent = true;

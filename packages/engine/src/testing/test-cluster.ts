@@ -104,6 +104,8 @@ export class TestReplica {
   sessionsExpired = 0;
   /** Verifier and audit log for the next start. */
   access: Pick<EnginePorts, 'verifier' | 'audit'> = {};
+  /** The history store for the next start. */
+  history: EnginePorts['history'];
   readonly log: MemoryKeyValueStore;
   readonly snapshots: MemoryKeyValueStore;
   readonly witness: MemoryTailMarkerFile;
@@ -171,6 +173,7 @@ export class TestReplica {
         leave: () => undefined,
       },
       ...this.access,
+      ...(this.history !== undefined && { history: this.history }),
       log: this.log,
       snapshots: this.snapshots,
       witness: this.witness,

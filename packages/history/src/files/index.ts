@@ -1,1 +1,2 @@
-export {};
+export { openChangeSource } from './change-source';
+export { FileHistoryStore, type FileHistoryOptions, type SegmentRetention } from './file-history-store';

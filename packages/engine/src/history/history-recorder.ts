@@ -1,0 +1,219 @@
+import type { Block } from '@grove/raft';
+import type { LogStore } from '@grove/storage';
+import { Feature } from '@grove/tree';
+import type { TreeApi } from '@grove/tree';
+import type { EntryView } from '@grove/wire';
+import type { ApplyLoop, ApplyObserver } from '../log/apply-loop';
+import type { Clock, DiskSpace, HistorySupplier, HistoryStore, Host } from '../ports';
+import { BaseCopier } from './base-copier';
+import type { BaseCopierDeps } from './base-copier';
+import { PendingChanges } from './pending-changes';
+
+/** The longest time for which changes are collected. Queries and snapshots do not wait for it. */
+const BATCH_INTERVAL_MS = 10_000;
+/** A snapshot waits at most this long for the history's disk. A crash after a longer wait may leave a gap in the history. */
+const SYNC_WAIT_MS = 1_000;
+const MEASURE_INTERVAL_MS = 500;
+/**
+ * The history leaves this multiple of the disk reserve and of the next snapshot's size free, and at least `HEADROOM_BYTES_MIN`. Writes are
+ * refused at a multiple of 1.
+ */
+const HEADROOM_FACTOR = 2;
+const HEADROOM_BYTES_MIN = 32 * 1024 * 1024;
+
+const LEVEL_TOO_LOW = `the history requires feature level ${Feature.advanceSequence}; raise the level with grove member raise`;
+const IMPORTING = 'the history begins after the migration from ZooKeeper has finished';
+
+export interface HistoryRecorderDeps extends Pick<BaseCopierDeps, 'snapshots' | 'schedule'> {
+  readonly store: HistoryStore;
+  readonly incarnation: string;
+  readonly logStore: Pick<LogStore, 'flush'>;
+  readonly apply: Pick<ApplyLoop, 'position' | 'isAtBlockEnd' | 'observer'>;
+  readonly clock: Clock;
+  readonly log: Host['log'];
+  readonly diskSpace: DiskSpace | undefined;
+  readonly diskReserveBytes: number;
+  tree(): TreeApi;
+  /** Returns the estimated size of the next snapshot. */
+  snapshotBytes(): number;
+  /** Returns true while the state's checksum differs from a peer's. */
+  isDisputed(): boolean;
+}
+
+/** Passes the changes of applied blocks and base snapshots to the history store. See packages/history/DESIGN.md. */
+export class HistoryRecorder implements ApplyObserver, HistorySupplier {
+  private readonly bases: BaseCopier;
+  /** Null while nothing is recorded, which includes the replay of blocks that the store already has. */
+  private pending: PendingChanges | null = null;
+  /** Callbacks that wait for the end of the current block. */
+  private readonly waiters: (() => void)[] = [];
+  private batchDueMs = 0;
+  private measureDueMs = 0;
+  private isStopped = false;
+
+  constructor(private readonly deps: HistoryRecorderDeps) {
+    this.bases = new BaseCopier({
+      ...deps,
+      whenPassedOn: (then) => {
+        this.passOn(then);
+      },
+    });
+  }
+
+  start(): void {
+    this.deps.apply.observer = this;
+    this.deps.store.connect(this.deps.incarnation, this);
+    this.poll(this.deps.clock.nowMs());
+  }
+
+  get obstacle(): string | null {
+    const tree = this.deps.tree();
+    if (tree.featureLevel < Feature.advanceSequence) return LEVEL_TOO_LOW;
+    return tree.imports.phase === 'importing' ? IMPORTING : null;
+  }
+
+  get stateBytes(): number {
+    return this.deps.snapshots.newest?.bytes ?? 0;
+  }
+
+  passOn(done: () => void): void {
+    if (this.pending !== null && !this.deps.apply.isAtBlockEnd) {
+      this.waiters.push(done);
+      return;
+    }
+    this.appendBatch();
+    done();
+  }
+
+  flushLog(done: () => void): void {
+    // The log store reports its own failures.
+    if (this.isStopped) done();
+    else this.deps.logStore.flush(() => done());
+  }
+
+  resume(): void {
+    if (!this.deps.store.isRecording) {
+      this.detach();
+      this.releaseWaiters();
+    }
+    if (this.pending === null && this.deps.apply.isAtBlockEnd) this.attach();
+  }
+
+  beforeEntry(zxid: number, entry: EntryView): void {
+    this.pending?.beforeEntry(zxid, entry);
+  }
+
+  onBlockApplied(block: Block): void {
+    const { pending } = this;
+    if (pending !== null) {
+      pending.onBlockApplied(block);
+      if (pending.isBroken || !this.deps.store.isRecording) this.detach();
+      else if (pending.isFull || this.waiters.length > 0) this.appendBatch();
+    }
+    if (this.pending === null) this.attach();
+    if (this.waiters.length > 0) this.releaseWaiters();
+  }
+
+  /** Called after an installed snapshot has replaced the state. */
+  onStateReplaced(): void {
+    this.detach();
+    this.attach();
+    this.releaseWaiters();
+  }
+
+  /** Calls `proceed` once the applied changes are durable, or after `SYNC_WAIT_MS`. */
+  sync(proceed: () => void): void {
+    const { clock, store } = this.deps;
+    let isDone = false;
+    const finish = (): void => {
+      if (isDone) return;
+      isDone = true;
+      clock.clearTimer(timer);
+      proceed();
+    };
+    const timer = clock.setTimer(SYNC_WAIT_MS, finish);
+    this.passOn(() => {
+      store.sync(() => {
+        clock.defer(finish);
+      });
+    });
+  }
+
+  /** Must be called several times per second, with the monotonic time. */
+  poll(nowMs: number): void {
+    if (this.isStopped) return;
+    const { clock, store } = this.deps;
+    this.measureDisk(nowMs);
+    store.poll(nowMs, clock.wallMs());
+    this.resume();
+    if (this.pending !== null && this.waiters.length === 0 && (nowMs >= this.batchDueMs || this.isBaseDue)) {
+      this.batchDueMs = nowMs + BATCH_INTERVAL_MS;
+      this.passOn(() => {
+        this.beginDueBase();
+      });
+    }
+  }
+
+  /** Stops recording and deletes the history, which may describe a wrong state. Calls `done` afterwards, or after `SYNC_WAIT_MS`. */
+  discard(done: () => void): void {
+    this.stop();
+    this.deps.store.discard('the state has diverged');
+    this.sync(done);
+  }
+
+  stop(): void {
+    this.isStopped = true;
+    this.detach();
+    this.releaseWaiters();
+  }
+
+  /** Begins to record if the store accepts the current position, which must be the end of a block. */
+  private attach(): void {
+    const { apply, store } = this.deps;
+    if (this.isStopped || this.obstacle !== null || !store.recordFrom(apply.position)) return;
+    this.pending = new PendingChanges(this.deps.tree(), apply.position.index);
+    this.beginDueBase();
+  }
+
+  private detach(): void {
+    if (this.pending === null) return;
+    this.appendBatch();
+    this.pending.close();
+    this.pending = null;
+    this.bases.cancel();
+    this.deps.store.stopRecording();
+  }
+
+  private appendBatch(): void {
+    const { pending, deps } = this;
+    const batch = pending?.take() ?? null;
+    if (batch !== null) deps.store.append(batch);
+    if (pending?.isBroken === true) deps.store.stopRecording();
+  }
+
+  private releaseWaiters(): void {
+    for (const waiter of this.waiters.splice(0)) waiter();
+  }
+
+  private get isBaseDue(): boolean {
+    return this.pending !== null && !this.bases.isBusy && this.deps.store.isBaseDue && !this.deps.isDisputed();
+  }
+
+  private beginDueBase(): void {
+    const { apply, store } = this.deps;
+    if (this.isBaseDue && apply.isAtBlockEnd) this.bases.begin(store.expectBase(), this.deps.tree(), apply.position);
+  }
+
+  private measureDisk(nowMs: number): void {
+    const { clock, diskSpace, diskReserveBytes, store } = this.deps;
+    if (diskSpace === undefined || nowMs < this.measureDueMs) return;
+    this.measureDueMs = Infinity;
+    const usedBytes = store.bytes;
+    diskSpace.freeBytes((freeBytes) => {
+      this.measureDueMs = clock.nowMs() + MEASURE_INTERVAL_MS;
+      if (freeBytes === null || this.isStopped) return;
+      const headroom = Math.max(HEADROOM_BYTES_MIN, HEADROOM_FACTOR * (diskReserveBytes + this.deps.snapshotBytes()));
+      store.setDiskBudget(Math.max(0, usedBytes + freeBytes - headroom));
+    });
+  }
+}

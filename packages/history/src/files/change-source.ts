@@ -1,0 +1,200 @@
+import { open } from 'node:fs/promises';
+import { join } from 'node:path';
+import { openChunk } from '@grove/storage';
+import { ErrorCode, type HistoryRange } from '@grove/wire';
+import { HistoryError } from '../history-error';
+import type { BaseSnapshot, BlockReference, ChangeBatch, ChangeSource } from '../history-source';
+import { BASE_HEADER_BYTES, CHUNK_PREFIX_BYTES, decodeChunkPrefix } from './base-file';
+import { rangeOf, readCatalog, type BaseFile, type ChangeFile, type Run } from './catalog';
+import { decodeBatches, firstAtLeast, type Span, type StoredBatch } from './change-file';
+import { nullIfMissing, readRange, withFile } from './file-access';
+
+/** Size of the batches that are kept for lookups of single zxids. */
+const CACHE_BYTES = 8 * 1024 * 1024;
+
+interface ReadableRun extends Run {
+  readonly range: HistoryRange;
+}
+
+/** Where a batch is in its file. */
+interface BatchLocation {
+  readonly span: Span;
+  readonly offset: number;
+  readonly bytes: number;
+}
+
+/** Opens a view of the history as it is now. The writer may be another process. */
+export async function openChangeSource(directory: string): Promise<ChangeSource> {
+  const runs = (await readCatalog(directory)).runs.flatMap((run) => {
+    const range = rangeOf(run);
+    return range === null ? [] : [{ ...run, range }];
+  });
+  return new FileChangeSource(directory, runs);
+}
+
+function deleted(name: string): HistoryError {
+  return new HistoryError(ErrorCode.COMPACTED, `the history file ${name} was deleted during the query; choose a later moment`);
+}
+
+function corrupted(name: string): HistoryError {
+  return new HistoryError(ErrorCode.COMPACTED, `the history file ${name} is corrupted; query another replica`);
+}
+
+function notRetained(zxid: number): HistoryError {
+  return new HistoryError(ErrorCode.COMPACTED, `this replica does not retain zxid ${zxid}; query another replica`);
+}
+
+function containing<Item extends { readonly span: Span }>(items: readonly Item[], zxid: number): Item {
+  const item = items[firstAtLeast(items.length, (index) => items[index]?.span.last ?? 0, zxid)];
+  if (item === undefined || item.span.after >= zxid) throw notRetained(zxid);
+  return item;
+}
+
+class FileChangeSource implements ChangeSource {
+  readonly ranges: readonly HistoryRange[];
+  private readonly locations = new Map<ChangeFile, readonly BatchLocation[]>();
+  /** Oldest first. */
+  private readonly cache = new Map<BatchLocation, StoredBatch>();
+  private cachedBytes = 0;
+
+  constructor(
+    private readonly directory: string,
+    private readonly runs: readonly ReadableRun[],
+  ) {
+    this.ranges = runs.map(({ range }) => range);
+  }
+
+  baseAt(zxid: number): BaseSnapshot {
+    const base = this.runOf(zxid)
+      .bases.filter((candidate) => candidate.zxid <= zxid)
+      .at(-1);
+    if (base === undefined) throw notRetained(zxid);
+    return { zxid: base.zxid, chunks: () => this.chunksOf(base) };
+  }
+
+  async *batches(after: number, upTo: number, order: 'oldestFirst' | 'newestFirst'): AsyncIterable<ChangeBatch> {
+    if (upTo <= after) return;
+    const run = this.runOf(upTo);
+    if (after < run.range.first.zxid) throw notRetained(after);
+    const select = <Item extends { readonly span: Span }>(items: readonly Item[]): Item[] => {
+      const selected = items.filter(({ span }) => span.last > after && span.after < upTo && span.count > 0);
+      return order === 'oldestFirst' ? selected : selected.reverse();
+    };
+    for (const file of select(run.files)) yield* select(await this.readBatches(file));
+  }
+
+  async zxidAt(timeMs: number): Promise<number | null> {
+    for (const run of [...this.runs].reverse()) {
+      const { first, last } = run.range;
+      const zxid = (await this.lastBlockEndAt(run, timeMs)) ?? (first.timeMs <= timeMs ? first.zxid : null);
+      if (zxid === null) continue;
+      // Writes in the gap after a range may precede the time.
+      return zxid === last.zxid && timeMs > last.timeMs && run !== this.runs.at(-1) ? null : zxid;
+    }
+    return null;
+  }
+
+  /** Returns the end of the last block whose time is at most `timeMs`. Times are not sorted, because the cluster's clock may be corrected. */
+  private async lastBlockEndAt(run: ReadableRun, timeMs: number): Promise<number | null> {
+    const file = run.files.filter(({ span }) => span.minTimeMs <= timeMs).at(-1);
+    const location = file && (await this.locationsOf(file)).filter(({ span }) => span.minTimeMs <= timeMs).at(-1);
+    if (file === undefined || location === undefined) return null;
+    const { blockEnds, blockTimesMs } = await this.readBatch(file, location);
+    let at = blockEnds.length - 1;
+    while (at > 0 && (blockTimesMs[at] ?? 0) > timeMs) at -= 1;
+    const zxid = blockEnds[at] ?? 0;
+    return zxid >= run.range.first.zxid ? zxid : null;
+  }
+
+  async timeAt(zxid: number): Promise<number> {
+    const { first } = this.runOf(zxid).range;
+    const timeMs = zxid === first.zxid ? 0 : (await this.batchOf(zxid)).timeOf(zxid);
+    return timeMs === 0 ? first.timeMs : timeMs;
+  }
+
+  async blockOf(zxid: number): Promise<BlockReference> {
+    const batch = await this.batchOf(zxid);
+    const at = batch.blockAt(zxid);
+    return { firstIndex: (at === 0 ? batch.span.after : (batch.blockEnds[at - 1] ?? 0)) + 1, chain: batch.blockChains[at] ?? 0 };
+  }
+
+  close(): Promise<void> {
+    this.cache.clear();
+    return Promise.resolve();
+  }
+
+  private runOf(zxid: number): ReadableRun {
+    const run = this.runs.find(({ range }) => range.first.zxid <= zxid && zxid <= range.last.zxid);
+    if (run === undefined) throw notRetained(zxid);
+    return run;
+  }
+
+  private async batchOf(zxid: number): Promise<StoredBatch> {
+    const file = containing(this.runOf(zxid).files, zxid);
+    return this.readBatch(file, containing(await this.locationsOf(file), zxid));
+  }
+
+  private async locationsOf(file: ChangeFile): Promise<readonly BatchLocation[]> {
+    if (!this.locations.has(file)) await this.readBatches(file);
+    return this.locations.get(file) ?? [];
+  }
+
+  private async readBatches(file: ChangeFile): Promise<StoredBatch[]> {
+    const { after, last } = file.span;
+    const batches = decodeBatches(await this.read(file.name, 0, file.bytes), after).filter(({ span }) => span.after < last);
+    if (batches.at(-1)?.span.last !== last) throw corrupted(file.name);
+    if (!this.locations.has(file)) {
+      let end = 0;
+      this.locations.set(
+        file,
+        batches.map(({ span, bytes }) => ({ span, bytes, offset: (end += bytes) - bytes })),
+      );
+    }
+    return batches;
+  }
+
+  private async readBatch(file: ChangeFile, location: BatchLocation): Promise<StoredBatch> {
+    const cached = this.cache.get(location);
+    if (cached !== undefined) return cached;
+    const [batch] = decodeBatches(await this.read(file.name, location.offset, location.bytes), location.span.after);
+    if (batch?.span.last !== location.span.last) throw corrupted(file.name);
+    for (const [oldest] of this.cache) {
+      if (this.cachedBytes + location.bytes <= CACHE_BYTES) break;
+      this.cache.delete(oldest);
+      this.cachedBytes -= oldest.bytes;
+    }
+    if (!this.cache.has(location)) this.cachedBytes += location.bytes;
+    this.cache.set(location, batch);
+    return batch;
+  }
+
+  private async read(name: string, offset: number, length: number): Promise<Uint8Array> {
+    const bytes = await withFile(join(this.directory, name), (file) => readRange(file, offset, length));
+    if (bytes === null) throw deleted(name);
+    return bytes;
+  }
+
+  private async *chunksOf({ name, zxid, chunks, bytes }: BaseFile): AsyncIterable<Uint8Array> {
+    const file = await open(join(this.directory, name), 'r').catch(nullIfMissing);
+    if (file === null) throw deleted(name);
+    try {
+      let length = decodeChunkPrefix(await readRange(file, BASE_HEADER_BYTES, CHUNK_PREFIX_BYTES));
+      let offset = BASE_HEADER_BYTES + CHUNK_PREFIX_BYTES;
+      let buffer = new Uint8Array(0);
+      for (let chunk = 0; chunk < chunks; chunk += 1) {
+        if (offset + length > bytes) throw corrupted(name);
+        // One read fetches the chunk and the prefix of the next chunk.
+        const wanted = length + CHUNK_PREFIX_BYTES;
+        if (buffer.length < wanted) buffer = new Uint8Array(Math.ceil(wanted * 1.25));
+        const { bytesRead } = await file.read(buffer, 0, wanted, offset);
+        const opened = openChunk(buffer.subarray(0, Math.min(length, bytesRead)), zxid, chunk);
+        if (!opened.ok) throw corrupted(name);
+        offset += wanted;
+        length = decodeChunkPrefix(buffer.slice(length, bytesRead));
+        yield opened.payload;
+      }
+    } finally {
+      await file.close();
+    }
+  }
+}
