@@ -1,6 +1,7 @@
 import { BLOCKS_END, BLOCKS_START } from './log-keys';
+import { attempt } from './optional-methods';
 import { SerialQueue } from './serial-queue';
-import type { KeyValueRow, KeyValueStore, ScanRange, SegmentDirectory } from './ports';
+import type { Attempted, KeyValueRow, KeyValueStore, ScanRange, SegmentDirectory } from './ports';
 import type { SegmentList } from './segment-list';
 
 type Done = (error: Error | null) => void;
@@ -63,6 +64,16 @@ export class ClosedSegments {
       this.releaseReader();
       this.inBackground((done) => (number === FIRST_SEGMENT ? this.emptyFirst(done) : this.directory.remove(number, done)));
     }
+  }
+
+  /** Waits for the deletions that `keepOnly` has started, and then erases the first segment, whose files are never deleted as a whole. */
+  erase(done: Attempted): void {
+    this.jobs.run((end) =>
+      attempt(this.first, 'erase', (error, isDone) => {
+        end();
+        done(error, isDone);
+      }),
+    );
   }
 
   close(done: Done): void {

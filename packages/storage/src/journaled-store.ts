@@ -13,8 +13,17 @@ import {
 } from './journal-codec';
 import { crc32c } from './crc32c';
 import { ALL_END, ALL_START, LogKey, sameKey } from './log-keys';
+import { attempt } from './optional-methods';
 import { SerialQueue } from './serial-queue';
-import { JOURNAL_PAGE_BYTES, type JournalFile, type KeyValueOp, type KeyValueRow, type KeyValueStore, type ScanRange } from './ports';
+import {
+  JOURNAL_PAGE_BYTES,
+  type Attempted,
+  type JournalFile,
+  type KeyValueOp,
+  type KeyValueRow,
+  type KeyValueStore,
+  type ScanRange,
+} from './ports';
 import { CHECKSUM_BYTES } from './record-codec';
 
 type Done = (error: Error | null) => void;
@@ -75,6 +84,9 @@ export class JournaledStore implements KeyValueStore {
   /** Operations in the journal that have not been flushed to the store. */
   private unflushed: KeyValueOp[] = [];
   private flushScheduled = false;
+  /** True while the journal is being overwritten with zeros. Batches bypass it meanwhile. */
+  private isErasing = false;
+  private isClosing = false;
   /** Number of batches in flight to the underlying store. */
   private batchesInFlight = 0;
   private readonly writes = new SerialQueue();
@@ -156,11 +168,43 @@ export class JournaledStore implements KeyValueStore {
     this.flushBeforeRead((error) => (error === null ? this.store.scan(range, done) : done(error, [])));
   }
 
+  closeSegment(done: Attempted): void {
+    this.flushBeforeRead((error) => (error === null ? attempt(this.store, 'closeSegment', done) : done(error, false)));
+  }
+
+  /** Overwrites all journal records, in small pieces between other writes, and then erases the store. Only one call may be in flight. */
+  erase(done: Attempted): void {
+    const eraseFrom = (offset: number, error: Error | null): void => {
+      if (error !== null) return done(error, false);
+      if (offset >= this.journal.byteLength || this.isClosing) {
+        this.isErasing = false;
+        return this.isClosing ? done(null, false) : attempt(this.store, 'erase', done);
+      }
+      const zeros = this.pages.subarray(0, this.journal.byteLength - offset);
+      this.enqueue(
+        (end) => this.journal.write(zeros, offset, end),
+        (writeError) => eraseFrom(offset + zeros.length, writeError),
+      );
+    };
+    this.enqueue(
+      (end) => {
+        this.isErasing = true;
+        // This also clears the old bytes that would otherwise pad later records.
+        this.pages.fill(0);
+        // Write the checkpoint even if it is unchanged, because a store may skip the sync for an empty batch.
+        this.markedSequence = -1;
+        this.writeToStore([], true, end);
+      },
+      (error) => eraseFrom(JOURNAL_PAGE_BYTES, error),
+    );
+  }
+
   /**
    * Waits for earlier writes, flushes the journal to the store, and then closes the journal and the store. Every synced batch is then
    * durable in the store.
    */
   close(done: Done): void {
+    this.isClosing = true;
     this.enqueue((end) => {
       const closeBoth = (writeError: Error | null): void => {
         this.store.close((storeError) => this.journal.close((journalError) => end(writeError ?? storeError ?? journalError)));
@@ -176,7 +220,7 @@ export class JournaledStore implements KeyValueStore {
    * opened) always bypasses the journal, because the journal records from the previous process run must reach the store first.
    */
   private fits(ops: readonly KeyValueOp[]): boolean {
-    if (ops.some(({ key }) => sameKey(key, LogKey.boots))) return false;
+    if (this.isErasing || ops.some(({ key }) => sameKey(key, LogKey.boots))) return false;
     const bytes = journalRecordBytes(ops);
     return bytes <= RECORD_BYTES_MAX && this.position + bytes <= this.journal.byteLength;
   }

@@ -15,6 +15,7 @@ export const LogKey = {
   journal: named('journal'),
   lineage: named('lineage'),
   committed: named('committed'),
+  purged: named('purged'),
   stretches: named('stretches'),
 } as const;
 

@@ -5,7 +5,8 @@ import { endOf, LOG_ORIGIN, openBlock, previousChainOf } from './block-codec';
 import { BlockIndex, indexed, type IndexedBlock } from './block-index';
 import { ALL_END, ALL_START, blockKey, LogKey } from './log-keys';
 import { emptyLogOf, verifyLog, type VerifiedLog } from './log-verification';
-import type { KeyValueOp, KeyValueStore, TailMarkerFile } from './ports';
+import { attempt } from './optional-methods';
+import type { Attempted, KeyValueOp, KeyValueStore, TailMarkerFile } from './ports';
 import {
   encodeConfigRecord,
   encodeCounter,
@@ -105,6 +106,7 @@ export class LogStore {
   private isSoleVoter: boolean | undefined;
   private currentLineage = BOOTSTRAP_LINEAGE;
   private lastWrittenCommitIndex = 0;
+  private lastPurgedZxid = 0;
   /** The commit position that will be persisted together with the next appended blocks. */
   private committed: LogPosition | null = null;
   private committedBefore: LogPosition | null = null;
@@ -166,6 +168,11 @@ export class LogStore {
     return this.currentLineage;
   }
 
+  /** The last value passed to `notePurged`, by this or an earlier process; 0 if there is none. */
+  get purgedZxid(): number {
+    return this.lastPurgedZxid;
+  }
+
   /** Describes the log's corruption, or null if the log is intact. */
   get damage(): string | null {
     return this.currentDamage;
@@ -209,6 +216,7 @@ export class LogStore {
     const replaced = this.replacing || this.identity !== null;
     this.currentLineage = BOOTSTRAP_LINEAGE;
     this.isSoleVoter = undefined;
+    this.lastPurgedZxid = 0;
     const identity: DataDirectoryIdentity = { incarnation, clusterName, replaced, level: 1 };
     const tailMarker: TailMarker = {
       incarnation,
@@ -395,6 +403,22 @@ export class LogStore {
     });
   }
 
+  /** Ends the newest log segment after all blocks passed to `persist` so far, so that compaction can delete the files that contain them. */
+  closeSegment(done: Attempted): void {
+    this.flush((error) => (error === null ? attempt(this.kv, 'closeSegment', done) : done(error, false)));
+  }
+
+  /** Removes compacted blocks from the journal and from all files of closed segments. */
+  erase(done: Attempted): void {
+    this.flush((error) => (error === null ? attempt(this.kv, 'erase', done) : done(error, false)));
+  }
+
+  /** Durably records that this replica has completed the purge at `zxid`. */
+  notePurged(zxid: number, done: (error: Error | null) => void): void {
+    this.lastPurgedZxid = zxid;
+    this.queue.write([put(LogKey.purged, encodeCounter(zxid))], true, null, done);
+  }
+
   /** Records the feature level of the replicated state. The level may have come from a snapshot instead of an entry in this log. */
   noteLevel(level: number): void {
     const ops: KeyValueOp[] = [];
@@ -486,6 +510,7 @@ export class LogStore {
       });
     }
     this.currentLineage = verified.lineage;
+    this.lastPurgedZxid = verified.purgedZxid;
     const index = new BlockIndex(base.start, blocks);
     const boots = verified.boots + 1;
     // Deleting corrupted blocks counts as a truncation. Incrementing the truncation count invalidates the previously recorded end of the

@@ -54,6 +54,8 @@ export type VerifiedLog =
       readonly lineage: Lineage;
       /** Highest index known to be committed. 0 if it is unknown or the log is corrupted. */
       readonly committed: number;
+      /** The zxid of the last completed purge, or 0 if it is unknown. */
+      readonly purgedZxid: number;
     };
 
 /** Number of blocks read per scan. Limits temporary memory use. */
@@ -171,6 +173,7 @@ export function emptyLogOf(tailMarker: TailMarker, clusterName: string): Verifie
     startConfig: null,
     lineage: BOOTSTRAP_LINEAGE,
     committed: 0,
+    purgedZxid: 0,
   };
 }
 
@@ -261,6 +264,7 @@ function evaluateLog(
     // If the record of the cluster's IDs (the lineage) is lost, assume that the cluster was never recovered or restored. If that assumption
     // is wrong, the peers report the mismatch.
     lineage: read(LogKey.lineage, decodeLineage) ?? BOOTSTRAP_LINEAGE,
+    purgedZxid: read(LogKey.purged, decodeCounter) ?? 0,
     committed: found === null && remembered === null ? committedIn(walk.blocks, read(LogKey.committed, decodeLogBase)) : 0,
   };
 }

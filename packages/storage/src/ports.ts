@@ -23,6 +23,9 @@ export interface ScanRange {
   readonly reverse?: boolean;
 }
 
+/** Receives the result of an operation that can be repeated if it did not succeed. */
+export type Attempted = (error: Error | null, isDone: boolean) => void;
+
 /** A store ordered by key bytes. Every error is fatal: the process exits, because a disk that failed once cannot be trusted. */
 export interface KeyValueStore {
   /** Applies the operations atomically. With `sync`, the callback runs after this batch and all earlier ones are durable. */
@@ -34,6 +37,13 @@ export interface KeyValueStore {
   clear(gte: Uint8Array, lt: Uint8Array, done: (error: Error | null) => void): void;
   /** Asks the store to reclaim the space of deleted keys early. `done` runs after the attempt, which needs free disk space. */
   reclaim?(done?: (error: Error | null) => void): void;
+  /** Directs later writes to a new log segment. `isDone` is false if there is no space for one. */
+  closeSegment?(done: Attempted): void;
+  /**
+   * Removes the deleted values from the store's files, except from the newest log segment. `isDone` is false if old files remain, for
+   * example because there is no space to rewrite them.
+   */
+  erase?(done: Attempted): void;
   close(done: (error: Error | null) => void): void;
 }
 

@@ -1,7 +1,7 @@
 import { ClosedSegments, FIRST_SEGMENT } from './closed-segments';
 import { blockKey, BLOCKS_END, BLOCKS_START, firstIndexOf, isBefore, LogKey, RECORDS_END, RECORDS_START, sameKey } from './log-keys';
 import { SerialQueue } from './serial-queue';
-import type { KeyValueOp, KeyValueRow, KeyValueStore, ScanRange, SegmentDirectory } from './ports';
+import type { Attempted, KeyValueOp, KeyValueRow, KeyValueStore, ScanRange, SegmentDirectory } from './ports';
 import { decodeIdentity } from './record-codec';
 import { decodeList, firstIndexAfterBase, listAfter, putList, clampSegments, type SegmentList } from './segment-list';
 
@@ -135,6 +135,31 @@ export class SegmentedStore implements KeyValueStore {
     this.newest.reclaim?.(done);
   }
 
+  closeSegment(done: Attempted): void {
+    this.prepareNext((isOpen) =>
+      this.enqueue(
+        (error) => done(error, error === null && isOpen),
+        (end) =>
+          this.newest.batch([putList(this.list)], true, (error) => {
+            // An earlier batch may already have rolled over.
+            if (error === null && this.next !== null) this.rollOverTo(this.next, end);
+            else end(error);
+          }),
+      ),
+    );
+  }
+
+  erase(done: Attempted): void {
+    this.enqueue(
+      (error) => (error === null ? this.removeAbandoned(this.directory.numbers, done) : done(error, false)),
+      (end) =>
+        this.newest.batch([putList(this.list)], true, (error) => {
+          if (error === null) this.closed.keepOnly(this.list);
+          end(error);
+        }),
+    );
+  }
+
   close(done: Done): void {
     this.enqueue(done, (end) =>
       this.openings.run(() => {
@@ -158,12 +183,38 @@ export class SegmentedStore implements KeyValueStore {
     for (const op of ops) this.writtenBytes += ROW_BYTES + (op.type === 'put' ? op.value.length : 0);
     if (this.writtenBytes < this.options.segmentBytes) return;
     this.writtenBytes = 0;
+    this.prepareNext(() => undefined);
+  }
+
+  /** Deletes the segments after the newest one, which a corrupted log can leave behind, and then erases the closed segments. */
+  private removeAbandoned(numbers: readonly number[], done: Attempted): void {
     this.openings.run((end) => {
-      if (this.next !== null) return end();
+      const [number, ...rest] = numbers.filter((other) => other > this.number + 1);
+      if (number === undefined) {
+        end();
+        return this.closed.erase(done);
+      }
+      this.directory.remove(number, (error) => {
+        end();
+        if (error === null) this.removeAbandoned(rest, done);
+        else done(error, false);
+      });
+    });
+  }
+
+  /** Opens the next segment, unless it is already open. */
+  private prepareNext(done: (isOpen: boolean) => void): void {
+    this.openings.run((end) => {
+      const finish = (): void => {
+        const isOpen = this.next !== null;
+        end();
+        done(isOpen);
+      };
+      if (this.next !== null) return finish();
       this.openNext((error, store) => {
         if (error !== null) this.options.onFailure(error);
         this.next = store;
-        end();
+        finish();
       });
     });
   }

@@ -1,5 +1,6 @@
 import type { SnapshotMeta } from '@grove/raft';
-import type { KeyValueOp, KeyValueStore } from './ports';
+import { attempt } from './optional-methods';
+import type { Attempted, KeyValueOp, KeyValueStore } from './ports';
 import { decodeSnapshotInfo, encodeSnapshotInfo, openChunk, type SnapshotInfo } from './snapshot-codec';
 import {
   chunkKey,
@@ -68,6 +69,9 @@ export class SnapshotStore {
   private pruning = false;
   private pruneAgain = false;
   private kept: number;
+  /** Number of deletions in progress, and the callbacks that wait for all of them. */
+  private removals = 0;
+  private readonly afterRemovals: (() => void)[] = [];
 
   private constructor(
     private readonly kv: KeyValueStore,
@@ -185,6 +189,16 @@ export class SnapshotStore {
     this.removeSnapshot(snapshot, done);
   }
 
+  /** Deletes the snapshots and the incoming transfer before `index`, even if pinned, and removes their chunks from the store's files. */
+  eraseBefore(index: number, done: Attempted): void {
+    const again: Done = (error) => (error === null ? this.eraseBefore(index, done) : done(error, false));
+    const old = this.snapshots.find((snapshot) => snapshot.info.meta.index < index);
+    if (old !== undefined) this.removeSnapshot(old, again);
+    else if (this.transfer !== null && this.transfer.meta.index < index) this.dropTransfer(again);
+    else if (this.removals > 0) this.afterRemovals.push(() => again(null));
+    else attempt(this.kv, 'erase', done);
+  }
+
   /** Sets the number of snapshots to retain, which must be at least 1. */
   keep(count: number): void {
     this.kept = count;
@@ -241,7 +255,13 @@ export class SnapshotStore {
   }
 
   /** Deletes a snapshot. Durably replaces its metadata with a marker that flags the chunks as garbage, then deletes the chunks. */
-  private removeChunks(name: SnapshotName, done: Done, alsoFirst: readonly KeyValueOp[] = []): void {
+  private removeChunks(name: SnapshotName, removed: Done, alsoFirst: readonly KeyValueOp[] = []): void {
+    this.removals += 1;
+    const done: Done = (error) => {
+      this.removals -= 1;
+      removed(error);
+      if (error === null && this.removals === 0) for (const waiter of this.afterRemovals.splice(0)) waiter();
+    };
     const ops: KeyValueOp[] = [
       ...alsoFirst,
       { type: 'put', key: garbageKey(name), value: new Uint8Array(0) },

@@ -106,6 +106,12 @@ export class SnapshotSchedule {
     return this.installing;
   }
 
+  /** The reason why no snapshot should be taken now, or null. */
+  get obstacle(): string | null {
+    if (this.events.isDisputed()) return "this replica's state digest differs from a peer's";
+    return this.options.snapshotEveryEntries === Infinity ? 'there is no room for a snapshot; free some disk space' : null;
+  }
+
   stop(): void {
     this.clock.clearTimer(this.timer);
     this.snapshots.stop();
@@ -210,11 +216,26 @@ export class SnapshotSchedule {
   private afterTaken(stored: SnapshotInfo): void {
     if (this.installing) return;
     const keptAfter = this.events.distances().indexBefore(stored.meta.index, this.options.logKeepEntries);
-    const compactTo = this.log.blockEndAtOrBefore(Math.max(this.log.logStart.index, keptAfter));
+    this.compact(stored, keptAfter, () => undefined);
+  }
+
+  /** Compacts the log up to `index` without retaining a tail. The newest snapshot must reach `index`, and none may be being installed. */
+  compactTo(index: number, done: () => void): void {
+    const { newest } = this.snapshots;
+    if (newest === null || newest.meta.index < index || this.installing) throw new Error(`cannot compact the log to index ${index} now`);
+    this.compact(newest, index, done);
+  }
+
+  private compact(stored: SnapshotInfo, index: number, done: () => void): void {
+    const compactTo = this.log.blockEndAtOrBefore(Math.max(this.log.logStart.index, index));
     this.events.step({ type: 'snapshotTaken', meta: stored.meta, chunks: stored.chunks, compactTo });
-    if (compactTo.index <= this.log.logStart.index) return;
+    if (compactTo.index <= this.log.logStart.index) {
+      done();
+      return;
+    }
     this.log.compactTo(compactTo, (error) => {
       if (error !== null) this.host.fatal('failed to compact the log', error);
+      else done();
     });
   }
 

@@ -1,6 +1,6 @@
 import type { ClusterConfig, LogPosition, SnapshotMeta } from '@grove/raft';
 import { SnapshotStore, openChunk } from '@grove/storage';
-import type { KeyValueStore, SnapshotInfo } from '@grove/storage';
+import type { Attempted, KeyValueStore, SnapshotInfo } from '@grove/storage';
 import { UnsupportedSnapshotFormatError, SnapshotLoader, checkSnapshotFormat } from '@grove/tree';
 import type { TreeApi, TreeOptions } from '@grove/tree';
 import type { Clock, Host } from '../ports';
@@ -122,6 +122,11 @@ export class Snapshots {
       if (error !== null) done(error);
       else this.discardAfter(-1, done);
     });
+  }
+
+  /** Deletes the snapshots before `zxid`, and removes their data from the store's files. */
+  eraseBefore(zxid: number, done: Attempted): void {
+    this.opened().eraseBefore(zxid, done);
   }
 
   /** Deletes all snapshots after `zxid`, including one that is being written. */

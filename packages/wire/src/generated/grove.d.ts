@@ -19,6 +19,7 @@ export namespace grove {
         ENTRY_KIND_SESSION_AUTH = 7,
         ENTRY_KIND_REAP = 8,
         ENTRY_KIND_IMPORT = 9,
+        ENTRY_KIND_PURGE = 10,
       }
 
       /** Properties of a BlockBody. */

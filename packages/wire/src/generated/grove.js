@@ -32,6 +32,7 @@ $root.grove = (function () {
         values[(valuesById[7] = 'ENTRY_KIND_SESSION_AUTH')] = 7;
         values[(valuesById[8] = 'ENTRY_KIND_REAP')] = 8;
         values[(valuesById[9] = 'ENTRY_KIND_IMPORT')] = 9;
+        values[(valuesById[10] = 'ENTRY_KIND_PURGE')] = 10;
         return values;
       })();
 

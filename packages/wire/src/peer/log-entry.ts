@@ -13,6 +13,7 @@ export const EntryKind = {
   sessionAuth: 7,
   reap: 8,
   import: 9,
+  purge: 10,
 } as const;
 
 export type EntryKindNumber = (typeof EntryKind)[keyof typeof EntryKind];

@@ -181,12 +181,13 @@ test('counts and drops only files that the live log no longer has', async () => 
   await fixture.fillSegment();
   const [dropped, cleared, live] = [await fixture.fillSegment(), await fixture.fillSegment(), await fixture.fillSegment()];
   await fixture.retained.idle();
-  expect(fixture.retained.bytes()).toBe(0);
+  const bytesWhileLive = fixture.retained.bytes();
   await run((done) => fixture.log.compactTo(endOf(cleared.at(-1) as Block), done));
   await fixture.restart();
   const { retained } = fixture;
   await retained.idle();
   const bytes = retained.bytes();
+  expect(bytes - bytesWhileLive).toBeGreaterThan(30_000);
   const from = cleared[0]?.firstIndex ?? 0;
   const freed = retained.bytesBefore(from);
   expect(Math.min(freed, bytes - freed)).toBeGreaterThan(30_000);
@@ -208,6 +209,42 @@ test('counts and drops only files that the live log no longer has', async () => 
   expect(fs.existsSync(fixture.directory)).toBe(false);
   await fixture.close();
 }, 30_000);
+
+test.each(['with', 'without'])(
+  'leaves no trace of compacted blocks after they are erased, %s hard links',
+  async (links) => {
+    if (links === 'without') refuseLinks();
+    const fixture = await new Fixture().open();
+    const filesWith = (blocks: readonly Block[]): string[] =>
+      fs.readdirSync(fixture.dataDir, { recursive: true, encoding: 'utf8' }).filter((name) => {
+        const path = join(fixture.dataDir, name);
+        const content = fs.statSync(path).isFile() ? fs.readFileSync(path) : Buffer.alloc(0);
+        return blocks.some(({ bytes }) => content.includes(bytes.subarray(-100)));
+      });
+    await fixture.retained.enable();
+    for (const round of ['in the first segment', 'in a later segment']) {
+      const secret = await fixture.append(3, 3_000);
+      await fixture.restart();
+      secret.push(...(await fixture.append(3, 3_000)));
+      const { log } = fixture;
+      const end = log.logEnd;
+      expect(await promisify(log.closeSegment.bind(log))()).toBe(true);
+      const later = await fixture.append(1, 200);
+      await run((done) => log.compactTo(end, done));
+      expect(filesWith(secret)).not.toEqual([]);
+      const [isErased, meanwhile] = await Promise.all([promisify(log.erase.bind(log))(), fixture.append(5, 200)]);
+      later.push(...meanwhile, ...(await fixture.append(1, 200)));
+      await fixture.retained.clear();
+      await fixture.retained.idle();
+      expect({ round, isErased, files: filesWith(secret) }).toEqual({ round, isErased: true, files: [] });
+      await fixture.restart();
+      expect(fixture.log).toMatchObject({ damage: null, blockCount: later.length });
+      await fixture.expectReadable(later);
+    }
+    await fixture.close();
+  },
+  30_000,
+);
 
 test('never returns a corrupted block, or another block at the same index', async () => {
   const fixture = await new Fixture().open();

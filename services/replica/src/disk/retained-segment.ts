@@ -1,5 +1,6 @@
 import type { RetainedLog } from '@grove/history';
-import type { KeyValueOp, KeyValueRow, KeyValueStore, ScanRange } from '@grove/storage';
+import type { Attempted, KeyValueOp, KeyValueRow, KeyValueStore, ScanRange } from '@grove/storage';
+import type { RocksDbStore } from './rocksdb-store';
 
 type Done = (error: Error | null) => void;
 
@@ -16,7 +17,7 @@ export class RetainedSegment implements KeyValueStore {
   private uncapturedBytes = 0;
 
   constructor(
-    private readonly store: KeyValueStore,
+    private readonly store: RocksDbStore,
     private readonly directory: string,
     private readonly writeBufferBytes: number,
     private readonly retained: RetainedLog,
@@ -47,9 +48,17 @@ export class RetainedSegment implements KeyValueStore {
 
   reclaim(done?: Done): void {
     this.capture();
-    this.store.reclaim?.((error) => {
+    this.store.reclaim((error) => {
       this.capture();
       done?.(error);
+    });
+  }
+
+  erase(done: Attempted): void {
+    this.capture();
+    this.store.erase((error, isDone) => {
+      this.capture();
+      done(error, isDone);
     });
   }
 

@@ -1,7 +1,7 @@
-import { statfsSync } from 'node:fs';
+import { readdir, statfsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
-import { SerialQueue, type KeyValueOp, type KeyValueRow, type KeyValueStore, type ScanRange } from '@grove/storage';
+import { SerialQueue, type Attempted, type KeyValueOp, type KeyValueRow, type KeyValueStore, type ScanRange } from '@grove/storage';
 import type rocksdb from 'rocksdb';
 import { processMemoryBytes } from '../configuration/memory-limits';
 import { bindingToLoad } from '../native-binding';
@@ -57,6 +57,9 @@ const SCAN_BYTES = 16 * 1024 * 1024;
 
 const FIRST_KEY = Buffer.of(0);
 const LAST_KEY = Buffer.of(0xff);
+/** Keys that enclose all keys of the log and the snapshot store. */
+const OUTER_KEYS = [Buffer.of(0x01), Buffer.of(0xfe)];
+const DATA_FILE_NAME = /^\d+\.(log|sst)$/;
 
 /** Wraps bytes in the Buffer that the binding requires, without copying. */
 function view(bytes: Uint8Array): Buffer {
@@ -97,6 +100,7 @@ export class RocksDbStore implements KeyValueStore {
   private failure: Error | null = null;
   /** Called after the last read completes while the store is closing. */
   private onIdle: (() => void) | null = null;
+  private directory: string | null = null;
   private background: BackgroundErrorMonitor | null = null;
   private isReclaiming = false;
   /** Callers of `reclaim` that wait for the next compaction, because the current one may not cover their deletions. */
@@ -112,6 +116,7 @@ export class RocksDbStore implements KeyValueStore {
 
   /** Starts treating flush and compaction errors as store failures. */
   watchBackground(directory: string): void {
+    this.directory = directory;
     this.background = new BackgroundErrorMonitor(this.database, directory, (error) => this.recordError(error));
   }
 
@@ -181,6 +186,45 @@ export class RocksDbStore implements KeyValueStore {
       if (this.reclaimWaiters.length > 0) this.reclaim();
       for (const waiter of waiters) waiter(this.failure);
     });
+  }
+
+  /**
+   * Rewrites all files. A compaction alone may move a table to another level unchanged, so two temporary keys make the newest table overlap
+   * every other. RocksDB's result is not available through the binding, so the remaining files show whether it succeeded.
+   */
+  erase(done: Attempted): void {
+    const puts = OUTER_KEYS.map((key): KeyValueOp => ({ type: 'put', key, value: Buffer.alloc(0) }));
+    const deletes = OUTER_KEYS.map((key): KeyValueOp => ({ type: 'delete', key }));
+    const orFail =
+      <Values extends unknown[]>(then: (...values: Values) => void) =>
+      (error: Error | null, ...values: Values): void =>
+        error === null ? then(...values) : done(error, false);
+    const verify = (old: readonly string[]): void =>
+      this.listDataFiles(orFail((names) => done(null, !names.some((name) => old.includes(name)))));
+    const rewrite = (old: readonly string[]): void =>
+      this.reclaim(
+        orFail(() =>
+          this.batch(
+            deletes,
+            false,
+            orFail(() => verify(old)),
+          ),
+        ),
+      );
+    this.listDataFiles(
+      orFail((old) =>
+        this.batch(
+          puts,
+          false,
+          orFail(() => rewrite(old)),
+        ),
+      ),
+    );
+  }
+
+  private listDataFiles(done: (error: Error | null, names: readonly string[]) => void): void {
+    if (this.directory === null) return process.nextTick(done, null, []);
+    readdir(this.directory, (error, names) => done(error, error === null ? names.filter((name) => DATA_FILE_NAME.test(name)) : []));
   }
 
   /** Closes the store after pending writes complete. Later calls fail. */
