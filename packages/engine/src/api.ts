@@ -428,6 +428,8 @@ export interface EngineApi extends PeerEvents {
   saveSnapshot(call: MembershipCall, sink: PartSink): { cancel(): void };
   /** Logs one batch of an import from ZooKeeper, and calls `done` after this replica has applied it. Requires a superuser. */
   importState(call: MembershipCall, batch: ImportBatch, done: (result: SessionResult<{ zxid: number }>) => void): void;
+  /** Logs a purge of the history, and calls `done` after this replica has completed it. May require a superuser. */
+  purgeHistory(call: MembershipCall, done: (result: SessionResult<{ zxid: number }>) => void): void;
   /** The progress of an import from ZooKeeper, according to this replica's state. */
   readonly importPhase: ImportPhase;
   /**

@@ -36,6 +36,7 @@ import type {
 } from './api';
 import type { EngineOptions } from './options';
 import type { EnginePorts, PeerChannel, PeerIdentity, PeerStatus, DataDirProgress } from './ports';
+import { purgeHistory } from './purge-call';
 import { RETRY_AFTER_MS } from './reads/freshness';
 import { SnapshotPace } from './snapshot-pace';
 import { Snapshots } from './state/snapshots';
@@ -410,6 +411,16 @@ export class Engine implements EngineApi {
     if (live !== null) return live.savedSnapshots.open(call, sink);
     sink.end(ErrorCode.CONNECTIONLOSS, this.unavailableReason, RETRY_AFTER_MS);
     return { cancel: () => undefined };
+  }
+
+  purgeHistory(call: MembershipCall, done: (result: SessionResult<{ zxid: number }>) => void): void {
+    const live = this.serving;
+    if (live === null) {
+      done(this.unavailable());
+      return;
+    }
+    const { unary, logins } = live.clients;
+    purgeHistory({ options: this.options, unary, logins, purge: live.purge, tree: () => live.tree() }, call, done);
   }
 
   // Import from ZooKeeper.

@@ -23,6 +23,7 @@ import type { EnginePorts, PeerChannel } from './ports';
 import { ReadBarrier } from './reads/read-barrier';
 import { DigestGuard } from './state/digest-guard';
 import { Divergence } from './state/divergence';
+import { LocalPurge } from './state/local-purge';
 import { SavedSnapshots } from './saved-snapshots';
 import { SnapshotSchedule } from './state/snapshot-schedule';
 import type { Snapshots } from './state/snapshots';
@@ -43,6 +44,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
   readonly consensus: Consensus;
   readonly membership: MembershipService;
   readonly savedSnapshots: SavedSnapshots;
+  readonly purge: LocalPurge;
   readonly eviction: ClientEviction;
   private readonly periodicTasks: PeriodicTasks;
   private readonly turn: FlushScheduler;
@@ -100,6 +102,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     this.snapshots = this.createSnapshotSchedule(options, snapshots);
     this.savedSnapshots = this.createSavedSnapshots(options, snapshots);
     this.recorder = this.createRecorder(options, snapshots);
+    this.purge = this.createPurge(snapshots);
     this.eviction = this.createEviction();
     this.inbox = this.createPeerInbox(options);
     this.periodicTasks = this.createPeriodicTasks(options);
@@ -111,6 +114,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     this.recorder?.start();
     this.writes.findEpoch();
     this.periodicTasks.start();
+    this.purge.check();
     // Apply the entries known to be committed right away, so that they are readable even without a quorum.
     this.ports.clock.defer(() => {
       if (!this.stopped) this.step({ type: 'tick' });
@@ -285,6 +289,20 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     };
     this.clients.disk.reclaimableBytes = (): number => store.reclaimableBytes;
     return recorder;
+  }
+
+  private createPurge(snapshots: Snapshots): LocalPurge {
+    const { clock, history, host } = this.ports;
+    return new LocalPurge({
+      history,
+      log: this.recovered.log,
+      snapshots,
+      schedule: this.snapshots,
+      clock,
+      host,
+      tree: () => this.tree(),
+      isDiverged: () => this.isDiverged,
+    });
   }
 
   private createEviction(): ClientEviction {
@@ -532,6 +550,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
   onBlocksApplied(durationMs: number): void {
     this.membership.onProgress();
     this.snapshots.onApplied(durationMs);
+    this.purge.check();
   }
 
   onStoreChunk(from: ReplicaId, meta: SnapshotMeta, chunk: number, chunks: number, data: Uint8Array): void {
@@ -553,6 +572,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     this.recorder?.onStateReplaced();
     this.eviction.onSnapshotInstalled();
     this.membership.onSnapshot();
+    this.purge.check();
     this.connectPeers();
   }
 
@@ -622,6 +642,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     this.savedSnapshots.endAll('this replica is shutting down');
     this.clients.stop();
     this.membership.failAll();
+    this.purge.stop();
     this.snapshots.stop();
     this.recorder?.stop();
     this.consensus.stop();

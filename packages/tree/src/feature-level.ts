@@ -40,6 +40,8 @@ export const Feature = {
   kerberos: 4,
   /** The advanceSequence operation raises a znode's sequence counter. */
   advanceSequence: 4,
+  /** A purge entry makes every replica erase deleted data. The state records the zxid of the last purge. */
+  purge: 4,
 } as const;
 
 /** The highest feature level that this version supports. Levels 0 and 1 both mean the first release. */

@@ -144,6 +144,10 @@ export class Tree implements TreeApi {
     return this.state.clusterId;
   }
 
+  get purgeZxid(): number {
+    return this.state.purgeZxid;
+  }
+
   get lastTimeMs(): number {
     return this.state.timeMs;
   }
@@ -288,6 +292,12 @@ export class Tree implements TreeApi {
   shrinkCaches(limits: CacheLimits): void {
     this.state.history.shrink(limits.historyBytes, limits.historyAclBytes);
     this.commands.values?.ring.shrink(limits.valueBytes);
+  }
+
+  dropPurgedChanges(): void {
+    const { history, purgeZxid, positionAfterPurge } = this.state;
+    history.dropUpTo(purgeZxid, positionAfterPurge);
+    this.commands.values?.ring.dropBefore(positionAfterPurge);
   }
 
   memory(): TreeMemory {
@@ -438,6 +448,10 @@ export class Tree implements TreeApi {
       case EntryKind.import:
         this.reject(zxid, this.importEntries.apply(entry), outcome, this.importEntries.reason);
         return;
+      case EntryKind.purge:
+        if (this.state.featureLevel >= Feature.purge) this.state.purgeZxid = zxid;
+        else outcome.code = ErrorCode.UNIMPLEMENTED;
+        break;
       case EntryKind.feature:
         outcome.code = this.raiseFeatureLevel(entry);
         break;

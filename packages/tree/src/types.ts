@@ -317,6 +317,10 @@ export interface TreeApi {
    * history.
    */
   shrinkCaches(limits: CacheLimits): void;
+  /** The zxid of the last purge entry, or 0 if there was none. */
+  readonly purgeZxid: number;
+  /** Drops the change history and the cached values up to the last purge. Snapshots omit those changes even before this call. */
+  dropPurgedChanges(): void;
   /** Does a bounded amount of memory defragmentation. Call it several times per second. */
   compact(): void;
   /** Returns the data size of a znode in bytes, or 0 if it does not exist. */

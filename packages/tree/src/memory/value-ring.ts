@@ -138,6 +138,13 @@ export class ValueRing {
     this.shrunkAt = this.nextPosition;
   }
 
+  /** Drops the segments that end before `position`. */
+  dropBefore(position: number): void {
+    while (this.segments.length > 0 && (this.segments[1]?.firstPosition ?? this.nextPosition) <= position) {
+      this.heldBytes -= this.segments.shift()?.words.byteLength ?? 0;
+    }
+  }
+
   private evict(segmentsKept: number): void {
     while ((this.heldBytes > this.maxBytes || this.heldBytes > this.allowedBytes) && this.segments.length > segmentsKept) {
       const gone = this.segments.shift()?.words ?? NO_WORDS;

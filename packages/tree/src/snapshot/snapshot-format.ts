@@ -13,8 +13,8 @@ import { readUtf8 } from '../memory/utf8';
  * - `absentData`: adds null data.
  * - `accessPolicy`: has the same records as `absentData`. The new number makes older versions of Grove reject the snapshot instead of
  *   ignoring the access policy.
- * - `clockOffset`: the header has the cluster ID after the number of sessions, and ends with the clock offsets and the progress of an
- *   import.
+ * - `clockOffset`: the header has the cluster ID and the zxid of the last purge after the number of sessions, and ends with the clock
+ *   offsets and the progress of an import.
  */
 export const SnapshotFormat = { first: 3, absentData: 4, accessPolicy: 5, clockOffset: 6 } as const;
 
@@ -72,6 +72,8 @@ export interface SnapshotSummary {
   readonly sessions: number;
   /** Empty before format `clockOffset`. */
   readonly clusterId: string;
+  /** The zxid of the last purge, or 0 if there was none. */
+  readonly purgeZxid: number;
 }
 
 /**
@@ -89,6 +91,7 @@ export function readSummary(reader: RecordReader): SnapshotSummary {
     znodes: reader.varint(),
     sessions: reader.varint(),
     clusterId: format >= SnapshotFormat.clockOffset ? readText(reader) : '',
+    purgeZxid: format >= SnapshotFormat.clockOffset ? reader.varint() : 0,
   };
 }
 

@@ -67,7 +67,9 @@ export class SnapshotWriter implements SnapshotCursor, RowSaver, SessionSaver {
   ) {
     this.zxid = state.appliedZxid;
     this.digest = state.digest();
-    this.history = state.history.tail(SNAPSHOT_HISTORY_BYTES);
+    const tail = state.history.tail(SNAPSHOT_HISTORY_BYTES);
+    const start = Math.max(tail.start, state.positionAfterPurge);
+    this.history = { ...tail, start, firstZxid: Math.max(tail.firstZxid, state.purgeZxid + 1) };
     this.historyPosition = this.history.start;
     this.requestIdSegments = state.requestIds.heldSegments();
     this.requestIdPosition = state.requestIds.oldestPosition;
@@ -305,6 +307,7 @@ export class SnapshotWriter implements SnapshotCursor, RowSaver, SessionSaver {
       const clusterId = utf8Bytes(state.clusterId);
       out.blob(clusterId, 0, clusterId.length);
     }
+    if (state.featureLevel >= Feature.purge) out.varint(state.purgeZxid);
     out.varint(this.historyPosition);
     out.varint(this.history.end);
     out.varint(this.history.firstZxid);

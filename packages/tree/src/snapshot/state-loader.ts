@@ -184,11 +184,12 @@ export class StateLoader {
 
   private readHeader(reader: RecordReader): Header {
     const { state } = this;
-    const { format, zxid, timeMs, featureLevel, znodes, sessions, clusterId } = readSummary(reader);
+    const { format, zxid, timeMs, featureLevel, znodes, sessions, clusterId, purgeZxid } = readSummary(reader);
     this.mayHaveNoData = format >= SnapshotFormat.absentData;
     state.timeMs = timeMs;
     state.featureLevel = featureLevel;
     state.clusterId = clusterId;
+    state.purgeZxid = purgeZxid;
     state.store.index.reserve(Math.min(znodes, RESERVED_ROWS_MAX));
     const historyStart = reader.varint();
     const historyEnd = reader.varint();

@@ -246,6 +246,12 @@ export class ChangeHistory implements HistoryApi {
     return this.oldestPosition;
   }
 
+  /** Drops the records before `position`, which must be the first position after `zxid`. */
+  dropUpTo(zxid: number, position: number): void {
+    while (this.oldestPosition < position) this.dropOldest();
+    this.firstZxid = Math.max(this.firstZxid, zxid + 1);
+  }
+
   /** Drops all records. The history restarts at `firstZxid`. */
   clear(firstZxid: number): void {
     while (this.oldestPosition < this.nextPosition) this.dropOldest();

@@ -50,6 +50,8 @@ export class TreeState {
   featureLevel = 0;
   /** The cluster ID, a UUID. Empty below feature level 4. */
   clusterId = '';
+  /** The zxid of the last purge entry, or 0 if there was none. */
+  purgeZxid = 0;
 
   /** If `blank` is true, the reserved znodes are not created, because a snapshot will provide them. */
   constructor(
@@ -83,6 +85,7 @@ export class TreeState {
     this.origins.hashInto(hasher);
     this.hashClusterIdInto(hasher);
     this.imports.hashInto(hasher);
+    this.hashPurgeInto(hasher);
     hasher.finish();
     return digestText(this.sum.low + hasher.low, this.sum.high + hasher.high);
   }
@@ -90,6 +93,16 @@ export class TreeState {
   /** Adds nothing if there is no ID, so that the digest below feature level 4 equals that of earlier versions. */
   hashClusterIdInto(hasher: ItemHasher): void {
     for (let at = 0; at < this.clusterId.length; at += 1) hasher.word(this.clusterId.charCodeAt(at));
+  }
+
+  /** Adds nothing if there was no purge, so that the digest below feature level 4 equals that of earlier versions. */
+  hashPurgeInto(hasher: ItemHasher): void {
+    if (this.purgeZxid !== 0) hasher.number(this.purgeZxid);
+  }
+
+  /** Returns the position of the first change record after the last purge. Older records name znodes that may have been deleted. */
+  get positionAfterPurge(): number {
+    return this.purgeZxid === 0 ? this.history.oldestPosition : this.history.positionAfter(this.purgeZxid, Infinity);
   }
 
   /**

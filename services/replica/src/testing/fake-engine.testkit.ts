@@ -190,6 +190,10 @@ export class FakeEngine implements EngineApi {
     done({ ok: true, value: { zxid: batch.sourceZxid + 1 } });
   }
 
+  purgeHistory(_call: MembershipCall, done: (result: SessionResult<{ zxid: number }>) => void): void {
+    done({ ok: true, value: { zxid: 1 } });
+  }
+
   onImportFinished(listener: () => void): () => void {
     this.importListeners.add(listener);
     if (this.importPhase === 'finished') this.finishImport();

@@ -1,0 +1,158 @@
+import type { LogStore } from '@grove/storage';
+import type { TreeApi } from '@grove/tree';
+import type { Clock, Host, TimerHandle } from '../ports';
+import type { SnapshotSchedule } from './snapshot-schedule';
+import type { Snapshots } from './snapshots';
+
+/** Time for followers and watchers that lag slightly to pass the purge, before the entries that they need are deleted. */
+const GRACE_MS = 1000;
+const POLL_MS = 50;
+/** The delay before a failed step is repeated doubles between these limits, because a step may rewrite all snapshots. */
+const RETRY_MS_MIN = 1000;
+const RETRY_MS_MAX = 60_000;
+
+const NO_SPACE = 'free some disk space';
+
+export interface LocalPurgeDeps {
+  readonly log: LogStore;
+  readonly snapshots: Pick<Snapshots, 'newest' | 'eraseBefore'>;
+  readonly schedule: Pick<SnapshotSchedule, 'want' | 'obstacle' | 'isInstalling' | 'compactTo'>;
+  readonly clock: Clock;
+  readonly host: Host;
+  tree(): TreeApi;
+  isDiverged(): boolean;
+  /** The history on disk, if the replica has one. `purge` must delete all of it. */
+  readonly history?: { purge(zxid: number, done: (error: Error | null) => void): void } | undefined;
+}
+
+/** A step passes null to `done` after it has succeeded, or else the reason why it must be repeated later. */
+type Step = (done: (obstacle: string | null) => void) => void;
+
+/**
+ * Carries out a replicated purge on this replica (see "Purge" in packages/storage/DESIGN.md). The state has the zxid of the last purge, and
+ * the log has the zxid of the last completed one. All steps are idempotent, and run again after a restart until the two are equal.
+ */
+export class LocalPurge {
+  private isRunning = false;
+  private isStopped = false;
+  private completedZxid: number;
+  /** The end of the log after its old segment was closed. The log is compacted up to this index. */
+  private cutIndex = 0;
+  private timer: TimerHandle | null = null;
+  private waiters: { readonly zxid: number; readonly done: (isPurged: boolean) => void }[] = [];
+
+  constructor(private readonly deps: LocalPurgeDeps) {
+    this.completedZxid = deps.log.purgedZxid;
+  }
+
+  /** Starts a purge if the state requires one. Call it whenever the state has changed. */
+  check(): void {
+    const zxid = this.deps.tree().purgeZxid;
+    if (zxid <= this.completedZxid || this.isRunning || this.isStopped) return;
+    this.isRunning = true;
+    this.deps.host.log('info', 'purging the history and all deleted data', { zxid });
+    this.run(this.stepsFor(zxid), RETRY_MS_MIN, () => {
+      this.deps.host.log('info', 'purged the history and all deleted data', { zxid });
+      this.completedZxid = zxid;
+      this.isRunning = false;
+      const { waiters } = this;
+      this.waiters = waiters.filter((waiter) => waiter.zxid > zxid);
+      for (const waiter of waiters) if (waiter.zxid <= zxid) waiter.done(true);
+      this.check();
+    });
+  }
+
+  /** Calls `done` with true once the purge at `zxid` is complete, or with false if the replica stops first. */
+  whenPurged(zxid: number, done: (isPurged: boolean) => void): void {
+    if (zxid <= this.completedZxid || this.isStopped) done(zxid <= this.completedZxid);
+    else this.waiters.push({ zxid, done });
+  }
+
+  stop(): void {
+    this.isStopped = true;
+    if (this.timer !== null) this.deps.clock.clearTimer(this.timer);
+    for (const waiter of this.waiters.splice(0)) waiter.done(false);
+  }
+
+  private stepsFor(zxid: number): Step[] {
+    const { deps } = this;
+    const { log } = deps;
+    return [
+      (done) => {
+        log.closeSegment(this.orFatal((isClosed) => done(isClosed ? null : `cannot create a log segment; ${NO_SPACE}`)));
+      },
+      (done) => {
+        this.cutIndex = log.logEnd.index;
+        this.after(GRACE_MS, () => done(null));
+      },
+      (done) => {
+        deps.tree().dropPurgedChanges();
+        this.compactLog(done);
+      },
+      (done) => {
+        log.erase(this.orFatal((isErased) => done(isErased ? null : `cannot rewrite the first log segment; ${NO_SPACE}`)));
+      },
+      (done) => {
+        deps.snapshots.eraseBefore(
+          zxid,
+          this.orFatal((isErased) => done(isErased ? null : `cannot rewrite the snapshot store; ${NO_SPACE}`)),
+        );
+      },
+      // The history comes last, because it retains whatever the log and the snapshot store contain when it starts again.
+      (done) => {
+        if (deps.history === undefined) done(null);
+        else deps.history.purge(zxid, (error) => done(error === null ? null : `cannot delete the history: ${error.message}`));
+      },
+      (done) => {
+        log.notePurged(zxid, (error) => this.orFatal(() => done(null))(error, true));
+      },
+    ];
+  }
+
+  /** Takes a snapshot at or after `cutIndex` if there is none, and then compacts the log. */
+  private compactLog(done: (obstacle: string | null) => void): void {
+    const { deps } = this;
+    const { log, schedule } = deps;
+    const again = (): void => {
+      this.after(POLL_MS, () => this.compactLog(done));
+    };
+    // The log may have been truncated, and then does not reach the index again until the next write.
+    this.cutIndex = Math.min(this.cutIndex, log.logEnd.index);
+    const index = log.blockEndAtOrBefore(this.cutIndex).index;
+    if (deps.isDiverged()) done('the state has diverged');
+    else if (schedule.isInstalling || deps.tree().appliedZxid < index) again();
+    else if ((deps.snapshots.newest?.meta.index ?? 0) >= index) schedule.compactTo(index, () => done(null));
+    else if (schedule.obstacle !== null) done(schedule.obstacle);
+    else schedule.want(index, again);
+  }
+
+  private run(steps: readonly Step[], retryMs: number, done: () => void): void {
+    const [step, ...rest] = steps;
+    if (step === undefined) {
+      done();
+      return;
+    }
+    step((obstacle) => {
+      if (this.isStopped) return;
+      if (obstacle === null) {
+        this.run(rest, RETRY_MS_MIN, done);
+        return;
+      }
+      this.deps.host.log('warn', `the purge is postponed: ${obstacle}`, { retryMs });
+      this.after(retryMs, () => this.run(steps, Math.min(2 * retryMs, RETRY_MS_MAX), done));
+    });
+  }
+
+  private orFatal(then: (isDone: boolean) => void): (error: Error | null, isDone: boolean) => void {
+    return (error, isDone) => {
+      // A graceful shutdown may close a store during a step.
+      if (this.isStopped) return;
+      if (error === null) then(isDone);
+      else this.deps.host.fatal('failed to purge deleted data', error);
+    };
+  }
+
+  private after(delayMs: number, run: () => void): void {
+    if (!this.isStopped) this.timer = this.deps.clock.setTimer(delayMs, run);
+  }
+}
