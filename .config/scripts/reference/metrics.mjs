@@ -1,9 +1,10 @@
 import { code, page, table } from './markdown.mjs';
 
 export async function metricsPage(load) {
-  const { createMetrics, declareCertificateExpiry } = load('packages/telemetry');
+  const { createMetrics, declareCertificateExpiry, declareHistoryUsage } = load('packages/telemetry');
   const metrics = createMetrics(() => null);
   declareCertificateExpiry(metrics.registry, () => []);
+  declareHistoryUsage(metrics.registry, () => null);
   const families = await metrics.registry.getMetricsAsJSON();
   metrics.stop();
   const rows = families

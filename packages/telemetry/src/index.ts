@@ -1,4 +1,5 @@
 export { declareCertificateExpiry, type CertificateExpiry } from './certificate-metrics';
+export { declareHistoryUsage, type HistoryUsage } from './history-metrics';
 export { createMetrics, type Metrics, type ReplicaGauges, type ZooKeeperRefusal } from './metrics';
 export { createLogger, type Logger, type LogFields, type LogLevelName } from './logger';
 export { EventLoopLagMonitor, type EventLoopLag } from './event-loop-lag';

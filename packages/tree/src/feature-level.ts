@@ -42,6 +42,8 @@ export const Feature = {
   advanceSequence: 4,
   /** A purge entry makes every replica erase deleted data. The state records the zxid of the last purge. */
   purge: 4,
+  /** Replicas keep a history on disk. */
+  history: 4,
 } as const;
 
 /** The highest feature level that this version supports. Levels 0 and 1 both mean the first release. */

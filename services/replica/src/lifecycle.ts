@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { EngineApi, EngineOptions, EnginePorts, Host, PeerEvents, SlowRequest } from '@grove/engine';
-import { createMetrics, declareCertificateExpiry, type Logger, type Metrics } from '@grove/telemetry';
+import { createMetrics, declareCertificateExpiry, declareHistoryUsage, type Logger, type Metrics } from '@grove/telemetry';
 import { AuditWriter } from './access/audit-writer';
 import { PasswordVerifier } from './access/passwords';
 import { TokenVerifier } from './access/tokens';
@@ -18,6 +18,7 @@ import { withFatalExceptions, withScopedCallbacks } from './engine-boundary';
 import { engineObserver } from './engine-observer';
 import { clientPort as inProcessClientPort } from './grpc/client-port';
 import { ClientServer } from './grpc/client-server';
+import { HistoryRecording } from './history/recording';
 import { ConnectFrontEnd, queueBytesMax } from './json/connect-front-end';
 import { withNodesApi } from './nodes-api/nodes-front-end';
 import { readNamespace } from './kubernetes/api-request';
@@ -115,6 +116,7 @@ export class Replica {
   private connectFrontEnd: ConnectFrontEnd | null = null;
   private tokens: TokenVerifier | null = null;
   private audit: AuditWriter | null = null;
+  private history: HistoryRecording | null = null;
   private diagnostics: DiagnosticsCollector | null = null;
   /** Exports traces to the OpenTelemetry collector. Null if tracing is disabled. */
   private readonly traces: TraceExporter | null;
@@ -151,6 +153,7 @@ export class Replica {
     this.traces = this.createTraces();
     this.reconciler = this.createReconciler();
     declareCertificateExpiry(this.metrics.registry, () => this.certificates.ends());
+    declareHistoryUsage(this.metrics.registry, () => this.history?.usage() ?? null);
     this.http = new HttpEndpoints({
       metrics: async () => ({ contentType: this.metrics.registry.contentType, text: await this.metrics.registry.metrics() }),
       whyNotReady: () => this.whyNotReady(),
@@ -178,6 +181,8 @@ export class Replica {
     const kerberos = configuration.kerberos === null ? null : await openKerberos(configuration.kerberos, new KerberosThread(), logger);
     const options = (await this.reconciler?.bootstrapOptions(configuration.engine)) ?? configuration.engine;
     const stores = await this.deps.openStores(configuration.dataDir, (error) => this.fatal('disk failure', error));
+    const history = await HistoryRecording.open(configuration, stores.retainedLog, logger);
+    this.history = history;
     const access = await this.openAccess();
     // The transport and the engine depend on each other. Creating the transport first is safe, because it opens no connections until the
     // engine requests them.
@@ -214,6 +219,7 @@ export class Replica {
       transport,
       ...stores,
       ...access,
+      history: history.store,
       diskSpace: diskSpace(configuration.dataDir),
       host: this.host(),
     });
@@ -330,7 +336,7 @@ export class Replica {
     await Promise.all([this.clientServer?.close(callGraceMs), this.zooKeeper?.close(callGraceMs)]);
     this.certificates.stop();
     this.tokens?.stop();
-    await this.audit?.close();
+    await Promise.all([this.audit?.close(), this.history?.close()]);
     this.connectFrontEnd?.close();
     this.transport?.close();
     this.peerServer?.close();

@@ -21,7 +21,7 @@ const MEASURE_INTERVAL_MS = 500;
 const HEADROOM_FACTOR = 2;
 const HEADROOM_BYTES_MIN = 32 * 1024 * 1024;
 
-const LEVEL_TOO_LOW = `the history requires feature level ${Feature.advanceSequence}; raise the level with grove member raise`;
+const LEVEL_TOO_LOW = `the history requires feature level ${Feature.history}; raise the level with grove member raise`;
 const IMPORTING = 'the history begins after the migration from ZooKeeper has finished';
 
 export interface HistoryRecorderDeps extends Pick<BaseCopierDeps, 'snapshots' | 'schedule'> {
@@ -68,7 +68,7 @@ export class HistoryRecorder implements ApplyObserver, HistorySupplier {
 
   get obstacle(): string | null {
     const tree = this.deps.tree();
-    if (tree.featureLevel < Feature.advanceSequence) return LEVEL_TOO_LOW;
+    if (tree.featureLevel < Feature.history) return LEVEL_TOO_LOW;
     return tree.imports.phase === 'importing' ? IMPORTING : null;
   }
 
