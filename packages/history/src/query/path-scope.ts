@@ -48,11 +48,11 @@ export class PathScope {
 
   /** Returns a scope that includes this one and another. */
   union({ root }: PathScope): PathScope {
-    let common = new PathScope(this.root, Infinity);
-    while (!common.isInSubtree(root, 0, root.length)) {
-      common = new PathScope(common.root.subarray(0, parentEndOf(common.root, 0, common.root.length)), Infinity);
-    }
-    return common;
+    const endsComponent = (path: Uint8Array, at: number): boolean => at === path.length || path[at] === SLASH;
+    let shared = 1;
+    while (shared < root.length && root[shared] === this.root[shared]) shared += 1;
+    const isAncestor = endsComponent(root, shared) && endsComponent(this.root, shared);
+    return new PathScope(root.subarray(0, isAncestor ? shared : parentEndOf(root, 0, shared)), Infinity);
   }
 
   /** Returns the smallest scope that includes this one and all ancestors of its root, except `/`. */

@@ -1,0 +1,154 @@
+import { deepStrictEqual } from 'node:assert';
+import type { SeededRandom } from '@grove/test-kit';
+import { grants, identityOf, RIGHT, withoutHash, type ReferenceAcl } from '@grove/tree/dist/testing/reference-access';
+import { encodeCursor, ErrorCode, type Difference, type HistoryRange, type PastZnode } from '@grove/wire';
+import { HistoryError } from '../history-error';
+import type { HistoryQueries, QueryContext } from '../history-queries';
+import { collect } from './memory-history.testkit';
+import { CALLERS, randomPath } from './random-writes.testkit';
+import type { ReferenceHistory, ReferenceState, ReferenceZnode } from './reference-history.testkit';
+
+/** The number of seeds that the seeded tests run, which GROVE_HISTORY_SEEDS overrides. */
+export function seeds(byDefault: number): number[] {
+  return Array.from({ length: Number(process.env['GROVE_HISTORY_SEEDS'] ?? byDefault) }, (_, seed) => seed + 1);
+}
+
+const parentOf = (path: string): string => path.slice(0, Math.max(1, path.lastIndexOf('/')));
+const isQuotaUsage = (path: string): boolean => path.endsWith('/zookeeper_stats');
+/** Converts bytes to text, so that results compare quickly and regardless of the type of the array. */
+const plain = (value: unknown): unknown =>
+  JSON.parse(JSON.stringify(value, (_, field: unknown) => (field instanceof Uint8Array ? Buffer.from(field).toString('hex') : field)));
+
+async function resultOrCode<Result>(result: Promise<Result>): Promise<Result | number> {
+  try {
+    return await result;
+  } catch (error) {
+    if (error instanceof HistoryError) return error.code;
+    throw error;
+  }
+}
+
+/** Runs one random query of each kind within a range, and throws unless each result equals the reference's. Returns the number of items. */
+export async function compareQueries(
+  queries: HistoryQueries,
+  reference: ReferenceHistory,
+  range: HistoryRange,
+  nowZxid: number,
+  random: SeededRandom,
+): Promise<number> {
+  const randomZxid = (): number => range.first.zxid + random.below(range.last.zxid - range.first.zxid + 1);
+  const [from = 0, to = 0] = [randomZxid(), randomZxid()].sort((one, other) => one - other);
+  const path = random.pick(['/', '/', randomPath(random), random.pick([...reference.stateAt(from).keys()])]);
+  const withoutData = random.below(4) === 0;
+  const recursive = random.below(4) > 0;
+  // With the smaller limit, data is read twice, and a list of changes takes several windows.
+  const context: QueryContext = { nowZxid, identities: random.pick(CALLERS), policy: null, memoryMaxBytes: random.pick([60_000, 1 << 28]) };
+  const expected = new ReferenceQueries(reference, context.identities, withoutData);
+  let items = 0;
+  const compare = async (request: object, actual: Promise<readonly unknown[]>, wanted: readonly unknown[] | number): Promise<void> => {
+    deepStrictEqual(plain({ request, context, result: await resultOrCode(actual) }), plain({ request, context, result: wanted }));
+    items += typeof wanted === 'number' ? 0 : wanted.length;
+  };
+
+  const read = { path, at: { zxid: to }, depth: random.pick([-1, -1, 0, 1, 2]), withoutData };
+  const znodes = collect(queries.readAt(read, context)).then((all) => all.flatMap((response) => response.znodes));
+  await compare(read, znodes, expected.readAt(path, to, read.depth));
+
+  const diff = { path, recursive, from: { zxid: from }, to: { zxid: to }, withoutData };
+  const differences = collect(queries.diff(diff, context)).then((all) => all.flatMap((response) => response.differences));
+  await compare(diff, differences, expected.diff(path, recursive, from, to));
+
+  const all = expected.changes(path, recursive, from, to);
+  const skipped = random.below(2) === 0 ? 0 : random.below(all.length + 1);
+  const limit = random.pick([0, 0, 1, 5, all.length - skipped]);
+  const beforeCursor = all[skipped - 1]?.cursor ?? new Uint8Array(0);
+  const list = { path, recursive, since: { zxid: from }, until: { zxid: to }, limit, withoutData, beforeCursor };
+  const changes = collect(queries.listChanges(list, context)).then((responses) => [
+    ...responses.flatMap((response) => response.changes),
+    responses.at(-1)?.hasMore,
+  ]);
+  const end = limit === 0 ? all.length : skipped + limit;
+  await compare(list, changes, [...all.slice(skipped, end), end < all.length]);
+  return items;
+}
+
+/** The specification of the queries without an access policy, computed from full copies of the states. */
+class ReferenceQueries {
+  constructor(
+    private readonly reference: ReferenceHistory,
+    private readonly identities: readonly string[],
+    private readonly withoutData: boolean,
+  ) {}
+
+  readAt(root: string, zxid: number, depth: number): PastZnode[] | number {
+    const state = this.reference.stateAt(zxid);
+    if (!state.has(root)) return ErrorCode.NONODE;
+    if (!this.mayRead(state.get(root))) return ErrorCode.NOAUTH;
+    const visit = (path: string, levels: number): PastZnode[] => {
+      const children = levels === 0 || !this.mayRead(state.get(path)) ? [] : childrenOf(path, state);
+      return [this.view(path, state.get(path)) ?? [], children.flatMap((child) => visit(child, levels - 1))].flat();
+    };
+    return visit(root, depth);
+  }
+
+  diff(root: string, recursive: boolean, from: number, to: number): Difference[] | number {
+    const [earlier, later] = [this.reference.stateAt(from), this.reference.stateAt(to)];
+    const either = new Map([...later, ...earlier]);
+    if (!either.has(root)) return [];
+    if (!this.mayRead(earlier.get(root)) && !this.mayRead(later.get(root))) return ErrorCode.NOAUTH;
+    const visit = (path: string): Difference[] => {
+      const [before, after] = [earlier.get(path), later.get(path)];
+      const existing = [before, after].filter((znode) => znode !== undefined);
+      const readable = existing.filter((znode) => this.mayRead(znode)).length;
+      const dataDiffers = readable === 2 && before?.data !== after?.data && !isQuotaUsage(path);
+      const aclDiffers = existing.length === 2 && readable > 0 && JSON.stringify(before?.acl) !== JSON.stringify(after?.acl);
+      const differs = existing.length === 1 || dataDiffers || aclDiffers || (readable > 0 && before?.creationOrder !== after?.creationOrder);
+      const own = { path, before: this.view(path, before), after: this.view(path, after), dataDiffers, aclDiffers };
+      return [...(differs ? [own] : []), ...(recursive && readable === existing.length ? childrenOf(path, either).flatMap(visit) : [])];
+    };
+    return visit(root);
+  }
+
+  changes(root: string, recursive: boolean, from: number, to: number): { readonly cursor: Uint8Array }[] {
+    const isBelow = (path: string): boolean => recursive && (root === '/' || path.startsWith(`${root}/`));
+    return this.reference.changes
+      .filter(({ zxid, before, after }) => zxid > from && zxid <= to && (this.mayRead(before) || this.mayRead(after)))
+      .filter(({ path, parentAcl }) => path === root || (isBelow(path) && this.grants(parentAcl, RIGHT.read)))
+      .reverse()
+      .map(({ zxid, ordinal, timeMs, type, path, cause, sessionId, identities, before, after }) => {
+        const isAdmin = [before, after].some((znode) => znode !== null && this.grants(znode.acl, RIGHT.admin));
+        const shown = isAdmin ? [...new Set(identities)].map((identity) => identityOf(withoutHash(identity, ':x'))) : [];
+        const cursor = encodeCursor(zxid, ordinal);
+        return { zxid, timeMs, type, path, cause, sessionId, identities: shown, before: this.view(path, before), after: this.view(path, after), cursor };
+      });
+  }
+
+  private view(path: string, znode: ReferenceZnode | null | undefined): PastZnode | null {
+    if (znode === null || znode === undefined) return null;
+    if (!this.mayRead(znode)) return { path, data: new Uint8Array(0), noData: false, stat: null, acl: [] };
+    const text = isQuotaUsage(path) ? null : znode.data;
+    return {
+      path,
+      data: new Uint8Array(Buffer.from(this.withoutData ? '' : (text ?? ''), 'latin1')),
+      noData: !this.withoutData && text === null,
+      stat: { ...znode.stat, dataLength: text?.length ?? 0 },
+      acl: znode.acl.map(({ rights, identity }) => ({ rights, identity: identityOf(withoutHash(identity, ':x')) })),
+    };
+  }
+
+  private mayRead(znode: ReferenceZnode | null | undefined): boolean {
+    return znode !== null && znode !== undefined && this.grants(znode.acl, RIGHT.read);
+  }
+
+  private grants(acl: ReferenceAcl, right: number): boolean {
+    return grants(acl, right, { session: [], call: this.identities });
+  }
+}
+
+/** Returns the paths of a znode's children, in creation order. */
+function childrenOf(parent: string, state: ReferenceState): string[] {
+  return [...state]
+    .filter(([path]) => path !== '/' && parentOf(path) === parent)
+    .sort(([, one], [, other]) => one.creationOrder - other.creationOrder)
+    .map(([path]) => path);
+}
