@@ -57,7 +57,12 @@ export class MemoryHistory {
   append(entries: readonly TestEntry[]): number[] {
     const group = new EntryGroupBuilder();
     for (const { payload, ...fields } of entries) {
-      group.add({ sessionId: 0, generation: 0, sequence: 0, acknowledgedSequence: 0, refusalCode: 0, ...fields }, payload, 0, payload.length);
+      group.add(
+        { sessionId: 0, generation: 0, sequence: 0, acknowledgedSequence: 0, refusalCode: 0, ...fields },
+        payload,
+        0,
+        payload.length,
+      );
     }
     this.timeMs += 10;
     const body = encodeBlockBody(this.timeMs, [group.take(1, 1, this.entries + 1)]);
@@ -89,7 +94,9 @@ export class MemoryHistory {
   }
 
   openSession(identities: readonly string[]): number {
-    this.append([{ kind: EntryKind.sessionOpen, payload: encodeSessionOpened({ timeoutMs: 10_000, secretHash: new Uint8Array(32), identities }) }]);
+    this.append([
+      { kind: EntryKind.sessionOpen, payload: encodeSessionOpened({ timeoutMs: 10_000, secretHash: new Uint8Array(32), identities }) },
+    ]);
     this.identities.set(this.zxid, identities);
     return this.zxid;
   }

@@ -89,7 +89,8 @@ export function applyRandomBlocks(history: MemoryHistory, random: SeededRandom, 
   };
   for (let block = 0; block < blocks; block += 1) {
     history.append(Array.from({ length: 1 + random.below(5) }, entry));
-    for (const [at, id] of sessions.entries()) if (history.tree.session(id) === undefined) sessions[at] = history.openSession(random.pick([ANN, BOB]));
+    for (const [at, id] of sessions.entries())
+      if (history.tree.session(id) === undefined) sessions[at] = history.openSession(random.pick([ANN, BOB]));
     if (random.below(6) === 0) history.endBatch();
     if (random.below(25) === 0) history.snapshot(1 + random.below(2000));
   }

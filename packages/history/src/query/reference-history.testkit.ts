@@ -80,7 +80,17 @@ export class ReferenceHistory {
     Object.assign(this.tree.znodes.get(CONFIG) ?? {}, { data, version: before.stat.version + 1, mzxid: zxid, mtimeMs: timeMs });
     const author = { cause: 'cluster', sessionId: 0, identities: [] } as const;
     const parentAcl = this.znodeAt('/zookeeper').acl;
-    this.changes.push({ zxid, ordinal: 0, timeMs, type: 'dataChanged', path: CONFIG, parentAcl, ...author, before, after: this.znodeAt(CONFIG) });
+    this.changes.push({
+      zxid,
+      ordinal: 0,
+      timeMs,
+      type: 'dataChanged',
+      path: CONFIG,
+      parentAcl,
+      ...author,
+      before,
+      after: this.znodeAt(CONFIG),
+    });
   }
 
   private applyEntries(block: Block): void {

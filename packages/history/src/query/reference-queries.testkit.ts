@@ -102,7 +102,8 @@ class ReferenceQueries {
       const readable = existing.filter((znode) => this.mayRead(znode)).length;
       const dataDiffers = readable === 2 && before?.data !== after?.data && !isQuotaUsage(path);
       const aclDiffers = existing.length === 2 && readable > 0 && JSON.stringify(before?.acl) !== JSON.stringify(after?.acl);
-      const differs = existing.length === 1 || dataDiffers || aclDiffers || (readable > 0 && before?.creationOrder !== after?.creationOrder);
+      const differs =
+        existing.length === 1 || dataDiffers || aclDiffers || (readable > 0 && before?.creationOrder !== after?.creationOrder);
       const own = { path, before: this.view(path, before), after: this.view(path, after), dataDiffers, aclDiffers };
       return [...(differs ? [own] : []), ...(recursive && readable === existing.length ? childrenOf(path, either).flatMap(visit) : [])];
     };
@@ -119,7 +120,18 @@ class ReferenceQueries {
         const isAdmin = [before, after].some((znode) => znode !== null && this.grants(znode.acl, RIGHT.admin));
         const shown = isAdmin ? [...new Set(identities)].map((identity) => identityOf(withoutHash(identity, ':x'))) : [];
         const cursor = encodeCursor(zxid, ordinal);
-        return { zxid, timeMs, type, path, cause, sessionId, identities: shown, before: this.view(path, before), after: this.view(path, after), cursor };
+        return {
+          zxid,
+          timeMs,
+          type,
+          path,
+          cause,
+          sessionId,
+          identities: shown,
+          before: this.view(path, before),
+          after: this.view(path, after),
+          cursor,
+        };
       });
   }
 

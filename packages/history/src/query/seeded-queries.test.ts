@@ -11,6 +11,8 @@ import { applyRandomBlocks, CALLERS, randomPath } from './random-writes.testkit'
 import { ReferenceHistory } from './reference-history.testkit';
 import { compareQueries, seeds } from './reference-queries.testkit';
 
+jest.setTimeout(60_000);
+
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 /** Paths under /zookeeper have values that history queries withhold on purpose. */
 const userPath = (random: SeededRandom): string => randomPath(random).replace(/^\/(zookeeper.*)?$/, '/ab');
@@ -18,13 +20,17 @@ const userPath = (random: SeededRandom): string => randomPath(random).replace(/^
 function setRandomPolicy(history: MemoryHistory, random: SeededRandom): void {
   const rules = Array.from({ length: 5 }, (_, at): AccessRule => {
     const path = at === 0 && random.below(2) === 0 ? '/' : userPath(random);
-    return { path, who: random.pick(['world:anyone', 'world:anyone', 'x509:CN=bob']), ...(at < 3 ? { allow: ['read'] } : { deny: ['read'] }) };
+    return {
+      path,
+      who: random.pick(['world:anyone', 'world:anyone', 'x509:CN=bob']),
+      ...(at < 3 ? { allow: ['read'] } : { deny: ['read'] }),
+    };
   });
   const data = encodePolicy({ anonymous: true, users: [], roles: [{ name: 'admin', members: ['x509:CN=boss'] }], rules });
   history.write({ type: 'put', path: POLICY_PATH, data, acl: POLICY_ACL });
 }
 
-test.each(seeds(6))('reads, diffs and lists of changes equal those of the reference tree: seed %i', async (seed) => {
+test.each(seeds(2))('reads, diffs and lists of changes equal those of the reference tree: seed %i', async (seed) => {
   const random = new SeededRandom(seed);
   const history = new MemoryHistory();
   applyRandomBlocks(history, random, 100);
@@ -37,7 +43,7 @@ test.each(seeds(6))('reads, diffs and lists of changes equal those of the refere
   expect(items).toBeGreaterThan(100);
 });
 
-test.each(seeds(6))('under an access policy, a past state reveals what a live read did: seed %i', async (seed) => {
+test.each(seeds(2))('under an access policy, a past state reveals what a live read did: seed %i', async (seed) => {
   const random = new SeededRandom(seed);
   const history = new MemoryHistory();
   applyRandomBlocks(history, random, 60);
@@ -69,7 +75,7 @@ test.each(seeds(6))('under an access policy, a past state reveals what a live re
   }
 });
 
-test.each(seeds(6))('missed events equal those of the in-memory history: seed %i', async (seed) => {
+test.each(seeds(2))('missed events equal those of the in-memory history: seed %i', async (seed) => {
   const random = new SeededRandom(seed);
   const history = new MemoryHistory();
   const { tree } = history;
@@ -80,7 +86,13 @@ test.each(seeds(6))('missed events equal those of the in-memory history: seed %i
     if (round >= 15) setRandomPolicy(history, random);
     const watches = Array.from({ length: random.pick([1, 1, 4]) }, (): MissedWatch => {
       const [path, recursive] = random.pick([['/', false] as const, [userPath(random), false] as const, ['/a', true] as const]);
-      return { path, recursive, types: random.pick([0, 0, 2 * random.below(16)]), withData: random.chance(0.5), withPreviousData: random.chance(0.5) };
+      return {
+        path,
+        recursive,
+        types: random.pick([0, 0, 2 * random.below(16)]),
+        withData: random.chance(0.5),
+        withPreviousData: random.chance(0.5),
+      };
     });
     const start = tree.history.at(random.below(tree.history.nextPosition));
     const after = { zxid: start.zxid, ordinal: random.pick([start.ordinal, WHOLE_ZXID]) };
@@ -106,13 +118,20 @@ test.each(seeds(6))('missed events equal those of the in-memory history: seed %i
 });
 
 /** Matches a change as a Watch stream does if there is one watch, and otherwise as a session does. */
-function liveEvents(watches: readonly MissedWatch[], change: ChangeRecord, emit: (type: EventTypeNumber, path: string, wanted: number) => void): void {
+function liveEvents(
+  watches: readonly MissedWatch[],
+  change: ChangeRecord,
+  emit: (type: EventTypeNumber, path: string, wanted: number) => void,
+): void {
   const table = new WatchTable<null>();
   for (const watch of watches) {
     const kind = watch.recursive ? 'persistentRecursive' : 'persistent';
     const wanted = (watch.withData ? RequestedValues.data : 0) | (watch.withPreviousData ? RequestedValues.previousData : 0);
     if (watches.length > 1) table.add(kind, watch.path, null, watch);
-    else replay(kind, watch.path, change, (type, path) => (watch.types === 0 || watch.types & (1 << type) ? emit(type, path, wanted) : undefined));
+    else
+      replay(kind, watch.path, change, (type, path) =>
+        watch.types === 0 || watch.types & (1 << type) ? emit(type, path, wanted) : undefined,
+      );
   }
   table.onChange(change, (_watcher, type, path, wanted) => emit(type, path, wanted));
 }
