@@ -21,7 +21,7 @@ import type { GrpcTransport } from './grpc-transport';
 import { GroveHistory } from './history/grove-history';
 import { HistoryCalls } from './history/history-calls';
 import { TIMER_MS_MAX } from './node-clock';
-import { createOperation, deleteOperation, multiOperation, putOperation, quotaOperation, versionOf } from './operations';
+import { advanceOperation, createOperation, deleteOperation, multiOperation, putOperation, quotaOperation, versionOf } from './operations';
 import type { OperationOf } from './operations';
 import { checkReadParts, removeWatchesTypes } from './option-types';
 import { childrenPages, subtreePages, wholeSubtree } from './paged-reads';
@@ -264,6 +264,15 @@ export class GroveClient implements AsyncDisposable {
    */
   setAcl(path: string, acl: readonly Acl[], options: VersionOption = {}): Promise<{ readonly stat: Stat; readonly zxid: number }> {
     return this.sender.call(() => ({ type: 'setAcl', path, acl, aversion: versionOf(options) }), path, signalOf(options), changed);
+  }
+
+  /**
+   * Raises the counter from which the znode's sequential children are numbered, so that the next child gets at least the number `next`.
+   * A counter is never lowered. Requires ADMIN permission, and fires no watch.
+   * @throws {@link GroveError} NONODE, NOAUTH, or UNIMPLEMENTED below feature level 4.
+   */
+  advanceSequence(path: string, next: number, options: AbortOptions = noOptions): Promise<{ readonly stat: Stat; readonly zxid: number }> {
+    return this.sender.call(() => advanceOperation(path, next), path, signalOf(options), changed);
   }
 
   /**

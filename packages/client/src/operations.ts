@@ -43,6 +43,11 @@ export function quotaOperation(path: string, limits: QuotaLimits): OperationOf<'
   return { type: 'setQuota', path, quota: { ...NO_LIMITS, ...limits } };
 }
 
+export function advanceOperation(path: string, next: number): OperationOf<'advanceSequence'> {
+  if (!Number.isInteger(next) || next < 0 || next >= 2 ** 31) throw new TypeError('next must be a non-negative 32-bit integer');
+  return { type: 'advanceSequence', path, next };
+}
+
 function mzxidCondition({ expectedMzxid }: { readonly expectedMzxid?: number | null }): { readonly expectedMzxid?: number } {
   return expectedMzxid === undefined || expectedMzxid === null ? {} : { expectedMzxid: numberOf(expectedMzxid) };
 }
@@ -85,5 +90,6 @@ export function multiOperation(parts: readonly MultiPartInput[]): OperationOf<'m
 /** Returns true for the writes that a replica below feature level 4 rejects or, worse, applies without their condition. */
 export function needsLevel4(operation: Operation | MultiPart): boolean {
   if (operation.type === 'multi') return operation.parts.some(needsLevel4);
+  if (operation.type === 'advanceSequence') return true;
   return operation.type === 'put' || (operation.type === 'delete' && operation.expectedMzxid !== undefined);
 }

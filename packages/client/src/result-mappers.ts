@@ -17,7 +17,7 @@ export const created: ResultMapper<'create', { readonly path: string; readonly s
 export const deleted: ResultMapper<'delete', { readonly deleted: number; readonly zxid: number }> = {
   of: (result, zxid) => ({ deleted: result.deleted ?? 1, zxid }),
 };
-export const changed: ResultMapper<'setData' | 'setAcl', { readonly stat: Stat; readonly zxid: number }> = {
+export const changed: ResultMapper<'setData' | 'setAcl' | 'advanceSequence', { readonly stat: Stat; readonly zxid: number }> = {
   of: ({ stat }, zxid) => ({ stat, zxid }),
 };
 export const stored: ResultMapper<'put', PutResult> = {

@@ -3,7 +3,7 @@ import { errorName } from '@grove/wire';
 const PATH_CHARS_SHOWN = 1_024;
 
 export const LEVEL_4_REQUIRED =
-  'put, update and expectedMzxid require feature level 4, so nothing was changed; upgrade all replicas, then run grove member raise';
+  'put, update, advanceSequence and expectedMzxid require feature level 4, so nothing was changed; upgrade all replicas, then run grove member raise';
 
 /** Truncates a very long path, so that the rest of the error message stays visible. */
 function abbreviated(path: string): string {

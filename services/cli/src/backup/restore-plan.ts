@@ -4,6 +4,7 @@ import { CliError } from '../errors/cli-error';
 import { inParallel } from '../client/in-parallel';
 import { absolutePath, isSameAcl, isSameData, relativePath } from '../mirror/side';
 import type { TargetCheck } from '../client/overwrite-data';
+import { canAdvanceSequence } from '../client/advance-sequence';
 import { retryThrottled } from '../client/retry-throttled';
 import { walkTree } from '../client/walk-tree';
 import { isReserved } from '../zookeeper/address';
@@ -39,6 +40,8 @@ export interface RestorePlan {
    * sequential child receives.
    */
   readonly parents: readonly string[];
+  /** Parent znodes whose sequence counter is so large that only AdvanceSequence can restore it. */
+  readonly largeCounters: readonly string[];
   /** Number of parent znodes whose sequence counter is not restored, because raising it would take too long (see sequence-counter.ts). */
   readonly countersGivenUp: number;
 }
@@ -90,7 +93,7 @@ export async function planRestore(client: GroveClient, restoration: RestoreReque
   const skipped = new Set<string>();
   let missingBytes = 0;
   let ephemerals = 0;
-  let countersSkipped = 0;
+  const largeCounters: string[] = [];
   const planZnode = ({ path: each, stat }: SavedZnode, isPresent: boolean): void => {
     if (isReserved(each)) return;
     if (stat.kind === 'ephemeral') {
@@ -112,7 +115,7 @@ export async function planRestore(client: GroveClient, restoration: RestoreReque
       return;
     }
     const counter = counterOf(state, each);
-    if (counter.isSkipped) countersSkipped += 1;
+    if (counter.isSkipped) largeCounters.push(each);
     else if (counter.count > 0) parents.push(each);
     if (isPresent) {
       same.push(each);
@@ -132,7 +135,8 @@ export async function planRestore(client: GroveClient, restoration: RestoreReque
     ephemerals,
     occupied,
     parents,
-    countersGivenUp: countersSkipped,
+    largeCounters: canAdvanceSequence(client) ? largeCounters : [],
+    countersGivenUp: canAdvanceSequence(client) ? 0 : largeCounters.length,
   };
 }
 

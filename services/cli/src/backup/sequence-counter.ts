@@ -7,8 +7,8 @@ export function isSequentialName(path: string): boolean {
 }
 
 /**
- * The largest increase that a restore or a copy applies to the sequence counter of a parent that has no sequential children. If a larger increase is
- * needed, the counter is not restored. Raising a counter by a million takes about a minute, and such values are common in a recovered
+ * The largest increase that a restore or a copy applies to the sequence counter of a parent that has no sequential children,
+ * if it cannot use AdvanceSequence. If a larger increase is needed, the counter is not restored. Raising a counter by a million takes about a minute, and such values are common in a recovered
  * cluster: disaster recovery adds a million to the counter of every znode that ever had a child.
  */
 export const RAISE_WITHOUT_SEQUENTIAL_CHILD_MAX = 10_000;
@@ -21,7 +21,7 @@ export interface SequenceCounter {
   readonly restored: number;
   /** True if the backup has a child with a sequential name. */
   readonly hasSequentialChild: boolean;
-  /** True if the counter is not restored because raising it would take too long. New children may then reuse earlier sequence numbers. */
+  /** True if temporary children would take too long to raise the counter, so that only AdvanceSequence can restore it. */
   readonly isSkipped: boolean;
 }
 

@@ -1,6 +1,7 @@
 import { ErrorCode, GroveError, serverInfo } from '@grove/client';
 import type { GroveClient, MultiPart, TlsOptions } from '@grove/client';
 import { CliError } from '../errors/cli-error';
+import { canAdvanceSequence, tryAdvanceSequence } from '../client/advance-sequence';
 import { inParallel } from '../client/in-parallel';
 import { SequenceCounters } from '../mirror/counters';
 import { GroveSide } from '../mirror/grove-side';
@@ -28,6 +29,11 @@ interface Batch {
   readonly parts: readonly MultiPart[];
 }
 
+interface ServerLimits {
+  readonly partsMax: number;
+  readonly canAdvance: boolean;
+}
+
 export interface RestoreOptions {
   readonly connection: { readonly tls?: TlsOptions };
   /** Called with the number of znodes restored so far. */
@@ -49,12 +55,13 @@ export async function writeRestored(
   };
   const endpoint = client.endpoint;
   const limits = endpoint === null ? null : await serverInfo(endpoint, connection).catch(() => null);
-  const serverPartsMax = limits?.maxMultiParts ?? PARTS_MAX;
+  const server = { partsMax: limits?.maxMultiParts ?? PARTS_MAX, canAdvance: canAdvanceSequence(client) };
   // A session's requests are applied in order, so pipelined batches still create parents before children.
   const again: string[] = [];
-  await inParallel(batchesOf(restoration, plan.missing, serverPartsMax), MULTIS_AT_A_TIME, async ({ paths, parts }) => {
+  await inParallel(batchesOf(restoration, plan.missing, server), MULTIS_AT_A_TIME, async ({ paths, parts }) => {
     try {
       await retryThrottled(() => client.multi(parts), client);
+      await advanceCreated(client, restoration, paths, server);
       advance(paths.length);
     } catch (error) {
       if (!isChangedMeanwhile(error)) throw error;
@@ -63,7 +70,7 @@ export async function writeRestored(
   });
   const createdByOthers: Difference[] = [];
   for (const path of again) {
-    if (!(await createOne(client, restoration, path, serverPartsMax))) createdByOthers.push({ path, data: true, acl: true });
+    if (!(await createOne(client, restoration, path, server))) createdByOthers.push({ path, data: true, acl: true });
     advance(1);
   }
   const overwritten = restoration.mode === 'force' ? [...plan.different, ...createdByOthers] : [];
@@ -72,6 +79,12 @@ export async function writeRestored(
     advance(1);
   });
   await raiseCounters(client, restoration, plan.parents, note);
+  let refused = 0;
+  await inParallel(plan.largeCounters, OVERWRITTEN_AT_A_TIME, async (path) => {
+    if (!(await tryAdvanceSequence(client, targetOf(restoration, path), counterOf(restoration.state, path).count))) refused += 1;
+  });
+  if (refused > 0)
+    note(`the sequence numbers of ${refused} znodes restart, because restoring their large counters requires the admin permission`);
 }
 
 /**
@@ -82,14 +95,14 @@ function isChangedMeanwhile(error: unknown): boolean {
   return error instanceof GroveError && (error.code === ErrorCode.NODEEXISTS || error.code === ErrorCode.NONODE);
 }
 
-function* batchesOf(restoration: RestoreRequest, missing: Iterable<string>, serverPartsMax: number): Generator<Batch> {
-  const partsMax = Math.min(PARTS_MAX, serverPartsMax);
+function* batchesOf(restoration: RestoreRequest, missing: Iterable<string>, server: ServerLimits): Generator<Batch> {
+  const partsMax = Math.min(PARTS_MAX, server.partsMax);
   let paths: string[] = [];
   let parts: MultiPart[] = [];
   let bytes = 0;
   for (const path of missing) {
     const createOperation = createPart(restoration, path);
-    const passing = counterRaisingParts(restoration, path, serverPartsMax);
+    const passing = counterRaisingParts(restoration, path, server);
     const createBytes = createOperation.path.length + createOperation.data.length + PART_BYTES;
     if (parts.length > 0 && (parts.length + passing.length >= partsMax || bytes + createBytes > BYTES_MAX)) {
       yield { paths, parts };
@@ -122,21 +135,45 @@ function createPart(restoration: RestoreRequest, path: string): Extract<MultiPar
 }
 
 /**
- * Returns pairs of create and delete operations that raise the sequence counter of a newly restored parent. The operations run in the same
- * multi that creates the parent, so that no client gets a reused sequence number.
- * Each child that is restored later also advances the counter, so the increase is normally reduced by the number of these children. The
- * increase is not reduced for an ancestor of the restored subtree. It is also not reduced for a parent of sequential children, because a
- * child that a client creates there during the restore must sort after all restored children.
- * Any increase that does not fit in one multi is applied at the end of the restore. A container's counter is raised only at the end,
- * because the cluster could delete the container while it has no children.
+ * Returns the amount by which the sequence counter of a newly restored parent is raised right away. Each child that is restored later also
+ * advances the counter, so the increase is normally reduced by the number of these children. The increase is not reduced for an ancestor of
+ * the restored subtree. It is also not reduced for a parent of sequential children, because a child that a client creates there during the
+ * restore must sort after all restored children. A container's counter is raised only at the end, because the cluster could delete the
+ * container while it has no children.
  */
-function counterRaisingParts(restoration: RestoreRequest, path: string, serverPartsMax: number): MultiPart[] {
-  const { state } = restoration;
-  const { count, restored, hasSequentialChild, isSkipped } = counterOf(state, path);
-  if (count === 0 || isSkipped || state.stat(path)?.kind === 'container') return [];
-  const isAbove = relativePath(restoration.path, path) === null;
-  const by = Math.min(hasSequentialChild || isAbove ? count : count - restored, Math.floor((serverPartsMax - 1) / 2));
-  if (by <= 0) return [];
+function initialIncrease({ state, path: root }: RestoreRequest, path: string): number {
+  const { count, restored, hasSequentialChild } = counterOf(state, path);
+  if (count === 0 || state.stat(path)?.kind === 'container') return 0;
+  return hasSequentialChild || relativePath(root, path) === null ? count : count - restored;
+}
+
+/** Returns the number of temporary children that fit in the multi that creates their parent. */
+function pairsMax({ partsMax }: ServerLimits): number {
+  return Math.floor((partsMax - 1) / 2);
+}
+
+/** Raises the counters of newly created znodes whose increase did not fit in their multi. */
+async function advanceCreated(
+  client: GroveClient,
+  restoration: RestoreRequest,
+  paths: readonly string[],
+  server: ServerLimits,
+): Promise<void> {
+  if (!server.canAdvance) return;
+  const large = paths.filter((path) => initialIncrease(restoration, path) > pairsMax(server));
+  await Promise.all(large.map((path) => tryAdvanceSequence(client, targetOf(restoration, path), initialIncrease(restoration, path))));
+}
+
+/**
+ * Returns pairs of create and delete operations that raise the sequence counter of a newly restored parent. The operations run in the same
+ * multi that creates the parent, so that no client gets a reused sequence number. AdvanceSequence cannot be part of a multi, so it is used
+ * only for an increase that does not fit. If the cluster lacks that operation, the rest of the increase is applied at the end.
+ */
+function counterRaisingParts(restoration: RestoreRequest, path: string, server: ServerLimits): MultiPart[] {
+  const increase = initialIncrease(restoration, path);
+  const most = pairsMax(server);
+  if (increase <= 0 || counterOf(restoration.state, path).isSkipped || (increase > most && server.canAdvance)) return [];
+  const by = Math.min(increase, most);
   return temporaryChildren(targetOf(restoration, path), by).flatMap((child): MultiPart[] => [
     { type: 'create', path: child, data: new Uint8Array(0), kind: 'persistent', sequential: false },
     { type: 'delete', path: child, version: null },
@@ -144,12 +181,10 @@ function counterRaisingParts(restoration: RestoreRequest, path: string, serverPa
 }
 
 /** Restores a single znode. Returns false if another client has already created the znode. */
-async function createOne(client: GroveClient, restoration: RestoreRequest, path: string, serverPartsMax: number): Promise<boolean> {
+async function createOne(client: GroveClient, restoration: RestoreRequest, path: string, server: ServerLimits): Promise<boolean> {
   try {
-    await retryThrottled(
-      () => client.multi([createPart(restoration, path), ...counterRaisingParts(restoration, path, serverPartsMax)]),
-      client,
-    );
+    await retryThrottled(() => client.multi([createPart(restoration, path), ...counterRaisingParts(restoration, path, server)]), client);
+    await advanceCreated(client, restoration, [path], server);
     return true;
   } catch (error) {
     if (error instanceof GroveError && error.code === ErrorCode.NODEEXISTS) return false;

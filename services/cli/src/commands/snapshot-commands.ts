@@ -54,9 +54,9 @@ create permission in the restored ACLs.
   - New sequential znodes continue the numbering of the backup, so sequence numbers are not reused. To advance a
     parent's sequence number, the command creates and deletes temporary children whose names start with
     "passing-". Watches receive events for these children.
-  - Advancing a sequence number by a million takes about a minute. The command therefore skips this step for a
-    parent that has no sequential children in the backup and would need to advance by more than 10,000. The plan
-    shows how many parents are skipped.
+  - With feature level 4 and the admin permission, a large increase takes a single write. Otherwise, an increase
+    of a million takes about a minute, so the command skips a parent that has no sequential children in the backup
+    and would need to advance by more than 10,000. It reports how many parents are skipped.
 
 To restore the whole tree into a new cluster after all replicas lost their data, use
 grove-replica recover --from FILE.

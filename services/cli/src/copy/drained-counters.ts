@@ -41,7 +41,7 @@ export class DrainedCounters {
     const [first, ...others] = skipped.sort();
     if (first === undefined) return;
     note(
-      `new sequential children of ${first}${others.length === 0 ? '' : ` and ${others.length} more`} may reuse earlier numbers: the sequence counter was not copied, because it is more than ${RAISE_WITHOUT_SEQUENTIAL_CHILD_MAX} behind, or permissions or a quota forbid temporary children`,
+      `new sequential children of ${first}${others.length === 0 ? '' : ` and ${others.length} more`} may reuse earlier numbers: the sequence counter was not copied, because it is more than ${RAISE_WITHOUT_SEQUENTIAL_CHILD_MAX} behind, or permissions or a quota forbid temporary children. With the admin permission and feature level 4, any counter is copied`,
     );
   }
 }
@@ -49,7 +49,9 @@ export class DrainedCounters {
 /** Returns false if the counter remains too low. */
 async function raiseTo({ partsMax }: CopyJob, target: GroveSide, path: string, counter: number): Promise<boolean> {
   try {
-    let lag = lagOf(counter, (await target.count(path)) ?? counter);
+    const current = (await target.count(path)) ?? counter;
+    if (current < counter && (await target.advance(path, counter))) return true;
+    let lag = lagOf(counter, current);
     if (lag > RAISE_WITHOUT_SEQUENTIAL_CHILD_MAX) return false;
     while (lag > 0) {
       const raised = await target.raise(path, Math.min(lag, Math.floor(partsMax / 2)));

@@ -14,9 +14,16 @@ export function lagOf(source: number, target: number): number {
   return lag < COUNTER_MODULUS / 2 ? lag : 0;
 }
 
+interface Lagging {
+  readonly path: string;
+  readonly lag: number;
+  /** The source's counter, or null if it has wrapped around, so that the target's counter must wrap too. */
+  readonly next: number | null;
+}
+
 export interface SequenceCountersOptions {
   readonly source: Pick<MirrorSide, 'count' | 'isReserved'>;
-  readonly target: Pick<MirrorSide, 'root' | 'count' | 'isReserved' | 'raise'>;
+  readonly target: Pick<MirrorSide, 'root' | 'count' | 'isReserved' | 'raise' | 'advance'>;
   readonly note: (line: string) => void;
   /** Called after each comparison and each write. */
   readonly advance?: () => void;
@@ -24,8 +31,8 @@ export interface SequenceCountersOptions {
 
 /**
  * Raises the target's sequence counters to match the source's. Otherwise, new items in a copied queue would sort before the existing items,
- * and would be processed out of order or not at all. A counter is raised by creating and deleting temporary children in one multi. Because
- * a multi is atomic, reads never see those children, and an aborted copy leaves none of them behind.
+ * and would be processed out of order or not at all. If the target cannot advance a counter directly, it is raised by creating and deleting
+ * temporary children in one multi. Because a multi is atomic, reads never see those children, and an aborted copy leaves none behind.
  */
 export class SequenceCounters {
   private parents = new Set<string>();
@@ -48,24 +55,29 @@ export class SequenceCounters {
   async raise(pending: () => ReadonlySet<string> = () => new Set()): Promise<void> {
     const parents = [...this.parents];
     this.parents = new Set();
-    const found: { readonly path: string; readonly lag: number }[] = [];
+    const found: Lagging[] = [];
     await inParallel(parents, PARENTS_AT_A_TIME, async (path) => {
       const { source, target } = this.options;
       if (source.isReserved(path) || target.isReserved(path)) return;
       const [from, to] = await Promise.all([source.count(path), target.count(path)]);
       this.options.advance?.();
       if (from === null || to === null) return;
-      if (lagOf(from, to) > 0) found.push({ path, lag: lagOf(from, to) });
+      if (lagOf(from, to) > 0) found.push({ path, lag: lagOf(from, to), next: from > to ? from : null });
     });
     // Find the parents that have changes that are not yet copied. The result includes every change that is reflected in the counters read
     // above, because the watch event for a change arrives before any response that reflects the change.
     const waiting = pending();
     const behind = found.filter(({ path }) => !waiting.has(path));
     for (const { path } of found) if (waiting.has(path)) this.parents.add(path);
-    await this.raiseAll(behind);
+    const remaining = new Set(behind);
+    await inParallel(behind, PARENTS_AT_A_TIME, async (each) => {
+      if (each.next !== null && (await this.options.target.advance?.(each.path, each.next)) === true) remaining.delete(each);
+      this.options.advance?.();
+    });
+    await this.raiseAll([...remaining]);
   }
 
-  private async raiseAll(behind: readonly { readonly path: string; readonly lag: number }[]): Promise<void> {
+  private async raiseAll(behind: readonly Lagging[]): Promise<void> {
     const { target, note } = this.options;
     const all = behind.reduce((sum, { lag }) => sum + lag, 0);
     let done = 0;

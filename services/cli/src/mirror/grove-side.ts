@@ -1,5 +1,6 @@
 import { ErrorCode, GroveError, connect } from '@grove/client';
 import type { Acl, GroveClient, Identity, MultiPart } from '@grove/client';
+import { tryAdvanceSequence } from '../client/advance-sequence';
 import type { Context } from '../client/context';
 import { isRestrictedByPolicy } from '../client/policy-restriction';
 import { CliError, hasCode } from '../errors/cli-error';
@@ -155,6 +156,12 @@ export class GroveSide implements MirrorSide {
       if (error instanceof GroveError && error.code === ErrorCode.NOAUTH) return 'refused';
       throw lostOr(error);
     }
+  }
+
+  advance(path: string, next: number): Promise<boolean> {
+    return tryAdvanceSequence(this.client, absolutePath(this.root, path), next).catch((error: unknown) => {
+      throw lostOr(error);
+    });
   }
 
   async makeParents(): Promise<boolean> {

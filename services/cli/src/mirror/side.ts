@@ -83,6 +83,8 @@ export interface MirrorSide {
    * if the caller lacks permission.
    */
   raise(path: string, by: number): Promise<number | 'missing' | 'refused'>;
+  /** Raises the sequence counter to `next` in one write. Returns false if the server cannot do that, or the caller may not. */
+  advance?(path: string, next: number): Promise<boolean>;
   /** Creates the missing ancestors of the root. Returns false if the creation of one was denied, although that ancestor may exist. */
   makeParents(): Promise<boolean>;
   /**
