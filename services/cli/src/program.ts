@@ -6,6 +6,7 @@ import { addAliasCommands } from './commands/alias-commands';
 import { addCopyCommands } from './commands/copy-commands';
 import type { Environment, ToAction } from './commands/declaration';
 import { addGlobalOptions } from './commands/global-options';
+import { addHistoryCommands } from './commands/history-commands';
 import { addMemberCommands } from './commands/member-commands';
 import { addMigrateCommands } from './commands/migrate-commands';
 import { addQuotaCommands } from './commands/quota-commands';
@@ -34,6 +35,8 @@ Examples:
   grove set /app world -v 0          replace the data if the version is still 0
   grove tree                         print the whole tree
   grove watch -r /app                print every change under /app
+  grove log /app                     list its past changes
+  grove restore /app --at "5m ago"   recreate what was deleted since then
   grove lock /locks/job -- ./job.sh  run a command while holding a lock
   grove import ./conf /conf          import a directory
   grove import --from zookeeper://h1:2181,h2:2181/app /app
@@ -160,6 +163,9 @@ function addSubcommands(program: Command, invocation: Invocation): void {
 
   program.commandsGroup('Writing znodes:');
   addZnodeWriteCommands(program, toAction);
+
+  program.commandsGroup('History and undo:');
+  addHistoryCommands(program, toAction);
 
   program.commandsGroup('Locks and leader election:');
   addLockCommands(program, toAction);

@@ -22,6 +22,8 @@ export interface RunOptions {
   readonly interrupted?: Promise<void>;
   /** Simulates an interactive terminal, with or without colors. */
   readonly person?: 'colors' | 'plain';
+  /** Answers a question, as a user at a terminal would. */
+  readonly ask?: Terminal['ask'];
 }
 
 /** Runs the CLI against a fake replica. */
@@ -57,6 +59,7 @@ export async function newCliFixture(): Promise<CliFixture> {
         hasColors: options.person === 'colors',
         hasInput: options.stdin !== undefined,
         readStdin: () => Promise.resolve(Buffer.from(options.stdin ?? '')),
+        ask: options.ask,
         interrupted: options.interrupted ?? new Promise(() => {}),
       };
       const code = await run(args, { GROVE_ENDPOINTS: options.endpoints ?? endpoint, ...options.environment }, terminal);

@@ -2,14 +2,16 @@ import type { GroveClient } from '@grove/client';
 import { formatAcl, formatRights, parseAcl } from '../input/acl-text';
 import { checkPath, withClient } from '../client/context';
 import type { Context } from '../client/context';
+import { withReader } from '../client/znode-reader';
+import type { AtOption } from '../client/znode-reader';
 import { json, statTable, table } from '../output/format';
 import { walkTree } from '../client/walk-tree';
 
 /** Implements `grove acl get`, `acl set` and `whoami`. */
 
-export async function getAcl(context: Context, path: string, options: { readonly stat?: boolean }): Promise<void> {
+export async function getAcl(context: Context, path: string, options: AtOption & { readonly stat?: boolean }): Promise<void> {
   checkPath(path);
-  const { acl, stat } = await withClient(context, (client) => client.getAcl(path));
+  const { acl, stat } = await withReader(context, { path, at: options.at, depth: 0 }, (reader) => reader.getAcl(path));
   const { terminal } = context;
   if (context.output === 'json') {
     const entries = acl.map(({ rights, identity }) => ({ ...identity, rights: formatRights(rights) }));

@@ -1,13 +1,15 @@
-import type { GroveClient, Stat } from '@grove/client';
-import { checkPath, withClient } from '../client/context';
+import type { Stat } from '@grove/client';
+import { checkPath } from '../client/context';
 import type { Context } from '../client/context';
+import { withReader } from '../client/znode-reader';
+import type { AtOption, ZnodeReader } from '../client/znode-reader';
 import { json, statTable, table } from '../output/format';
 import type { Piece } from '../output/piece';
 import { Progress } from '../output/progress';
 import { dateAndTime } from '../output/times';
 import { walkTree } from '../client/walk-tree';
 
-export interface ListCommandOptions {
+export interface ListCommandOptions extends AtOption {
   readonly recursive?: boolean;
   readonly stat?: boolean;
   readonly long?: boolean;
@@ -25,17 +27,17 @@ const LINES_AT_A_TIME = 1_000;
 
 export async function list(context: Context, path = '/', options: ListCommandOptions): Promise<void> {
   checkPath(path);
-  await withClient(context, (client) =>
+  await withReader(context, { path, at: options.at, depth: options.recursive === true ? Infinity : 1 }, (reader) =>
     options.recursive === true
-      ? listRecursively(context, client, path, options.long === true)
-      : listChildren(context, client, path, options),
+      ? listRecursively(context, reader, path, options.long === true)
+      : listChildren(context, reader, path, options),
   );
 }
 
-async function listRecursively({ terminal, output }: Context, client: GroveClient, path: string, isLong: boolean): Promise<void> {
+async function listRecursively({ terminal, output }: Context, reader: ZnodeReader, path: string, isLong: boolean): Promise<void> {
   const found: Listed[] = [];
   const progress = new Progress(terminal, 'found');
-  await walkTree(client, path, ({ path: name, stat }) => {
+  await walkTree(reader, path, ({ path: name, stat }) => {
     found.push({ name, stat });
     progress.advance();
   });
@@ -46,12 +48,12 @@ async function listRecursively({ terminal, output }: Context, client: GroveClien
   else terminal.out(found.map(({ name }) => `${name}\n`).join(''));
 }
 
-async function listChildren({ terminal, output }: Context, client: GroveClient, path: string, options: ListCommandOptions): Promise<void> {
+async function listChildren({ terminal, output }: Context, reader: ZnodeReader, path: string, options: ListCommandOptions): Promise<void> {
   const isLong = options.long === true;
   const found: Listed[] = [];
   const widths: number[] = [];
   let own: Stat | null = null;
-  for await (const { children, stat } of client.getChildrenPages(path, { withStat: isLong })) {
+  for await (const { children, stat } of reader.getChildrenPages(path, { withStat: isLong })) {
     own = stat;
     // If a long-format (-l) listing spans several pages, print each page as it arrives, to limit memory use. The rows then appear in the
     // order in which the server returns them (newest first).

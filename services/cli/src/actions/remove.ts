@@ -3,6 +3,7 @@ import type { GroveClient } from '@grove/client';
 import { checkPath, withClient } from '../client/context';
 import type { Context } from '../client/context';
 import { deleteSubtree } from '../client/delete-subtree';
+import { UndoHint } from '../client/undo-hint';
 import { CliError, WILDCARD_HINT, formatError, hasCode, hasWildcard, usageError } from '../errors/cli-error';
 import { json } from '../output/format';
 import { colored } from '../output/piece';
@@ -20,6 +21,12 @@ export interface RemoveOptions {
   readonly recursive?: boolean;
   readonly force?: boolean;
   readonly version?: number;
+}
+
+interface Deletion {
+  readonly deleted: number;
+  /** The command that undoes a large delete, if history is being recorded. */
+  readonly undo?: string;
 }
 
 function checkDeletable(path: string): void {
@@ -43,15 +50,15 @@ export async function remove(context: Context, paths: readonly string[], options
       throw usageError(`${path} is reserved by Grove; use \`grove quota remove\` or \`grove access remove\``);
     }
   }
-  const results: { readonly path: string; readonly deleted: number }[] = [];
+  const results: (Deletion & { readonly path: string })[] = [];
   await withDeletions(context, async (client, deleteTree) => {
     const { version } = options;
     for (const path of paths) {
       try {
-        const deleted = isRecursive
+        const deletion = isRecursive
           ? await deleteTree(path)
-          : (await client.delete(path, version === undefined ? {} : { version })).deleted;
-        results.push({ path, deleted });
+          : { deleted: (await client.delete(path, version === undefined ? {} : { version })).deleted };
+        results.push({ path, ...deletion });
       } catch (error) {
         if (!(error instanceof GroveError) || !hasCode(error, ...PATH_ERRORS)) throw error;
         if (options.force === true && hasCode(error, ErrorCode.NONODE)) {
@@ -67,27 +74,31 @@ export async function remove(context: Context, paths: readonly string[], options
 
 export async function deleteAll(context: Context, path: string): Promise<void> {
   checkDeletable(path);
-  const deleted = await withDeletions(context, (_client, deleteTree) => deleteTree(path));
-  if (context.output === 'json') context.terminal.out(json({ path, deleted }));
+  const deletion = await withDeletions(context, (_client, deleteTree) => deleteTree(path));
+  if (context.output === 'json') context.terminal.out(json({ path, ...deletion }));
 }
 
-/** Runs `work` in a session. Afterwards, even after Ctrl-C, prints a note for each subtree that is left partly deleted. */
+/** Runs `work` in a session. Afterwards, even after Ctrl-C, prints a note for each subtree that is left partly deleted, and the undo commands. */
 async function withDeletions<T>(
   context: Context,
-  work: (client: GroveClient, deleteTree: (path: string) => Promise<number>) => Promise<T>,
+  work: (client: GroveClient, deleteTree: (path: string) => Promise<Deletion>) => Promise<T>,
 ): Promise<T> {
   const unfinished = new Map<string, Progress>();
+  const hints: UndoHint[] = [];
   try {
     return await withClient(context, (client) =>
       work(client, async (path) => {
         const progress = new Progress(context.terminal, 'deleted');
+        const hint = new UndoHint(context, client, path);
         unfinished.set(path, progress);
-        if (!(await deleteSubtree(client, path, progress))) {
+        hints.push(hint);
+        if (!(await deleteSubtree(client, path, progress, hint))) {
           throw new CliError(`other clients keep creating znodes under ${path}; stop those clients first`);
         }
         unfinished.delete(path);
         progress.end();
-        return progress.done;
+        const undo = await hint.command();
+        return { deleted: progress.done, ...(undo !== null && { undo }) };
       }),
     );
   } finally {
@@ -95,5 +106,9 @@ async function withDeletions<T>(
       if (done === 0 && total === undefined) continue;
       context.terminal.note(`grove: ${path} may be partly deleted (at least ${done} znodes); run the command again to delete the rest`);
     }
+    // The last delete is undone first, because it may have removed the parent of an earlier one.
+    const commands = (await Promise.all(hints.reverse().map((hint) => hint.command()))).filter((command) => command !== null);
+    if (commands.length > 0) context.terminal.note(`to undo, run${context.auth.length > 0 ? ' with the same credentials' : ''}:`);
+    for (const command of commands) context.terminal.note(`  ${command}`);
   }
 }

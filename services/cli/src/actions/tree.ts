@@ -1,15 +1,16 @@
 import { posix } from 'node:path';
 import { ErrorCode, GroveError } from '@grove/client';
-import type { GroveClient } from '@grove/client';
-import { checkPath, withClient } from '../client/context';
+import { checkPath } from '../client/context';
 import type { Context } from '../client/context';
 import { batchesOf, childPages } from '../client/walk-batches';
 import type { ListedZnode } from '../client/walk-batches';
+import { withReader } from '../client/znode-reader';
+import type { AtOption, ZnodeReader } from '../client/znode-reader';
 import { hasCode } from '../errors/cli-error';
 import { escapeControlsInLine, textOfBytes } from '../output/escape-controls';
 import { jsonData } from '../output/format';
 
-export interface TreeOptions {
+export interface TreeOptions extends AtOption {
   readonly depth?: number;
   readonly data?: boolean;
 }
@@ -93,26 +94,26 @@ export async function tree(context: Context, path = '/', options: TreeOptions): 
     terminal.out(pending);
     pending = '';
   };
-  const print = async (client: GroveClient, siblings: readonly ListedZnode[], depth: number, indent: string): Promise<void> => {
+  const print = async (reader: ZnodeReader, siblings: readonly ListedZnode[], depth: number, indent: string): Promise<void> => {
     const withChildren = depth < (options.depth ?? Infinity);
     const sizeOf = ({ stat }: ListedZnode): number =>
       ZNODE_BYTES * (1 + (withChildren ? (stat?.numChildren ?? 0) : 0)) + (withData ? (stat?.dataLength ?? 0) : 0);
     let index = 0;
     for (const batch of batchesOf(siblings, sizeOf, READ_AHEAD_BYTES)) {
-      for (const entry of await Promise.all(batch.map((znode) => entryOf(client, znode, withData, withChildren)))) {
+      for (const entry of await Promise.all(batch.map((znode) => entryOf(reader, znode, withData, withChildren)))) {
         const position = { depth, indent, isFirst: index === 0, isLast: index === siblings.length - 1 };
         index += 1;
         if (entry.stat === null) unreadable += 1;
         write(format.open(entry, position));
-        await print(client, entry.children ?? [], depth + 1, depth === 0 ? '' : indent + (position.isLast ? '    ' : '│   '));
+        await print(reader, entry.children ?? [], depth + 1, depth === 0 ? '' : indent + (position.isLast ? '    ' : '│   '));
         write(format.close(entry, position));
       }
     }
   };
-  await withClient(context, async (client) => {
-    const stat = await client.exists(path);
+  await withReader(context, { path, at: options.at, depth: options.depth ?? Infinity, withData }, async (reader) => {
+    const stat = await reader.exists(path);
     if (stat === null) throw new GroveError(ErrorCode.NONODE, path);
-    await print(client, [{ path, stat }], 0, '');
+    await print(reader, [{ path, stat }], 0, '');
   });
   terminal.out(pending);
   if (unreadable === 0) return 0;
@@ -120,13 +121,13 @@ export async function tree(context: Context, path = '/', options: TreeOptions): 
   return 1;
 }
 
-async function entryOf(client: GroveClient, znode: ListedZnode, withData: boolean, withChildren: boolean): Promise<Entry> {
+async function entryOf(reader: ZnodeReader, znode: ListedZnode, withData: boolean, withChildren: boolean): Promise<Entry> {
   const { path, stat } = znode;
   if (stat === null) return znode;
   try {
-    const content = withData ? await client.getData(path) : null;
+    const content = withData ? await reader.getData(path) : null;
     const children: ListedZnode[] = [];
-    if (withChildren && stat.numChildren > 0) for await (const page of childPages(client, path)) children.push(...page);
+    if (withChildren && stat.numChildren > 0) for await (const page of childPages(reader, path)) children.push(...page);
     return {
       ...znode,
       ...(content !== null && { data: content.noData === true ? null : content.data }),

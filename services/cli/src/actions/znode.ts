@@ -3,6 +3,8 @@ import { ErrorCode, GroveError } from '@grove/client';
 import type { CreateOptions, GroveClient, Stat, VersionOption } from '@grove/client';
 import { checkPath, withClient } from '../client/context';
 import type { Context } from '../client/context';
+import { withReader } from '../client/znode-reader';
+import type { AtOption } from '../client/znode-reader';
 import { parseAcl } from '../input/acl-text';
 import { CliError, hasCode, usageError } from '../errors/cli-error';
 import { json, jsonData, statTable } from '../output/format';
@@ -20,9 +22,9 @@ function versionOption(version: number | undefined): VersionOption {
   return version === undefined ? {} : { version };
 }
 
-export async function get(context: Context, path: string, options: { readonly stat?: boolean }): Promise<void> {
+export async function get(context: Context, path: string, options: AtOption & { readonly stat?: boolean }): Promise<void> {
   checkPath(path);
-  const { data, stat } = await withClient(context, (client) => client.getData(path));
+  const { data, stat } = await withReader(context, { path, at: options.at, depth: 0 }, (reader) => reader.getData(path));
   const { terminal } = context;
   if (context.output === 'json') {
     terminal.out(json({ path, ...jsonData(data), ...(options.stat === true ? { stat } : {}) }));
@@ -142,9 +144,9 @@ export async function deleteZnode(context: Context, path: string, options: { rea
   if (context.output === 'json') context.terminal.out(json({ path, zxid }));
 }
 
-export async function stat(context: Context, path: string): Promise<void> {
+export async function stat(context: Context, path: string, { at }: AtOption): Promise<void> {
   checkPath(path);
-  const found = await withClient(context, (client) => client.exists(path));
+  const found = await withReader(context, { path, at, depth: 0 }, (reader) => reader.exists(path));
   if (found === null) throw new GroveError(ErrorCode.NONODE, path);
   context.terminal.out(context.output === 'json' ? json({ path, stat: found }) : statTable(found));
 }

@@ -46,6 +46,8 @@ export interface Context {
   /** Options for every connection. `tls` is set if any TLS option was given, and `clusterId` if the cluster's ID is known. */
   readonly connection: { readonly tls?: TlsOptions; readonly clusterId?: string };
   readonly auth: readonly (AuthOptions | { readonly scheme: 'bearer'; readonly credential: () => string })[];
+  /** The options that make another command reach the same cluster. They contain file names, but no secrets. */
+  readonly connectionArguments: readonly string[];
   readonly allowReadOnly: boolean;
   readonly terminal: Screen;
   /** Set only in `grove shell`. Like `withClient`, but the session stays open until the shell exits. */
@@ -130,6 +132,21 @@ function clusterIdOf({ clusterId }: GlobalOptions): { readonly clusterId?: strin
   throw usageError(`invalid cluster ID "${clusterId}"; --cluster-id (GROVE_CLUSTER_ID) requires the UUID that \`grove status\` shows`);
 }
 
+function connectionArgumentsOf(options: GlobalOptions, hasDefaultEndpoints: boolean): string[] {
+  const values = {
+    '--endpoints': hasDefaultEndpoints ? undefined : options.endpoints,
+    '--cluster-id': options.clusterId,
+    '--auth-file': options.authFile,
+    '--token-file': options.tokenFile,
+    '--tls-ca': options.tlsCa,
+    '--tls-cert': options.tlsCert,
+    '--tls-key': options.tlsKey,
+    '--tls-server-name': options.tlsServerName,
+  };
+  const given = Object.entries(values).flatMap(([option, value]) => (value === undefined ? [] : [option, value]));
+  return options.tls === true ? [...given, '--tls'] : given;
+}
+
 export function newContext(options: GlobalOptions, terminal: Terminal, hasDefaultEndpoints = false): Context {
   const tls = tlsOf(options);
   return {
@@ -139,6 +156,7 @@ export function newContext(options: GlobalOptions, terminal: Terminal, hasDefaul
     timeoutMs: Math.max(1, Math.round(options.timeout * 1000)),
     connection: { ...(tls !== null && { tls }), ...clusterIdOf(options) },
     auth: [...options.auth.map((each) => parseAuth(each)), ...authOfFile(options), ...tokenOf(options)],
+    connectionArguments: connectionArgumentsOf(options, hasDefaultEndpoints),
     allowReadOnly: options.readOnly === true,
     terminal: screenOf(terminal),
   };

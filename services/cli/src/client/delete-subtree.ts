@@ -4,6 +4,7 @@ import { hasCode } from '../errors/cli-error';
 import type { Progress } from '../output/progress';
 import { inParallel } from './in-parallel';
 import { retryThrottled } from './retry-throttled';
+import type { UndoHint } from './undo-hint';
 import { joinPath } from './walk-tree';
 
 /** Maximum number of attempts to delete a subtree in which other clients keep creating znodes. */
@@ -14,10 +15,13 @@ const DELETES_AT_A_TIME = 500;
  * Deletes a subtree in one write. If the subtree exceeds the server's size limit, deletes its children one by one first. Returns false if
  * other clients create znodes faster than they are deleted.
  */
-export async function deleteSubtree(client: GroveClient, path: string, progress: Progress): Promise<boolean> {
+export async function deleteSubtree(client: GroveClient, path: string, progress: Progress, undo: UndoHint): Promise<boolean> {
   for (let round = 1; ; round++) {
     try {
-      progress.advance((await retryThrottled(() => client.delete(path, { subtree: true }), client)).deleted);
+      const { deleted, zxid } = await retryThrottled(() => client.delete(path, { subtree: true }), client);
+      progress.advance(deleted);
+      undo.deleted(zxid);
+      undo.reached(progress.done);
       return true;
     } catch (error) {
       // The cluster deletes a container or a TTL znode after its children are gone.
@@ -32,9 +36,10 @@ export async function deleteSubtree(client: GroveClient, path: string, progress:
       ({ count }) => count + 1,
       () => undefined,
     );
+    undo.reached(progress.total ?? 0);
     for await (const { children } of client.getChildrenPages(path)) {
       await inParallel(children, DELETES_AT_A_TIME, async ({ name }) => {
-        await deleteSubtree(client, joinPath(path, name), progress).catch((error: unknown) => {
+        await deleteSubtree(client, joinPath(path, name), progress, undo).catch((error: unknown) => {
           // NONODE means that another client has already deleted the znode.
           if (!hasCode(error, ErrorCode.NONODE)) throw error;
         });

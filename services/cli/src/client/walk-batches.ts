@@ -2,6 +2,7 @@ import { ErrorCode } from '@grove/client';
 import type { GroveClient, Stat } from '@grove/client';
 import { hasCode } from '../errors/cli-error';
 import { joinPath } from './walk-tree';
+import type { ZnodeReader } from './znode-reader';
 
 export interface ListedZnode {
   readonly path: string;
@@ -38,9 +39,9 @@ export async function walkBatches(client: GroveClient, znodes: readonly ListedZn
 }
 
 /** Lists the children of a znode with their stats. The listing ends early if the znode is deleted. */
-export async function* childPages(client: GroveClient, parent: string): AsyncGenerator<ListedZnode[], void, undefined> {
+export async function* childPages(reader: ZnodeReader, parent: string): AsyncGenerator<ListedZnode[], void, undefined> {
   try {
-    for await (const { children } of client.getChildrenPages(parent, { withStat: true, pageSize: BATCH_ZNODES })) {
+    for await (const { children } of reader.getChildrenPages(parent, { withStat: true, pageSize: BATCH_ZNODES })) {
       yield children.map(({ name, stat }) => ({ path: joinPath(parent, name), stat }));
     }
   } catch (error) {

@@ -1,5 +1,6 @@
 import { ErrorCode, GroveError } from '@grove/client';
-import type { GroveClient, Stat } from '@grove/client';
+import type { Stat } from '@grove/client';
+import type { ZnodeReader } from './znode-reader';
 
 export function joinPath(parent: string, name: string): string {
   return parent === '/' ? `/${name}` : `${parent}/${name}`;
@@ -22,7 +23,7 @@ const WALKERS = 128;
  * stats, so a leaf needs no separate request. Znodes that are deleted during the walk are skipped. Throws NONODE if the root does not
  * exist.
  */
-export async function walkTree(client: GroveClient, root: string, visit: (found: FoundZnode) => Promise<void> | void): Promise<void> {
+export async function walkTree(reader: ZnodeReader, root: string, visit: (found: FoundZnode) => Promise<void> | void): Promise<void> {
   const waiting: string[] = [root];
   let active = 0;
   await new Promise<void>((resolve, reject) => {
@@ -35,7 +36,7 @@ export async function walkTree(client: GroveClient, root: string, visit: (found:
       const children = new Map<string, Stat | null>();
       let own: Stat | null = null;
       try {
-        for await (const page of client.getChildrenPages(path, { withStat: true })) {
+        for await (const page of reader.getChildrenPages(path, { withStat: true })) {
           own = page.stat;
           for (const { name, stat } of page.children) children.set(name, stat);
         }

@@ -2,6 +2,7 @@ import type { Command } from 'commander';
 import { getAcl, setAcl, whoAmI } from '../actions/acl';
 import { addRecursiveOption, parseInteger } from './declaration';
 import type { ToAction } from './declaration';
+import { atOption } from './history-commands';
 
 export const aclHelp = `
 An ACL is a comma-separated list of SCHEME:ID:RIGHTS entries, such as world:anyone:r,auth::cdrwa.
@@ -23,7 +24,8 @@ export function addAclCommands(program: Command, toAction: ToAction): void {
     .command('get <path>')
     .description("print a znode's ACL in the format that grove acl set accepts")
     .option('-s, --stat', "also print the znode's metadata")
-    .addHelpText('after', `${aclHelp}\n\nDigest hashes are shown as x unless you have the admin permission.`)
+    .addOption(atOption())
+    .addHelpText('after', `${aclHelp}\n\nDigest hashes are shown as x unless you have the admin permission, and always with --at.`)
     .action(toAction(getAcl));
   addRecursiveOption(acl.command('set <path> <list>').description("replace a znode's ACL"), 'also replace the ACLs of all descendants')
     .option('-v, --version <number>', 'fail unless the current ACL version (aversion) equals this number', parseInteger)

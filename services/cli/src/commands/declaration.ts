@@ -13,6 +13,11 @@ export type ToAction = (handler: Handler, mode?: 'offline') => (...args: unknown
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
+/** Loads a handler when its command runs, so that its modules do not add to the startup time of other commands. */
+export function lazily(load: () => Promise<Handler>): Handler {
+  return async (context, ...args) => (await load())(context, ...args);
+}
+
 /** Adds --recursive, which every command accepts as both -r and -R. The help shows the letter `shown`. */
 export function addRecursiveOption(command: Command, description: string, shown: '-r' | '-R' = '-r'): Command {
   return command

@@ -2,7 +2,8 @@ import { InvalidArgumentError } from 'commander';
 import type { Command } from 'commander';
 import { durationIn } from '../input/duration';
 import { ALLOWABLE_TOPICS } from '../migrate/check/assessment';
-import type { Handler, ToAction } from './declaration';
+import { lazily } from './declaration';
+import type { ToAction } from './declaration';
 
 /** Declares `grove migrate` and its subcommands. They are loaded on demand, because they include the state machine. */
 
@@ -40,10 +41,6 @@ const verifyHelp = `${serversHelp}
 
 Compares data, ACLs, kinds, TTLs, Stats, sequence counters and sessions. Requires the superuser. After the switch,
 changes that Grove has made are counted separately, and the fields that they replaced cannot be verified.`;
-
-function lazily(load: () => Promise<Handler>): Handler {
-  return async (context, ...args) => (await load())(context, ...args);
-}
 
 function addSourceOptions(command: Command): Command {
   return command

@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import { copy, move } from '../actions/copy';
 import { remove } from '../actions/remove';
+import { UNDO_HINT_ZNODES_MIN } from '../client/undo-hint';
 import { addRecursiveOption, parseInteger } from './declaration';
 import type { ToAction } from './declaration';
 
@@ -10,6 +11,9 @@ const removeHelp = `
 With -r, a subtree of up to 10,000 znodes is deleted atomically. A larger subtree is deleted in several writes; if
 the command is interrupted, run it again. The root and the subtrees under /zookeeper are refused.
 
+After deleting ${UNDO_HINT_ZNODES_MIN} or more znodes of a subtree, the command prints the grove restore command that undoes this, if
+the cluster records history.
+
 If a path cannot be deleted, the command continues with the next path and exits with code 1.`;
 
 const sharedHelp = `
@@ -17,9 +21,10 @@ DESTINATION is the new path. If it ends with /, the name of SOURCE is appended.
 
   - Data (including null data), ACLs, kinds and TTLs are preserved. A TTL starts again at the destination.
   - Versions, timestamps, zxids, quotas and the rules of the access policy are not preserved.
-  - A parent continues its numbering. To advance its sequence number, the command creates and deletes temporary
-    children whose names start with "passing-". A parent without sequential children is advanced after the copy,
-    unless it is a container or is more than 10,000 behind.
+  - A parent continues its numbering. In an atomic copy, below feature level 4 or without the admin permission,
+    the command advances its sequence number with temporary children whose names start with "passing-". A parent
+    without sequential children is advanced after the copy, unless it is a container or would need more than
+    10,000 temporary children.
   - If the ACL of a source znode denies reading, the command fails before its first write.
   - Each znode is created with its own ACL, so that ACL must allow you to create the znode's children.
   - --force overwrites data, and keeps znodes that exist only in the destination. It refuses a znode whose kind

@@ -9,6 +9,7 @@ import { create, exists, get, put, set, stat, sync } from '../actions/znode';
 import { durationIn } from '../input/duration';
 import { aclHelp } from './acl-commands';
 import { addRecursiveOption, parseInteger, parsePositiveInteger } from './declaration';
+import { atOption } from './history-commands';
 import { addSubtreeCommands } from './subtree-commands';
 import type { ToAction } from './declaration';
 
@@ -55,15 +56,20 @@ export function addZnodeReadCommands(program: Command, toAction: ToAction): void
   addRecursiveOption(add('ls [path]', "list a znode's children (default: /)"), 'list the paths of all descendants', '-R')
     .option('-l, --long', 'show the version, size, number of children, kind, owning session and modification time')
     .option('-s, --stat', "also print the znode's metadata")
+    .addOption(atOption())
     .addHelpText('after', listHelp)
     .action(toAction(list));
   add('tree [path]', 'print a subtree as a tree (default: /)')
     .option('-L, --depth <number>', 'show at most this many levels below the path', parsePositiveInteger)
     .option('-d, --data', "show the beginning of each znode's data")
+    .addOption(atOption())
     .addHelpText('after', treeHelp)
     .action(toAction(tree));
-  add('get <path>', "print a znode's data").option('-s, --stat', "also print the znode's metadata").action(toAction(get));
-  add('stat <path>', "print a znode's metadata: zxids, timestamps, versions and sizes").action(toAction(stat));
+  add('get <path>', "print a znode's data")
+    .option('-s, --stat', "also print the znode's metadata")
+    .addOption(atOption())
+    .action(toAction(get));
+  add('stat <path>', "print a znode's metadata: zxids, timestamps, versions and sizes").addOption(atOption()).action(toAction(stat));
   add('exists <path>', 'check whether a znode exists; prints true (exit code 0) or false (exit code 1)').action(toAction(exists));
   addRecursiveOption(
     add('watch <path>', 'print changes to a znode until Ctrl-C; reconnects if a replica fails'),

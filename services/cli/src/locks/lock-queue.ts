@@ -1,6 +1,7 @@
 import { ErrorCode, GroveError } from '@grove/client';
 import type { Child, GroveClient } from '@grove/client';
 import { LockQueue } from '@grove/lock-rules';
+import { escapeControlsInLine } from '../output/escape-controls';
 
 /** Lock kinds as named in `--json` output. */
 const KIND_NAMES = { exclusive: 'exclusive', write: 'exclusive', read: 'shared', semaphore: 'permit' } as const;
@@ -49,7 +50,7 @@ export async function readQueue(client: GroveClient, path: string): Promise<read
 
 /** Returns the name of a lock holder or waiter for display. Control characters are replaced, because the name comes from another client. */
 export function shownName({ name }: QueueEntry): string {
-  return name === '' ? '-' : name.replace(/\p{Cc}/gu, '?');
+  return name === '' ? '-' : escapeControlsInLine(name.replace(/\p{Cc}/gu, '?'));
 }
 
 export function duration(ms: number): string {

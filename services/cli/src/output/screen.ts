@@ -21,6 +21,7 @@ export interface Screen extends Omit<Terminal, 'out' | 'note'> {
 const CODES: Readonly<Record<Color, number>> = { red: 31, green: 32, yellow: 33, cyan: 36, grey: 90 };
 
 export function screenOf(terminal: Terminal): Screen {
+  const { ask } = terminal;
   const paint = (piece: Piece, text: string): string =>
     typeof piece === 'string' || terminal.hasColors !== true ? text : `\x1b[${CODES[piece.color]}m${text}\x1b[0m`;
   const forTerminal = (part: Piece | Uint8Array | Table): string => {
@@ -58,6 +59,7 @@ export function screenOf(terminal: Terminal): Screen {
     },
     readStdin: () => terminal.readStdin(),
     ...(terminal.readLines !== undefined && { readLines: terminal.readLines }),
+    ask: ask && ((question) => ask(escapeControlsInLine(question))),
     interrupted: terminal.interrupted,
   };
 }

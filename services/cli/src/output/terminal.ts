@@ -1,5 +1,6 @@
 import { fstatSync } from 'node:fs';
 import { createInterface } from 'node:readline';
+import { isatty } from 'node:tty';
 import { truncateToWidth } from './text-width';
 import { failOnClosedPipe, outputFlushed, writeOutput } from './standard-output';
 
@@ -28,6 +29,8 @@ export interface Terminal {
   readStdin(): Promise<Uint8Array>;
   /** Returns the lines of stdin as they arrive. Absent if the command does not own stdin, as in `grove shell`. */
   readonly readLines?: (() => AsyncIterable<string>) | undefined;
+  /** Asks a question and returns the answer, or null if the input ends. Absent unless stdin and stderr are TTYs. */
+  readonly ask?: ((question: string) => Promise<string | null>) | undefined;
   /** Resolves at the first SIGINT, SIGTERM or SIGHUP. */
   readonly interrupted: Promise<void>;
 }
@@ -74,8 +77,25 @@ export function processTerminal(): Terminal {
       return Buffer.concat(pieces);
     },
     readLines: () => createInterface({ input: process.stdin, crlfDelay: Infinity }),
+    ask:
+      isatty(0) && process.stderr.isTTY
+        ? (question) => {
+            clear();
+            return askAtTerminal(question);
+          }
+        : undefined,
     interrupted: new Promise((resolve) => {
       for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.once(signal, () => resolve());
     }),
   };
+}
+
+/** The terminal stays in line mode, so that Ctrl-C arrives as SIGINT. */
+function askAtTerminal(question: string): Promise<string | null> {
+  process.stderr.write(question);
+  const lines = createInterface({ input: process.stdin, terminal: false });
+  return new Promise<string | null>((resolve) => {
+    lines.once('line', resolve);
+    for (const event of ['close', 'error']) lines.once(event, () => resolve(null));
+  }).finally(() => lines.close());
 }

@@ -9,6 +9,7 @@ import { escapeControlsInLine } from '../output/escape-controls';
 import { screenOf } from '../output/screen';
 import { failOnClosedPipe } from '../output/standard-output';
 import type { Terminal } from '../output/terminal';
+import { askInShell } from './ask-in-shell';
 import { afterLastSlash, completionOf } from './completion';
 import { HISTORY_MAX, History } from './history';
 import { localFiles } from './local-files';
@@ -90,6 +91,11 @@ export async function shell(terminal: Terminal, context: () => Context, program:
   // A terminal that hangs up fails every read and every change of mode. The shell must still close its sessions.
   for (const source of [stdin, lines]) source.on('error', () => undefined);
   lines.on('SIGINT', () => {
+    // A running command receives the key, instead of the signal, only while it asks a question.
+    if (isRunning) {
+      interrupt();
+      return;
+    }
     dropLine(lines);
     continueWith(null);
     lines.prompt();
@@ -127,7 +133,8 @@ export async function shell(terminal: Terminal, context: () => Context, program:
       if (isTyped) stdin.setRawMode(false);
       const interrupted = new Promise<void>((resolve) => (interrupt = resolve));
       isRunning = true;
-      exitCode = await program.run(subcommand === 'help' ? [...words.slice(1), '--help'] : words, atPrompt(terminal, interrupted), state);
+      const lineTerminal = atPrompt(terminal, interrupted, isTyped ? lines : null);
+      exitCode = await program.run(subcommand === 'help' ? [...words.slice(1), '--help'] : words, lineTerminal, state);
       isRunning = false;
       interrupt = () => undefined;
       if (subcommand === 'cd' && exitCode !== 0 && !isTyped) {
@@ -164,9 +171,14 @@ function dropLine(lines: Interface): void {
 }
 
 /** Returns a terminal for one command. The command cannot read stdin, which belongs to the shell. */
-function atPrompt(terminal: Terminal, interrupted: Promise<void>): Terminal {
+function atPrompt(terminal: Terminal, interrupted: Promise<void>, typedLines: Interface | null): Terminal {
+  const ask = (lines: Interface, question: string): Promise<string | null> => {
+    terminal.progress('');
+    return askInShell(lines, question, interrupted);
+  };
   return {
     ...terminal,
+    ask: typedLines === null ? undefined : (question) => ask(typedLines, question),
     hasInput: false,
     readLines: undefined,
     readStdin: () => Promise.reject(usageError('standard input is not available in the shell; pass the data as an argument or in a file')),

@@ -1,0 +1,51 @@
+import { historyInfo } from '@grove/client';
+import type { GroveClient, HistoryInfo } from '@grove/client';
+import type { Context } from './context';
+import { suggestedCommand } from './suggested-command';
+
+/** The number of znodes from which a recursive delete prints its undo command. */
+export const UNDO_HINT_ZNODES_MIN = 100;
+const INFO_TIMEOUT_MS = 2_000;
+
+/** Finds the command that undoes a recursive delete. */
+export class UndoHint {
+  /** The state before the first deletion. Until a deletion is acknowledged, it is the last state that the client has seen. */
+  private zxid: number;
+  private isExact = false;
+  private isRetained: Promise<boolean> | undefined;
+
+  constructor(
+    private readonly context: Context,
+    client: GroveClient,
+    private readonly path: string,
+  ) {
+    this.zxid = client.lastZxid;
+  }
+
+  /** Records a write of the delete. A session's writes are acknowledged in order. */
+  deleted(zxid: number): void {
+    if (!this.isExact) this.zxid = zxid - 1;
+    this.isExact = true;
+  }
+
+  /** Records the size of the subtree. The replicas are asked now, because they may be unreachable after a delete that fails midway. */
+  reached(znodes: number): void {
+    if (znodes < UNDO_HINT_ZNODES_MIN || this.isRetained !== undefined) return;
+    const { endpoints, connection, timeoutMs } = this.context;
+    const retains = ({ inactiveReason, ranges }: HistoryInfo): boolean =>
+      inactiveReason === '' && (ranges.at(-1)?.first.zxid ?? Infinity) <= this.zxid;
+    const confirmations = endpoints.map(async (endpoint) => {
+      const info = await historyInfo(endpoint, { ...connection, timeoutMs: Math.min(INFO_TIMEOUT_MS, timeoutMs) });
+      if (!retains(info)) throw new Error(`${endpoint} does not retain the state`);
+    });
+    this.isRetained = Promise.any(confirmations).then(
+      () => true,
+      () => false,
+    );
+  }
+
+  /** Returns null if the delete was small, or if no replica records history. */
+  async command(): Promise<string | null> {
+    return (await this.isRetained) === true ? suggestedCommand(this.context, ['restore', this.path, '--at', String(this.zxid)]) : null;
+  }
+}

@@ -1,0 +1,70 @@
+import { ErrorCode, GroveError } from '@grove/client';
+import type { Acl, HistoricalZnode, HistoryMoment, Stat } from '@grove/client';
+import { resolvedText } from '../output/moments';
+import { withClient } from './context';
+import type { Context } from './context';
+import { withHistory } from './history-client';
+
+interface Page {
+  readonly children: readonly { readonly name: string; readonly stat: Stat | null }[];
+  readonly stat: Stat;
+}
+
+/** The reads that `get`, `stat`, `ls`, `tree` and `acl get` make. GroveClient implements them for the current state. */
+export interface ZnodeReader {
+  exists(path: string): Promise<Stat | null>;
+  getData(path: string): Promise<{ readonly data: Uint8Array; readonly noData?: boolean; readonly stat: Stat }>;
+  getAcl(path: string): Promise<{ readonly acl: readonly Acl[]; readonly stat: Stat }>;
+  getChildrenPages(path: string, options: { readonly withStat: boolean; readonly pageSize?: number }): AsyncIterable<Page>;
+}
+
+export interface AtOption {
+  readonly at?: HistoryMoment;
+}
+
+/** What a command reads. A past state is fetched in one query, so its extent must be known in advance. */
+interface Extent {
+  readonly path: string;
+  readonly at: HistoryMoment | undefined;
+  /** The number of levels below `path`; Infinity for all. */
+  readonly depth: number;
+  readonly withData?: boolean;
+}
+
+/** Runs `work` on the current state, or on the state at a moment, which is then named on stderr. */
+export function withReader<T>(context: Context, extent: Extent, work: (reader: ZnodeReader) => Promise<T>): Promise<T> {
+  const { path, at, depth, withData = false } = extent;
+  if (at === undefined) return withClient(context, work);
+  return withHistory(context, async ({ history }) => {
+    const past =
+      depth === 0
+        ? await history.getData(path, at).then((root) => ({ nodes: [root], at: root.at }))
+        : await history.subtree(path, at, { withData, ...(depth < 2 ** 31 && { maxDepth: depth }) });
+    context.terminal.note(`as of ${resolvedText(at, past.at)}`);
+    return work(pastReader(past.nodes));
+  });
+}
+
+function pastReader(nodes: readonly HistoricalZnode[]): ZnodeReader {
+  const entries = new Map<string, { readonly znode: HistoricalZnode; readonly children: Page['children'][number][] }>();
+  for (const znode of nodes) {
+    const slash = znode.path.lastIndexOf('/');
+    entries.get(znode.path.slice(0, slash || 1))?.children.push({ name: znode.path.slice(slash + 1), stat: znode.stat });
+    entries.set(znode.path, { znode, children: [] });
+  }
+  const read = (path: string): Promise<Page & Pick<HistoricalZnode, 'data' | 'noData' | 'acl'>> => {
+    const entry = entries.get(path);
+    if (entry === undefined) return Promise.reject(new GroveError(ErrorCode.NONODE, path));
+    const { data, noData, acl, stat } = entry.znode;
+    if (stat === null) return Promise.reject(new GroveError(ErrorCode.NOAUTH, path));
+    return Promise.resolve({ data, noData, acl, stat, children: entry.children });
+  };
+  return {
+    exists: async (path) => (entries.has(path) ? (await read(path)).stat : null),
+    getData: read,
+    getAcl: read,
+    async *getChildrenPages(path) {
+      yield await read(path);
+    },
+  };
+}

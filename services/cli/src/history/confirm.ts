@@ -1,0 +1,9 @@
+import type { Context } from '../client/context';
+import { CliError } from '../errors/cli-error';
+
+/** Asks a yes-or-no question at a terminal, and throws unless the answer is yes. Does nothing if there is no terminal. */
+export async function confirm({ terminal }: Context, question: string): Promise<void> {
+  if (terminal.ask === undefined) return;
+  const answer = await terminal.ask(`${question} [y/N] `);
+  if (!/^y(?:es)?$/i.test(answer?.trim() ?? '')) throw new CliError('not confirmed; nothing was changed');
+}

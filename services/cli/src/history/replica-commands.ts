@@ -1,0 +1,117 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { historyInfo } from '@grove/client';
+import type { HistoryInfo } from '@grove/client';
+import type { ProbedReplica } from '@grove/diagnosis';
+import { unlessInterrupted } from '../client/context';
+import type { Context } from '../client/context';
+import { withHistory } from '../client/history-client';
+import { anonymousOptions, probeFailureOf } from '../diagnostics/probe';
+import { probeAllReplicas } from '../diagnostics/probe-replicas';
+import { replicaLabel } from '../diagnostics/replica-label';
+import { usageError } from '../errors/cli-error';
+import { duration } from '../locks/lock-queue';
+import { json, megabytes, table } from '../output/format';
+import { outputTimeFormat, pointText } from '../output/moments';
+import type { TimeFormat } from '../output/moments';
+import { colored } from '../output/piece';
+import { confirm } from './confirm';
+
+/** Implements `grove history status` and `grove history purge`. */
+
+const POLL_MS = 200;
+/** An endpoint may be a load balancer, which picks a replica for each connection. */
+const DIALS_MAX = 10;
+
+interface ReplicaHistory {
+  readonly replica: number | null;
+  readonly endpoint: string;
+  readonly history: HistoryInfo | null;
+  readonly error: string | null;
+}
+
+/** Asks a replica without credentials. Its advertised address is dialed only with the cluster ID, which any other cluster refuses. */
+async function askReplica(context: Context, { replica, endpoint, via, status, silence }: ProbedReplica): Promise<ReplicaHistory> {
+  const failure = (error: string): ReplicaHistory => ({ replica, endpoint, history: null, error });
+  if (status === null) return failure(silence?.reason ?? 'no response');
+  const { clusterId } = status;
+  if (clusterId === undefined) return failure('history requires feature level 4; upgrade all replicas, then run `grove member raise`');
+  try {
+    for (let dial = 0; dial < DIALS_MAX; dial++) {
+      const history = await historyInfo(endpoint, { ...anonymousOptions(context), clusterId });
+      if (history.replica === replica) return { replica, endpoint, history, error: null };
+    }
+    return failure('the address leads to another replica from here');
+  } catch (error) {
+    const { reason } = probeFailureOf(context, error);
+    return failure(via === undefined ? reason : `it is up, but not reachable from here (${reason}); add its address to --endpoints`);
+  }
+}
+
+function problemLine({ replica, endpoint }: ReplicaHistory, problem: string): string {
+  return `${replicaLabel({ replica, endpoint })}: ${problem}`;
+}
+
+/** Returns exit code 1 if an endpoint did not report its history. As in `grove status`, the other members do not affect the exit code. */
+export async function historyStatus(context: Context): Promise<number> {
+  const { terminal } = context;
+  const asking = probeAllReplicas(context, 'status').then((probed) => Promise.all(probed.map((each) => askReplica(context, each))));
+  const replicas = await unlessInterrupted(terminal, asking);
+  if (context.output === 'json') terminal.out(json(replicas));
+  else {
+    const rows = replicas.flatMap(({ history }) => (history === null ? [] : rowsOf(history, outputTimeFormat(terminal))));
+    if (rows.length > 0) terminal.out(table([['REPLICA', 'STATE', 'SIZE', 'LIMIT', 'RETENTION', 'FROM', 'TO'], ...rows]));
+    for (const each of replicas) {
+      const problem = each.error ?? each.history?.inactiveReason ?? '';
+      if (problem !== '') terminal.note(problemLine(each, problem));
+    }
+  }
+  return replicas.some(({ error, endpoint }) => error !== null && context.endpoints.includes(endpoint)) ? 1 : 0;
+}
+
+/** Returns one row for each retained period. */
+function rowsOf({ replica, ranges, bytes, maxBytes, retentionMs, inactiveReason }: HistoryInfo, time: TimeFormat): string[][] {
+  const state = inactiveReason === '' ? 'recording' : 'not recording';
+  const cells = [String(replica), state, megabytes(bytes), megabytes(maxBytes), duration(retentionMs)];
+  if (ranges.length === 0) return [[...cells, '-', '-']];
+  return ranges.map(({ first, last }, index) => [
+    ...cells.map((cell) => (index === 0 ? cell : '')),
+    pointText(first, time),
+    pointText(last, time),
+  ]);
+}
+
+/** Returns exit code 1 unless every replica has confirmed the purge. */
+export async function purgeHistory(context: Context, options: { readonly yes?: boolean }): Promise<number> {
+  const { terminal } = context;
+  const effect = 'deletes the history on every replica, so that no earlier change can be listed or undone';
+  if (options.yes !== true && terminal.ask === undefined) throw usageError(`this ${effect}; add --yes to confirm`);
+  const { zxid } = await withHistory(context, async (client) => {
+    if (options.yes !== true) await confirm(context, `This ${effect}. Purge?`);
+    terminal.progress('purging …');
+    return client.history.purge();
+  });
+  terminal.progress('waiting for the other replicas …');
+  const deadlineMs = performance.now() + context.timeoutMs;
+  const isPurged = ({ history }: ReplicaHistory): boolean => history !== null && history.purgedZxid >= zxid;
+  const awaitPurge = async (probed: ProbedReplica): Promise<ReplicaHistory> => {
+    for (; ; await sleep(POLL_MS)) {
+      const found = await askReplica(context, probed);
+      if (found.history === null || isPurged(found) || performance.now() >= deadlineMs) return found;
+    }
+  };
+  const waiting = probeAllReplicas(context, 'status').then((probed) => Promise.all(probed.map(awaitPurge)));
+  const replicas = await unlessInterrupted(terminal, waiting).catch((error: unknown) => {
+    terminal.note(`grove: the purge at zxid ${zxid} continues; \`grove history status --json\` shows each replica's purgedZxid`);
+    throw error;
+  });
+  const pending = replicas.filter((each) => !isPurged(each));
+  if (context.output === 'json') {
+    const states = replicas.map((each) => ({ replica: each.replica, endpoint: each.endpoint, purged: isPurged(each), error: each.error }));
+    terminal.out(json({ zxid, replicas: states }));
+  } else terminal.out(`purged the history up to zxid ${zxid} on ${replicas.length - pending.length} of ${replicas.length} replicas\n`);
+  for (const each of pending) {
+    const problem = `the purge is not confirmed (${each.error ?? 'still in progress after --timeout'}); the replica purges when it catches up`;
+    terminal.note(colored('red', 'grove:'), ` ${problemLine(each, problem)}`);
+  }
+  return pending.length === 0 ? 0 : 1;
+}

@@ -1,0 +1,46 @@
+import { momentOf } from './moment';
+
+const NOW_MS = Date.UTC(2026, 5, 1, 12);
+
+/** Simulates Central European Time in 2026. */
+beforeEach(() => {
+  const [summerStartMs, summerEndMs] = [Date.UTC(2026, 2, 29, 1), Date.UTC(2026, 9, 25, 1)];
+  jest.spyOn(Date.prototype, 'getTimezoneOffset').mockImplementation(function (this: Date) {
+    return this.getTime() >= summerStartMs && this.getTime() < summerEndMs ? -120 : -60;
+  });
+});
+afterEach(() => jest.restoreAllMocks());
+
+test.each([
+  ['0', 0],
+  [' 1234 ', 1234],
+  ['0x4D2', 1234],
+  ['2026-01-31T14:30:05.123456Z', new Date('2026-01-31T14:30:05.123Z')],
+  ['2026-01-31 14:30 UTC', new Date('2026-01-31T14:30Z')],
+  ['2026-01-31T14:30:00-0530', new Date('2026-01-31T20:00Z')],
+  ['2026-01-31T14:30', new Date('2026-01-31T13:30Z')],
+  ['2026-03-29T03:00', new Date('2026-03-29T01:00Z')],
+  ['2026-05-31', new Date('2026-05-30T22:00Z')],
+  ['10m ago', new Date('2026-06-01T11:50Z')],
+  ['1h30m', new Date('2026-06-01T10:30Z')],
+  ['1 day 2 hours ago', new Date('2026-05-31T10:00Z')],
+  ['500ms ago', new Date(NOW_MS - 500)],
+])('parses %j', (text, moment) => {
+  expect(momentOf(text, NOW_MS)).toEqual(moment);
+});
+
+test.each([
+  ...['', '-5', '0930', '1.5', '1e3', '10 ago', '10M ago', '1 month ago', '14:30', '01/02/2026', 'yesterday'].map((text) => [
+    text,
+    'Expected',
+  ]),
+  ['9007199254740993', 'too large'],
+  ['2026-02-30', 'does not exist'],
+  ['2026-01-31T25:00', 'does not exist'],
+  ['2026-01-31T14:30+25:00', 'does not exist'],
+  ['2026-03-29T02:30', 'does not exist, because the clocks change'],
+  ['2026-10-25T02:30', 'occurs twice'],
+  ['99999d ago', 'before 1970'],
+])('rejects %j', (text, message) => {
+  expect(() => momentOf(text, NOW_MS)).toThrow(message);
+});
