@@ -193,6 +193,8 @@ describeInBrowser('the Locks, Sessions, Services and Cluster views in a browser'
       const curator = { name: 'api', id: '1', address: 'c', port: 81, sslPort: null, registrationTimeUTC: 1, serviceType: 'STATIC' };
       await one.client.put('/services/api/1', JSON.stringify(curator), { parents: true });
       await rows('c:81').waitFor();
+      // A persistent instance has a link to its znode, but no session.
+      expect(await rows('c:81').getByRole('link').allTextContents()).toEqual(['1']);
       await web.remove();
       await page.getByText('2 services, 2 instances').waitFor();
       await page.getByRole('navigation', { name: 'Other services' }).getByRole('link', { name: '/elsewhere/db' }).click();

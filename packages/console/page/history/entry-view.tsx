@@ -32,7 +32,7 @@ interface Props {
 /** One entry of the history: what changed, when and by whom, with the differences and the restore buttons. */
 export function EntryView({ entry, onRestore }: Props): JSX.Element {
   const { newest, oldest, root, count, writes, type, summary } = entry;
-  const { timeMs, cause, sessionId, identities = [] } = newest;
+  const { timeMs, cause, sessionId = '0', identities = [] } = newest;
   const tone = type === 'CHANGE_TYPE_DELETED' ? 'deleted' : type === 'CHANGE_TYPE_CREATED' ? 'created' : 'changed';
   const isValueChange = count === 1 && tone === 'changed';
   const mayRestore = !isOnlyEphemeral(entry) && !/^\/zookeeper(\/|$)/.test(root);
@@ -50,7 +50,7 @@ export function EntryView({ entry, onRestore }: Props): JSX.Element {
             </span>
             <span>{writes === 1 ? `zxid ${newest.zxid}` : `${countText(writes, 'write')}, zxid ${oldest.zxid} to ${newest.zxid}`}</span>
             <span>{causes[cause]}</span>
-            {sessionId !== undefined && <a href={hashOf('sessions', `/${sessionId}`)}>session {sessionId}</a>}
+            {sessionId !== '0' && <a href={hashOf('sessions', `/${sessionId}`)}>session {sessionId}</a>}
             {identities.map(({ scheme = '', id = '' }, at) => (
               <UserText key={at} text={`${scheme}:${scheme === 'digest' ? id.replace(/:x$/, '') : id}`} />
             ))}
@@ -99,7 +99,7 @@ function SingleChange({ change }: { readonly change: ListedChange }): JSX.Elemen
 function hasDetails({ type, before, after, hasData }: ListedChange): boolean {
   if (type === 'CHANGE_TYPE_SEQUENCE_ADVANCED') return false;
   if (type === 'CHANGE_TYPE_ACL_CHANGED') return true;
-  return hasData && (type === 'CHANGE_TYPE_DATA_CHANGED' || (before ?? after)?.data !== undefined);
+  return hasData && (type === 'CHANGE_TYPE_DATA_CHANGED' || ((before ?? after)?.data ?? '') !== '');
 }
 
 function ChangeDetails({ change: { type, before, after } }: { readonly change: Change }): JSX.Element {

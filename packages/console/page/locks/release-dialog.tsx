@@ -29,7 +29,7 @@ export function ReleaseDialog({ path, holder, onClose }: Props): JSX.Element {
       onClose={onClose}
     >
       <p>This deletes the holder's lock node. Its session stays open.</p>
-      <dl class="facts">
+      <dl class="holder-facts">
         <dt>Holder</dt>
         <dd>{name === '' ? 'unnamed' : <UserText text={name} />}</dd>
         <dt>Session</dt>

@@ -46,7 +46,7 @@ export function ServiceSection({ service: { path, instances } }: { readonly serv
 }
 
 function InstanceRow({ instance: { path, address, metadata, stat } }: { readonly instance: Instance }): JSX.Element {
-  const sessionId = stat?.ownerSessionId;
+  const sessionId = stat?.ownerSessionId ?? '0';
   return (
     <tr>
       <td data-label="Address">
@@ -75,7 +75,7 @@ function InstanceRow({ instance: { path, address, metadata, stat } }: { readonly
         </span>
       </td>
       <td data-label="Registered">{stat === null ? '–' : <Ago ms={stat.ctimeMs ?? 0} />}</td>
-      <td data-label="Session">{sessionId === undefined ? '–' : <a href={hashOf('sessions', `/${sessionId}`)}>{sessionId}</a>}</td>
+      <td data-label="Session">{sessionId === '0' ? '–' : <a href={hashOf('sessions', `/${sessionId}`)}>{sessionId}</a>}</td>
       <td data-label="Znode">
         <a class="path" href={hashOf('tree', path)} title={escapeInvisible(path)}>
           <UserText text={nameOf(shortPath(path))} />

@@ -2,7 +2,7 @@ import type { JSX } from 'preact';
 import type { KnownSession } from '@grove/diagnosis';
 import { CallError, call } from '../calls';
 import { ConfirmDialog } from '../confirm-dialog';
-import { countText } from '../count-text';
+import { formatCount } from '../human';
 import { FencingWarning } from '../locks/fencing-warning';
 import { UserText } from '../user-text';
 
@@ -24,8 +24,7 @@ export function CloseSessionDialog({ session, onClose }: { readonly session: Kno
     >
       <p>
         This ends the session of <UserText text={address || 'a client whose address is unknown'} />, deletes its ephemeral znodes (
-        {ephemerals === 0 ? 'currently none' : countText(ephemerals, 'znode')}) and releases any locks that it holds. The client can open a
-        new session.
+        currently {formatCount(ephemerals)}) and releases any locks that it holds. The client can open a new session.
       </p>
       <FencingWarning />
     </ConfirmDialog>

@@ -61,14 +61,7 @@ export function SessionDetails({ sessionId }: { readonly sessionId: number }): J
         <a href={hashOf('sessions')}>Hide</a>
       </div>
       {error !== null && <ErrorNote error={error} />}
-      {session !== null && <SessionFields session={session} />}
-      {session !== null && (
-        <div class="actions">
-          <button type="button" class="danger" onClick={() => setClosing(session)}>
-            Close session
-          </button>
-        </div>
-      )}
+      {session !== null && <SessionFields session={session} onTerminate={() => setClosing(session)} />}
       {closing !== null && <CloseSessionDialog session={closing} onClose={() => setClosing(null)} />}
       {read?.hasResponse === false && <StateUnavailable missing={read.missing} />}
       {read?.hasResponse === true && session === null && (
@@ -85,7 +78,7 @@ function StateUnavailable({ missing }: Pick<SessionsRead, 'missing'>): JSX.Eleme
   return <p class="warning">{`Could not get the session's state from any replica (${reasons.join('; ')}).`}</p>;
 }
 
-function SessionFields({ session }: { readonly session: KnownSession }): JSX.Element {
+function SessionFields({ session, onTerminate }: { readonly session: KnownSession; readonly onTerminate: () => void }): JSX.Element {
   const { address, replica, protocol, timeoutMs, silentMs, outstandingRequests, watches, ephemerals, paths } = session;
   return (
     <>
@@ -101,6 +94,11 @@ function SessionFields({ session }: { readonly session: KnownSession }): JSX.Ele
         <dt>Activity</dt>
         <dd>{`${outstandingRequests} pending ${outstandingRequests === 1 ? 'request' : 'requests'}, ${watches} ${watches === 1 ? 'watch' : 'watches'}`}</dd>
       </dl>
+      <div class="actions">
+        <button type="button" class="danger" onClick={onTerminate}>
+          Close session
+        </button>
+      </div>
       <h3>{ephemerals === 0 ? 'No ephemeral znodes' : `${formatCount(ephemerals)} ephemeral ${ephemerals === 1 ? 'znode' : 'znodes'}`}</h3>
       {ephemerals > 0 && <p class="faint">Ephemeral znodes are deleted when the session ends.</p>}
       <ul class="owned">
