@@ -43,16 +43,26 @@ func encodeACL(acl []ACL) []*pb.Acl {
 	return entries
 }
 
+func decodeACL(entries []*pb.Acl) (acl []ACL) {
+	for _, entry := range entries {
+		acl = append(acl, ACL{entry.Identity.GetScheme(), entry.Identity.GetId(), Permissions(entry.Rights)})
+	}
+	return acl
+}
+
+func decodeIdentities(messages []*pb.Identity) (identities []Identity) {
+	for _, identity := range messages {
+		identities = append(identities, Identity{identity.Scheme, identity.Id})
+	}
+	return identities
+}
+
 // GetACL returns the ACL and the Stat of a znode.
 func (c *Client) GetACL(ctx context.Context, path string, opts ...ReadOption) ([]ACL, Stat, error) {
 	r, err := read(ctx, c, path, collect(opts), func(ctx context.Context, conn *connection, call *pb.CallOptions) (*pb.GetAclResponse, error) {
 		return conn.tree.GetAcl(ctx, &pb.GetAclRequest{Path: path, Call: call})
 	})
-	var acl []ACL
-	for _, entry := range r.GetAcl() {
-		acl = append(acl, ACL{entry.Identity.GetScheme(), entry.Identity.GetId(), Permissions(entry.Rights)})
-	}
-	return acl, decodeStat(r.GetStat()), err
+	return decodeACL(r.GetAcl()), decodeStat(r.GetStat()), err
 }
 
 // SetACL replaces the ACL of a znode. [IfVersion] refers to [Stat.Aversion].
@@ -69,9 +79,5 @@ func (c *Client) WhoAmI(ctx context.Context) ([]Identity, error) {
 	r, err := read(ctx, c, "", &options{}, func(ctx context.Context, conn *connection, call *pb.CallOptions) (*pb.WhoAmIResponse, error) {
 		return conn.tree.WhoAmI(ctx, &pb.WhoAmIRequest{Call: call})
 	})
-	var identities []Identity
-	for _, identity := range r.GetIdentities() {
-		identities = append(identities, Identity{identity.Scheme, identity.Id})
-	}
-	return identities, err
+	return decodeIdentities(r.GetIdentities()), err
 }

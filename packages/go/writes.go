@@ -126,3 +126,11 @@ func (c *connection) requireMzxidSupport(ctx context.Context, path string) error
 	return newError(ErrUnimplemented, path, "IfMzxid requires feature level %d, but the cluster is at level %d; raise the level or use IfVersion",
 		mzxidFeatureLevel, info.FeatureLevel)
 }
+
+// AdvanceSequence raises the number that the znode's next sequential child gets. It requires ADMIN and feature level 4.
+func (c *Client) AdvanceSequence(ctx context.Context, path string, next int32) (Stat, error) {
+	r, err := write(ctx, c, path, func(ctx context.Context, conn *connection, call *pb.CallOptions) (*pb.AdvanceSequenceResponse, error) {
+		return conn.tree.AdvanceSequence(ctx, &pb.AdvanceSequenceRequest{Path: path, Next: next, Call: call})
+	})
+	return decodeStat(r.GetStat()), err
+}

@@ -3169,6 +3169,126 @@ func (x *SetAclResponse) GetZxid() int64 {
 	return 0
 }
 
+// AdvanceSequenceRequest raises a znode's sequence counter.
+type AdvanceSequenceRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The absolute path of the parent of the sequential znodes.
+	Path string `protobuf:"bytes,1,opt,name=path,proto3" json:"path,omitempty"`
+	// The lowest number that the next sequential child may get. It must not be negative. If the counter has already reached
+	// this number, the request succeeds and changes nothing.
+	Next int32 `protobuf:"varint,2,opt,name=next,proto3" json:"next,omitempty"`
+	// Options for unary calls.
+	Call          *CallOptions `protobuf:"bytes,15,opt,name=call,proto3" json:"call,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *AdvanceSequenceRequest) Reset() {
+	*x = AdvanceSequenceRequest{}
+	mi := &file_grove_v1_coordination_proto_msgTypes[33]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AdvanceSequenceRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AdvanceSequenceRequest) ProtoMessage() {}
+
+func (x *AdvanceSequenceRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_grove_v1_coordination_proto_msgTypes[33]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use AdvanceSequenceRequest.ProtoReflect.Descriptor instead.
+func (*AdvanceSequenceRequest) Descriptor() ([]byte, []int) {
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{33}
+}
+
+func (x *AdvanceSequenceRequest) GetPath() string {
+	if x != nil {
+		return x.Path
+	}
+	return ""
+}
+
+func (x *AdvanceSequenceRequest) GetNext() int32 {
+	if x != nil {
+		return x.Next
+	}
+	return 0
+}
+
+func (x *AdvanceSequenceRequest) GetCall() *CallOptions {
+	if x != nil {
+		return x.Call
+	}
+	return nil
+}
+
+// AdvanceSequenceResponse is the result of AdvanceSequenceRequest.
+type AdvanceSequenceResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The znode's Stat after the write. Only `cversion` changes.
+	Stat *Stat `protobuf:"bytes,1,opt,name=stat,proto3" json:"stat,omitempty"`
+	// The zxid of the write; set only in unary responses.
+	Zxid          int64 `protobuf:"varint,15,opt,name=zxid,proto3" json:"zxid,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *AdvanceSequenceResponse) Reset() {
+	*x = AdvanceSequenceResponse{}
+	mi := &file_grove_v1_coordination_proto_msgTypes[34]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AdvanceSequenceResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AdvanceSequenceResponse) ProtoMessage() {}
+
+func (x *AdvanceSequenceResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_grove_v1_coordination_proto_msgTypes[34]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use AdvanceSequenceResponse.ProtoReflect.Descriptor instead.
+func (*AdvanceSequenceResponse) Descriptor() ([]byte, []int) {
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{34}
+}
+
+func (x *AdvanceSequenceResponse) GetStat() *Stat {
+	if x != nil {
+		return x.Stat
+	}
+	return nil
+}
+
+func (x *AdvanceSequenceResponse) GetZxid() int64 {
+	if x != nil {
+		return x.Zxid
+	}
+	return 0
+}
+
 // GetAclRequest asks for a znode's access control list.
 type GetAclRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -3182,7 +3302,7 @@ type GetAclRequest struct {
 
 func (x *GetAclRequest) Reset() {
 	*x = GetAclRequest{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[33]
+	mi := &file_grove_v1_coordination_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3194,7 +3314,7 @@ func (x *GetAclRequest) String() string {
 func (*GetAclRequest) ProtoMessage() {}
 
 func (x *GetAclRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[33]
+	mi := &file_grove_v1_coordination_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3207,7 +3327,7 @@ func (x *GetAclRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetAclRequest.ProtoReflect.Descriptor instead.
 func (*GetAclRequest) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{33}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *GetAclRequest) GetPath() string {
@@ -3239,7 +3359,7 @@ type GetAclResponse struct {
 
 func (x *GetAclResponse) Reset() {
 	*x = GetAclResponse{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[34]
+	mi := &file_grove_v1_coordination_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3251,7 +3371,7 @@ func (x *GetAclResponse) String() string {
 func (*GetAclResponse) ProtoMessage() {}
 
 func (x *GetAclResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[34]
+	mi := &file_grove_v1_coordination_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3264,7 +3384,7 @@ func (x *GetAclResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetAclResponse.ProtoReflect.Descriptor instead.
 func (*GetAclResponse) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{34}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *GetAclResponse) GetAcl() []*Acl {
@@ -3301,7 +3421,7 @@ type GetAllChildrenNumberRequest struct {
 
 func (x *GetAllChildrenNumberRequest) Reset() {
 	*x = GetAllChildrenNumberRequest{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[35]
+	mi := &file_grove_v1_coordination_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3313,7 +3433,7 @@ func (x *GetAllChildrenNumberRequest) String() string {
 func (*GetAllChildrenNumberRequest) ProtoMessage() {}
 
 func (x *GetAllChildrenNumberRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[35]
+	mi := &file_grove_v1_coordination_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3326,7 +3446,7 @@ func (x *GetAllChildrenNumberRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetAllChildrenNumberRequest.ProtoReflect.Descriptor instead.
 func (*GetAllChildrenNumberRequest) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{35}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *GetAllChildrenNumberRequest) GetPath() string {
@@ -3356,7 +3476,7 @@ type GetAllChildrenNumberResponse struct {
 
 func (x *GetAllChildrenNumberResponse) Reset() {
 	*x = GetAllChildrenNumberResponse{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[36]
+	mi := &file_grove_v1_coordination_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3368,7 +3488,7 @@ func (x *GetAllChildrenNumberResponse) String() string {
 func (*GetAllChildrenNumberResponse) ProtoMessage() {}
 
 func (x *GetAllChildrenNumberResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[36]
+	mi := &file_grove_v1_coordination_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3381,7 +3501,7 @@ func (x *GetAllChildrenNumberResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetAllChildrenNumberResponse.ProtoReflect.Descriptor instead.
 func (*GetAllChildrenNumberResponse) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{36}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *GetAllChildrenNumberResponse) GetCount() int64 {
@@ -3411,7 +3531,7 @@ type GetEphemeralsRequest struct {
 
 func (x *GetEphemeralsRequest) Reset() {
 	*x = GetEphemeralsRequest{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[37]
+	mi := &file_grove_v1_coordination_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3423,7 +3543,7 @@ func (x *GetEphemeralsRequest) String() string {
 func (*GetEphemeralsRequest) ProtoMessage() {}
 
 func (x *GetEphemeralsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[37]
+	mi := &file_grove_v1_coordination_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3436,7 +3556,7 @@ func (x *GetEphemeralsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetEphemeralsRequest.ProtoReflect.Descriptor instead.
 func (*GetEphemeralsRequest) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{37}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *GetEphemeralsRequest) GetPrefix() string {
@@ -3466,7 +3586,7 @@ type GetEphemeralsResponse struct {
 
 func (x *GetEphemeralsResponse) Reset() {
 	*x = GetEphemeralsResponse{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[38]
+	mi := &file_grove_v1_coordination_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3478,7 +3598,7 @@ func (x *GetEphemeralsResponse) String() string {
 func (*GetEphemeralsResponse) ProtoMessage() {}
 
 func (x *GetEphemeralsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[38]
+	mi := &file_grove_v1_coordination_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3491,7 +3611,7 @@ func (x *GetEphemeralsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetEphemeralsResponse.ProtoReflect.Descriptor instead.
 func (*GetEphemeralsResponse) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{38}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *GetEphemeralsResponse) GetPaths() []string {
@@ -3525,7 +3645,7 @@ type MultiReadPart struct {
 
 func (x *MultiReadPart) Reset() {
 	*x = MultiReadPart{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[39]
+	mi := &file_grove_v1_coordination_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3537,7 +3657,7 @@ func (x *MultiReadPart) String() string {
 func (*MultiReadPart) ProtoMessage() {}
 
 func (x *MultiReadPart) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[39]
+	mi := &file_grove_v1_coordination_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3550,7 +3670,7 @@ func (x *MultiReadPart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MultiReadPart.ProtoReflect.Descriptor instead.
 func (*MultiReadPart) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{39}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *MultiReadPart) GetOperation() isMultiReadPart_Operation {
@@ -3626,7 +3746,7 @@ type MultiReadRequest struct {
 
 func (x *MultiReadRequest) Reset() {
 	*x = MultiReadRequest{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[40]
+	mi := &file_grove_v1_coordination_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3638,7 +3758,7 @@ func (x *MultiReadRequest) String() string {
 func (*MultiReadRequest) ProtoMessage() {}
 
 func (x *MultiReadRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[40]
+	mi := &file_grove_v1_coordination_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3651,7 +3771,7 @@ func (x *MultiReadRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MultiReadRequest.ProtoReflect.Descriptor instead.
 func (*MultiReadRequest) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{40}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *MultiReadRequest) GetParts() []*MultiReadPart {
@@ -3687,7 +3807,7 @@ type MultiReadPartResult struct {
 
 func (x *MultiReadPartResult) Reset() {
 	*x = MultiReadPartResult{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[41]
+	mi := &file_grove_v1_coordination_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3699,7 +3819,7 @@ func (x *MultiReadPartResult) String() string {
 func (*MultiReadPartResult) ProtoMessage() {}
 
 func (x *MultiReadPartResult) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[41]
+	mi := &file_grove_v1_coordination_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3712,7 +3832,7 @@ func (x *MultiReadPartResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MultiReadPartResult.ProtoReflect.Descriptor instead.
 func (*MultiReadPartResult) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{41}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *MultiReadPartResult) GetCode() ErrorCode {
@@ -3794,7 +3914,7 @@ type MultiReadResponse struct {
 
 func (x *MultiReadResponse) Reset() {
 	*x = MultiReadResponse{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[42]
+	mi := &file_grove_v1_coordination_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3806,7 +3926,7 @@ func (x *MultiReadResponse) String() string {
 func (*MultiReadResponse) ProtoMessage() {}
 
 func (x *MultiReadResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[42]
+	mi := &file_grove_v1_coordination_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3819,7 +3939,7 @@ func (x *MultiReadResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MultiReadResponse.ProtoReflect.Descriptor instead.
 func (*MultiReadResponse) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{42}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *MultiReadResponse) GetResults() []*MultiReadPartResult {
@@ -3853,7 +3973,7 @@ type AddAuthRequest struct {
 
 func (x *AddAuthRequest) Reset() {
 	*x = AddAuthRequest{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[43]
+	mi := &file_grove_v1_coordination_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3865,7 +3985,7 @@ func (x *AddAuthRequest) String() string {
 func (*AddAuthRequest) ProtoMessage() {}
 
 func (x *AddAuthRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[43]
+	mi := &file_grove_v1_coordination_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3878,7 +3998,7 @@ func (x *AddAuthRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddAuthRequest.ProtoReflect.Descriptor instead.
 func (*AddAuthRequest) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{43}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *AddAuthRequest) GetCredential() *Credential {
@@ -3897,7 +4017,7 @@ type AddAuthResponse struct {
 
 func (x *AddAuthResponse) Reset() {
 	*x = AddAuthResponse{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[44]
+	mi := &file_grove_v1_coordination_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3909,7 +4029,7 @@ func (x *AddAuthResponse) String() string {
 func (*AddAuthResponse) ProtoMessage() {}
 
 func (x *AddAuthResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[44]
+	mi := &file_grove_v1_coordination_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3922,7 +4042,7 @@ func (x *AddAuthResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddAuthResponse.ProtoReflect.Descriptor instead.
 func (*AddAuthResponse) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{44}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{46}
 }
 
 // WhoAmIRequest asks for the caller's identities.
@@ -3936,7 +4056,7 @@ type WhoAmIRequest struct {
 
 func (x *WhoAmIRequest) Reset() {
 	*x = WhoAmIRequest{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[45]
+	mi := &file_grove_v1_coordination_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3948,7 +4068,7 @@ func (x *WhoAmIRequest) String() string {
 func (*WhoAmIRequest) ProtoMessage() {}
 
 func (x *WhoAmIRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[45]
+	mi := &file_grove_v1_coordination_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3961,7 +4081,7 @@ func (x *WhoAmIRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WhoAmIRequest.ProtoReflect.Descriptor instead.
 func (*WhoAmIRequest) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{45}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *WhoAmIRequest) GetCall() *CallOptions {
@@ -3985,7 +4105,7 @@ type WhoAmIResponse struct {
 
 func (x *WhoAmIResponse) Reset() {
 	*x = WhoAmIResponse{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[46]
+	mi := &file_grove_v1_coordination_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3997,7 +4117,7 @@ func (x *WhoAmIResponse) String() string {
 func (*WhoAmIResponse) ProtoMessage() {}
 
 func (x *WhoAmIResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[46]
+	mi := &file_grove_v1_coordination_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4010,7 +4130,7 @@ func (x *WhoAmIResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WhoAmIResponse.ProtoReflect.Descriptor instead.
 func (*WhoAmIResponse) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{46}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *WhoAmIResponse) GetIdentities() []*Identity {
@@ -4045,7 +4165,7 @@ type Quota struct {
 
 func (x *Quota) Reset() {
 	*x = Quota{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[47]
+	mi := &file_grove_v1_coordination_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4057,7 +4177,7 @@ func (x *Quota) String() string {
 func (*Quota) ProtoMessage() {}
 
 func (x *Quota) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[47]
+	mi := &file_grove_v1_coordination_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4070,7 +4190,7 @@ func (x *Quota) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Quota.ProtoReflect.Descriptor instead.
 func (*Quota) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{47}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *Quota) GetCountHard() int64 {
@@ -4116,7 +4236,7 @@ type SetQuotaRequest struct {
 
 func (x *SetQuotaRequest) Reset() {
 	*x = SetQuotaRequest{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[48]
+	mi := &file_grove_v1_coordination_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4128,7 +4248,7 @@ func (x *SetQuotaRequest) String() string {
 func (*SetQuotaRequest) ProtoMessage() {}
 
 func (x *SetQuotaRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[48]
+	mi := &file_grove_v1_coordination_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4141,7 +4261,7 @@ func (x *SetQuotaRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetQuotaRequest.ProtoReflect.Descriptor instead.
 func (*SetQuotaRequest) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{48}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *SetQuotaRequest) GetPath() string {
@@ -4176,7 +4296,7 @@ type SetQuotaResponse struct {
 
 func (x *SetQuotaResponse) Reset() {
 	*x = SetQuotaResponse{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[49]
+	mi := &file_grove_v1_coordination_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4188,7 +4308,7 @@ func (x *SetQuotaResponse) String() string {
 func (*SetQuotaResponse) ProtoMessage() {}
 
 func (x *SetQuotaResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[49]
+	mi := &file_grove_v1_coordination_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4201,7 +4321,7 @@ func (x *SetQuotaResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetQuotaResponse.ProtoReflect.Descriptor instead.
 func (*SetQuotaResponse) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{49}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *SetQuotaResponse) GetZxid() int64 {
@@ -4224,7 +4344,7 @@ type RemoveQuotaRequest struct {
 
 func (x *RemoveQuotaRequest) Reset() {
 	*x = RemoveQuotaRequest{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[50]
+	mi := &file_grove_v1_coordination_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4236,7 +4356,7 @@ func (x *RemoveQuotaRequest) String() string {
 func (*RemoveQuotaRequest) ProtoMessage() {}
 
 func (x *RemoveQuotaRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[50]
+	mi := &file_grove_v1_coordination_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4249,7 +4369,7 @@ func (x *RemoveQuotaRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveQuotaRequest.ProtoReflect.Descriptor instead.
 func (*RemoveQuotaRequest) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{50}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *RemoveQuotaRequest) GetPath() string {
@@ -4277,7 +4397,7 @@ type RemoveQuotaResponse struct {
 
 func (x *RemoveQuotaResponse) Reset() {
 	*x = RemoveQuotaResponse{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[51]
+	mi := &file_grove_v1_coordination_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4289,7 +4409,7 @@ func (x *RemoveQuotaResponse) String() string {
 func (*RemoveQuotaResponse) ProtoMessage() {}
 
 func (x *RemoveQuotaResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[51]
+	mi := &file_grove_v1_coordination_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4302,7 +4422,7 @@ func (x *RemoveQuotaResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveQuotaResponse.ProtoReflect.Descriptor instead.
 func (*RemoveQuotaResponse) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{51}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *RemoveQuotaResponse) GetZxid() int64 {
@@ -4326,7 +4446,7 @@ type ListQuotasRequest struct {
 
 func (x *ListQuotasRequest) Reset() {
 	*x = ListQuotasRequest{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[52]
+	mi := &file_grove_v1_coordination_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4338,7 +4458,7 @@ func (x *ListQuotasRequest) String() string {
 func (*ListQuotasRequest) ProtoMessage() {}
 
 func (x *ListQuotasRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[52]
+	mi := &file_grove_v1_coordination_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4351,7 +4471,7 @@ func (x *ListQuotasRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListQuotasRequest.ProtoReflect.Descriptor instead.
 func (*ListQuotasRequest) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{52}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *ListQuotasRequest) GetPath() string {
@@ -4385,7 +4505,7 @@ type QuotaUse struct {
 
 func (x *QuotaUse) Reset() {
 	*x = QuotaUse{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[53]
+	mi := &file_grove_v1_coordination_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4397,7 +4517,7 @@ func (x *QuotaUse) String() string {
 func (*QuotaUse) ProtoMessage() {}
 
 func (x *QuotaUse) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[53]
+	mi := &file_grove_v1_coordination_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4410,7 +4530,7 @@ func (x *QuotaUse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuotaUse.ProtoReflect.Descriptor instead.
 func (*QuotaUse) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{53}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *QuotaUse) GetPath() string {
@@ -4454,7 +4574,7 @@ type ListQuotasResponse struct {
 
 func (x *ListQuotasResponse) Reset() {
 	*x = ListQuotasResponse{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[54]
+	mi := &file_grove_v1_coordination_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4466,7 +4586,7 @@ func (x *ListQuotasResponse) String() string {
 func (*ListQuotasResponse) ProtoMessage() {}
 
 func (x *ListQuotasResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[54]
+	mi := &file_grove_v1_coordination_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4479,7 +4599,7 @@ func (x *ListQuotasResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListQuotasResponse.ProtoReflect.Descriptor instead.
 func (*ListQuotasResponse) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{54}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *ListQuotasResponse) GetQuotas() []*QuotaUse {
@@ -4515,7 +4635,7 @@ type AddWatchRequest struct {
 
 func (x *AddWatchRequest) Reset() {
 	*x = AddWatchRequest{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[55]
+	mi := &file_grove_v1_coordination_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4527,7 +4647,7 @@ func (x *AddWatchRequest) String() string {
 func (*AddWatchRequest) ProtoMessage() {}
 
 func (x *AddWatchRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[55]
+	mi := &file_grove_v1_coordination_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4540,7 +4660,7 @@ func (x *AddWatchRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddWatchRequest.ProtoReflect.Descriptor instead.
 func (*AddWatchRequest) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{55}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *AddWatchRequest) GetPath() string {
@@ -4587,7 +4707,7 @@ type AddWatchResponse struct {
 
 func (x *AddWatchResponse) Reset() {
 	*x = AddWatchResponse{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[56]
+	mi := &file_grove_v1_coordination_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4599,7 +4719,7 @@ func (x *AddWatchResponse) String() string {
 func (*AddWatchResponse) ProtoMessage() {}
 
 func (x *AddWatchResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[56]
+	mi := &file_grove_v1_coordination_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4612,7 +4732,7 @@ func (x *AddWatchResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddWatchResponse.ProtoReflect.Descriptor instead.
 func (*AddWatchResponse) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{56}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{58}
 }
 
 // RemoveWatchesRequest removes this session's watches on a path (Session stream only). Fails with
@@ -4629,7 +4749,7 @@ type RemoveWatchesRequest struct {
 
 func (x *RemoveWatchesRequest) Reset() {
 	*x = RemoveWatchesRequest{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[57]
+	mi := &file_grove_v1_coordination_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4641,7 +4761,7 @@ func (x *RemoveWatchesRequest) String() string {
 func (*RemoveWatchesRequest) ProtoMessage() {}
 
 func (x *RemoveWatchesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[57]
+	mi := &file_grove_v1_coordination_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4654,7 +4774,7 @@ func (x *RemoveWatchesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveWatchesRequest.ProtoReflect.Descriptor instead.
 func (*RemoveWatchesRequest) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{57}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *RemoveWatchesRequest) GetPath() string {
@@ -4680,7 +4800,7 @@ type RemoveWatchesResponse struct {
 
 func (x *RemoveWatchesResponse) Reset() {
 	*x = RemoveWatchesResponse{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[58]
+	mi := &file_grove_v1_coordination_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4692,7 +4812,7 @@ func (x *RemoveWatchesResponse) String() string {
 func (*RemoveWatchesResponse) ProtoMessage() {}
 
 func (x *RemoveWatchesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[58]
+	mi := &file_grove_v1_coordination_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4705,7 +4825,7 @@ func (x *RemoveWatchesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveWatchesResponse.ProtoReflect.Descriptor instead.
 func (*RemoveWatchesResponse) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{58}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{60}
 }
 
 // CheckWatchesRequest checks whether this session has a watch on a path (Session stream only).
@@ -4722,7 +4842,7 @@ type CheckWatchesRequest struct {
 
 func (x *CheckWatchesRequest) Reset() {
 	*x = CheckWatchesRequest{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[59]
+	mi := &file_grove_v1_coordination_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4734,7 +4854,7 @@ func (x *CheckWatchesRequest) String() string {
 func (*CheckWatchesRequest) ProtoMessage() {}
 
 func (x *CheckWatchesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[59]
+	mi := &file_grove_v1_coordination_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4747,7 +4867,7 @@ func (x *CheckWatchesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CheckWatchesRequest.ProtoReflect.Descriptor instead.
 func (*CheckWatchesRequest) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{59}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *CheckWatchesRequest) GetPath() string {
@@ -4773,7 +4893,7 @@ type CheckWatchesResponse struct {
 
 func (x *CheckWatchesResponse) Reset() {
 	*x = CheckWatchesResponse{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[60]
+	mi := &file_grove_v1_coordination_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4785,7 +4905,7 @@ func (x *CheckWatchesResponse) String() string {
 func (*CheckWatchesResponse) ProtoMessage() {}
 
 func (x *CheckWatchesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[60]
+	mi := &file_grove_v1_coordination_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4798,7 +4918,7 @@ func (x *CheckWatchesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CheckWatchesResponse.ProtoReflect.Descriptor instead.
 func (*CheckWatchesResponse) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{60}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{62}
 }
 
 // PersistentWatch is a persistent watch with its options.
@@ -4812,7 +4932,7 @@ type PersistentWatch struct {
 
 func (x *PersistentWatch) Reset() {
 	*x = PersistentWatch{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[61]
+	mi := &file_grove_v1_coordination_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4824,7 +4944,7 @@ func (x *PersistentWatch) String() string {
 func (*PersistentWatch) ProtoMessage() {}
 
 func (x *PersistentWatch) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[61]
+	mi := &file_grove_v1_coordination_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4837,7 +4957,7 @@ func (x *PersistentWatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PersistentWatch.ProtoReflect.Descriptor instead.
 func (*PersistentWatch) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{61}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *PersistentWatch) GetWatch() *AddWatchRequest {
@@ -4881,7 +5001,7 @@ type SetWatchesRequest struct {
 
 func (x *SetWatchesRequest) Reset() {
 	*x = SetWatchesRequest{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[62]
+	mi := &file_grove_v1_coordination_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4893,7 +5013,7 @@ func (x *SetWatchesRequest) String() string {
 func (*SetWatchesRequest) ProtoMessage() {}
 
 func (x *SetWatchesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[62]
+	mi := &file_grove_v1_coordination_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4906,7 +5026,7 @@ func (x *SetWatchesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetWatchesRequest.ProtoReflect.Descriptor instead.
 func (*SetWatchesRequest) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{62}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *SetWatchesRequest) GetRelativeZxid() int64 {
@@ -4981,7 +5101,7 @@ type SetWatchesResponse struct {
 
 func (x *SetWatchesResponse) Reset() {
 	*x = SetWatchesResponse{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[63]
+	mi := &file_grove_v1_coordination_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4993,7 +5113,7 @@ func (x *SetWatchesResponse) String() string {
 func (*SetWatchesResponse) ProtoMessage() {}
 
 func (x *SetWatchesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[63]
+	mi := &file_grove_v1_coordination_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5006,7 +5126,7 @@ func (x *SetWatchesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetWatchesResponse.ProtoReflect.Descriptor instead.
 func (*SetWatchesResponse) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{63}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{65}
 }
 
 // CloseRequest closes the session (Session stream only). The server responds and then closes the
@@ -5019,7 +5139,7 @@ type CloseRequest struct {
 
 func (x *CloseRequest) Reset() {
 	*x = CloseRequest{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[64]
+	mi := &file_grove_v1_coordination_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5031,7 +5151,7 @@ func (x *CloseRequest) String() string {
 func (*CloseRequest) ProtoMessage() {}
 
 func (x *CloseRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[64]
+	mi := &file_grove_v1_coordination_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5044,7 +5164,7 @@ func (x *CloseRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CloseRequest.ProtoReflect.Descriptor instead.
 func (*CloseRequest) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{64}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{66}
 }
 
 // CloseResponse is the result of CloseRequest.
@@ -5056,7 +5176,7 @@ type CloseResponse struct {
 
 func (x *CloseResponse) Reset() {
 	*x = CloseResponse{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[65]
+	mi := &file_grove_v1_coordination_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5068,7 +5188,7 @@ func (x *CloseResponse) String() string {
 func (*CloseResponse) ProtoMessage() {}
 
 func (x *CloseResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[65]
+	mi := &file_grove_v1_coordination_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5081,7 +5201,7 @@ func (x *CloseResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CloseResponse.ProtoReflect.Descriptor instead.
 func (*CloseResponse) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{65}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{67}
 }
 
 // Request is one operation on the Session stream.
@@ -5111,6 +5231,7 @@ type Request struct {
 	//	*Request_RemoveQuota
 	//	*Request_AddAuth
 	//	*Request_Put
+	//	*Request_AdvanceSequence
 	//	*Request_Exists
 	//	*Request_GetData
 	//	*Request_GetChildren
@@ -5133,7 +5254,7 @@ type Request struct {
 
 func (x *Request) Reset() {
 	*x = Request{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[66]
+	mi := &file_grove_v1_coordination_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5145,7 +5266,7 @@ func (x *Request) String() string {
 func (*Request) ProtoMessage() {}
 
 func (x *Request) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[66]
+	mi := &file_grove_v1_coordination_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5158,7 +5279,7 @@ func (x *Request) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Request.ProtoReflect.Descriptor instead.
 func (*Request) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{66}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *Request) GetId() int64 {
@@ -5281,6 +5402,15 @@ func (x *Request) GetPut() *PutRequest {
 	if x != nil {
 		if x, ok := x.Operation.(*Request_Put); ok {
 			return x.Put
+		}
+	}
+	return nil
+}
+
+func (x *Request) GetAdvanceSequence() *AdvanceSequenceRequest {
+	if x != nil {
+		if x, ok := x.Operation.(*Request_AdvanceSequence); ok {
+			return x.AdvanceSequence
 		}
 	}
 	return nil
@@ -5475,6 +5605,11 @@ type Request_Put struct {
 	Put *PutRequest `protobuf:"bytes,25,opt,name=put,proto3,oneof"`
 }
 
+type Request_AdvanceSequence struct {
+	// Raises a znode's sequence counter (write).
+	AdvanceSequence *AdvanceSequenceRequest `protobuf:"bytes,26,opt,name=advance_sequence,json=advanceSequence,proto3,oneof"`
+}
+
 type Request_Exists struct {
 	// Reads a znode's Stat.
 	Exists *ExistsRequest `protobuf:"bytes,32,opt,name=exists,proto3,oneof"`
@@ -5570,6 +5705,8 @@ func (*Request_AddAuth) isRequest_Operation() {}
 
 func (*Request_Put) isRequest_Operation() {}
 
+func (*Request_AdvanceSequence) isRequest_Operation() {}
+
 func (*Request_Exists) isRequest_Operation() {}
 
 func (*Request_GetData) isRequest_Operation() {}
@@ -5615,7 +5752,7 @@ type OpenSession struct {
 
 func (x *OpenSession) Reset() {
 	*x = OpenSession{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[67]
+	mi := &file_grove_v1_coordination_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5627,7 +5764,7 @@ func (x *OpenSession) String() string {
 func (*OpenSession) ProtoMessage() {}
 
 func (x *OpenSession) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[67]
+	mi := &file_grove_v1_coordination_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5640,7 +5777,7 @@ func (x *OpenSession) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OpenSession.ProtoReflect.Descriptor instead.
 func (*OpenSession) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{67}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *OpenSession) GetTimeoutMs() int32 {
@@ -5678,7 +5815,7 @@ type AttachSession struct {
 
 func (x *AttachSession) Reset() {
 	*x = AttachSession{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[68]
+	mi := &file_grove_v1_coordination_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5690,7 +5827,7 @@ func (x *AttachSession) String() string {
 func (*AttachSession) ProtoMessage() {}
 
 func (x *AttachSession) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[68]
+	mi := &file_grove_v1_coordination_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5703,7 +5840,7 @@ func (x *AttachSession) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AttachSession.ProtoReflect.Descriptor instead.
 func (*AttachSession) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{68}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *AttachSession) GetSessionId() int64 {
@@ -5746,7 +5883,7 @@ type Ping struct {
 
 func (x *Ping) Reset() {
 	*x = Ping{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[69]
+	mi := &file_grove_v1_coordination_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5758,7 +5895,7 @@ func (x *Ping) String() string {
 func (*Ping) ProtoMessage() {}
 
 func (x *Ping) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[69]
+	mi := &file_grove_v1_coordination_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5771,7 +5908,7 @@ func (x *Ping) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ping.ProtoReflect.Descriptor instead.
 func (*Ping) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{69}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *Ping) GetId() int64 {
@@ -5804,7 +5941,7 @@ type SessionRequest struct {
 
 func (x *SessionRequest) Reset() {
 	*x = SessionRequest{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[70]
+	mi := &file_grove_v1_coordination_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5816,7 +5953,7 @@ func (x *SessionRequest) String() string {
 func (*SessionRequest) ProtoMessage() {}
 
 func (x *SessionRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[70]
+	mi := &file_grove_v1_coordination_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5829,7 +5966,7 @@ func (x *SessionRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionRequest.ProtoReflect.Descriptor instead.
 func (*SessionRequest) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{70}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *SessionRequest) GetStart() isSessionRequest_Start {
@@ -5911,7 +6048,7 @@ type SessionResponse struct {
 
 func (x *SessionResponse) Reset() {
 	*x = SessionResponse{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[71]
+	mi := &file_grove_v1_coordination_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5923,7 +6060,7 @@ func (x *SessionResponse) String() string {
 func (*SessionResponse) ProtoMessage() {}
 
 func (x *SessionResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[71]
+	mi := &file_grove_v1_coordination_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5936,7 +6073,7 @@ func (x *SessionResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionResponse.ProtoReflect.Descriptor instead.
 func (*SessionResponse) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{71}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *SessionResponse) GetItems() []*Item {
@@ -5973,7 +6110,7 @@ type Item struct {
 
 func (x *Item) Reset() {
 	*x = Item{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[72]
+	mi := &file_grove_v1_coordination_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5985,7 +6122,7 @@ func (x *Item) String() string {
 func (*Item) ProtoMessage() {}
 
 func (x *Item) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[72]
+	mi := &file_grove_v1_coordination_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5998,7 +6135,7 @@ func (x *Item) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Item.ProtoReflect.Descriptor instead.
 func (*Item) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{72}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *Item) GetItem() isItem_Item {
@@ -6140,7 +6277,7 @@ type SessionStarted struct {
 
 func (x *SessionStarted) Reset() {
 	*x = SessionStarted{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[73]
+	mi := &file_grove_v1_coordination_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6152,7 +6289,7 @@ func (x *SessionStarted) String() string {
 func (*SessionStarted) ProtoMessage() {}
 
 func (x *SessionStarted) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[73]
+	mi := &file_grove_v1_coordination_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6165,7 +6302,7 @@ func (x *SessionStarted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionStarted.ProtoReflect.Descriptor instead.
 func (*SessionStarted) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{73}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *SessionStarted) GetSessionId() int64 {
@@ -6259,6 +6396,7 @@ type Answer struct {
 	//	*Answer_RemoveQuota
 	//	*Answer_AddAuth
 	//	*Answer_Put
+	//	*Answer_AdvanceSequence
 	//	*Answer_Exists
 	//	*Answer_GetData
 	//	*Answer_GetChildren
@@ -6281,7 +6419,7 @@ type Answer struct {
 
 func (x *Answer) Reset() {
 	*x = Answer{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[74]
+	mi := &file_grove_v1_coordination_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6293,7 +6431,7 @@ func (x *Answer) String() string {
 func (*Answer) ProtoMessage() {}
 
 func (x *Answer) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[74]
+	mi := &file_grove_v1_coordination_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6306,7 +6444,7 @@ func (x *Answer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Answer.ProtoReflect.Descriptor instead.
 func (*Answer) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{74}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *Answer) GetId() int64 {
@@ -6436,6 +6574,15 @@ func (x *Answer) GetPut() *PutResponse {
 	if x != nil {
 		if x, ok := x.Result.(*Answer_Put); ok {
 			return x.Put
+		}
+	}
+	return nil
+}
+
+func (x *Answer) GetAdvanceSequence() *AdvanceSequenceResponse {
+	if x != nil {
+		if x, ok := x.Result.(*Answer_AdvanceSequence); ok {
+			return x.AdvanceSequence
 		}
 	}
 	return nil
@@ -6630,6 +6777,11 @@ type Answer_Put struct {
 	Put *PutResponse `protobuf:"bytes,25,opt,name=put,proto3,oneof"`
 }
 
+type Answer_AdvanceSequence struct {
+	// The result of `advanceSequence`.
+	AdvanceSequence *AdvanceSequenceResponse `protobuf:"bytes,26,opt,name=advance_sequence,json=advanceSequence,proto3,oneof"`
+}
+
 type Answer_Exists struct {
 	// The result of `exists`.
 	Exists *ExistsResponse `protobuf:"bytes,32,opt,name=exists,proto3,oneof"`
@@ -6725,6 +6877,8 @@ func (*Answer_AddAuth) isAnswer_Result() {}
 
 func (*Answer_Put) isAnswer_Result() {}
 
+func (*Answer_AdvanceSequence) isAnswer_Result() {}
+
 func (*Answer_Exists) isAnswer_Result() {}
 
 func (*Answer_GetData) isAnswer_Result() {}
@@ -6788,7 +6942,7 @@ type WatchEvent struct {
 
 func (x *WatchEvent) Reset() {
 	*x = WatchEvent{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[75]
+	mi := &file_grove_v1_coordination_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6800,7 +6954,7 @@ func (x *WatchEvent) String() string {
 func (*WatchEvent) ProtoMessage() {}
 
 func (x *WatchEvent) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[75]
+	mi := &file_grove_v1_coordination_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6813,7 +6967,7 @@ func (x *WatchEvent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchEvent.ProtoReflect.Descriptor instead.
 func (*WatchEvent) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{75}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *WatchEvent) GetType() EventType {
@@ -6909,7 +7063,7 @@ type Pong struct {
 
 func (x *Pong) Reset() {
 	*x = Pong{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[76]
+	mi := &file_grove_v1_coordination_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6921,7 +7075,7 @@ func (x *Pong) String() string {
 func (*Pong) ProtoMessage() {}
 
 func (x *Pong) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[76]
+	mi := &file_grove_v1_coordination_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6934,7 +7088,7 @@ func (x *Pong) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pong.ProtoReflect.Descriptor instead.
 func (*Pong) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{76}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *Pong) GetId() int64 {
@@ -6974,7 +7128,7 @@ type Bookmark struct {
 
 func (x *Bookmark) Reset() {
 	*x = Bookmark{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[77]
+	mi := &file_grove_v1_coordination_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6986,7 +7140,7 @@ func (x *Bookmark) String() string {
 func (*Bookmark) ProtoMessage() {}
 
 func (x *Bookmark) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[77]
+	mi := &file_grove_v1_coordination_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6999,7 +7153,7 @@ func (x *Bookmark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bookmark.ProtoReflect.Descriptor instead.
 func (*Bookmark) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{77}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *Bookmark) GetZxid() int64 {
@@ -7040,7 +7194,7 @@ type SessionEnded struct {
 
 func (x *SessionEnded) Reset() {
 	*x = SessionEnded{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[78]
+	mi := &file_grove_v1_coordination_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7052,7 +7206,7 @@ func (x *SessionEnded) String() string {
 func (*SessionEnded) ProtoMessage() {}
 
 func (x *SessionEnded) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[78]
+	mi := &file_grove_v1_coordination_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7065,7 +7219,7 @@ func (x *SessionEnded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionEnded.ProtoReflect.Descriptor instead.
 func (*SessionEnded) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{78}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *SessionEnded) GetCode() ErrorCode {
@@ -7111,7 +7265,7 @@ type WatchRequest struct {
 
 func (x *WatchRequest) Reset() {
 	*x = WatchRequest{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[79]
+	mi := &file_grove_v1_coordination_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7123,7 +7277,7 @@ func (x *WatchRequest) String() string {
 func (*WatchRequest) ProtoMessage() {}
 
 func (x *WatchRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[79]
+	mi := &file_grove_v1_coordination_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7136,7 +7290,7 @@ func (x *WatchRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchRequest.ProtoReflect.Descriptor instead.
 func (*WatchRequest) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{79}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *WatchRequest) GetPath() string {
@@ -7214,7 +7368,7 @@ type WatchResponse struct {
 
 func (x *WatchResponse) Reset() {
 	*x = WatchResponse{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[80]
+	mi := &file_grove_v1_coordination_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7226,7 +7380,7 @@ func (x *WatchResponse) String() string {
 func (*WatchResponse) ProtoMessage() {}
 
 func (x *WatchResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[80]
+	mi := &file_grove_v1_coordination_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7239,7 +7393,7 @@ func (x *WatchResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchResponse.ProtoReflect.Descriptor instead.
 func (*WatchResponse) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{80}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *WatchResponse) GetEvents() []*WatchEvent {
@@ -7281,7 +7435,7 @@ type OpenSessionRequest struct {
 
 func (x *OpenSessionRequest) Reset() {
 	*x = OpenSessionRequest{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[81]
+	mi := &file_grove_v1_coordination_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7293,7 +7447,7 @@ func (x *OpenSessionRequest) String() string {
 func (*OpenSessionRequest) ProtoMessage() {}
 
 func (x *OpenSessionRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[81]
+	mi := &file_grove_v1_coordination_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7306,7 +7460,7 @@ func (x *OpenSessionRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OpenSessionRequest.ProtoReflect.Descriptor instead.
 func (*OpenSessionRequest) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{81}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *OpenSessionRequest) GetTimeoutMs() int32 {
@@ -7333,7 +7487,7 @@ type OpenSessionResponse struct {
 
 func (x *OpenSessionResponse) Reset() {
 	*x = OpenSessionResponse{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[82]
+	mi := &file_grove_v1_coordination_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7345,7 +7499,7 @@ func (x *OpenSessionResponse) String() string {
 func (*OpenSessionResponse) ProtoMessage() {}
 
 func (x *OpenSessionResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[82]
+	mi := &file_grove_v1_coordination_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7358,7 +7512,7 @@ func (x *OpenSessionResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OpenSessionResponse.ProtoReflect.Descriptor instead.
 func (*OpenSessionResponse) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{82}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *OpenSessionResponse) GetSessionId() int64 {
@@ -7402,7 +7556,7 @@ type KeepAliveRequest struct {
 
 func (x *KeepAliveRequest) Reset() {
 	*x = KeepAliveRequest{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[83]
+	mi := &file_grove_v1_coordination_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7414,7 +7568,7 @@ func (x *KeepAliveRequest) String() string {
 func (*KeepAliveRequest) ProtoMessage() {}
 
 func (x *KeepAliveRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[83]
+	mi := &file_grove_v1_coordination_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7427,7 +7581,7 @@ func (x *KeepAliveRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeepAliveRequest.ProtoReflect.Descriptor instead.
 func (*KeepAliveRequest) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{83}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *KeepAliveRequest) GetSessionId() int64 {
@@ -7461,7 +7615,7 @@ type KeepAliveResponse struct {
 
 func (x *KeepAliveResponse) Reset() {
 	*x = KeepAliveResponse{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[84]
+	mi := &file_grove_v1_coordination_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7473,7 +7627,7 @@ func (x *KeepAliveResponse) String() string {
 func (*KeepAliveResponse) ProtoMessage() {}
 
 func (x *KeepAliveResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[84]
+	mi := &file_grove_v1_coordination_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7486,7 +7640,7 @@ func (x *KeepAliveResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeepAliveResponse.ProtoReflect.Descriptor instead.
 func (*KeepAliveResponse) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{84}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *KeepAliveResponse) GetConfirmedMsAgo() int32 {
@@ -7523,7 +7677,7 @@ type CloseSessionRequest struct {
 
 func (x *CloseSessionRequest) Reset() {
 	*x = CloseSessionRequest{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[85]
+	mi := &file_grove_v1_coordination_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7535,7 +7689,7 @@ func (x *CloseSessionRequest) String() string {
 func (*CloseSessionRequest) ProtoMessage() {}
 
 func (x *CloseSessionRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[85]
+	mi := &file_grove_v1_coordination_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7548,7 +7702,7 @@ func (x *CloseSessionRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CloseSessionRequest.ProtoReflect.Descriptor instead.
 func (*CloseSessionRequest) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{85}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *CloseSessionRequest) GetSessionId() int64 {
@@ -7576,7 +7730,7 @@ type CloseSessionResponse struct {
 
 func (x *CloseSessionResponse) Reset() {
 	*x = CloseSessionResponse{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[86]
+	mi := &file_grove_v1_coordination_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7588,7 +7742,7 @@ func (x *CloseSessionResponse) String() string {
 func (*CloseSessionResponse) ProtoMessage() {}
 
 func (x *CloseSessionResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[86]
+	mi := &file_grove_v1_coordination_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7601,7 +7755,7 @@ func (x *CloseSessionResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CloseSessionResponse.ProtoReflect.Descriptor instead.
 func (*CloseSessionResponse) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{86}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *CloseSessionResponse) GetZxid() int64 {
@@ -7620,7 +7774,7 @@ type GetServerInfoRequest struct {
 
 func (x *GetServerInfoRequest) Reset() {
 	*x = GetServerInfoRequest{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[87]
+	mi := &file_grove_v1_coordination_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7632,7 +7786,7 @@ func (x *GetServerInfoRequest) String() string {
 func (*GetServerInfoRequest) ProtoMessage() {}
 
 func (x *GetServerInfoRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[87]
+	mi := &file_grove_v1_coordination_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7645,7 +7799,7 @@ func (x *GetServerInfoRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetServerInfoRequest.ProtoReflect.Descriptor instead.
 func (*GetServerInfoRequest) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{87}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{89}
 }
 
 // GetServerInfoResponse contains the server's version and limits.
@@ -7704,7 +7858,7 @@ type GetServerInfoResponse struct {
 
 func (x *GetServerInfoResponse) Reset() {
 	*x = GetServerInfoResponse{}
-	mi := &file_grove_v1_coordination_proto_msgTypes[88]
+	mi := &file_grove_v1_coordination_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7716,7 +7870,7 @@ func (x *GetServerInfoResponse) String() string {
 func (*GetServerInfoResponse) ProtoMessage() {}
 
 func (x *GetServerInfoResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_grove_v1_coordination_proto_msgTypes[88]
+	mi := &file_grove_v1_coordination_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7729,7 +7883,7 @@ func (x *GetServerInfoResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetServerInfoResponse.ProtoReflect.Descriptor instead.
 func (*GetServerInfoResponse) Descriptor() ([]byte, []int) {
-	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{88}
+	return file_grove_v1_coordination_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *GetServerInfoResponse) GetVersion() string {
@@ -8091,6 +8245,13 @@ const file_grove_v1_coordination_proto_rawDesc = "" +
 	"\t_aversion\"H\n" +
 	"\x0eSetAclResponse\x12\"\n" +
 	"\x04stat\x18\x01 \x01(\v2\x0e.grove.v1.StatR\x04stat\x12\x12\n" +
+	"\x04zxid\x18\x0f \x01(\x03R\x04zxid\"k\n" +
+	"\x16AdvanceSequenceRequest\x12\x12\n" +
+	"\x04path\x18\x01 \x01(\tR\x04path\x12\x12\n" +
+	"\x04next\x18\x02 \x01(\x05R\x04next\x12)\n" +
+	"\x04call\x18\x0f \x01(\v2\x15.grove.v1.CallOptionsR\x04call\"Q\n" +
+	"\x17AdvanceSequenceResponse\x12\"\n" +
+	"\x04stat\x18\x01 \x01(\v2\x0e.grove.v1.StatR\x04stat\x12\x12\n" +
 	"\x04zxid\x18\x0f \x01(\x03R\x04zxid\"N\n" +
 	"\rGetAclRequest\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12)\n" +
@@ -8202,7 +8363,7 @@ const file_grove_v1_coordination_proto_rawDesc = "" +
 	"\fas_zookeeper\x18\t \x01(\bR\vasZookeeper\"\x14\n" +
 	"\x12SetWatchesResponse\"\x0e\n" +
 	"\fCloseRequest\"\x0f\n" +
-	"\rCloseResponse\"\xd7\f\n" +
+	"\rCloseResponse\"\xa6\r\n" +
 	"\aRequest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x03R\x02id\x12\x1a\n" +
 	"\bsequence\x18\x02 \x01(\x03R\bsequence\x127\n" +
@@ -8217,7 +8378,8 @@ const file_grove_v1_coordination_proto_rawDesc = "" +
 	"\tset_quota\x18\x16 \x01(\v2\x19.grove.v1.SetQuotaRequestH\x00R\bsetQuota\x12A\n" +
 	"\fremove_quota\x18\x17 \x01(\v2\x1c.grove.v1.RemoveQuotaRequestH\x00R\vremoveQuota\x125\n" +
 	"\badd_auth\x18\x18 \x01(\v2\x18.grove.v1.AddAuthRequestH\x00R\aaddAuth\x12(\n" +
-	"\x03put\x18\x19 \x01(\v2\x14.grove.v1.PutRequestH\x00R\x03put\x121\n" +
+	"\x03put\x18\x19 \x01(\v2\x14.grove.v1.PutRequestH\x00R\x03put\x12M\n" +
+	"\x10advance_sequence\x18\x1a \x01(\v2 .grove.v1.AdvanceSequenceRequestH\x00R\x0fadvanceSequence\x121\n" +
 	"\x06exists\x18  \x01(\v2\x17.grove.v1.ExistsRequestH\x00R\x06exists\x125\n" +
 	"\bget_data\x18! \x01(\v2\x18.grove.v1.GetDataRequestH\x00R\agetData\x12A\n" +
 	"\fget_children\x18\" \x01(\v2\x1c.grove.v1.GetChildrenRequestH\x00R\vgetChildren\x12+\n" +
@@ -8283,7 +8445,7 @@ const file_grove_v1_coordination_proto_rawDesc = "" +
 	"\x04zxid\x18\x06 \x01(\x03R\x04zxid\x12\x18\n" +
 	"\areplica\x18\a \x01(\x05R\areplica\x12\x1b\n" +
 	"\tread_only\x18\b \x01(\bR\breadOnly\x12&\n" +
-	"\x0fmax_frame_bytes\x18\t \x01(\x05R\rmaxFrameBytes\"\xf9\f\n" +
+	"\x0fmax_frame_bytes\x18\t \x01(\x05R\rmaxFrameBytes\"\xc9\r\n" +
 	"\x06Answer\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x03R\x02id\x12\x12\n" +
 	"\x04zxid\x18\x02 \x01(\x03R\x04zxid\x12'\n" +
@@ -8299,7 +8461,8 @@ const file_grove_v1_coordination_proto_rawDesc = "" +
 	"\tset_quota\x18\x16 \x01(\v2\x1a.grove.v1.SetQuotaResponseH\x00R\bsetQuota\x12B\n" +
 	"\fremove_quota\x18\x17 \x01(\v2\x1d.grove.v1.RemoveQuotaResponseH\x00R\vremoveQuota\x126\n" +
 	"\badd_auth\x18\x18 \x01(\v2\x19.grove.v1.AddAuthResponseH\x00R\aaddAuth\x12)\n" +
-	"\x03put\x18\x19 \x01(\v2\x15.grove.v1.PutResponseH\x00R\x03put\x122\n" +
+	"\x03put\x18\x19 \x01(\v2\x15.grove.v1.PutResponseH\x00R\x03put\x12N\n" +
+	"\x10advance_sequence\x18\x1a \x01(\v2!.grove.v1.AdvanceSequenceResponseH\x00R\x0fadvanceSequence\x122\n" +
 	"\x06exists\x18  \x01(\v2\x18.grove.v1.ExistsResponseH\x00R\x06exists\x126\n" +
 	"\bget_data\x18! \x01(\v2\x19.grove.v1.GetDataResponseH\x00R\agetData\x12B\n" +
 	"\fget_children\x18\" \x01(\v2\x1d.grove.v1.GetChildrenResponseH\x00R\vgetChildren\x12,\n" +
@@ -8476,7 +8639,7 @@ const file_grove_v1_coordination_proto_rawDesc = "" +
 	"\x11WATCHER_TYPE_DATA\x10\x02\x12\x14\n" +
 	"\x10WATCHER_TYPE_ANY\x10\x03\x12\x1b\n" +
 	"\x17WATCHER_TYPE_PERSISTENT\x10\x04\x12%\n" +
-	"!WATCHER_TYPE_PERSISTENT_RECURSIVE\x10\x052\xc7\r\n" +
+	"!WATCHER_TYPE_PERSISTENT_RECURSIVE\x10\x052\x9f\x0e\n" +
 	"\x13CoordinationService\x12B\n" +
 	"\aSession\x12\x18.grove.v1.SessionRequest\x1a\x19.grove.v1.SessionResponse(\x010\x01\x12;\n" +
 	"\x06Create\x12\x17.grove.v1.CreateRequest\x1a\x18.grove.v1.CreateResponse\x12;\n" +
@@ -8490,7 +8653,8 @@ const file_grove_v1_coordination_proto_rawDesc = "" +
 	"\vGetChildren\x12\x1c.grove.v1.GetChildrenRequest\x1a\x1d.grove.v1.GetChildrenResponse\x128\n" +
 	"\x05Multi\x12\x16.grove.v1.MultiRequest\x1a\x17.grove.v1.MultiResponse\x125\n" +
 	"\x04Sync\x12\x15.grove.v1.SyncRequest\x1a\x16.grove.v1.SyncResponse\x12;\n" +
-	"\x06SetAcl\x12\x17.grove.v1.SetAclRequest\x1a\x18.grove.v1.SetAclResponse\x12;\n" +
+	"\x06SetAcl\x12\x17.grove.v1.SetAclRequest\x1a\x18.grove.v1.SetAclResponse\x12V\n" +
+	"\x0fAdvanceSequence\x12 .grove.v1.AdvanceSequenceRequest\x1a!.grove.v1.AdvanceSequenceResponse\x12;\n" +
 	"\x06GetAcl\x12\x17.grove.v1.GetAclRequest\x1a\x18.grove.v1.GetAclResponse\x12e\n" +
 	"\x14GetAllChildrenNumber\x12%.grove.v1.GetAllChildrenNumberRequest\x1a&.grove.v1.GetAllChildrenNumberResponse\x12P\n" +
 	"\rGetEphemerals\x12\x1e.grove.v1.GetEphemeralsRequest\x1a\x1f.grove.v1.GetEphemeralsResponse\x12D\n" +
@@ -8519,7 +8683,7 @@ func file_grove_v1_coordination_proto_rawDescGZIP() []byte {
 }
 
 var file_grove_v1_coordination_proto_enumTypes = make([]protoimpl.EnumInfo, 6)
-var file_grove_v1_coordination_proto_msgTypes = make([]protoimpl.MessageInfo, 89)
+var file_grove_v1_coordination_proto_msgTypes = make([]protoimpl.MessageInfo, 91)
 var file_grove_v1_coordination_proto_goTypes = []any{
 	(ErrorCode)(0),                       // 0: grove.v1.ErrorCode
 	(NodeKind)(0),                        // 1: grove.v1.NodeKind
@@ -8560,62 +8724,64 @@ var file_grove_v1_coordination_proto_goTypes = []any{
 	(*SyncResponse)(nil),                 // 36: grove.v1.SyncResponse
 	(*SetAclRequest)(nil),                // 37: grove.v1.SetAclRequest
 	(*SetAclResponse)(nil),               // 38: grove.v1.SetAclResponse
-	(*GetAclRequest)(nil),                // 39: grove.v1.GetAclRequest
-	(*GetAclResponse)(nil),               // 40: grove.v1.GetAclResponse
-	(*GetAllChildrenNumberRequest)(nil),  // 41: grove.v1.GetAllChildrenNumberRequest
-	(*GetAllChildrenNumberResponse)(nil), // 42: grove.v1.GetAllChildrenNumberResponse
-	(*GetEphemeralsRequest)(nil),         // 43: grove.v1.GetEphemeralsRequest
-	(*GetEphemeralsResponse)(nil),        // 44: grove.v1.GetEphemeralsResponse
-	(*MultiReadPart)(nil),                // 45: grove.v1.MultiReadPart
-	(*MultiReadRequest)(nil),             // 46: grove.v1.MultiReadRequest
-	(*MultiReadPartResult)(nil),          // 47: grove.v1.MultiReadPartResult
-	(*MultiReadResponse)(nil),            // 48: grove.v1.MultiReadResponse
-	(*AddAuthRequest)(nil),               // 49: grove.v1.AddAuthRequest
-	(*AddAuthResponse)(nil),              // 50: grove.v1.AddAuthResponse
-	(*WhoAmIRequest)(nil),                // 51: grove.v1.WhoAmIRequest
-	(*WhoAmIResponse)(nil),               // 52: grove.v1.WhoAmIResponse
-	(*Quota)(nil),                        // 53: grove.v1.Quota
-	(*SetQuotaRequest)(nil),              // 54: grove.v1.SetQuotaRequest
-	(*SetQuotaResponse)(nil),             // 55: grove.v1.SetQuotaResponse
-	(*RemoveQuotaRequest)(nil),           // 56: grove.v1.RemoveQuotaRequest
-	(*RemoveQuotaResponse)(nil),          // 57: grove.v1.RemoveQuotaResponse
-	(*ListQuotasRequest)(nil),            // 58: grove.v1.ListQuotasRequest
-	(*QuotaUse)(nil),                     // 59: grove.v1.QuotaUse
-	(*ListQuotasResponse)(nil),           // 60: grove.v1.ListQuotasResponse
-	(*AddWatchRequest)(nil),              // 61: grove.v1.AddWatchRequest
-	(*AddWatchResponse)(nil),             // 62: grove.v1.AddWatchResponse
-	(*RemoveWatchesRequest)(nil),         // 63: grove.v1.RemoveWatchesRequest
-	(*RemoveWatchesResponse)(nil),        // 64: grove.v1.RemoveWatchesResponse
-	(*CheckWatchesRequest)(nil),          // 65: grove.v1.CheckWatchesRequest
-	(*CheckWatchesResponse)(nil),         // 66: grove.v1.CheckWatchesResponse
-	(*PersistentWatch)(nil),              // 67: grove.v1.PersistentWatch
-	(*SetWatchesRequest)(nil),            // 68: grove.v1.SetWatchesRequest
-	(*SetWatchesResponse)(nil),           // 69: grove.v1.SetWatchesResponse
-	(*CloseRequest)(nil),                 // 70: grove.v1.CloseRequest
-	(*CloseResponse)(nil),                // 71: grove.v1.CloseResponse
-	(*Request)(nil),                      // 72: grove.v1.Request
-	(*OpenSession)(nil),                  // 73: grove.v1.OpenSession
-	(*AttachSession)(nil),                // 74: grove.v1.AttachSession
-	(*Ping)(nil),                         // 75: grove.v1.Ping
-	(*SessionRequest)(nil),               // 76: grove.v1.SessionRequest
-	(*SessionResponse)(nil),              // 77: grove.v1.SessionResponse
-	(*Item)(nil),                         // 78: grove.v1.Item
-	(*SessionStarted)(nil),               // 79: grove.v1.SessionStarted
-	(*Answer)(nil),                       // 80: grove.v1.Answer
-	(*WatchEvent)(nil),                   // 81: grove.v1.WatchEvent
-	(*Pong)(nil),                         // 82: grove.v1.Pong
-	(*Bookmark)(nil),                     // 83: grove.v1.Bookmark
-	(*SessionEnded)(nil),                 // 84: grove.v1.SessionEnded
-	(*WatchRequest)(nil),                 // 85: grove.v1.WatchRequest
-	(*WatchResponse)(nil),                // 86: grove.v1.WatchResponse
-	(*OpenSessionRequest)(nil),           // 87: grove.v1.OpenSessionRequest
-	(*OpenSessionResponse)(nil),          // 88: grove.v1.OpenSessionResponse
-	(*KeepAliveRequest)(nil),             // 89: grove.v1.KeepAliveRequest
-	(*KeepAliveResponse)(nil),            // 90: grove.v1.KeepAliveResponse
-	(*CloseSessionRequest)(nil),          // 91: grove.v1.CloseSessionRequest
-	(*CloseSessionResponse)(nil),         // 92: grove.v1.CloseSessionResponse
-	(*GetServerInfoRequest)(nil),         // 93: grove.v1.GetServerInfoRequest
-	(*GetServerInfoResponse)(nil),        // 94: grove.v1.GetServerInfoResponse
+	(*AdvanceSequenceRequest)(nil),       // 39: grove.v1.AdvanceSequenceRequest
+	(*AdvanceSequenceResponse)(nil),      // 40: grove.v1.AdvanceSequenceResponse
+	(*GetAclRequest)(nil),                // 41: grove.v1.GetAclRequest
+	(*GetAclResponse)(nil),               // 42: grove.v1.GetAclResponse
+	(*GetAllChildrenNumberRequest)(nil),  // 43: grove.v1.GetAllChildrenNumberRequest
+	(*GetAllChildrenNumberResponse)(nil), // 44: grove.v1.GetAllChildrenNumberResponse
+	(*GetEphemeralsRequest)(nil),         // 45: grove.v1.GetEphemeralsRequest
+	(*GetEphemeralsResponse)(nil),        // 46: grove.v1.GetEphemeralsResponse
+	(*MultiReadPart)(nil),                // 47: grove.v1.MultiReadPart
+	(*MultiReadRequest)(nil),             // 48: grove.v1.MultiReadRequest
+	(*MultiReadPartResult)(nil),          // 49: grove.v1.MultiReadPartResult
+	(*MultiReadResponse)(nil),            // 50: grove.v1.MultiReadResponse
+	(*AddAuthRequest)(nil),               // 51: grove.v1.AddAuthRequest
+	(*AddAuthResponse)(nil),              // 52: grove.v1.AddAuthResponse
+	(*WhoAmIRequest)(nil),                // 53: grove.v1.WhoAmIRequest
+	(*WhoAmIResponse)(nil),               // 54: grove.v1.WhoAmIResponse
+	(*Quota)(nil),                        // 55: grove.v1.Quota
+	(*SetQuotaRequest)(nil),              // 56: grove.v1.SetQuotaRequest
+	(*SetQuotaResponse)(nil),             // 57: grove.v1.SetQuotaResponse
+	(*RemoveQuotaRequest)(nil),           // 58: grove.v1.RemoveQuotaRequest
+	(*RemoveQuotaResponse)(nil),          // 59: grove.v1.RemoveQuotaResponse
+	(*ListQuotasRequest)(nil),            // 60: grove.v1.ListQuotasRequest
+	(*QuotaUse)(nil),                     // 61: grove.v1.QuotaUse
+	(*ListQuotasResponse)(nil),           // 62: grove.v1.ListQuotasResponse
+	(*AddWatchRequest)(nil),              // 63: grove.v1.AddWatchRequest
+	(*AddWatchResponse)(nil),             // 64: grove.v1.AddWatchResponse
+	(*RemoveWatchesRequest)(nil),         // 65: grove.v1.RemoveWatchesRequest
+	(*RemoveWatchesResponse)(nil),        // 66: grove.v1.RemoveWatchesResponse
+	(*CheckWatchesRequest)(nil),          // 67: grove.v1.CheckWatchesRequest
+	(*CheckWatchesResponse)(nil),         // 68: grove.v1.CheckWatchesResponse
+	(*PersistentWatch)(nil),              // 69: grove.v1.PersistentWatch
+	(*SetWatchesRequest)(nil),            // 70: grove.v1.SetWatchesRequest
+	(*SetWatchesResponse)(nil),           // 71: grove.v1.SetWatchesResponse
+	(*CloseRequest)(nil),                 // 72: grove.v1.CloseRequest
+	(*CloseResponse)(nil),                // 73: grove.v1.CloseResponse
+	(*Request)(nil),                      // 74: grove.v1.Request
+	(*OpenSession)(nil),                  // 75: grove.v1.OpenSession
+	(*AttachSession)(nil),                // 76: grove.v1.AttachSession
+	(*Ping)(nil),                         // 77: grove.v1.Ping
+	(*SessionRequest)(nil),               // 78: grove.v1.SessionRequest
+	(*SessionResponse)(nil),              // 79: grove.v1.SessionResponse
+	(*Item)(nil),                         // 80: grove.v1.Item
+	(*SessionStarted)(nil),               // 81: grove.v1.SessionStarted
+	(*Answer)(nil),                       // 82: grove.v1.Answer
+	(*WatchEvent)(nil),                   // 83: grove.v1.WatchEvent
+	(*Pong)(nil),                         // 84: grove.v1.Pong
+	(*Bookmark)(nil),                     // 85: grove.v1.Bookmark
+	(*SessionEnded)(nil),                 // 86: grove.v1.SessionEnded
+	(*WatchRequest)(nil),                 // 87: grove.v1.WatchRequest
+	(*WatchResponse)(nil),                // 88: grove.v1.WatchResponse
+	(*OpenSessionRequest)(nil),           // 89: grove.v1.OpenSessionRequest
+	(*OpenSessionResponse)(nil),          // 90: grove.v1.OpenSessionResponse
+	(*KeepAliveRequest)(nil),             // 91: grove.v1.KeepAliveRequest
+	(*KeepAliveResponse)(nil),            // 92: grove.v1.KeepAliveResponse
+	(*CloseSessionRequest)(nil),          // 93: grove.v1.CloseSessionRequest
+	(*CloseSessionResponse)(nil),         // 94: grove.v1.CloseSessionResponse
+	(*GetServerInfoRequest)(nil),         // 95: grove.v1.GetServerInfoRequest
+	(*GetServerInfoResponse)(nil),        // 96: grove.v1.GetServerInfoResponse
 }
 var file_grove_v1_coordination_proto_depIdxs = []int32{
 	6,   // 0: grove.v1.Acl.identity:type_name -> grove.v1.Identity
@@ -8665,160 +8831,166 @@ var file_grove_v1_coordination_proto_depIdxs = []int32{
 	7,   // 44: grove.v1.SetAclRequest.acl:type_name -> grove.v1.Acl
 	10,  // 45: grove.v1.SetAclRequest.call:type_name -> grove.v1.CallOptions
 	9,   // 46: grove.v1.SetAclResponse.stat:type_name -> grove.v1.Stat
-	10,  // 47: grove.v1.GetAclRequest.call:type_name -> grove.v1.CallOptions
-	7,   // 48: grove.v1.GetAclResponse.acl:type_name -> grove.v1.Acl
-	9,   // 49: grove.v1.GetAclResponse.stat:type_name -> grove.v1.Stat
-	10,  // 50: grove.v1.GetAllChildrenNumberRequest.call:type_name -> grove.v1.CallOptions
-	10,  // 51: grove.v1.GetEphemeralsRequest.call:type_name -> grove.v1.CallOptions
-	17,  // 52: grove.v1.MultiReadPart.get_data:type_name -> grove.v1.GetDataRequest
-	26,  // 53: grove.v1.MultiReadPart.get_children:type_name -> grove.v1.GetChildrenRequest
-	15,  // 54: grove.v1.MultiReadPart.exists:type_name -> grove.v1.ExistsRequest
-	45,  // 55: grove.v1.MultiReadRequest.parts:type_name -> grove.v1.MultiReadPart
-	10,  // 56: grove.v1.MultiReadRequest.call:type_name -> grove.v1.CallOptions
-	0,   // 57: grove.v1.MultiReadPartResult.code:type_name -> grove.v1.ErrorCode
-	18,  // 58: grove.v1.MultiReadPartResult.get_data:type_name -> grove.v1.GetDataResponse
-	28,  // 59: grove.v1.MultiReadPartResult.get_children:type_name -> grove.v1.GetChildrenResponse
-	16,  // 60: grove.v1.MultiReadPartResult.exists:type_name -> grove.v1.ExistsResponse
-	47,  // 61: grove.v1.MultiReadResponse.results:type_name -> grove.v1.MultiReadPartResult
-	8,   // 62: grove.v1.AddAuthRequest.credential:type_name -> grove.v1.Credential
-	10,  // 63: grove.v1.WhoAmIRequest.call:type_name -> grove.v1.CallOptions
-	6,   // 64: grove.v1.WhoAmIResponse.identities:type_name -> grove.v1.Identity
-	53,  // 65: grove.v1.SetQuotaRequest.quota:type_name -> grove.v1.Quota
-	10,  // 66: grove.v1.SetQuotaRequest.call:type_name -> grove.v1.CallOptions
-	10,  // 67: grove.v1.RemoveQuotaRequest.call:type_name -> grove.v1.CallOptions
-	10,  // 68: grove.v1.ListQuotasRequest.call:type_name -> grove.v1.CallOptions
-	53,  // 69: grove.v1.QuotaUse.quota:type_name -> grove.v1.Quota
-	59,  // 70: grove.v1.ListQuotasResponse.quotas:type_name -> grove.v1.QuotaUse
-	4,   // 71: grove.v1.AddWatchRequest.mode:type_name -> grove.v1.WatchMode
-	3,   // 72: grove.v1.AddWatchRequest.types:type_name -> grove.v1.EventType
-	5,   // 73: grove.v1.RemoveWatchesRequest.type:type_name -> grove.v1.WatcherType
-	5,   // 74: grove.v1.CheckWatchesRequest.type:type_name -> grove.v1.WatcherType
-	61,  // 75: grove.v1.PersistentWatch.watch:type_name -> grove.v1.AddWatchRequest
-	67,  // 76: grove.v1.SetWatchesRequest.persistent_watches:type_name -> grove.v1.PersistentWatch
-	2,   // 77: grove.v1.Request.consistency:type_name -> grove.v1.Consistency
-	11,  // 78: grove.v1.Request.create:type_name -> grove.v1.CreateRequest
-	13,  // 79: grove.v1.Request.delete:type_name -> grove.v1.DeleteRequest
-	19,  // 80: grove.v1.Request.set_data:type_name -> grove.v1.SetDataRequest
-	32,  // 81: grove.v1.Request.multi:type_name -> grove.v1.MultiRequest
-	70,  // 82: grove.v1.Request.close:type_name -> grove.v1.CloseRequest
-	37,  // 83: grove.v1.Request.set_acl:type_name -> grove.v1.SetAclRequest
-	54,  // 84: grove.v1.Request.set_quota:type_name -> grove.v1.SetQuotaRequest
-	56,  // 85: grove.v1.Request.remove_quota:type_name -> grove.v1.RemoveQuotaRequest
-	49,  // 86: grove.v1.Request.add_auth:type_name -> grove.v1.AddAuthRequest
-	21,  // 87: grove.v1.Request.put:type_name -> grove.v1.PutRequest
-	15,  // 88: grove.v1.Request.exists:type_name -> grove.v1.ExistsRequest
-	17,  // 89: grove.v1.Request.get_data:type_name -> grove.v1.GetDataRequest
-	26,  // 90: grove.v1.Request.get_children:type_name -> grove.v1.GetChildrenRequest
-	35,  // 91: grove.v1.Request.sync:type_name -> grove.v1.SyncRequest
-	61,  // 92: grove.v1.Request.add_watch:type_name -> grove.v1.AddWatchRequest
-	63,  // 93: grove.v1.Request.remove_watches:type_name -> grove.v1.RemoveWatchesRequest
-	68,  // 94: grove.v1.Request.set_watches:type_name -> grove.v1.SetWatchesRequest
-	39,  // 95: grove.v1.Request.get_acl:type_name -> grove.v1.GetAclRequest
-	41,  // 96: grove.v1.Request.get_all_children_number:type_name -> grove.v1.GetAllChildrenNumberRequest
-	43,  // 97: grove.v1.Request.get_ephemerals:type_name -> grove.v1.GetEphemeralsRequest
-	46,  // 98: grove.v1.Request.multi_read:type_name -> grove.v1.MultiReadRequest
-	65,  // 99: grove.v1.Request.check_watches:type_name -> grove.v1.CheckWatchesRequest
-	51,  // 100: grove.v1.Request.who_am_i:type_name -> grove.v1.WhoAmIRequest
-	58,  // 101: grove.v1.Request.list_quotas:type_name -> grove.v1.ListQuotasRequest
-	23,  // 102: grove.v1.Request.get_subtree:type_name -> grove.v1.GetSubtreeRequest
-	73,  // 103: grove.v1.SessionRequest.open:type_name -> grove.v1.OpenSession
-	74,  // 104: grove.v1.SessionRequest.attach:type_name -> grove.v1.AttachSession
-	72,  // 105: grove.v1.SessionRequest.requests:type_name -> grove.v1.Request
-	75,  // 106: grove.v1.SessionRequest.ping:type_name -> grove.v1.Ping
-	78,  // 107: grove.v1.SessionResponse.items:type_name -> grove.v1.Item
-	79,  // 108: grove.v1.Item.started:type_name -> grove.v1.SessionStarted
-	80,  // 109: grove.v1.Item.answer:type_name -> grove.v1.Answer
-	81,  // 110: grove.v1.Item.event:type_name -> grove.v1.WatchEvent
-	82,  // 111: grove.v1.Item.pong:type_name -> grove.v1.Pong
-	83,  // 112: grove.v1.Item.bookmark:type_name -> grove.v1.Bookmark
-	84,  // 113: grove.v1.Item.ended:type_name -> grove.v1.SessionEnded
-	0,   // 114: grove.v1.Answer.code:type_name -> grove.v1.ErrorCode
-	12,  // 115: grove.v1.Answer.create:type_name -> grove.v1.CreateResponse
-	14,  // 116: grove.v1.Answer.delete:type_name -> grove.v1.DeleteResponse
-	20,  // 117: grove.v1.Answer.set_data:type_name -> grove.v1.SetDataResponse
-	34,  // 118: grove.v1.Answer.multi:type_name -> grove.v1.MultiResponse
-	71,  // 119: grove.v1.Answer.close:type_name -> grove.v1.CloseResponse
-	38,  // 120: grove.v1.Answer.set_acl:type_name -> grove.v1.SetAclResponse
-	55,  // 121: grove.v1.Answer.set_quota:type_name -> grove.v1.SetQuotaResponse
-	57,  // 122: grove.v1.Answer.remove_quota:type_name -> grove.v1.RemoveQuotaResponse
-	50,  // 123: grove.v1.Answer.add_auth:type_name -> grove.v1.AddAuthResponse
-	22,  // 124: grove.v1.Answer.put:type_name -> grove.v1.PutResponse
-	16,  // 125: grove.v1.Answer.exists:type_name -> grove.v1.ExistsResponse
-	18,  // 126: grove.v1.Answer.get_data:type_name -> grove.v1.GetDataResponse
-	28,  // 127: grove.v1.Answer.get_children:type_name -> grove.v1.GetChildrenResponse
-	36,  // 128: grove.v1.Answer.sync:type_name -> grove.v1.SyncResponse
-	62,  // 129: grove.v1.Answer.add_watch:type_name -> grove.v1.AddWatchResponse
-	64,  // 130: grove.v1.Answer.remove_watches:type_name -> grove.v1.RemoveWatchesResponse
-	69,  // 131: grove.v1.Answer.set_watches:type_name -> grove.v1.SetWatchesResponse
-	40,  // 132: grove.v1.Answer.get_acl:type_name -> grove.v1.GetAclResponse
-	42,  // 133: grove.v1.Answer.get_all_children_number:type_name -> grove.v1.GetAllChildrenNumberResponse
-	44,  // 134: grove.v1.Answer.get_ephemerals:type_name -> grove.v1.GetEphemeralsResponse
-	48,  // 135: grove.v1.Answer.multi_read:type_name -> grove.v1.MultiReadResponse
-	66,  // 136: grove.v1.Answer.check_watches:type_name -> grove.v1.CheckWatchesResponse
-	52,  // 137: grove.v1.Answer.who_am_i:type_name -> grove.v1.WhoAmIResponse
-	60,  // 138: grove.v1.Answer.list_quotas:type_name -> grove.v1.ListQuotasResponse
-	25,  // 139: grove.v1.Answer.get_subtree:type_name -> grove.v1.GetSubtreeResponse
-	3,   // 140: grove.v1.WatchEvent.type:type_name -> grove.v1.EventType
-	9,   // 141: grove.v1.WatchEvent.stat:type_name -> grove.v1.Stat
-	0,   // 142: grove.v1.SessionEnded.code:type_name -> grove.v1.ErrorCode
-	3,   // 143: grove.v1.WatchRequest.types:type_name -> grove.v1.EventType
-	10,  // 144: grove.v1.WatchRequest.call:type_name -> grove.v1.CallOptions
-	81,  // 145: grove.v1.WatchResponse.events:type_name -> grove.v1.WatchEvent
-	76,  // 146: grove.v1.CoordinationService.Session:input_type -> grove.v1.SessionRequest
-	11,  // 147: grove.v1.CoordinationService.Create:input_type -> grove.v1.CreateRequest
-	13,  // 148: grove.v1.CoordinationService.Delete:input_type -> grove.v1.DeleteRequest
-	15,  // 149: grove.v1.CoordinationService.Exists:input_type -> grove.v1.ExistsRequest
-	17,  // 150: grove.v1.CoordinationService.GetData:input_type -> grove.v1.GetDataRequest
-	19,  // 151: grove.v1.CoordinationService.SetData:input_type -> grove.v1.SetDataRequest
-	21,  // 152: grove.v1.CoordinationService.Put:input_type -> grove.v1.PutRequest
-	23,  // 153: grove.v1.CoordinationService.GetSubtree:input_type -> grove.v1.GetSubtreeRequest
-	26,  // 154: grove.v1.CoordinationService.GetChildren:input_type -> grove.v1.GetChildrenRequest
-	32,  // 155: grove.v1.CoordinationService.Multi:input_type -> grove.v1.MultiRequest
-	35,  // 156: grove.v1.CoordinationService.Sync:input_type -> grove.v1.SyncRequest
-	37,  // 157: grove.v1.CoordinationService.SetAcl:input_type -> grove.v1.SetAclRequest
-	39,  // 158: grove.v1.CoordinationService.GetAcl:input_type -> grove.v1.GetAclRequest
-	41,  // 159: grove.v1.CoordinationService.GetAllChildrenNumber:input_type -> grove.v1.GetAllChildrenNumberRequest
-	43,  // 160: grove.v1.CoordinationService.GetEphemerals:input_type -> grove.v1.GetEphemeralsRequest
-	46,  // 161: grove.v1.CoordinationService.MultiRead:input_type -> grove.v1.MultiReadRequest
-	51,  // 162: grove.v1.CoordinationService.WhoAmI:input_type -> grove.v1.WhoAmIRequest
-	54,  // 163: grove.v1.CoordinationService.SetQuota:input_type -> grove.v1.SetQuotaRequest
-	56,  // 164: grove.v1.CoordinationService.RemoveQuota:input_type -> grove.v1.RemoveQuotaRequest
-	58,  // 165: grove.v1.CoordinationService.ListQuotas:input_type -> grove.v1.ListQuotasRequest
-	85,  // 166: grove.v1.CoordinationService.Watch:input_type -> grove.v1.WatchRequest
-	87,  // 167: grove.v1.CoordinationService.OpenSession:input_type -> grove.v1.OpenSessionRequest
-	89,  // 168: grove.v1.CoordinationService.KeepAlive:input_type -> grove.v1.KeepAliveRequest
-	91,  // 169: grove.v1.CoordinationService.CloseSession:input_type -> grove.v1.CloseSessionRequest
-	93,  // 170: grove.v1.CoordinationService.GetServerInfo:input_type -> grove.v1.GetServerInfoRequest
-	77,  // 171: grove.v1.CoordinationService.Session:output_type -> grove.v1.SessionResponse
-	12,  // 172: grove.v1.CoordinationService.Create:output_type -> grove.v1.CreateResponse
-	14,  // 173: grove.v1.CoordinationService.Delete:output_type -> grove.v1.DeleteResponse
-	16,  // 174: grove.v1.CoordinationService.Exists:output_type -> grove.v1.ExistsResponse
-	18,  // 175: grove.v1.CoordinationService.GetData:output_type -> grove.v1.GetDataResponse
-	20,  // 176: grove.v1.CoordinationService.SetData:output_type -> grove.v1.SetDataResponse
-	22,  // 177: grove.v1.CoordinationService.Put:output_type -> grove.v1.PutResponse
-	25,  // 178: grove.v1.CoordinationService.GetSubtree:output_type -> grove.v1.GetSubtreeResponse
-	28,  // 179: grove.v1.CoordinationService.GetChildren:output_type -> grove.v1.GetChildrenResponse
-	34,  // 180: grove.v1.CoordinationService.Multi:output_type -> grove.v1.MultiResponse
-	36,  // 181: grove.v1.CoordinationService.Sync:output_type -> grove.v1.SyncResponse
-	38,  // 182: grove.v1.CoordinationService.SetAcl:output_type -> grove.v1.SetAclResponse
-	40,  // 183: grove.v1.CoordinationService.GetAcl:output_type -> grove.v1.GetAclResponse
-	42,  // 184: grove.v1.CoordinationService.GetAllChildrenNumber:output_type -> grove.v1.GetAllChildrenNumberResponse
-	44,  // 185: grove.v1.CoordinationService.GetEphemerals:output_type -> grove.v1.GetEphemeralsResponse
-	48,  // 186: grove.v1.CoordinationService.MultiRead:output_type -> grove.v1.MultiReadResponse
-	52,  // 187: grove.v1.CoordinationService.WhoAmI:output_type -> grove.v1.WhoAmIResponse
-	55,  // 188: grove.v1.CoordinationService.SetQuota:output_type -> grove.v1.SetQuotaResponse
-	57,  // 189: grove.v1.CoordinationService.RemoveQuota:output_type -> grove.v1.RemoveQuotaResponse
-	60,  // 190: grove.v1.CoordinationService.ListQuotas:output_type -> grove.v1.ListQuotasResponse
-	86,  // 191: grove.v1.CoordinationService.Watch:output_type -> grove.v1.WatchResponse
-	88,  // 192: grove.v1.CoordinationService.OpenSession:output_type -> grove.v1.OpenSessionResponse
-	90,  // 193: grove.v1.CoordinationService.KeepAlive:output_type -> grove.v1.KeepAliveResponse
-	92,  // 194: grove.v1.CoordinationService.CloseSession:output_type -> grove.v1.CloseSessionResponse
-	94,  // 195: grove.v1.CoordinationService.GetServerInfo:output_type -> grove.v1.GetServerInfoResponse
-	171, // [171:196] is the sub-list for method output_type
-	146, // [146:171] is the sub-list for method input_type
-	146, // [146:146] is the sub-list for extension type_name
-	146, // [146:146] is the sub-list for extension extendee
-	0,   // [0:146] is the sub-list for field type_name
+	10,  // 47: grove.v1.AdvanceSequenceRequest.call:type_name -> grove.v1.CallOptions
+	9,   // 48: grove.v1.AdvanceSequenceResponse.stat:type_name -> grove.v1.Stat
+	10,  // 49: grove.v1.GetAclRequest.call:type_name -> grove.v1.CallOptions
+	7,   // 50: grove.v1.GetAclResponse.acl:type_name -> grove.v1.Acl
+	9,   // 51: grove.v1.GetAclResponse.stat:type_name -> grove.v1.Stat
+	10,  // 52: grove.v1.GetAllChildrenNumberRequest.call:type_name -> grove.v1.CallOptions
+	10,  // 53: grove.v1.GetEphemeralsRequest.call:type_name -> grove.v1.CallOptions
+	17,  // 54: grove.v1.MultiReadPart.get_data:type_name -> grove.v1.GetDataRequest
+	26,  // 55: grove.v1.MultiReadPart.get_children:type_name -> grove.v1.GetChildrenRequest
+	15,  // 56: grove.v1.MultiReadPart.exists:type_name -> grove.v1.ExistsRequest
+	47,  // 57: grove.v1.MultiReadRequest.parts:type_name -> grove.v1.MultiReadPart
+	10,  // 58: grove.v1.MultiReadRequest.call:type_name -> grove.v1.CallOptions
+	0,   // 59: grove.v1.MultiReadPartResult.code:type_name -> grove.v1.ErrorCode
+	18,  // 60: grove.v1.MultiReadPartResult.get_data:type_name -> grove.v1.GetDataResponse
+	28,  // 61: grove.v1.MultiReadPartResult.get_children:type_name -> grove.v1.GetChildrenResponse
+	16,  // 62: grove.v1.MultiReadPartResult.exists:type_name -> grove.v1.ExistsResponse
+	49,  // 63: grove.v1.MultiReadResponse.results:type_name -> grove.v1.MultiReadPartResult
+	8,   // 64: grove.v1.AddAuthRequest.credential:type_name -> grove.v1.Credential
+	10,  // 65: grove.v1.WhoAmIRequest.call:type_name -> grove.v1.CallOptions
+	6,   // 66: grove.v1.WhoAmIResponse.identities:type_name -> grove.v1.Identity
+	55,  // 67: grove.v1.SetQuotaRequest.quota:type_name -> grove.v1.Quota
+	10,  // 68: grove.v1.SetQuotaRequest.call:type_name -> grove.v1.CallOptions
+	10,  // 69: grove.v1.RemoveQuotaRequest.call:type_name -> grove.v1.CallOptions
+	10,  // 70: grove.v1.ListQuotasRequest.call:type_name -> grove.v1.CallOptions
+	55,  // 71: grove.v1.QuotaUse.quota:type_name -> grove.v1.Quota
+	61,  // 72: grove.v1.ListQuotasResponse.quotas:type_name -> grove.v1.QuotaUse
+	4,   // 73: grove.v1.AddWatchRequest.mode:type_name -> grove.v1.WatchMode
+	3,   // 74: grove.v1.AddWatchRequest.types:type_name -> grove.v1.EventType
+	5,   // 75: grove.v1.RemoveWatchesRequest.type:type_name -> grove.v1.WatcherType
+	5,   // 76: grove.v1.CheckWatchesRequest.type:type_name -> grove.v1.WatcherType
+	63,  // 77: grove.v1.PersistentWatch.watch:type_name -> grove.v1.AddWatchRequest
+	69,  // 78: grove.v1.SetWatchesRequest.persistent_watches:type_name -> grove.v1.PersistentWatch
+	2,   // 79: grove.v1.Request.consistency:type_name -> grove.v1.Consistency
+	11,  // 80: grove.v1.Request.create:type_name -> grove.v1.CreateRequest
+	13,  // 81: grove.v1.Request.delete:type_name -> grove.v1.DeleteRequest
+	19,  // 82: grove.v1.Request.set_data:type_name -> grove.v1.SetDataRequest
+	32,  // 83: grove.v1.Request.multi:type_name -> grove.v1.MultiRequest
+	72,  // 84: grove.v1.Request.close:type_name -> grove.v1.CloseRequest
+	37,  // 85: grove.v1.Request.set_acl:type_name -> grove.v1.SetAclRequest
+	56,  // 86: grove.v1.Request.set_quota:type_name -> grove.v1.SetQuotaRequest
+	58,  // 87: grove.v1.Request.remove_quota:type_name -> grove.v1.RemoveQuotaRequest
+	51,  // 88: grove.v1.Request.add_auth:type_name -> grove.v1.AddAuthRequest
+	21,  // 89: grove.v1.Request.put:type_name -> grove.v1.PutRequest
+	39,  // 90: grove.v1.Request.advance_sequence:type_name -> grove.v1.AdvanceSequenceRequest
+	15,  // 91: grove.v1.Request.exists:type_name -> grove.v1.ExistsRequest
+	17,  // 92: grove.v1.Request.get_data:type_name -> grove.v1.GetDataRequest
+	26,  // 93: grove.v1.Request.get_children:type_name -> grove.v1.GetChildrenRequest
+	35,  // 94: grove.v1.Request.sync:type_name -> grove.v1.SyncRequest
+	63,  // 95: grove.v1.Request.add_watch:type_name -> grove.v1.AddWatchRequest
+	65,  // 96: grove.v1.Request.remove_watches:type_name -> grove.v1.RemoveWatchesRequest
+	70,  // 97: grove.v1.Request.set_watches:type_name -> grove.v1.SetWatchesRequest
+	41,  // 98: grove.v1.Request.get_acl:type_name -> grove.v1.GetAclRequest
+	43,  // 99: grove.v1.Request.get_all_children_number:type_name -> grove.v1.GetAllChildrenNumberRequest
+	45,  // 100: grove.v1.Request.get_ephemerals:type_name -> grove.v1.GetEphemeralsRequest
+	48,  // 101: grove.v1.Request.multi_read:type_name -> grove.v1.MultiReadRequest
+	67,  // 102: grove.v1.Request.check_watches:type_name -> grove.v1.CheckWatchesRequest
+	53,  // 103: grove.v1.Request.who_am_i:type_name -> grove.v1.WhoAmIRequest
+	60,  // 104: grove.v1.Request.list_quotas:type_name -> grove.v1.ListQuotasRequest
+	23,  // 105: grove.v1.Request.get_subtree:type_name -> grove.v1.GetSubtreeRequest
+	75,  // 106: grove.v1.SessionRequest.open:type_name -> grove.v1.OpenSession
+	76,  // 107: grove.v1.SessionRequest.attach:type_name -> grove.v1.AttachSession
+	74,  // 108: grove.v1.SessionRequest.requests:type_name -> grove.v1.Request
+	77,  // 109: grove.v1.SessionRequest.ping:type_name -> grove.v1.Ping
+	80,  // 110: grove.v1.SessionResponse.items:type_name -> grove.v1.Item
+	81,  // 111: grove.v1.Item.started:type_name -> grove.v1.SessionStarted
+	82,  // 112: grove.v1.Item.answer:type_name -> grove.v1.Answer
+	83,  // 113: grove.v1.Item.event:type_name -> grove.v1.WatchEvent
+	84,  // 114: grove.v1.Item.pong:type_name -> grove.v1.Pong
+	85,  // 115: grove.v1.Item.bookmark:type_name -> grove.v1.Bookmark
+	86,  // 116: grove.v1.Item.ended:type_name -> grove.v1.SessionEnded
+	0,   // 117: grove.v1.Answer.code:type_name -> grove.v1.ErrorCode
+	12,  // 118: grove.v1.Answer.create:type_name -> grove.v1.CreateResponse
+	14,  // 119: grove.v1.Answer.delete:type_name -> grove.v1.DeleteResponse
+	20,  // 120: grove.v1.Answer.set_data:type_name -> grove.v1.SetDataResponse
+	34,  // 121: grove.v1.Answer.multi:type_name -> grove.v1.MultiResponse
+	73,  // 122: grove.v1.Answer.close:type_name -> grove.v1.CloseResponse
+	38,  // 123: grove.v1.Answer.set_acl:type_name -> grove.v1.SetAclResponse
+	57,  // 124: grove.v1.Answer.set_quota:type_name -> grove.v1.SetQuotaResponse
+	59,  // 125: grove.v1.Answer.remove_quota:type_name -> grove.v1.RemoveQuotaResponse
+	52,  // 126: grove.v1.Answer.add_auth:type_name -> grove.v1.AddAuthResponse
+	22,  // 127: grove.v1.Answer.put:type_name -> grove.v1.PutResponse
+	40,  // 128: grove.v1.Answer.advance_sequence:type_name -> grove.v1.AdvanceSequenceResponse
+	16,  // 129: grove.v1.Answer.exists:type_name -> grove.v1.ExistsResponse
+	18,  // 130: grove.v1.Answer.get_data:type_name -> grove.v1.GetDataResponse
+	28,  // 131: grove.v1.Answer.get_children:type_name -> grove.v1.GetChildrenResponse
+	36,  // 132: grove.v1.Answer.sync:type_name -> grove.v1.SyncResponse
+	64,  // 133: grove.v1.Answer.add_watch:type_name -> grove.v1.AddWatchResponse
+	66,  // 134: grove.v1.Answer.remove_watches:type_name -> grove.v1.RemoveWatchesResponse
+	71,  // 135: grove.v1.Answer.set_watches:type_name -> grove.v1.SetWatchesResponse
+	42,  // 136: grove.v1.Answer.get_acl:type_name -> grove.v1.GetAclResponse
+	44,  // 137: grove.v1.Answer.get_all_children_number:type_name -> grove.v1.GetAllChildrenNumberResponse
+	46,  // 138: grove.v1.Answer.get_ephemerals:type_name -> grove.v1.GetEphemeralsResponse
+	50,  // 139: grove.v1.Answer.multi_read:type_name -> grove.v1.MultiReadResponse
+	68,  // 140: grove.v1.Answer.check_watches:type_name -> grove.v1.CheckWatchesResponse
+	54,  // 141: grove.v1.Answer.who_am_i:type_name -> grove.v1.WhoAmIResponse
+	62,  // 142: grove.v1.Answer.list_quotas:type_name -> grove.v1.ListQuotasResponse
+	25,  // 143: grove.v1.Answer.get_subtree:type_name -> grove.v1.GetSubtreeResponse
+	3,   // 144: grove.v1.WatchEvent.type:type_name -> grove.v1.EventType
+	9,   // 145: grove.v1.WatchEvent.stat:type_name -> grove.v1.Stat
+	0,   // 146: grove.v1.SessionEnded.code:type_name -> grove.v1.ErrorCode
+	3,   // 147: grove.v1.WatchRequest.types:type_name -> grove.v1.EventType
+	10,  // 148: grove.v1.WatchRequest.call:type_name -> grove.v1.CallOptions
+	83,  // 149: grove.v1.WatchResponse.events:type_name -> grove.v1.WatchEvent
+	78,  // 150: grove.v1.CoordinationService.Session:input_type -> grove.v1.SessionRequest
+	11,  // 151: grove.v1.CoordinationService.Create:input_type -> grove.v1.CreateRequest
+	13,  // 152: grove.v1.CoordinationService.Delete:input_type -> grove.v1.DeleteRequest
+	15,  // 153: grove.v1.CoordinationService.Exists:input_type -> grove.v1.ExistsRequest
+	17,  // 154: grove.v1.CoordinationService.GetData:input_type -> grove.v1.GetDataRequest
+	19,  // 155: grove.v1.CoordinationService.SetData:input_type -> grove.v1.SetDataRequest
+	21,  // 156: grove.v1.CoordinationService.Put:input_type -> grove.v1.PutRequest
+	23,  // 157: grove.v1.CoordinationService.GetSubtree:input_type -> grove.v1.GetSubtreeRequest
+	26,  // 158: grove.v1.CoordinationService.GetChildren:input_type -> grove.v1.GetChildrenRequest
+	32,  // 159: grove.v1.CoordinationService.Multi:input_type -> grove.v1.MultiRequest
+	35,  // 160: grove.v1.CoordinationService.Sync:input_type -> grove.v1.SyncRequest
+	37,  // 161: grove.v1.CoordinationService.SetAcl:input_type -> grove.v1.SetAclRequest
+	39,  // 162: grove.v1.CoordinationService.AdvanceSequence:input_type -> grove.v1.AdvanceSequenceRequest
+	41,  // 163: grove.v1.CoordinationService.GetAcl:input_type -> grove.v1.GetAclRequest
+	43,  // 164: grove.v1.CoordinationService.GetAllChildrenNumber:input_type -> grove.v1.GetAllChildrenNumberRequest
+	45,  // 165: grove.v1.CoordinationService.GetEphemerals:input_type -> grove.v1.GetEphemeralsRequest
+	48,  // 166: grove.v1.CoordinationService.MultiRead:input_type -> grove.v1.MultiReadRequest
+	53,  // 167: grove.v1.CoordinationService.WhoAmI:input_type -> grove.v1.WhoAmIRequest
+	56,  // 168: grove.v1.CoordinationService.SetQuota:input_type -> grove.v1.SetQuotaRequest
+	58,  // 169: grove.v1.CoordinationService.RemoveQuota:input_type -> grove.v1.RemoveQuotaRequest
+	60,  // 170: grove.v1.CoordinationService.ListQuotas:input_type -> grove.v1.ListQuotasRequest
+	87,  // 171: grove.v1.CoordinationService.Watch:input_type -> grove.v1.WatchRequest
+	89,  // 172: grove.v1.CoordinationService.OpenSession:input_type -> grove.v1.OpenSessionRequest
+	91,  // 173: grove.v1.CoordinationService.KeepAlive:input_type -> grove.v1.KeepAliveRequest
+	93,  // 174: grove.v1.CoordinationService.CloseSession:input_type -> grove.v1.CloseSessionRequest
+	95,  // 175: grove.v1.CoordinationService.GetServerInfo:input_type -> grove.v1.GetServerInfoRequest
+	79,  // 176: grove.v1.CoordinationService.Session:output_type -> grove.v1.SessionResponse
+	12,  // 177: grove.v1.CoordinationService.Create:output_type -> grove.v1.CreateResponse
+	14,  // 178: grove.v1.CoordinationService.Delete:output_type -> grove.v1.DeleteResponse
+	16,  // 179: grove.v1.CoordinationService.Exists:output_type -> grove.v1.ExistsResponse
+	18,  // 180: grove.v1.CoordinationService.GetData:output_type -> grove.v1.GetDataResponse
+	20,  // 181: grove.v1.CoordinationService.SetData:output_type -> grove.v1.SetDataResponse
+	22,  // 182: grove.v1.CoordinationService.Put:output_type -> grove.v1.PutResponse
+	25,  // 183: grove.v1.CoordinationService.GetSubtree:output_type -> grove.v1.GetSubtreeResponse
+	28,  // 184: grove.v1.CoordinationService.GetChildren:output_type -> grove.v1.GetChildrenResponse
+	34,  // 185: grove.v1.CoordinationService.Multi:output_type -> grove.v1.MultiResponse
+	36,  // 186: grove.v1.CoordinationService.Sync:output_type -> grove.v1.SyncResponse
+	38,  // 187: grove.v1.CoordinationService.SetAcl:output_type -> grove.v1.SetAclResponse
+	40,  // 188: grove.v1.CoordinationService.AdvanceSequence:output_type -> grove.v1.AdvanceSequenceResponse
+	42,  // 189: grove.v1.CoordinationService.GetAcl:output_type -> grove.v1.GetAclResponse
+	44,  // 190: grove.v1.CoordinationService.GetAllChildrenNumber:output_type -> grove.v1.GetAllChildrenNumberResponse
+	46,  // 191: grove.v1.CoordinationService.GetEphemerals:output_type -> grove.v1.GetEphemeralsResponse
+	50,  // 192: grove.v1.CoordinationService.MultiRead:output_type -> grove.v1.MultiReadResponse
+	54,  // 193: grove.v1.CoordinationService.WhoAmI:output_type -> grove.v1.WhoAmIResponse
+	57,  // 194: grove.v1.CoordinationService.SetQuota:output_type -> grove.v1.SetQuotaResponse
+	59,  // 195: grove.v1.CoordinationService.RemoveQuota:output_type -> grove.v1.RemoveQuotaResponse
+	62,  // 196: grove.v1.CoordinationService.ListQuotas:output_type -> grove.v1.ListQuotasResponse
+	88,  // 197: grove.v1.CoordinationService.Watch:output_type -> grove.v1.WatchResponse
+	90,  // 198: grove.v1.CoordinationService.OpenSession:output_type -> grove.v1.OpenSessionResponse
+	92,  // 199: grove.v1.CoordinationService.KeepAlive:output_type -> grove.v1.KeepAliveResponse
+	94,  // 200: grove.v1.CoordinationService.CloseSession:output_type -> grove.v1.CloseSessionResponse
+	96,  // 201: grove.v1.CoordinationService.GetServerInfo:output_type -> grove.v1.GetServerInfoResponse
+	176, // [176:202] is the sub-list for method output_type
+	150, // [150:176] is the sub-list for method input_type
+	150, // [150:150] is the sub-list for extension type_name
+	150, // [150:150] is the sub-list for extension extendee
+	0,   // [0:150] is the sub-list for field type_name
 }
 
 func init() { file_grove_v1_coordination_proto_init() }
@@ -8849,17 +9021,17 @@ func file_grove_v1_coordination_proto_init() {
 		(*MultiPartResult_Exists)(nil),
 	}
 	file_grove_v1_coordination_proto_msgTypes[31].OneofWrappers = []any{}
-	file_grove_v1_coordination_proto_msgTypes[39].OneofWrappers = []any{
+	file_grove_v1_coordination_proto_msgTypes[41].OneofWrappers = []any{
 		(*MultiReadPart_GetData)(nil),
 		(*MultiReadPart_GetChildren)(nil),
 		(*MultiReadPart_Exists)(nil),
 	}
-	file_grove_v1_coordination_proto_msgTypes[41].OneofWrappers = []any{
+	file_grove_v1_coordination_proto_msgTypes[43].OneofWrappers = []any{
 		(*MultiReadPartResult_GetData)(nil),
 		(*MultiReadPartResult_GetChildren)(nil),
 		(*MultiReadPartResult_Exists)(nil),
 	}
-	file_grove_v1_coordination_proto_msgTypes[66].OneofWrappers = []any{
+	file_grove_v1_coordination_proto_msgTypes[68].OneofWrappers = []any{
 		(*Request_Create)(nil),
 		(*Request_Delete)(nil),
 		(*Request_SetData)(nil),
@@ -8870,6 +9042,7 @@ func file_grove_v1_coordination_proto_init() {
 		(*Request_RemoveQuota)(nil),
 		(*Request_AddAuth)(nil),
 		(*Request_Put)(nil),
+		(*Request_AdvanceSequence)(nil),
 		(*Request_Exists)(nil),
 		(*Request_GetData)(nil),
 		(*Request_GetChildren)(nil),
@@ -8886,12 +9059,12 @@ func file_grove_v1_coordination_proto_init() {
 		(*Request_ListQuotas)(nil),
 		(*Request_GetSubtree)(nil),
 	}
-	file_grove_v1_coordination_proto_msgTypes[70].OneofWrappers = []any{
+	file_grove_v1_coordination_proto_msgTypes[72].OneofWrappers = []any{
 		(*SessionRequest_Open)(nil),
 		(*SessionRequest_Attach)(nil),
 	}
-	file_grove_v1_coordination_proto_msgTypes[71].OneofWrappers = []any{}
-	file_grove_v1_coordination_proto_msgTypes[72].OneofWrappers = []any{
+	file_grove_v1_coordination_proto_msgTypes[73].OneofWrappers = []any{}
+	file_grove_v1_coordination_proto_msgTypes[74].OneofWrappers = []any{
 		(*Item_Started)(nil),
 		(*Item_Answer)(nil),
 		(*Item_Event)(nil),
@@ -8899,7 +9072,7 @@ func file_grove_v1_coordination_proto_init() {
 		(*Item_Bookmark)(nil),
 		(*Item_Ended)(nil),
 	}
-	file_grove_v1_coordination_proto_msgTypes[74].OneofWrappers = []any{
+	file_grove_v1_coordination_proto_msgTypes[76].OneofWrappers = []any{
 		(*Answer_Create)(nil),
 		(*Answer_Delete)(nil),
 		(*Answer_SetData)(nil),
@@ -8910,6 +9083,7 @@ func file_grove_v1_coordination_proto_init() {
 		(*Answer_RemoveQuota)(nil),
 		(*Answer_AddAuth)(nil),
 		(*Answer_Put)(nil),
+		(*Answer_AdvanceSequence)(nil),
 		(*Answer_Exists)(nil),
 		(*Answer_GetData)(nil),
 		(*Answer_GetChildren)(nil),
@@ -8926,14 +9100,14 @@ func file_grove_v1_coordination_proto_init() {
 		(*Answer_ListQuotas)(nil),
 		(*Answer_GetSubtree)(nil),
 	}
-	file_grove_v1_coordination_proto_msgTypes[80].OneofWrappers = []any{}
+	file_grove_v1_coordination_proto_msgTypes[82].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_grove_v1_coordination_proto_rawDesc), len(file_grove_v1_coordination_proto_rawDesc)),
 			NumEnums:      6,
-			NumMessages:   89,
+			NumMessages:   91,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -50,6 +50,7 @@ const (
 	CoordinationService_Multi_FullMethodName                = "/grove.v1.CoordinationService/Multi"
 	CoordinationService_Sync_FullMethodName                 = "/grove.v1.CoordinationService/Sync"
 	CoordinationService_SetAcl_FullMethodName               = "/grove.v1.CoordinationService/SetAcl"
+	CoordinationService_AdvanceSequence_FullMethodName      = "/grove.v1.CoordinationService/AdvanceSequence"
 	CoordinationService_GetAcl_FullMethodName               = "/grove.v1.CoordinationService/GetAcl"
 	CoordinationService_GetAllChildrenNumber_FullMethodName = "/grove.v1.CoordinationService/GetAllChildrenNumber"
 	CoordinationService_GetEphemerals_FullMethodName        = "/grove.v1.CoordinationService/GetEphemerals"
@@ -107,6 +108,9 @@ type CoordinationServiceClient interface {
 	// SetAcl replaces the ACL of a znode. Requires ADMIN. Errors: INVALIDACL, NONODE, NOAUTH,
 	// BADVERSION.
 	SetAcl(ctx context.Context, in *SetAclRequest, opts ...grpc.CallOption) (*SetAclResponse, error)
+	// AdvanceSequence raises the counter from which a znode's sequential children are numbered, for example in a restored
+	// or copied znode. Requires ADMIN and feature level 4. Fires no watch. Errors: NONODE, NOAUTH, BADARGUMENTS.
+	AdvanceSequence(ctx context.Context, in *AdvanceSequenceRequest, opts ...grpc.CallOption) (*AdvanceSequenceResponse, error)
 	// GetAcl returns the ACL of a znode. Requires READ or ADMIN. Errors: NONODE, NOAUTH.
 	GetAcl(ctx context.Context, in *GetAclRequest, opts ...grpc.CallOption) (*GetAclResponse, error)
 	// GetAllChildrenNumber counts the descendants of a znode. Errors: NONODE, NOAUTH.
@@ -266,6 +270,16 @@ func (c *coordinationServiceClient) SetAcl(ctx context.Context, in *SetAclReques
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(SetAclResponse)
 	err := c.cc.Invoke(ctx, CoordinationService_SetAcl_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *coordinationServiceClient) AdvanceSequence(ctx context.Context, in *AdvanceSequenceRequest, opts ...grpc.CallOption) (*AdvanceSequenceResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(AdvanceSequenceResponse)
+	err := c.cc.Invoke(ctx, CoordinationService_AdvanceSequence_FullMethodName, in, out, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -453,6 +467,9 @@ type CoordinationServiceServer interface {
 	// SetAcl replaces the ACL of a znode. Requires ADMIN. Errors: INVALIDACL, NONODE, NOAUTH,
 	// BADVERSION.
 	SetAcl(context.Context, *SetAclRequest) (*SetAclResponse, error)
+	// AdvanceSequence raises the counter from which a znode's sequential children are numbered, for example in a restored
+	// or copied znode. Requires ADMIN and feature level 4. Fires no watch. Errors: NONODE, NOAUTH, BADARGUMENTS.
+	AdvanceSequence(context.Context, *AdvanceSequenceRequest) (*AdvanceSequenceResponse, error)
 	// GetAcl returns the ACL of a znode. Requires READ or ADMIN. Errors: NONODE, NOAUTH.
 	GetAcl(context.Context, *GetAclRequest) (*GetAclResponse, error)
 	// GetAllChildrenNumber counts the descendants of a znode. Errors: NONODE, NOAUTH.
@@ -530,6 +547,9 @@ func (UnimplementedCoordinationServiceServer) Sync(context.Context, *SyncRequest
 }
 func (UnimplementedCoordinationServiceServer) SetAcl(context.Context, *SetAclRequest) (*SetAclResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method SetAcl not implemented")
+}
+func (UnimplementedCoordinationServiceServer) AdvanceSequence(context.Context, *AdvanceSequenceRequest) (*AdvanceSequenceResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method AdvanceSequence not implemented")
 }
 func (UnimplementedCoordinationServiceServer) GetAcl(context.Context, *GetAclRequest) (*GetAclResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method GetAcl not implemented")
@@ -792,6 +812,24 @@ func _CoordinationService_SetAcl_Handler(srv interface{}, ctx context.Context, d
 	}
 	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
 		return srv.(CoordinationServiceServer).SetAcl(ctx, req.(*SetAclRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _CoordinationService_AdvanceSequence_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(AdvanceSequenceRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(CoordinationServiceServer).AdvanceSequence(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: CoordinationService_AdvanceSequence_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(CoordinationServiceServer).AdvanceSequence(ctx, req.(*AdvanceSequenceRequest))
 	}
 	return interceptor(ctx, in, info, handler)
 }
@@ -1073,6 +1111,10 @@ var CoordinationService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "SetAcl",
 			Handler:    _CoordinationService_SetAcl_Handler,
+		},
+		{
+			MethodName: "AdvanceSequence",
+			Handler:    _CoordinationService_AdvanceSequence_Handler,
 		},
 		{
 			MethodName: "GetAcl",

@@ -31,7 +31,7 @@ try {
     out,
     opt: 'module=grovekeeper.example/grove/grovev1',
   }));
-  const files = ['coordination', 'recipe'].flatMap((name) => ['--path', `proto/grove/v1/${name}.proto`]);
+  const files = ['coordination', 'history', 'recipe'].flatMap((name) => ['--path', `proto/grove/v1/${name}.proto`]);
   const template = JSON.stringify({ version: 'v2', plugins });
   const buf = join(repository, 'node_modules', '.bin', 'buf');
   execFileSync(buf, ['generate', 'proto', '--template', template, ...files], { cwd: repository, stdio: 'inherit' });

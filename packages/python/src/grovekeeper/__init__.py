@@ -10,6 +10,7 @@ This module has the blocking API, the result types and the exceptions. `grovekee
 from . import aio, op
 from ._blocking._client import Client, connect
 from ._blocking._handles import Lock, Registration, Session, Watch
+from ._blocking._history import History
 from ._blocking._views import Cache, Discovery, Observer
 from ._errors import (
     AuthFailedError,
@@ -39,6 +40,21 @@ from ._errors import (
     UnimplementedError,
     WaitTimeoutError,
     WrongClusterError,
+)
+from ._history_types import (
+    Change,
+    ChangeCause,
+    ChangePage,
+    ChangeType,
+    Difference,
+    HistoryInfo,
+    HistoryPoint,
+    HistoryRange,
+    Moment,
+    PastZnode,
+    RestoreAction,
+    RestoreResult,
+    RestoreStep,
 )
 from ._settings import Tls
 from ._types import (
@@ -70,16 +86,25 @@ __all__ = [
     "BadVersionError",
     "Cache",
     "CacheChange",
+    "Change",
+    "ChangeCause",
+    "ChangePage",
+    "ChangeType",
     "Client",
     "ClosedError",
     "CompactedError",
     "ConnectionLossError",
     "Data",
     "DataTooLargeError",
+    "Difference",
     "Discovery",
     "Event",
     "EventType",
     "GroveError",
+    "History",
+    "HistoryInfo",
+    "HistoryPoint",
+    "HistoryRange",
     "Holder",
     "Identity",
     "InvalidAclError",
@@ -87,6 +112,7 @@ __all__ = [
     "Lock",
     "LockLostError",
     "MarshallingError",
+    "Moment",
     "NoAuthError",
     "NoChildrenForEphemeralsError",
     "NoNodeError",
@@ -96,12 +122,16 @@ __all__ = [
     "Observer",
     "OperationTimeoutError",
     "OutcomeUnknownError",
+    "PastZnode",
     "Permission",
     "PutResult",
     "Quota",
     "QuotaExceededError",
     "QuotaUsage",
     "Registration",
+    "RestoreAction",
+    "RestoreResult",
+    "RestoreStep",
     "ServerInfo",
     "Session",
     "SessionExpiredError",

@@ -20,6 +20,7 @@ from .._settings import Tls, Token, resolve_settings
 from .._types import Data, EventType, Holder
 from ._bridge import opener, wait
 from ._handles import Lock, Registration, Session, Watch
+from ._history import History
 from ._tree import Tree
 from ._views import Cache, Discovery, Observer
 
@@ -43,6 +44,11 @@ class Client(Tree):
     def endpoint(self) -> str:
         """The endpoint that the next call uses."""
         return self._connection.endpoint
+
+    @property
+    def history(self) -> History:
+        """Queries about the past, and undo."""
+        return History(self._connection)
 
     @opener
     def session(self, *, timeout: float | None = None) -> Session:

@@ -42,9 +42,18 @@ _PING_LIMIT_AFTER_FAILURE = 0.25
 """Seconds that a replica has to answer a ping after another call on the same link has failed."""
 
 
+_SERVICES = {
+    **dict.fromkeys(("Hold", "FollowHolders"), "RecipeService"),
+    **dict.fromkeys(("GetHistoryInfo", "ListChanges", "ReadAt", "Diff", "Restore", "PurgeHistory"), "HistoryService"),
+}
+
+
+class StreamEndedError(ConnectionLossError):
+    """The replica ended a stream with an OK status."""
+
+
 def _method_path(method: str) -> str:
-    service = "RecipeService" if method in ("Hold", "FollowHolders") else "CoordinationService"
-    return f"/grove.v1.{service}/{method}"
+    return f"/grove.v1.{_SERVICES.get(method, 'CoordinationService')}/{method}"
 
 
 def _resolve(future: asyncio.Future[Any], value: object) -> None:
@@ -181,6 +190,8 @@ class Stream:
         outcome, self._pending = self._pending.result(), None
         if isinstance(outcome, grpc.RpcError):
             raise error_of(outcome, self._endpoint, self._path)
+        if isinstance(outcome, StopIteration):
+            raise StreamEndedError(f"{self._endpoint} ended the stream", self._path)
         if isinstance(outcome, Exception):
             raise ConnectionLossError(f"{self._endpoint} ended the stream", self._path)
         return outcome

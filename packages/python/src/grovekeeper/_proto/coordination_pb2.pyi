@@ -541,6 +541,24 @@ class SetAclResponse(_message.Message):
     zxid: int
     def __init__(self, stat: _Optional[_Union[Stat, _Mapping]] = ..., zxid: _Optional[int] = ...) -> None: ...
 
+class AdvanceSequenceRequest(_message.Message):
+    __slots__ = ("path", "next", "call")
+    PATH_FIELD_NUMBER: _ClassVar[int]
+    NEXT_FIELD_NUMBER: _ClassVar[int]
+    CALL_FIELD_NUMBER: _ClassVar[int]
+    path: str
+    next: int
+    call: CallOptions
+    def __init__(self, path: _Optional[str] = ..., next: _Optional[int] = ..., call: _Optional[_Union[CallOptions, _Mapping]] = ...) -> None: ...
+
+class AdvanceSequenceResponse(_message.Message):
+    __slots__ = ("stat", "zxid")
+    STAT_FIELD_NUMBER: _ClassVar[int]
+    ZXID_FIELD_NUMBER: _ClassVar[int]
+    stat: Stat
+    zxid: int
+    def __init__(self, stat: _Optional[_Union[Stat, _Mapping]] = ..., zxid: _Optional[int] = ...) -> None: ...
+
 class GetAclRequest(_message.Message):
     __slots__ = ("path", "call")
     PATH_FIELD_NUMBER: _ClassVar[int]
@@ -806,7 +824,7 @@ class CloseResponse(_message.Message):
     def __init__(self) -> None: ...
 
 class Request(_message.Message):
-    __slots__ = ("id", "sequence", "consistency", "min_zxid", "create", "delete", "set_data", "multi", "close", "set_acl", "set_quota", "remove_quota", "add_auth", "put", "exists", "get_data", "get_children", "sync", "add_watch", "remove_watches", "set_watches", "get_acl", "get_all_children_number", "get_ephemerals", "multi_read", "check_watches", "who_am_i", "list_quotas", "get_subtree")
+    __slots__ = ("id", "sequence", "consistency", "min_zxid", "create", "delete", "set_data", "multi", "close", "set_acl", "set_quota", "remove_quota", "add_auth", "put", "advance_sequence", "exists", "get_data", "get_children", "sync", "add_watch", "remove_watches", "set_watches", "get_acl", "get_all_children_number", "get_ephemerals", "multi_read", "check_watches", "who_am_i", "list_quotas", "get_subtree")
     ID_FIELD_NUMBER: _ClassVar[int]
     SEQUENCE_FIELD_NUMBER: _ClassVar[int]
     CONSISTENCY_FIELD_NUMBER: _ClassVar[int]
@@ -821,6 +839,7 @@ class Request(_message.Message):
     REMOVE_QUOTA_FIELD_NUMBER: _ClassVar[int]
     ADD_AUTH_FIELD_NUMBER: _ClassVar[int]
     PUT_FIELD_NUMBER: _ClassVar[int]
+    ADVANCE_SEQUENCE_FIELD_NUMBER: _ClassVar[int]
     EXISTS_FIELD_NUMBER: _ClassVar[int]
     GET_DATA_FIELD_NUMBER: _ClassVar[int]
     GET_CHILDREN_FIELD_NUMBER: _ClassVar[int]
@@ -850,6 +869,7 @@ class Request(_message.Message):
     remove_quota: RemoveQuotaRequest
     add_auth: AddAuthRequest
     put: PutRequest
+    advance_sequence: AdvanceSequenceRequest
     exists: ExistsRequest
     get_data: GetDataRequest
     get_children: GetChildrenRequest
@@ -865,7 +885,7 @@ class Request(_message.Message):
     who_am_i: WhoAmIRequest
     list_quotas: ListQuotasRequest
     get_subtree: GetSubtreeRequest
-    def __init__(self, id: _Optional[int] = ..., sequence: _Optional[int] = ..., consistency: _Optional[_Union[Consistency, str]] = ..., min_zxid: _Optional[int] = ..., create: _Optional[_Union[CreateRequest, _Mapping]] = ..., delete: _Optional[_Union[DeleteRequest, _Mapping]] = ..., set_data: _Optional[_Union[SetDataRequest, _Mapping]] = ..., multi: _Optional[_Union[MultiRequest, _Mapping]] = ..., close: _Optional[_Union[CloseRequest, _Mapping]] = ..., set_acl: _Optional[_Union[SetAclRequest, _Mapping]] = ..., set_quota: _Optional[_Union[SetQuotaRequest, _Mapping]] = ..., remove_quota: _Optional[_Union[RemoveQuotaRequest, _Mapping]] = ..., add_auth: _Optional[_Union[AddAuthRequest, _Mapping]] = ..., put: _Optional[_Union[PutRequest, _Mapping]] = ..., exists: _Optional[_Union[ExistsRequest, _Mapping]] = ..., get_data: _Optional[_Union[GetDataRequest, _Mapping]] = ..., get_children: _Optional[_Union[GetChildrenRequest, _Mapping]] = ..., sync: _Optional[_Union[SyncRequest, _Mapping]] = ..., add_watch: _Optional[_Union[AddWatchRequest, _Mapping]] = ..., remove_watches: _Optional[_Union[RemoveWatchesRequest, _Mapping]] = ..., set_watches: _Optional[_Union[SetWatchesRequest, _Mapping]] = ..., get_acl: _Optional[_Union[GetAclRequest, _Mapping]] = ..., get_all_children_number: _Optional[_Union[GetAllChildrenNumberRequest, _Mapping]] = ..., get_ephemerals: _Optional[_Union[GetEphemeralsRequest, _Mapping]] = ..., multi_read: _Optional[_Union[MultiReadRequest, _Mapping]] = ..., check_watches: _Optional[_Union[CheckWatchesRequest, _Mapping]] = ..., who_am_i: _Optional[_Union[WhoAmIRequest, _Mapping]] = ..., list_quotas: _Optional[_Union[ListQuotasRequest, _Mapping]] = ..., get_subtree: _Optional[_Union[GetSubtreeRequest, _Mapping]] = ...) -> None: ...
+    def __init__(self, id: _Optional[int] = ..., sequence: _Optional[int] = ..., consistency: _Optional[_Union[Consistency, str]] = ..., min_zxid: _Optional[int] = ..., create: _Optional[_Union[CreateRequest, _Mapping]] = ..., delete: _Optional[_Union[DeleteRequest, _Mapping]] = ..., set_data: _Optional[_Union[SetDataRequest, _Mapping]] = ..., multi: _Optional[_Union[MultiRequest, _Mapping]] = ..., close: _Optional[_Union[CloseRequest, _Mapping]] = ..., set_acl: _Optional[_Union[SetAclRequest, _Mapping]] = ..., set_quota: _Optional[_Union[SetQuotaRequest, _Mapping]] = ..., remove_quota: _Optional[_Union[RemoveQuotaRequest, _Mapping]] = ..., add_auth: _Optional[_Union[AddAuthRequest, _Mapping]] = ..., put: _Optional[_Union[PutRequest, _Mapping]] = ..., advance_sequence: _Optional[_Union[AdvanceSequenceRequest, _Mapping]] = ..., exists: _Optional[_Union[ExistsRequest, _Mapping]] = ..., get_data: _Optional[_Union[GetDataRequest, _Mapping]] = ..., get_children: _Optional[_Union[GetChildrenRequest, _Mapping]] = ..., sync: _Optional[_Union[SyncRequest, _Mapping]] = ..., add_watch: _Optional[_Union[AddWatchRequest, _Mapping]] = ..., remove_watches: _Optional[_Union[RemoveWatchesRequest, _Mapping]] = ..., set_watches: _Optional[_Union[SetWatchesRequest, _Mapping]] = ..., get_acl: _Optional[_Union[GetAclRequest, _Mapping]] = ..., get_all_children_number: _Optional[_Union[GetAllChildrenNumberRequest, _Mapping]] = ..., get_ephemerals: _Optional[_Union[GetEphemeralsRequest, _Mapping]] = ..., multi_read: _Optional[_Union[MultiReadRequest, _Mapping]] = ..., check_watches: _Optional[_Union[CheckWatchesRequest, _Mapping]] = ..., who_am_i: _Optional[_Union[WhoAmIRequest, _Mapping]] = ..., list_quotas: _Optional[_Union[ListQuotasRequest, _Mapping]] = ..., get_subtree: _Optional[_Union[GetSubtreeRequest, _Mapping]] = ...) -> None: ...
 
 class OpenSession(_message.Message):
     __slots__ = ("timeout_ms", "allow_read_only")
@@ -954,7 +974,7 @@ class SessionStarted(_message.Message):
     def __init__(self, session_id: _Optional[int] = ..., session_secret: _Optional[bytes] = ..., timeout_ms: _Optional[int] = ..., generation: _Optional[int] = ..., last_sequence: _Optional[int] = ..., zxid: _Optional[int] = ..., replica: _Optional[int] = ..., read_only: bool = ..., max_frame_bytes: _Optional[int] = ...) -> None: ...
 
 class Answer(_message.Message):
-    __slots__ = ("id", "zxid", "code", "message", "retry_after_ms", "create", "delete", "set_data", "multi", "close", "set_acl", "set_quota", "remove_quota", "add_auth", "put", "exists", "get_data", "get_children", "sync", "add_watch", "remove_watches", "set_watches", "get_acl", "get_all_children_number", "get_ephemerals", "multi_read", "check_watches", "who_am_i", "list_quotas", "get_subtree")
+    __slots__ = ("id", "zxid", "code", "message", "retry_after_ms", "create", "delete", "set_data", "multi", "close", "set_acl", "set_quota", "remove_quota", "add_auth", "put", "advance_sequence", "exists", "get_data", "get_children", "sync", "add_watch", "remove_watches", "set_watches", "get_acl", "get_all_children_number", "get_ephemerals", "multi_read", "check_watches", "who_am_i", "list_quotas", "get_subtree")
     ID_FIELD_NUMBER: _ClassVar[int]
     ZXID_FIELD_NUMBER: _ClassVar[int]
     CODE_FIELD_NUMBER: _ClassVar[int]
@@ -970,6 +990,7 @@ class Answer(_message.Message):
     REMOVE_QUOTA_FIELD_NUMBER: _ClassVar[int]
     ADD_AUTH_FIELD_NUMBER: _ClassVar[int]
     PUT_FIELD_NUMBER: _ClassVar[int]
+    ADVANCE_SEQUENCE_FIELD_NUMBER: _ClassVar[int]
     EXISTS_FIELD_NUMBER: _ClassVar[int]
     GET_DATA_FIELD_NUMBER: _ClassVar[int]
     GET_CHILDREN_FIELD_NUMBER: _ClassVar[int]
@@ -1000,6 +1021,7 @@ class Answer(_message.Message):
     remove_quota: RemoveQuotaResponse
     add_auth: AddAuthResponse
     put: PutResponse
+    advance_sequence: AdvanceSequenceResponse
     exists: ExistsResponse
     get_data: GetDataResponse
     get_children: GetChildrenResponse
@@ -1015,7 +1037,7 @@ class Answer(_message.Message):
     who_am_i: WhoAmIResponse
     list_quotas: ListQuotasResponse
     get_subtree: GetSubtreeResponse
-    def __init__(self, id: _Optional[int] = ..., zxid: _Optional[int] = ..., code: _Optional[_Union[ErrorCode, str]] = ..., message: _Optional[str] = ..., retry_after_ms: _Optional[int] = ..., create: _Optional[_Union[CreateResponse, _Mapping]] = ..., delete: _Optional[_Union[DeleteResponse, _Mapping]] = ..., set_data: _Optional[_Union[SetDataResponse, _Mapping]] = ..., multi: _Optional[_Union[MultiResponse, _Mapping]] = ..., close: _Optional[_Union[CloseResponse, _Mapping]] = ..., set_acl: _Optional[_Union[SetAclResponse, _Mapping]] = ..., set_quota: _Optional[_Union[SetQuotaResponse, _Mapping]] = ..., remove_quota: _Optional[_Union[RemoveQuotaResponse, _Mapping]] = ..., add_auth: _Optional[_Union[AddAuthResponse, _Mapping]] = ..., put: _Optional[_Union[PutResponse, _Mapping]] = ..., exists: _Optional[_Union[ExistsResponse, _Mapping]] = ..., get_data: _Optional[_Union[GetDataResponse, _Mapping]] = ..., get_children: _Optional[_Union[GetChildrenResponse, _Mapping]] = ..., sync: _Optional[_Union[SyncResponse, _Mapping]] = ..., add_watch: _Optional[_Union[AddWatchResponse, _Mapping]] = ..., remove_watches: _Optional[_Union[RemoveWatchesResponse, _Mapping]] = ..., set_watches: _Optional[_Union[SetWatchesResponse, _Mapping]] = ..., get_acl: _Optional[_Union[GetAclResponse, _Mapping]] = ..., get_all_children_number: _Optional[_Union[GetAllChildrenNumberResponse, _Mapping]] = ..., get_ephemerals: _Optional[_Union[GetEphemeralsResponse, _Mapping]] = ..., multi_read: _Optional[_Union[MultiReadResponse, _Mapping]] = ..., check_watches: _Optional[_Union[CheckWatchesResponse, _Mapping]] = ..., who_am_i: _Optional[_Union[WhoAmIResponse, _Mapping]] = ..., list_quotas: _Optional[_Union[ListQuotasResponse, _Mapping]] = ..., get_subtree: _Optional[_Union[GetSubtreeResponse, _Mapping]] = ...) -> None: ...
+    def __init__(self, id: _Optional[int] = ..., zxid: _Optional[int] = ..., code: _Optional[_Union[ErrorCode, str]] = ..., message: _Optional[str] = ..., retry_after_ms: _Optional[int] = ..., create: _Optional[_Union[CreateResponse, _Mapping]] = ..., delete: _Optional[_Union[DeleteResponse, _Mapping]] = ..., set_data: _Optional[_Union[SetDataResponse, _Mapping]] = ..., multi: _Optional[_Union[MultiResponse, _Mapping]] = ..., close: _Optional[_Union[CloseResponse, _Mapping]] = ..., set_acl: _Optional[_Union[SetAclResponse, _Mapping]] = ..., set_quota: _Optional[_Union[SetQuotaResponse, _Mapping]] = ..., remove_quota: _Optional[_Union[RemoveQuotaResponse, _Mapping]] = ..., add_auth: _Optional[_Union[AddAuthResponse, _Mapping]] = ..., put: _Optional[_Union[PutResponse, _Mapping]] = ..., advance_sequence: _Optional[_Union[AdvanceSequenceResponse, _Mapping]] = ..., exists: _Optional[_Union[ExistsResponse, _Mapping]] = ..., get_data: _Optional[_Union[GetDataResponse, _Mapping]] = ..., get_children: _Optional[_Union[GetChildrenResponse, _Mapping]] = ..., sync: _Optional[_Union[SyncResponse, _Mapping]] = ..., add_watch: _Optional[_Union[AddWatchResponse, _Mapping]] = ..., remove_watches: _Optional[_Union[RemoveWatchesResponse, _Mapping]] = ..., set_watches: _Optional[_Union[SetWatchesResponse, _Mapping]] = ..., get_acl: _Optional[_Union[GetAclResponse, _Mapping]] = ..., get_all_children_number: _Optional[_Union[GetAllChildrenNumberResponse, _Mapping]] = ..., get_ephemerals: _Optional[_Union[GetEphemeralsResponse, _Mapping]] = ..., multi_read: _Optional[_Union[MultiReadResponse, _Mapping]] = ..., check_watches: _Optional[_Union[CheckWatchesResponse, _Mapping]] = ..., who_am_i: _Optional[_Union[WhoAmIResponse, _Mapping]] = ..., list_quotas: _Optional[_Union[ListQuotasResponse, _Mapping]] = ..., get_subtree: _Optional[_Union[GetSubtreeResponse, _Mapping]] = ...) -> None: ...
 
 class WatchEvent(_message.Message):
     __slots__ = ("type", "path", "zxid", "cursor", "data", "stat", "previous_data", "data_absent", "previous_data_absent", "no_data", "no_previous_data")

@@ -322,6 +322,13 @@ class Tree:
         response = await self._write("SetAcl", request, pb.SetAclResponse, self._connection.deadline(timeout))
         return WriteResult(path, stat_of(response.stat), response.zxid)
 
+    async def advance_sequence(self, path: str, next_number: int, *, timeout: float | None = None) -> WriteResult:
+        """Raises the number that the znode's next sequential child gets. Requires ADMIN and feature level 4."""
+        request = pb.AdvanceSequenceRequest(path=checked_path(path), next=next_number)
+        deadline = self._connection.deadline(timeout)
+        response = await self._write("AdvanceSequence", request, pb.AdvanceSequenceResponse, deadline)
+        return WriteResult(path, stat_of(response.stat), response.zxid)
+
     async def set_quota(self, path: str, quota: Quota, *, timeout: float | None = None) -> None:
         """Sets or replaces the quota of a subtree."""
         request = pb.SetQuotaRequest(path=checked_path(path), quota=encode_quota(quota))

@@ -1,0 +1,103 @@
+package grove
+
+import (
+	"context"
+	"io"
+	"slices"
+	"time"
+
+	"google.golang.org/grpc"
+
+	pb "grovekeeper.example/grove/grovev1"
+)
+
+const historyRetryPause = 250 * time.Millisecond
+
+// historyPrecedence orders the errors after which another replica is tried. A busy replica is worth waiting for. One
+// that is down is not, if another one has refused the call.
+var historyPrecedence = []Code{
+	ErrThrottled, ErrCompacted, ErrUnimplemented, ErrConnectionLoss, ErrOperationTimeout, ErrOutcomeUnknown, ErrNotReadOnly,
+	ErrWrongCluster, ErrTLS,
+}
+
+// historyAttempt makes a whole call at one replica.
+type historyAttempt func(context.Context, pb.HistoryServiceClient, *pb.CallOptions) error
+
+// invoke tries every endpoint, because each replica has its own history. Config.RetryTimeout limits the retries, but not
+// an attempt whose replica stays responsive.
+func (h History) invoke(ctx context.Context, path string, send historyAttempt) error {
+	c := h.client
+	ctx, cancel := c.callContext(ctx, background)
+	defer cancel()
+	deadline := time.Now().Add(c.config.RetryTimeout)
+	for {
+		var best *Error
+		for _, endpoint := range c.config.Endpoints {
+			failure := h.try(ctx, endpoint, path, send)
+			if failure == nil {
+				return nil
+			}
+			if hasEnded(ctx) {
+				return contextError(ctx, path)
+			}
+			rank := slices.Index(historyPrecedence, failure.Code)
+			if rank < 0 {
+				return failure
+			}
+			if best == nil || rank < slices.Index(historyPrecedence, best.Code) {
+				best = failure
+			}
+		}
+		pause := max(historyRetryPause, best.RetryAfter)
+		if !best.Code.isTransient() || time.Until(deadline) < pause {
+			return best
+		}
+		sleep(ctx, pause)
+	}
+}
+
+func (h History) try(ctx context.Context, endpoint, path string, send historyAttempt) *Error {
+	c := h.client
+	credentials, failure := c.credentials(ctx)
+	if failure != nil {
+		return failure
+	}
+	dialCtx, cancelDial := context.WithTimeout(ctx, defaultAttemptTimeout)
+	conn, failure := c.pool.dialChecked(dialCtx, endpoint)
+	cancelDial()
+	if failure != nil {
+		return failure
+	}
+	defer conn.release()
+	ctx, cancel := context.WithCancel(c.withClusterID(ctx))
+	defer cancel()
+	go func() {
+		defer cancel()
+		for sleep(ctx, silenceTimeout) && conn.isResponsive(ctx, 2*defaultAttemptTimeout) {
+		}
+	}()
+	err := send(ctx, pb.NewHistoryServiceClient(conn.channel), &pb.CallOptions{Credentials: credentials})
+	switch {
+	case err == nil:
+		return nil
+	case hasEnded(ctx):
+		return newError(ErrConnectionLoss, path, "%s did not respond", endpoint)
+	}
+	return decodeError(err, endpoint, path)
+}
+
+// receiveAll passes each response of a stream to consume.
+func receiveAll[R any](rpc grpc.ServerStreamingClient[R], consume func(*R) error) error {
+	for {
+		response, err := rpc.Recv()
+		if err == io.EOF {
+			return nil
+		}
+		if err == nil {
+			err = consume(response)
+		}
+		if err != nil {
+			return err
+		}
+	}
+}

@@ -1,0 +1,72 @@
+package grove_test
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"grovekeeper.example/grove"
+	"grovekeeper.example/grove/grovetest"
+)
+
+func TestHistoryListsChangesAndReadsThePast(t *testing.T) {
+	ctx, client, root := setUp(t)
+	history, path := client.History(), root+"/a"
+	first := must(client.Create(ctx, path, []byte("1")))
+	must(client.Set(ctx, path, []byte("2")))
+	expect(t, client.Delete(ctx, path), nil)
+	page := must(history.Changes(ctx, path, grove.ChangesOptions{Limit: 2}))
+	if c := page.Changes; !page.HasMore || len(c) != 2 || c[0].Type != grove.ChangeDeleted || c[0].After != nil ||
+		c[1].Type.String() != "data changed" || string(c[1].Before.Data) != "1" || string(c[1].After.Data) != "2" {
+		t.Fatalf("got %+v", page)
+	}
+	rest := must(history.Changes(ctx, path, grove.ChangesOptions{Before: page.Changes[1].Cursor}))
+	if rest.HasMore || len(rest.Changes) != 1 || rest.Changes[0].Zxid != first.Stat.Czxid {
+		t.Fatalf("got %+v", rest)
+	}
+	then := grove.AtZxid(first.Stat.Czxid)
+	if node := must(history.Get(ctx, path, then)); node.Stat != first.Stat || len(node.ACL) != 1 {
+		t.Fatalf("got %+v", node)
+	}
+	if children := must(history.Children(ctx, root, then)); len(children) != 1 || children[0].Path != path {
+		t.Fatalf("got %+v", children)
+	}
+	if diff := must(history.Diff(ctx, root, then, grove.Moment{})); len(diff) != 1 || diff[0].After != nil {
+		t.Fatalf("got %+v", diff)
+	}
+	expect(t, errorOf(history.Get(ctx, path, grove.AtTime(page.Changes[0].Time))), grove.ErrNoNode)
+	expect(t, errorOf(history.Subtree(ctx, root, grove.AtTime(time.Now().Add(-time.Hour)))), grove.ErrCompacted)
+}
+
+func TestRestoreBringsBackCountersAndReportsChangedZnodes(t *testing.T) {
+	ctx, client, root := setUp(t)
+	must(client.Create(ctx, root+"/queue", nil))
+	must(client.AdvanceSequence(ctx, root+"/queue", 41))
+	then := grove.AtZxid(client.Zxid())
+	expect(t, client.Delete(ctx, root+"/queue"), nil)
+	must(client.Set(ctx, root, []byte("changed")))
+	result := must(client.History().Restore(ctx, root, then, grove.RestoreOptions{}))
+	if want := []grove.RestoreStep{{Path: root, Action: grove.RestoreKeepChanged, Reason: "data differs"}}; !slices.Equal(result.Unrestored(), want) {
+		t.Fatalf("got %+v", result)
+	}
+	if path := must(client.Create(ctx, root+"/queue/n-", nil, grove.Sequential())).Path; path != root+"/queue/n-0000000041" {
+		t.Fatalf("got %s", path)
+	}
+}
+
+func TestPurgeDeletesTheHistory(t *testing.T) {
+	t.Parallel()
+	ctx := within(t, time.Minute)
+	own := must(grovetest.Launch(ctx, grovetest.Options{}))
+	defer own.Stop()
+	client := must(grove.Connect(ctx, grove.Config{Endpoints: own.Endpoints}))
+	defer client.Close()
+	created := must(client.Create(ctx, "/secret", nil)).Stat.Czxid
+	if zxid := must(client.History().Purge(ctx)); zxid <= created {
+		t.Fatalf("got zxid %d", zxid)
+	}
+	if info := must(client.History().Info(ctx)); info.Replica != 1 || info.InactiveReason != "" {
+		t.Fatalf("got %+v", info)
+	}
+	expect(t, errorOf(client.History().Get(ctx, "/secret", grove.AtZxid(created))), grove.ErrCompacted)
+}

@@ -1,0 +1,67 @@
+from __future__ import annotations
+
+from datetime import datetime, timedelta, timezone
+
+import pytest
+
+import grovekeeper
+from grovekeeper import Client, connect
+from grovekeeper.testing import Replica
+
+from proxy import Proxy
+
+
+def test_changes_are_listed_in_pages_and_past_states_can_be_read(client: Client) -> None:
+    first = client.create("/past/a", "1", parents=True)
+    client.put("/past/a", "2")
+    client.delete("/past/a")
+    page = client.history.changes("/past", recursive=True, since=first.zxid - 1, limit=2)
+    assert [(c.type, c.before and c.before.text, c.after and c.after.text) for c in page.changes] == [
+        ("deleted", "2", None),
+        ("changed", "1", "2"),
+    ]
+    assert page.has_more
+    rest = client.history.changes("/past", recursive=True, since=first.zxid - 1, before=page.changes[-1].cursor)
+    assert ([change.path for change in rest.changes], rest.has_more) == (["/past/a", "/past"], False)
+    assert client.history.get("/past/a", first.zxid).stat == first.stat
+    assert client.history.get_children("/past", first.zxid) == ["a"]
+    assert list(client.history.get_subtree("/past", page.changes[0].time)) == ["/past"]
+    assert [(d.path, d.after) for d in client.history.diff("/past", first.zxid, recursive=True)] == [("/past/a", None)]
+    with pytest.raises(grovekeeper.NoNodeError):
+        client.history.get("/past/a", first.zxid - 1)
+    with pytest.raises(grovekeeper.CompactedError):
+        client.history.get("/past", datetime.now(timezone.utc) - timedelta(days=30))
+    with pytest.raises(TypeError, match="datetime"):
+        client.history.get("/past", 1.5e9)  # type: ignore[arg-type]
+
+
+def test_restore_brings_back_sequence_counters_and_reports_changed_znodes(client: Client) -> None:
+    client.create("/undo/queue", parents=True)
+    zxid = client.advance_sequence("/undo/queue", 41).zxid
+    client.delete("/undo/queue")
+    client.put("/undo", "changed")
+    result = client.history.restore("/undo", zxid)
+    assert [(step.path, step.action) for step in result.unrestored] == [("/undo", "keep_changed")]
+    assert client.create("/undo/queue/n-", sequential=True).path == "/undo/queue/n-0000000041"
+    assert client.history.restore("/undo", zxid, overwrite=True, delete_newer=True).unrestored == []
+    assert (client.get("/undo").text, client.get_children("/undo/queue")) == ("", [])
+
+
+def test_calls_fail_over_and_honour_their_timeout(client: Client, grove_replica: Replica, proxy: Proxy) -> None:
+    zxid = client.put("/failover", "1").zxid
+    with connect([proxy.endpoint, *grove_replica.endpoints]) as both, connect(proxy.endpoint, timeout=0.3) as one:
+        proxy.down = True
+        assert both.history.get("/failover", zxid).text == "1"
+        with pytest.raises((grovekeeper.OperationTimeoutError, grovekeeper.ConnectionLossError)):
+            one.history.get("/failover", zxid)
+        with pytest.raises(grovekeeper.OutcomeUnknownError):
+            one.history.restore("/failover", zxid)
+
+
+def test_purge_deletes_the_history(client: Client) -> None:
+    zxid = client.put("/purged", "secret").zxid
+    client.delete("/purged")
+    assert client.history.purge() > zxid
+    assert client.history.info().inactive_reason == ""
+    with pytest.raises(grovekeeper.CompactedError):
+        client.history.get("/purged", zxid)
