@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 /** The client-facing .proto files, relative to the `proto` directory. */
-const clientFiles = ['coordination', 'maintenance', 'recipe', 'diagnostics'].map((name) => `grove/v1/${name}.proto`);
+const clientFiles = ['coordination', 'maintenance', 'recipe', 'diagnostics', 'history'].map((name) => `grove/v1/${name}.proto`);
 
 /**
  * Returns the nearest `proto` directory at or above `start`. The search works when running from source, from built code, or in a container

@@ -15,6 +15,7 @@ test('the served methods and their streaming modes match the .proto files', () =
     'grove.v1.MaintenanceService': Object.keys(maintenanceCalls(engine)).filter((name) => name !== 'SaveSnapshot'),
     'grove.v1.RecipeService': ['Hold'],
     'grove.v1.DiagnosticsService': ['ListSessions', 'ListTraffic', 'Examine', 'Relay'],
+    'grove.v1.HistoryService': ['GetHistoryInfo', 'PurgeHistory'],
   };
   const streams = {
     'grove.v1.CoordinationService': [
@@ -24,6 +25,11 @@ test('the served methods and their streaming modes match the .proto files', () =
     'grove.v1.MaintenanceService': [{ name: 'SaveSnapshot', requestStream: false, responseStream: true }],
     'grove.v1.RecipeService': [{ name: 'FollowHolders', requestStream: false, responseStream: true }],
     'grove.v1.DiagnosticsService': [],
+    'grove.v1.HistoryService': ['ListChanges', 'ReadAt', 'Diff', 'Restore'].map((name) => ({
+      name,
+      requestStream: false,
+      responseStream: true,
+    })),
   };
   const streamed = Object.entries(streams).flatMap(([service, methods]) => methods.map(({ name }) => methodPath(service, name)));
   expect([...streamingMethods]).toEqual(streamed);

@@ -4,6 +4,7 @@ export const clientServices = [
   'grove.v1.MaintenanceService',
   'grove.v1.RecipeService',
   'grove.v1.DiagnosticsService',
+  'grove.v1.HistoryService',
 ] as const;
 
 /** Methods with a streaming response. All other methods are unary. */
@@ -12,6 +13,10 @@ export const streamingMethods: ReadonlySet<string> = new Set([
   '/grove.v1.CoordinationService/Watch',
   '/grove.v1.MaintenanceService/SaveSnapshot',
   '/grove.v1.RecipeService/FollowHolders',
+  '/grove.v1.HistoryService/ListChanges',
+  '/grove.v1.HistoryService/ReadAt',
+  '/grove.v1.HistoryService/Diff',
+  '/grove.v1.HistoryService/Restore',
 ]);
 
 /** Methods that stream in both directions. */

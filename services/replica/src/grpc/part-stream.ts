@@ -19,6 +19,7 @@ export class PartStream implements PartSink {
     private readonly call: Call,
     private readonly ended: (code: number) => void,
     open: (sink: PartSink) => { cancel(): void },
+    private readonly path = '',
   ) {
     this.backlog = new WriteBacklog(call);
     this.source = open(this);
@@ -42,7 +43,7 @@ export class PartStream implements PartSink {
     }
     this.timer = setTimeout(() => this.call.abort(), endGraceMs);
     this.timer.unref();
-    this.call.fail(callFailure({ code, message, path: '', zxid: 0, retryAfterMs }));
+    this.call.fail(callFailure({ code, message, path: this.path, zxid: 0, retryAfterMs }));
   }
 
   onClose(): void {

@@ -11,8 +11,8 @@ export interface UnaryReply {
   failed(facts: FailureDetails): void;
   /** Fails the call because the request could not be decoded. */
   malformed(): void;
-  /** Responds with a stream of messages instead of a single message. The `open` callback starts the stream. */
-  parts(open: (sink: PartSink) => { cancel(): void }): void;
+  /** Responds with a stream of messages instead of a single message. The `open` callback starts the stream. Errors name `path`. */
+  parts(open: (sink: PartSink) => { cancel(): void }, path?: string): void;
 }
 
 /** Handles one unary call. The handler may keep the `request` buffer after it returns. */
@@ -46,9 +46,9 @@ export function unaryMethod(name: string, handler: UnaryHandler, messageBytesMax
           zxid: 0,
           retryAfterMs: 0,
         }),
-      parts: (open) => {
+      parts: (open, path = '') => {
         // Do not record latency, because a stream's duration depends on the client.
-        stream = new PartStream(call, countCall, open);
+        stream = new PartStream(call, countCall, open, path);
       },
     };
     if (request.length > messageBytesMax) {

@@ -1,0 +1,140 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import type { Clock, EngineApi, MembershipCall, MissedEventsPort, Refusal } from '@grove/engine';
+import { HistoryError } from '@grove/history';
+import type { Logger, Metrics } from '@grove/telemetry';
+import { Feature } from '@grove/tree';
+import { ErrorCode, encodeGetHistoryInfoResponse, encodePurgeHistoryResponse } from '@grove/wire';
+import { decodeDiffRequest, decodeGetHistoryInfoRequest, decodeListChangesRequest } from '@grove/wire';
+import { decodePurgeHistoryRequest, decodeReadAtRequest, decodeRestoreRequest, type HistoryCall } from '@grove/wire';
+import type { Configuration } from '../configuration/configuration';
+import { processMemoryBytes } from '../configuration/memory-limits';
+import type { Method } from '../grpc/grpc-call';
+import { unaryMethod, type UnaryHandler, type UnaryReply } from '../grpc/unary-method';
+import { inActiveScope } from '../process/fault-scope';
+import { missedEventsPort } from './missed-events';
+import { QueryCall, type CallPlan } from './query-call';
+import type { QueryDeps, RecordedHistory } from './query-deps';
+import { queryMemoryBytes } from './query-memory';
+import { QueryProcess } from './query-process';
+import { QuerySlots } from './query-slots';
+import { restoreResponses } from './restore-call';
+
+/** How long a shutdown waits for cancelled restores to replace their temporary ACLs. */
+const CLEANUP_MS = 1_000;
+
+type Responses<Request> = (request: Request, call: MembershipCall) => CallPlan['responses'];
+
+/** Serves grove.v1.HistoryService, and the events that watches have missed, from this replica's history on disk. */
+export class HistoryService {
+  /** For the engine, which is constructed after this service. */
+  readonly missedEvents: MissedEventsPort;
+  private readonly deps: QueryDeps;
+  private readonly process: QueryProcess;
+  private readonly calls = new Set<QueryCall>();
+
+  constructor(
+    private readonly configuration: Pick<Configuration, 'dataDir' | 'history' | 'engine'>,
+    history: RecordedHistory & { readonly directory: string },
+    logger: Logger,
+  ) {
+    const memoryMaxBytes = queryMemoryBytes(configuration.history.queryMemoryBytes, processMemoryBytes());
+    this.process = new QueryProcess({ dataDir: configuration.dataDir, directory: history.directory, memoryMaxBytes }, logger);
+    this.deps = { history, slots: new QuerySlots(configuration.history.queriesMax), runner: this.process };
+    this.missedEvents = missedEventsPort(this.deps);
+  }
+
+  /** Returns the gRPC methods, keyed by name. */
+  methods(engine: EngineApi, clock: Clock, metrics: Metrics): Readonly<Record<string, Method>> {
+    const handlers: Record<string, UnaryHandler> = {
+      GetHistoryInfo: (bytes, reply, caller) => {
+        const request = decodeGetHistoryInfoRequest(bytes);
+        if (request === null) reply.malformed();
+        else this.getInfo(engine, { ...request.call, caller }, reply);
+      },
+      ListChanges: this.streaming(
+        engine,
+        'listChanges',
+        decodeListChangesRequest,
+        (request) => (run) => run({ type: 'listChanges', request }),
+      ),
+      ReadAt: this.streaming(engine, 'readAt', decodeReadAtRequest, (request) => (run) => run({ type: 'readAt', request })),
+      Diff: this.streaming(engine, 'diff', decodeDiffRequest, (request) => (run) => run({ type: 'diff', request })),
+      Restore: this.streaming(
+        engine,
+        'restore',
+        decodeRestoreRequest,
+        (request, call) => (run, access) => restoreResponses(engine, request, call, run, access),
+      ),
+      PurgeHistory: (bytes, reply, caller) => {
+        const request = decodePurgeHistoryRequest(bytes);
+        if (request === null) reply.malformed();
+        else {
+          engine.purgeHistory({ ...request.call, caller }, (result) => {
+            if (result.ok) reply.ok(encodePurgeHistoryResponse(result.value));
+            else fail(reply, result);
+          });
+        }
+      },
+    };
+    const { maxFrameBytes } = this.configuration.engine;
+    return Object.fromEntries(
+      Object.entries(handlers).map(([name, handler]) => [name, unaryMethod(name, handler, maxFrameBytes, clock, metrics)]),
+    );
+  }
+
+  /** Ends the remaining calls and the query process. Call this before the engine stops. */
+  async stop(): Promise<void> {
+    const reason = new HistoryError(ErrorCode.CONNECTIONLOSS, 'this replica is shutting down');
+    for (const call of this.calls) call.cancel(reason);
+    this.process.stop();
+    await Promise.race([Promise.all([...this.calls].map(({ finished }) => finished)), pause(CLEANUP_MS, undefined, { ref: false })]);
+  }
+
+  private getInfo(engine: EngineApi, call: MembershipCall, reply: UnaryReply): void {
+    const { history } = this.deps;
+    const respond = inActiveScope(() => reply.ok(encodeGetHistoryInfoResponse(history.info())));
+    engine.admitHistoryCall(call, (result) => {
+      if (result.ok) void history.flush(result.value.view.nowZxid).then(respond);
+      else fail(reply, result);
+    });
+  }
+
+  private streaming<Request extends { readonly path: string }>(
+    engine: EngineApi,
+    operation: string,
+    decode: (bytes: Uint8Array) => HistoryCall<Request> | null,
+    responses: Responses<Request>,
+  ): UnaryHandler {
+    return (bytes, reply, caller) => {
+      // Copy the request, because a view of a larger buffer must not be retained or sent to the query process.
+      const decoded = decode(new Uint8Array(bytes));
+      if (decoded === null) {
+        reply.malformed();
+        return;
+      }
+      const { request } = decoded;
+      const call = { ...decoded.call, caller };
+      const admit: CallPlan['admit'] = (done) =>
+        engine.admitHistoryCall(call, (result) => {
+          const message = result.ok ? this.whyUnavailable(engine) : null;
+          done(message === null ? result : { ok: false, code: ErrorCode.UNIMPLEMENTED, message });
+        });
+      reply.parts((sink) => {
+        const query = new QueryCall(this.deps, { operation, path: request.path, admit, responses: responses(request, call) }, sink);
+        this.calls.add(query);
+        void query.finished.then(() => this.calls.delete(query));
+        return query;
+      }, request.path);
+    };
+  }
+
+  private whyUnavailable(engine: EngineApi): string | null {
+    if (this.configuration.history.retentionMs === 0) return 'the history is disabled on this replica: set --history-retention-ms';
+    const level = Feature.history;
+    return engine.status().featureLevel < level ? `the history requires feature level ${level}: run grove member raise` : null;
+  }
+}
+
+function fail(reply: UnaryReply, { code, message, retryAfterMs = 0 }: Refusal): void {
+  reply.failed({ code, message, path: '', zxid: 0, retryAfterMs });
+}

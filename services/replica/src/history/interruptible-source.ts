@@ -1,0 +1,47 @@
+import { setImmediate as nextTick } from 'node:timers/promises';
+import type { HistorySource } from '@grove/history';
+
+/** A query lets the event loop run after this long, so that other queries, cancellations and the memory check are not delayed. */
+const SLICE_MS = 20;
+
+/**
+ * Wraps a source so that its reads throw once `signal` is aborted. A query may scan for a long time without producing a response, so
+ * ending its iteration would not be enough to cancel it.
+ */
+export function interruptible({ changes, blocks }: HistorySource, signal: AbortSignal): HistorySource {
+  let sliceEndMs = performance.now() + SLICE_MS;
+  const checkpoint = async (): Promise<void> => {
+    if (performance.now() >= sliceEndMs) {
+      await nextTick();
+      sliceEndMs = performance.now() + SLICE_MS;
+    }
+    signal.throwIfAborted();
+  };
+  async function* checked<Item>(items: AsyncIterable<Item>): AsyncGenerator<Item> {
+    for await (const item of items) {
+      await checkpoint();
+      yield item;
+    }
+  }
+  return {
+    changes: {
+      ranges: changes.ranges,
+      baseAt: (zxid) => {
+        const base = changes.baseAt(zxid);
+        return { zxid: base.zxid, chunks: () => checked(base.chunks()) };
+      },
+      batches: (after, upTo, order) => checked(changes.batches(after, upTo, order)),
+      zxidAt: (timeMs) => changes.zxidAt(timeMs),
+      timeAt: (zxid) => changes.timeAt(zxid),
+      blockOf: (zxid) => changes.blockOf(zxid),
+      close: () => changes.close(),
+    },
+    blocks: {
+      block: async (reference) => {
+        await checkpoint();
+        return blocks.block(reference);
+      },
+      close: () => blocks.close(),
+    },
+  };
+}

@@ -1,0 +1,189 @@
+import type { HistoryAccess, MissedEventsEnd, Refusal } from '@grove/engine';
+import { HistoryError } from '@grove/history';
+import { ErrorCode } from '@grove/wire';
+import { PAUSE_MS_MAX, TURN_MS, missedEventsPort } from './missed-events';
+import { QueryCall, STALLED_MS } from './query-call';
+import type { QueryDeps } from './query-deps';
+import type { QueryRunner } from './query-process';
+import { QuerySlots } from './query-slots';
+
+jest.mock('node:timers/promises', () => ({ setTimeout: (ms: number) => new Promise((resolve) => setTimeout(resolve, ms)) }));
+beforeEach(() => jest.useFakeTimers());
+afterEach(() => jest.useRealTimers());
+
+const PART_MS = 10;
+const view = { nowZxid: 9, identities: [], policy: null };
+const pass = (ms: number): Promise<void> => jest.advanceTimersByTimeAsync(ms);
+
+/** A replica with one slot, whose queries yield parts until they are cancelled or `failure` is set. */
+function replica() {
+  const point = { zxid: 5, timeMs: 0 };
+  const info = {
+    replica: 1,
+    ranges: [{ first: point, last: point }],
+    bytes: 0,
+    maxBytes: 0,
+    retentionMs: 1,
+    inactiveReason: '',
+    purgedZxid: 0,
+  };
+  const state = { info, running: 0, failure: null as HistoryError | null, flush: Promise.resolve() };
+  async function* run(query: { type: string }, _view: unknown, signal: AbortSignal): AsyncGenerator {
+    state.running += 1;
+    try {
+      for (let zxid = 6; ; zxid += 1) {
+        await new Promise((resolve) => setTimeout(resolve, PART_MS));
+        signal.throwIfAborted();
+        if (state.failure !== null) throw state.failure;
+        yield query.type === 'missedEvents' ? { events: [], position: { zxid, ordinal: 0 } } : new Uint8Array(512 * 1024);
+      }
+    } finally {
+      state.running -= 1;
+    }
+  }
+  const deps: QueryDeps = {
+    history: { info: () => info, flush: () => state.flush },
+    slots: new QuerySlots(1),
+    runner: { run } as QueryRunner,
+  };
+  return Object.assign(state, { deps });
+}
+
+function call(deps: QueryDeps, isReading = true) {
+  const seen = { parts: 0, backlogBytes: 0, code: null as number | null, denials: [] as string[], revocation: null as Refusal | null };
+  const access: HistoryAccess = {
+    view,
+    authenticated: [],
+    revocation: () => seen.revocation,
+    auditDenial: (operation, path) => seen.denials.push(`${operation} ${path}`),
+  };
+  const request = { path: '/a', at: null, depth: -1, withoutData: false };
+  const query = new QueryCall(
+    deps,
+    {
+      operation: 'readAt',
+      path: '/a',
+      admit: (done) => done({ ok: true, value: access }),
+      responses: (run) => run({ type: 'readAt', request }),
+    },
+    {
+      send: (part) => {
+        seen.parts += 1;
+        if (!isReading) seen.backlogBytes += part.length;
+      },
+      backlogBytes: () => seen.backlogBytes,
+      end: (code) => (seen.code = code),
+    },
+  );
+  return Object.assign(seen, { cancel: () => query.cancel() });
+}
+
+function replay(deps: QueryDeps, isReading: boolean) {
+  const seen = { pages: 0, end: null as MissedEventsEnd | null };
+  const read = missedEventsPort(deps).read({
+    begin: () => ({ watches: [], after: { zxid: 5, ordinal: 0 }, view }),
+    onPage: () => {
+      seen.pages += 1;
+      if (isReading) read.next();
+    },
+    onEnd: (end) => (seen.end = end),
+  });
+  return Object.assign(seen, { cancel: () => read.cancel() });
+}
+
+describe('a call', () => {
+  test('pauses for a client that does not read, and ends after the long time limit', async () => {
+    const { deps } = replica();
+    const stalled = call(deps, false);
+    await pass(2 * STALLED_MS.contended);
+    expect(stalled).toMatchObject({ parts: 2, code: null });
+    await pass(STALLED_MS.alone);
+    expect(stalled).toMatchObject({ parts: 2, code: ErrorCode.THROTTLEDOP });
+  });
+
+  test('whose client does not read gives its slot to a waiting call', async () => {
+    const { deps } = replica();
+    const [stalled, waiting] = [call(deps, false), call(deps)];
+    await pass(STALLED_MS.contended + 500);
+    expect([stalled.code, waiting.code]).toEqual([ErrorCode.THROTTLEDOP, null]);
+    expect(waiting.parts).toBeGreaterThan(0);
+  });
+
+  test.each([true, false])('sends nothing after it is revoked (the client reads: %s)', async (isReading) => {
+    const state = replica();
+    const revoked = call(state.deps, isReading);
+    await pass(100);
+    const { parts } = revoked;
+    Object.assign(revoked, { backlogBytes: 0, revocation: { code: ErrorCode.AUTHFAILED, message: '' } });
+    await pass(200);
+    expect([revoked.parts, revoked.code, state.running]).toEqual([parts, ErrorCode.AUTHFAILED, 0]);
+  });
+
+  test('ends after a purge', async () => {
+    const state = replica();
+    const stalled = call(state.deps, false);
+    await pass(100);
+    state.info.purgedZxid = 10;
+    await pass(200);
+    expect([stalled.code, state.running]).toEqual([ErrorCode.COMPACTED, 0]);
+  });
+
+  test('frees its slot after a cancellation, even if the flush hangs', async () => {
+    const state = replica();
+    state.flush = new Promise(() => undefined);
+    const hanging = call(state.deps);
+    await pass(100);
+    state.flush = Promise.resolve();
+    const next = call(state.deps);
+    hanging.cancel();
+    await pass(100);
+    expect(next.parts).toBeGreaterThan(0);
+  });
+
+  test('is audited if it is denied', async () => {
+    const state = replica();
+    state.failure = new HistoryError(ErrorCode.NOAUTH, '');
+    const denied = call(state.deps);
+    await pass(100);
+    expect(denied).toMatchObject({ code: ErrorCode.NOAUTH, denials: ['readAt /a'] });
+  });
+});
+
+describe('a replay', () => {
+  test('gives up its slot if its client takes no events', async () => {
+    const state = replica();
+    const paused = replay(state.deps, false);
+    await pass(PAUSE_MS_MAX + 100);
+    expect([paused.pages, paused.end, state.running]).toEqual([1, { type: 'interrupted' }, 0]);
+  });
+
+  test('keeps its slot until another query waits', async () => {
+    const { deps } = replica();
+    const long = replay(deps, true);
+    await pass(2 * TURN_MS);
+    expect(long.end).toBeNull();
+    const waiting = call(deps);
+    await pass(100);
+    expect(long.end).toEqual({ type: 'interrupted' });
+    expect(waiting.parts).toBeGreaterThan(0);
+  });
+
+  test('reports nothing after it is cancelled', async () => {
+    const state = replica();
+    const [running, queued] = [replay(state.deps, true), replay(state.deps, true)];
+    await pass(100);
+    const { pages } = running;
+    queued.cancel();
+    running.cancel();
+    await pass(100);
+    expect([running.pages, running.end, queued.pages, queued.end, state.running]).toEqual([pages, null, 0, null, 0]);
+  });
+
+  test('is possible only within the last range, and while the replica records', () => {
+    const { deps, info } = replica();
+    const port = missedEventsPort(deps);
+    expect([port.retains(4), port.retains(5)]).toEqual([false, true]);
+    info.inactiveReason = 'the disk is nearly full';
+    expect(port.retains(5)).toBe(false);
+  });
+});

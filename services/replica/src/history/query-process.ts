@@ -1,0 +1,161 @@
+import { fork, type ChildProcess } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { getPriority, setPriority } from 'node:os';
+import type { QueryView } from '@grove/engine';
+import { HistoryError } from '@grove/history';
+import type { Logger } from '@grove/telemetry';
+import { ErrorCode } from '@grove/wire';
+import { heapMegabytesMax, outOfMemory } from './query-memory';
+import { HEARTBEAT_MS, QUERY_ARGUMENT } from './query-protocol';
+import type { PartOf, Query, QueryCommand, QueryEvent, QueryFailure, QuerySettings } from './query-protocol';
+
+/** The process is stopped after this long without a query. Starting it again takes a fraction of a second. */
+const IDLE_MS = 60_000;
+/** The process is killed after missing this many heartbeats. */
+const SILENT_BEATS_MAX = 30;
+/** Added to the replica's nice value. If all cores are busy, the process gets about a third of the CPU time of a normal one. */
+const NICE = 5;
+const NICE_MAX = 19;
+/** The beginning of the process's error output is kept for the log. */
+const STDERR_CHARS_MAX = 2_000;
+
+const CRASHED: QueryFailure = {
+  code: ErrorCode.CONNECTIONLOSS,
+  message: "the history query process exited unexpectedly: repeat the call, and see the replica's log",
+};
+
+/** Runs queries. A query yields its parts, and throws a `HistoryError` if it fails or the reason of `signal` if that is aborted. */
+export interface QueryRunner {
+  run<Each extends Query>(query: Each, view: QueryView, signal: AbortSignal): AsyncIterable<PartOf<Each['type']>>;
+}
+
+/** The events of one query that its consumer has not taken yet. There are at most two. */
+class Inbox {
+  readonly events: Exclude<QueryEvent, { type: 'beat' }>[] = [];
+  hasEnded = false;
+  wake: () => void = () => undefined;
+
+  put(event: Exclude<QueryEvent, { type: 'beat' }>): void {
+    this.events.push(event);
+    this.hasEnded ||= event.type === 'ended';
+    this.wake();
+  }
+
+  changed(): Promise<void> {
+    return new Promise((resolve) => (this.wake = resolve));
+  }
+}
+
+/** One operating system process and its queries. */
+interface Child {
+  readonly process: ChildProcess;
+  readonly inboxes: Map<number, Inbox>;
+}
+
+/** Runs queries in a child process, which starts on demand and stops when idle. If it exits, only its current queries fail. */
+export class QueryProcess implements QueryRunner {
+  private child: Child | null = null;
+  private idleTimer: NodeJS.Timeout | undefined;
+  private lastId = 0;
+
+  /** @param program The replica executable. */
+  constructor(
+    private readonly settings: QuerySettings,
+    private readonly logger: Pick<Logger, 'log'>,
+    private readonly program = process.argv[1] ?? '',
+    private readonly idleMs = IDLE_MS,
+  ) {}
+
+  /** The iteration ends only after the query has stopped in the process, so that a cancelled query still counts as running until then. */
+  async *run<Each extends Query>(query: Each, view: QueryView, signal: AbortSignal): AsyncGenerator<PartOf<Each['type']>> {
+    signal.throwIfAborted();
+    clearTimeout(this.idleTimer);
+    const child = (this.child ??= this.start());
+    const id = (this.lastId += 1);
+    const inbox = new Inbox();
+    const wake = (): void => inbox.wake();
+    child.inboxes.set(id, inbox);
+    signal.addEventListener('abort', wake);
+    try {
+      send(child, { type: 'start', id, query, context: { ...view, memoryMaxBytes: this.settings.memoryMaxBytes } });
+      for (;;) {
+        signal.throwIfAborted();
+        const event = inbox.events.shift();
+        if (event === undefined) await inbox.changed();
+        else if (event.type === 'part') {
+          send(child, { type: 'next', id });
+          yield event.part as PartOf<Each['type']>;
+        } else if (event.failure === null) return;
+        else throw new HistoryError(event.failure.code, event.failure.message);
+      }
+    } finally {
+      signal.removeEventListener('abort', wake);
+      if (!inbox.hasEnded) send(child, { type: 'cancel', id });
+      while (!inbox.hasEnded) await inbox.changed();
+      child.inboxes.delete(id);
+      if (child === this.child && child.inboxes.size === 0) this.idleTimer = setTimeout(() => this.stop(), this.idleMs).unref();
+    }
+  }
+
+  /** Stops the process. The next query starts a new one. */
+  stop(): void {
+    clearTimeout(this.idleTimer);
+    this.child?.process.kill('SIGKILL');
+    this.child = null;
+  }
+
+  private start(): Child {
+    const { settings } = this;
+    const process = fork(this.program, [QUERY_ARGUMENT], {
+      execArgv: ['--expose-gc', `--max-old-space-size=${heapMegabytesMax(settings.memoryMaxBytes)}`],
+      stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
+      serialization: 'advanced',
+    });
+    const child: Child = { process, inboxes: new Map() };
+    if (process.pid !== undefined) lowerPriority(process.pid);
+    let stderr = '';
+    let silentBeats = 0;
+    const beats = setInterval(() => ++silentBeats > SILENT_BEATS_MAX && process.kill('SIGKILL'), HEARTBEAT_MS).unref();
+    process.stderr?.setEncoding('utf8').on('data', (text: string) => (stderr = (stderr + text).slice(0, STDERR_CHARS_MAX)));
+    process.on('message', (event: QueryEvent) => {
+      silentBeats = 0;
+      if (event.type === 'beat') return;
+      const stack = event.type === 'ended' ? event.failure?.stack : undefined;
+      if (stack !== undefined) this.logger.log('error', 'a history query failed with an internal error', { stack });
+      child.inboxes.get(event.id)?.put(event);
+    });
+    const onExit = (reason: string): void => {
+      clearInterval(beats);
+      this.onExit(child, silentBeats > SILENT_BEATS_MAX ? 'unresponsive' : reason, stderr);
+    };
+    // Unlike 'exit', 'close' follows the last message and the error output.
+    process.once('close', (code, signal) => onExit(signal ?? `exit code ${String(code)}`));
+    process.on('error', ({ message }) => onExit(message));
+    send(child, { type: 'configure', settings });
+    return child;
+  }
+
+  private onExit(child: Child, reason: string, stderr: string): void {
+    if (child === this.child) {
+      this.logger.log('warn', 'the history query process exited unexpectedly', { reason, stderr });
+      this.stop();
+    }
+    const failure = stderr.includes('heap out of memory') ? outOfMemory(this.settings.memoryMaxBytes, child.inboxes.size) : CRASHED;
+    for (const [id, inbox] of child.inboxes) if (!inbox.hasEnded) inbox.put({ type: 'ended', id, failure });
+  }
+}
+
+function send({ process }: Child, command: QueryCommand): void {
+  // A process that failed to start has no channel. Its 'error' event fails the queries.
+  if (process.connected) process.send(command, () => undefined);
+}
+
+/** Gives a process less CPU time than the replica, and makes it the kernel's first choice if memory runs out. */
+function lowerPriority(pid: number): void {
+  try {
+    setPriority(pid, Math.min(NICE_MAX, getPriority() + NICE));
+    writeFileSync(`/proc/${pid}/oom_score_adj`, '1000');
+  } catch {
+    // The process has exited, or the platform is not Linux.
+  }
+}

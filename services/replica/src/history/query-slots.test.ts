@@ -1,0 +1,54 @@
+import { ErrorCode } from '@grove/wire';
+import { CALL_WAIT_MS, QuerySlots, WAITING_CALLS_MAX, type SlotUser } from './query-slots';
+
+beforeEach(() => jest.useFakeTimers());
+afterEach(() => jest.useRealTimers());
+
+function user(slots: QuerySlots, kind: SlotUser) {
+  const abort = new AbortController();
+  const state = { status: 'waiting' as string | number, finish: (): void => undefined, cancel: () => abort.abort({ code: 'cancelled' }) };
+  const work = (): Promise<void> => {
+    state.status = 'running';
+    return new Promise((resolve) => (state.finish = resolve));
+  };
+  slots.use(kind, abort.signal, work).then(
+    () => (state.status = 'done'),
+    (error: unknown) => (state.status = (error as { code: number }).code),
+  );
+  return state;
+}
+
+async function statusesOf(users: readonly { status: string | number }[], afterMs = 0): Promise<(string | number)[]> {
+  await jest.advanceTimersByTimeAsync(afterMs);
+  return users.map(({ status }) => status);
+}
+
+test('calls beyond the queue are rejected immediately, and waiting calls after their time limit', async () => {
+  const slots = new QuerySlots(2);
+  const calls = Array.from({ length: 2 + WAITING_CALLS_MAX + 1 }, () => user(slots, 'call'));
+  const waiting = Array<string>(WAITING_CALLS_MAX).fill('waiting');
+  expect(await statusesOf(calls)).toEqual(['running', 'running', ...waiting, ErrorCode.THROTTLEDOP]);
+  expect((await statusesOf(calls, CALL_WAIT_MS)).filter((status) => status !== ErrorCode.THROTTLEDOP)).toEqual(['running', 'running']);
+  expect(slots.isContended).toBe(false);
+});
+
+test('replays wait without a limit, and leave a slot to calls', async () => {
+  const slots = new QuerySlots(3);
+  const replays = Array.from({ length: 1_000 }, () => user(slots, 'replay'));
+  expect(await statusesOf(replays, 10 * CALL_WAIT_MS)).toEqual(['running', 'running', ...Array<string>(998).fill('waiting')]);
+  expect(await statusesOf([user(slots, 'call')])).toEqual(['running']);
+});
+
+test('calls and replays take turns for a single slot, and a cancelled one leaves the queue', async () => {
+  const slots = new QuerySlots(1);
+  const users = (['call', 'call', 'call', 'replay', 'replay'] as const).map((kind) => user(slots, kind));
+  users[1]?.cancel();
+  const order: number[] = [];
+  for (let turn = 0; turn < 4; turn += 1) {
+    const running = (await statusesOf(users)).indexOf('running');
+    order.push(running);
+    users[running]?.finish();
+  }
+  expect(order).toEqual([0, 3, 2, 4]);
+  expect(users[1]?.status).toBe('cancelled');
+});
