@@ -1,7 +1,9 @@
+export { AtomicFile } from './atomic-file';
 export { BackupError } from './backup-error';
 export type { BackupHeader } from './backup-header';
 export { openBackup } from './open-backup';
 export type { OpenedBackup } from './open-backup';
+export { readBackupStream } from './read-backup-stream';
 export { backupName, keepNewest } from './retention';
 export type { RetentionResult } from './retention';
 export { SavedState } from './saved-state';

@@ -17,7 +17,7 @@ import {
   parseEnd,
   parseFirstLine,
 } from './backup-format';
-import type { BackupEnd, ChunkHead } from './backup-format';
+import type { BackupEnd, ChunkHead, FirstLine } from './backup-format';
 import { parseHeader } from './backup-header';
 import type { BackupHeader } from './backup-header';
 
@@ -126,6 +126,11 @@ async function readBeginning(
   const start = FIRST_BYTES + first.headerBytes;
   if (start > size && !hasEnd) throw new BackupError(file, `is truncated: it ends at byte ${size}, within its header`);
   const text = await readAt(handle, FIRST_BYTES, Math.min(first.headerBytes, size));
+  return { header: verifiedHeader(file, line, first, text), start };
+}
+
+/** Parses a header. Throws a BackupError if it is corrupted or the file has another format. */
+export function verifiedHeader(file: string, line: Buffer, first: FirstLine, text: Buffer): BackupHeader {
   const header = isHeaderIntact(line, first, text) ? parseHeader(text.toString('utf8')) : null;
   if (header === null) throw new BackupError(file, 'is corrupted: checksum mismatch in the first line or header');
   if (first.format !== FORMAT) {
@@ -134,7 +139,7 @@ async function readBeginning(
       `has format ${first.format}, written by Grove ${header.version}, but this version reads only format ${FORMAT}: use a newer version of Grove`,
     );
   }
-  return { header, start };
+  return header;
 }
 
 /** Verifies each chunk and yields it without decompressing it. After the last chunk, verifies the checksum of the entire file. */
@@ -185,7 +190,7 @@ function nextOf(expanding: Promise<Uint8Array>[]): Promise<Uint8Array> {
   return expanding.shift() ?? Promise.resolve(new Uint8Array(0));
 }
 
-async function decompress(file: string, { at, head, payload }: StoredChunk): Promise<Uint8Array> {
+export async function decompress(file: string, { at, head, payload }: StoredChunk): Promise<Uint8Array> {
   if (head.kind === ChunkKind.stored) return payload;
   const chunk = await inflate(payload, { maxOutputLength: Math.max(1, head.bytes) }).catch(() => null);
   if (chunk?.length !== head.bytes) throw new BackupError(file, `is corrupted: the chunk at byte ${at} cannot be decompressed`);

@@ -1,4 +1,5 @@
 import { collectDefaultMetrics, Counter, Gauge, type Registry } from 'prom-client';
+import { declareBackupMetrics } from './backup-metrics';
 import { EventLoopLagMonitor } from './event-loop-lag';
 import { plaintextMetrics } from './plaintext-metrics';
 import { SlicedRegistry } from './sliced-registry';
@@ -164,6 +165,7 @@ export function createMetrics(gauges: () => ReplicaGauges | null) {
 
     zooKeeperConnectionsRefusedTotal: refusals(registers),
     ...plaintextMetrics(registers),
+    backup: declareBackupMetrics(registers),
 
     peerMessagesSentTotal: peerCounter(
       'grove_peer_messages_sent_total',

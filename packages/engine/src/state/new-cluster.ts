@@ -20,6 +20,8 @@ export interface RescuedState {
   readonly term: number;
   /** If true, the recovered cluster gets a new cluster ID, so that the original cluster's clients refuse it. Default: the ID is kept. */
   readonly needsNewClusterId?: boolean;
+  /** The newest write that the old cluster is known to have made, if the state is from an earlier moment. */
+  readonly newest?: { readonly zxid: number; readonly timeMs: number };
 }
 
 /** Everything that offline recovery reads from a data directory. */
@@ -56,7 +58,7 @@ export function firstZxid(newestKnown: number, newestMs: number, wallMs: number,
   return newestKnown + ZXID_GAP + Math.max(0, Math.floor(wallMs - newestMs)) * ZXIDS_PER_MS;
 }
 
-const noopEvents: ApplyEvents = {
+export const noopEvents: ApplyEvents = {
   beforeEntry: () => true,
   onEntry: () => undefined,
   onConfigBlock: () => undefined,
@@ -129,7 +131,7 @@ export function readDataDir(
 export function beginRecoveredCluster(
   options: EngineOptions,
   ports: EnginePorts,
-  { tree, lineage, term, needsNewClusterId = false }: RescuedState,
+  { tree, lineage, term, needsNewClusterId = false, newest }: RescuedState,
   done: (error: Error | null, zxid: number) => void,
 ): void {
   const incarnation = newIncarnation(ports);
@@ -140,7 +142,8 @@ export function beginRecoveredCluster(
     ),
   };
   const importedZxid = tree.imports.phase === 'importing' ? tree.appliedZxid : tree.imports.finishedZxid;
-  const index = firstZxid(tree.appliedZxid, tree.lastTimeMs, ports.clock.wallMs(), importedZxid);
+  const last = newest !== undefined && newest.zxid > tree.appliedZxid ? newest : { zxid: tree.appliedZxid, timeMs: tree.lastTimeMs };
+  const index = firstZxid(last.zxid, last.timeMs, ports.clock.wallMs(), importedZxid);
   tree.beginNewCluster(index - 1, needsNewClusterId ? clusterIdText(newClusterId(ports.random)) : tree.clusterId);
   tree.applyConfig(index, 0, encodeUtf8(configText(config)));
   const chain = ports.random.bytes(4).reduce((sum, byte) => sum * 256 + byte, 0);
