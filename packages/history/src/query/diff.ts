@@ -116,13 +116,14 @@ class Comparison {
     // The names of children are revealed only if the caller could list them at both moments.
     const mayList = (path: number): boolean => !this.statesOf(path).some((state) => this.deniesRead(state));
     const subtree = await treeOrder(query, root, (path) => this.before(path) || query.paths.stateOf(path), mayList);
-    const order = this.deletedAncestors(root).concat(subtree.filter((path) => this.mayDiffer(path)));
-    await values.completeStats(order.flatMap((path) => this.readableStatesOf(path)));
-    const needingData = (item: number): readonly number[] => {
-      const path = order[item] ?? 0;
-      return this.withData || this.mustCompareData(path) ? this.readableStatesOf(path) : [];
-    };
-    for await (const [start, end] of values.runs(order.length, needingData)) yield this.differencesOf(order.slice(start, end));
+    const order = this.deletedAncestors(root);
+    await query.budget.forEach(subtree, (path) => {
+      if (this.mayDiffer(path)) order.push(path);
+    });
+    await values.completeStats(order, (path) => this.readableStatesOf(path));
+    const needingData = (path: number): readonly number[] =>
+      this.withData || this.mustCompareData(path) ? this.readableStatesOf(path) : [];
+    for await (const run of values.runs(order, needingData)) yield this.differencesOf(run);
   }
 
   private *differencesOf(order: readonly number[]): Iterable<Difference> {

@@ -47,11 +47,10 @@ export async function* listChanges(
     const readableStates = ({ before, after }: WindowChange): number[] => [before, after].map((state) => ifReadable(window.query, state));
     const visible = window.changes.filter((change) => readableStates(change).some((state) => state !== 0));
     const listed = visible.slice(0, left);
-    await values.completeStats(listed.flatMap(readableStates));
+    await values.completeStats(listed, readableStates);
     const view = new ZnodeView(query, values, 'client', !withoutData);
-    const needingData = (item: number): number[] => (withoutData ? [] : listed.slice(item, item + 1).flatMap(readableStates));
-    for await (const [start, end] of values.runs(listed.length, needingData)) {
-      for (const captured of listed.slice(start, end)) {
+    for await (const run of values.runs(listed, withoutData ? () => [] : readableStates)) {
+      for (const captured of run) {
         const change = changeOf(query, view, captured);
         const full = pages.add(change, changeBytes(change));
         if (full !== null) yield { changes: full, range, hasMore: false };

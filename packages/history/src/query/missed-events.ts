@@ -101,10 +101,9 @@ class EventReplay {
       (details.values & RequestedValues.previousData) === 0 ? 0 : ifReadable(query, before),
       (details.values & RequestedValues.data) === 0 ? 0 : ifReadable(query, after),
     ];
-    await values?.completeStats(changes.flatMap(statesOf));
-    const runs = values?.runs(changes.length, (item) => changes.slice(item, item + 1).flatMap(statesOf)) ?? [[0, changes.length]];
-    for await (const [start, end] of runs) {
-      for (const change of changes.slice(start, end)) {
+    await values?.completeStats(changes, statesOf);
+    for await (const run of values?.runs(changes, statesOf) ?? [changes]) {
+      for (const change of run) {
         const path = query.paths.textOf(change.path);
         const full = this.add(change, change.details, path, values === null ? {} : valuesOf(query, values, change, path));
         if (full !== null) yield full;

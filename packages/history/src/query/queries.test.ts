@@ -177,7 +177,7 @@ describe('permissions', () => {
     const context = history.context([]);
     for (const path of ['/a/hidden', '/a/hidden/missing', '/b', POLICY_PATH]) {
       const denied = [queries.readAt(read(path), context), queries.diff(since(path, 1), context), queries.listChanges(list(path), context)];
-      for (const query of denied) await expect(collect(query)).rejects.toMatchObject({ code: ErrorCode.NOAUTH });
+      for (const query of denied) await expect(collect<unknown>(query)).rejects.toMatchObject({ code: ErrorCode.NOAUTH });
     }
     const { changes, hasMore } = await only(queries.listChanges(list('/', { limit: 2 }), context));
     const own = { path: '/a', after: { stat: { numChildren: 0, cversion: 0 } }, identities: [] };

@@ -20,6 +20,14 @@ export class QueryBudget {
     if (this.usedBytes > this.maxBytes) throw memoryExceeded(this.maxBytes);
   }
 
+  /** Visits all items, pausing regularly. */
+  async forEach<Item>(items: readonly Item[], visit: (item: Item) => void): Promise<void> {
+    for (let start = 0; start < items.length; start += PAUSE_INTERVAL) {
+      await this.pause();
+      for (const item of items.slice(start, start + PAUSE_INTERVAL)) visit(item);
+    }
+  }
+
   async pause(): Promise<void> {
     if (performance.now() - this.turnStartMs < TURN_MS) return;
     await setImmediate();

@@ -28,14 +28,14 @@ export async function* readAt(source: HistorySource, request: ReadAtRequest, con
   if (root === 0) throw new HistoryError(ErrorCode.NONODE, `the znode did not exist at ${pointText(at)}`);
   if (!mayList(root)) throw deniedByAcl(at.zxid);
   const order = await treeOrder(query, root, (path) => paths.stateOf(path), mayList);
-  const readable = order.map((path) => ifReadable(query, paths.stateOf(path)));
+  const readableStates = (path: number): number[] => [ifReadable(query, paths.stateOf(path))];
   const values = new ValueLoader(query, base);
-  await values.completeStats(readable);
+  await values.completeStats(order, readableStates);
 
   const view = new ZnodeView(query, values, 'client', !withoutData);
   const pages = new ResponsePages<PastZnode>();
-  for await (const [start, end] of values.runs(order.length, (item) => (withoutData ? [] : [readable[item] ?? 0]))) {
-    for (const path of order.slice(start, end)) {
+  for await (const run of values.runs(order, withoutData ? () => [] : readableStates)) {
+    for (const path of run) {
       const znode = view.znodeOf(paths.stateOf(path), paths.textOf(path));
       const full = pages.add(znode, znodeBytes(znode));
       if (full !== null) yield { at, znodes: full };

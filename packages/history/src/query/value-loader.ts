@@ -11,6 +11,9 @@ const RUN_DATA_SHARE = 1 / 8;
 const ARRAY_OVERHEAD_BYTES = 256;
 const NO_BYTES = new Uint8Array(0);
 
+/** Returns the states that an item of a result needs. Zeros are ignored. */
+type StatesOf<Item> = (item: Item) => readonly number[];
+
 /** What a create, put or setData gave to one znode. */
 interface WrittenValues {
   readonly kind: number;
@@ -32,45 +35,53 @@ export class ValueLoader {
     private readonly base: BaseSnapshot,
   ) {}
 
-  /** Reads the kind, owner and data length of states, so that their Stats are complete. The list may contain zeros and duplicates. */
-  async completeStats(list: readonly number[]): Promise<void> {
-    const { states, log } = this.query;
-    // A request is a state for the write of its data, or a negated state for its creation.
+  /** Reads the kind, owner and data length of the states of some items, so that their Stats are complete. */
+  async completeStats<Item>(items: readonly Item[], statesOf: StatesOf<Item>): Promise<void> {
+    const { states, log, budget } = this.query;
+    const needsKind = (state: number): boolean => states.word(state, Word.kind) === 0;
+    const needsLength = (state: number): boolean => states.word(state, Word.dataLength) === UNKNOWN_LENGTH;
     const requests: number[] = [];
-    for (const state of list) {
-      if (state === 0) continue;
-      if (states.word(state, Word.kind) === 0) requests.push(-state);
-      if (states.word(state, Word.dataLength) === UNKNOWN_LENGTH) requests.push(state);
-    }
-    const zxidOf = (request: number): number =>
-      request < 0 ? states.number(-request, Numeric.czxid) : states.number(request, Numeric.mzxid);
-    requests.sort((one, other) => zxidOf(one) - zxidOf(other));
-    for (const request of requests) {
-      const zxid = zxidOf(request);
+    const zxids: number[] = [];
+    const request = (state: number, zxid: number): void => {
+      requests.push(state);
+      zxids.push(zxid);
+    };
+    await budget.forEach(items, (item) => {
+      for (const state of statesOf(item)) {
+        if (state === 0) continue;
+        const [czxid, mzxid] = [states.number(state, Numeric.czxid), states.number(state, Numeric.mzxid)];
+        if (needsKind(state)) request(state, czxid);
+        if (needsLength(state) && !(needsKind(state) && mzxid === czxid)) request(state, mzxid);
+      }
+    });
+    for (const index of zxids.map((_, at) => at).sort((one, other) => (zxids[one] ?? 0) - (zxids[other] ?? 0))) {
+      const state = requests[index] ?? 0;
+      const zxid = zxids[index] ?? 0;
       if (!log.has(zxid)) await log.load(zxid);
-      if (request < 0) {
-        const { kind, owner } = this.written(-request, zxid, Word.createPart);
-        states.setWord(-request, Word.kind, kind);
-        states.setNumber(-request, Numeric.owner, owner);
-      } else if (states.word(request, Word.dataLength) === UNKNOWN_LENGTH) {
-        const { data, noData } = this.written(request, zxid, Word.dataPart);
-        states.offerData(request, data, 0, data.length, noData);
+      if (needsKind(state) && zxid === states.number(state, Numeric.czxid)) {
+        const { kind, owner } = this.written(state, zxid, Word.createPart);
+        states.setWord(state, Word.kind, kind);
+        states.setNumber(state, Numeric.owner, owner);
+      }
+      if (needsLength(state) && zxid === states.number(state, Numeric.mzxid)) {
+        const { data, noData } = this.written(state, zxid, Word.dataPart);
+        states.offerData(state, data, 0, data.length, noData);
       }
     }
   }
 
   /**
-   * Divides `count` items into runs [start, end) whose data fits in memory. During a run, `dataOf` returns the data of the states that
-   * `statesOf` lists for its items. Their Stats must be complete.
+   * Yields the items in runs whose data fits in memory. During a run, `dataOf` returns the data of the states that `statesOf` lists for
+   * its items. Their Stats must be complete.
    */
-  async *runs(count: number, statesOf: (item: number) => readonly number[]): AsyncIterable<readonly [number, number]> {
+  async *runs<Item>(items: readonly Item[], statesOf: StatesOf<Item>): AsyncIterable<readonly Item[]> {
     const { states, budget } = this.query;
-    for (let start = 0, end = 0; start < count; start = end) {
+    for (let start = 0, end = 0; start < items.length; start = end) {
       const missing = new Set<number>();
       let bytes = 0;
-      for (; end < count && (end === start || bytes < budget.maxBytes * RUN_DATA_SHARE); end += 1) {
+      for (let item = items[end]; item !== undefined && (end === start || bytes < budget.maxBytes * RUN_DATA_SHARE); item = items[++end]) {
         if (end % PAUSE_INTERVAL === 0) await budget.pause();
-        for (const state of statesOf(end)) {
+        for (const state of statesOf(item)) {
           if (state === 0 || states.missingBytes(state) === 0 || missing.has(state)) continue;
           missing.add(state);
           bytes += states.missingBytes(state) + ARRAY_OVERHEAD_BYTES;
@@ -80,7 +91,7 @@ export class ValueLoader {
       await this.readFromBase([...missing].filter((state) => states.hasFlag(state, Flag.dataInBase)));
       await this.readFromLog([...missing].filter((state) => !states.hasFlag(state, Flag.dataInBase)));
       for (let at = start; at < end; at += PAUSE_INTERVAL) {
-        yield [at, Math.min(end, at + PAUSE_INTERVAL)];
+        yield items.slice(at, Math.min(end, at + PAUSE_INTERVAL));
         await budget.pause();
       }
       this.runData.clear();

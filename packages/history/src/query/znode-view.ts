@@ -14,6 +14,7 @@ export type Audience = 'client' | 'restore';
 export function isGranted(query: QueryState, state: number, right: typeof Right.read | typeof Right.admin): boolean {
   const { access, paths, states } = query;
   if (state === 0 || !access.aclGrants(states.word(state, Word.acl), right)) return false;
+  if (!access.isRestricted) return true;
   const path = paths.bytesOf(states.word(state, Word.path));
   return access.policyGrants(path, 0, path.length, right);
 }

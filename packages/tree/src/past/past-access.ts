@@ -38,6 +38,11 @@ export class PastAccess {
     this.views = new CallerViews(sessions, this.check, new OperationDecoder());
   }
 
+  /** False if the policy grants the caller everything, or if there is no policy. */
+  get isRestricted(): boolean {
+    return this.check.principal.grants !== null;
+  }
+
   /** Returns true if the policy lets the caller know that the path bytes[start, end) exists. */
   maySee(bytes: Uint8Array, start: number, end: number): boolean {
     return this.check.rules.allows(bytes, start, end, VISIBLE);
