@@ -40,6 +40,7 @@ exports.layouts = [
       'nodes-api',
       'workers',
       'recipes',
+      'backup',
       'diagnostics',
       'kerberos',
       'zookeeper',

@@ -47,7 +47,7 @@ async function main() {
   await bundle(join(target, 'cli', 'dist', 'main.js'), from('services', 'cli', 'src', 'main.ts'));
   await bundle(join(target, 'replica', 'dist', 'replica.js'), from('services', 'replica', 'src', 'main.ts'));
   await restoreConstants(join(target, 'replica', 'dist', 'replica.js'));
-  for (const thread of ['reflection-worker', 'json-worker', 'kerberos-worker']) {
+  for (const thread of ['reflection-worker', 'json-worker', 'kerberos-worker', 'backup-program']) {
     await bundle(join(target, 'replica', 'dist', `${thread}.js`), from('services', 'replica', 'src', `${thread}.ts`));
   }
   await bundle(join(target, 'replica', 'rocksdb', 'index.js'), from('node_modules', 'rocksdb', 'leveldown.js'));

@@ -1,1 +1,16 @@
-export {};
+export { encrypterFor } from './format/encryption';
+export { BackupReader, writeState } from './reading/backup-reader';
+export type { BackupAddress } from './reading/backup-reader';
+export type { Catalog, Period } from './reading/catalog';
+export { parseMoment, pointText } from './reading/moment';
+export type { Moment, Point } from './reading/moment';
+export { readState } from './reading/past-state';
+export type { PastState, ReadOptions } from './reading/past-state';
+export { verifyTimeline } from './reading/verification';
+export { Shipper } from './shipping/shipper';
+export type { ShippingSource } from './shipping/shipping-source';
+export type { ShippingEvents } from './shipping/term-shipper';
+export { SettingError, locationText, parseLocation, s3Options } from './storage/location';
+export type { Location, S3Options } from './storage/location';
+export { StalledError, messageOf } from './storage/object-storage';
+export { openStorage } from './storage/open-storage';

@@ -10,6 +10,7 @@ import type {
   SessionsQuery,
   Traffic,
 } from '@grove/wire';
+import type { BackupFeedApi } from './backup-feed-api';
 import type { Inspection } from './inspection';
 import type { DataDirProgress, PeerEvents } from './ports';
 
@@ -362,6 +363,7 @@ export interface DiagnosisApi {
 
 /** The API that services/replica and the simulator use. Implemented by `Engine`. */
 export interface EngineApi extends PeerEvents {
+  readonly backupFeed?: BackupFeedApi;
   /** The random ID of the data directory, or empty until it is opened. */
   readonly incarnation: string;
   /**

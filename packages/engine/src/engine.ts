@@ -2,6 +2,7 @@ import { votersOf } from '@grove/raft';
 import type { Block, ClusterConfig, ReplicaId } from '@grove/raft';
 import { ByteWriter, ErrorCode, SessionResponseBuilder, Shortage } from '@grove/wire';
 import type { ImportBatch, ImportPhase, Lineage, Membership, MembershipChange } from '@grove/wire';
+import { BackupFeed } from './backup-feed';
 import { REMOVED } from './client-eviction';
 import { admitHistoryCall } from './clients/history-calls';
 import { SessionConnection } from './clients/session-connection';
@@ -61,6 +62,7 @@ const DISK_FULL = 'the disk of this replica is full: replication is paused until
  */
 export class Engine implements EngineApi {
   readonly diagnosis: Diagnosis;
+  readonly backupFeed: BackupFeed;
   private readonly snapshots: Snapshots;
   private readonly processes: PeerProcesses;
   private readonly rollbackDetector = new RollbackDetector();
@@ -85,6 +87,13 @@ export class Engine implements EngineApi {
     const { clock, host, transport } = ports;
     this.diagnosis = new Diagnosis(options, () => this.live);
     this.snapshots = new Snapshots(ports.snapshots, options.snapshotsKept, clock, host);
+    this.backupFeed = new BackupFeed({
+      clusterName: options.clusterName,
+      ports,
+      snapshots: this.snapshots,
+      live: () => (this.stopping ? null : this.live),
+      recovered: () => this.recovered,
+    });
     this.processes = new PeerProcesses({
       transport,
       isRolledBack: (peer, identity) => this.rollbackDetector.isRolledBack(peer, identity, this.live?.ledTerm ?? 0),

@@ -1,9 +1,12 @@
 export * from './api';
+export type * from './backup-feed-api';
 export * from './options';
 export * from './ports';
 export { defaultEngineOptions, fixedLimits } from './defaults';
 export { SUPER_IDENTITY } from './authentication/caller';
 export { Engine } from './engine';
+export { clusterMembers } from './membership/configuration-rules';
+export { LogReplay } from './state/log-replay';
 export { beginRecoveredCluster, readDataDir, savedStateLoader } from './state/new-cluster';
 export type { RescuedState, RescuedDataDir } from './state/new-cluster';
 export { bookmarkIntervalMs } from './watches/watch-streams';

@@ -55,7 +55,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
   private readonly addresses: PeerAddresses;
   private readonly digests: DigestGuard;
   private readonly divergence: Divergence;
-  private readonly snapshots: SnapshotSchedule;
+  readonly snapshots: SnapshotSchedule;
   private readonly recorder: HistoryRecorder | null;
   private stopped = false;
   /**

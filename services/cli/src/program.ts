@@ -3,6 +3,7 @@ import { Command, CommanderError } from 'commander';
 import { addAccessCommands } from './commands/access-commands';
 import { addAclCommands } from './commands/acl-commands';
 import { addAliasCommands } from './commands/alias-commands';
+import { addBackupCommands } from './commands/backup-commands';
 import { addCopyCommands } from './commands/copy-commands';
 import type { Environment, ToAction } from './commands/declaration';
 import { addGlobalOptions } from './commands/global-options';
@@ -174,6 +175,7 @@ function addSubcommands(program: Command, invocation: Invocation): void {
   addCopyCommands(program, toAction, environment);
   addMigrateCommands(program, toAction);
   addSnapshotCommands(program, toAction);
+  addBackupCommands(program, toAction, environment);
 
   program.commandsGroup('Access control and quotas:');
   addAccessCommands(program, toAction);

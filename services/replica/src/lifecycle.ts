@@ -5,6 +5,8 @@ import { createMetrics, declareCertificateExpiry, declareHistoryUsage, type Logg
 import { AuditWriter } from './access/audit-writer';
 import { PasswordVerifier } from './access/passwords';
 import { TokenVerifier } from './access/tokens';
+import { BackupSupervisor } from './backup/backup-supervisor';
+import { backupProgramPath } from './backup-program-path';
 import type { Configuration } from './configuration/configuration';
 import { settingGroups } from './configuration/settings';
 import { usableHost } from './configuration/listen-host';
@@ -117,6 +119,8 @@ export class Replica {
   private tokens: TokenVerifier | null = null;
   private audit: AuditWriter | null = null;
   private history: HistoryRecording | null = null;
+  /** Null if continuous backup is disabled. */
+  private backup: BackupSupervisor | null = null;
   private diagnostics: DiagnosticsCollector | null = null;
   /** Exports traces to the OpenTelemetry collector. Null if tracing is disabled. */
   private readonly traces: TraceExporter | null;
@@ -179,6 +183,7 @@ export class Replica {
     const httpPort = await this.http.listen(listenHost, configuration.httpPort);
 
     const kerberos = configuration.kerberos === null ? null : await openKerberos(configuration.kerberos, new KerberosThread(), logger);
+    this.backup = await BackupSupervisor.start(configuration.backup, backupProgramPath, this.metrics.backup, logger);
     const options = (await this.reconciler?.bootstrapOptions(configuration.engine)) ?? configuration.engine;
     const stores = await this.deps.openStores(configuration.dataDir, (error) => this.fatal('disk failure', error));
     const history = await HistoryRecording.open(configuration, stores.retainedLog, logger);
@@ -230,6 +235,7 @@ export class Replica {
       unguarded.start((error) => (error === null ? resolve() : reject(error)));
     });
     stores.markStarted?.();
+    this.backup?.attach(engine.backupFeed);
 
     const self = (): PeerHello & { availability: Availability } => ({
       ...this.hello(),
@@ -331,6 +337,7 @@ export class Replica {
       await waitUntilSpare();
       await this.reconciler?.leave(deadline.endMs - closeMs);
       this.reconciler?.stop();
+      await this.backup?.stop(deadline.endMs - closeMs - this.clock.nowMs());
       await new Promise<void>((resolve) => engine.stop(resolve));
     }
     await Promise.all([this.clientServer?.close(callGraceMs), this.zooKeeper?.close(callGraceMs)]);

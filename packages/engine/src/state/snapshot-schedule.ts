@@ -76,6 +76,10 @@ export class SnapshotSchedule {
   private isDiskLow = false;
   private timer: TimerHandle;
   private installing = false;
+  /** Continuous backup still needs the log after this index. */
+  private neededAfter = Infinity;
+  /** The index of the last snapshot after which the log was compacted. */
+  private previousIndex = 0;
   private readonly log: LogStore;
   private readonly requests = new Set<SnapshotRequest>();
 
@@ -128,6 +132,11 @@ export class SnapshotSchedule {
     return () => {
       this.requests.delete(request);
     };
+  }
+
+  /** Keeps the log after `index`, but no more than the log since the previous snapshot, and nothing extra under disk pressure. */
+  retainLogAfter(index: number): void {
+    this.neededAfter = index;
   }
 
   private serveRequests(): void {
@@ -215,7 +224,9 @@ export class SnapshotSchedule {
   /** Compacts the log after a snapshot, retaining a tail for followers that lag slightly. */
   private afterTaken(stored: SnapshotInfo): void {
     if (this.installing) return;
-    const keptAfter = this.events.distances().indexBefore(stored.meta.index, this.options.logKeepEntries);
+    const neededAfter = this.isDiskLow ? Infinity : Math.max(this.neededAfter, this.previousIndex);
+    this.previousIndex = stored.meta.index;
+    const keptAfter = Math.min(neededAfter, this.events.distances().indexBefore(stored.meta.index, this.options.logKeepEntries));
     this.compact(stored, keptAfter, () => undefined);
   }
 

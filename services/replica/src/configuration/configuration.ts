@@ -3,6 +3,7 @@ import { isIP } from 'node:net';
 import { defaultEngineOptions, type EngineOptions } from '@grove/engine';
 import type { LogLevelName } from '@grove/telemetry';
 import { auditSettings, tokenSettings, type AuditSettings, type TokenSettings } from './access';
+import { backupSettings, type BackupSettings } from './backup-settings';
 import { parseOrigins } from './browser-origins';
 import { ConfigurationError } from './configuration-error';
 import { ANY_ADDRESS } from './listen-host';
@@ -39,6 +40,7 @@ export interface Configuration {
   readonly tokens: TokenSettings;
   /** Audit log settings, or null if audit logging is disabled. */
   readonly audit: AuditSettings | null;
+  readonly backup: BackupSettings;
   readonly peer: PeerSettings;
   readonly client: ClientSettings;
   /** The Kubernetes StatefulSet whose replica count determines the membership, or null if the membership is only changed manually. */
@@ -160,6 +162,10 @@ const unset = {
   'kerberos-remove-realm': false,
   'kerberos-superusers': '',
   'audit-log': '',
+  'backup-url': '',
+  'backup-s3-endpoint': '',
+  'backup-s3-region': '',
+  'backup-recipients': '',
   'browser-origins': '',
   'client-tls-cert': '',
   'client-tls-key': '',
@@ -323,6 +329,7 @@ function buildConfiguration(
     tokens: tokenSettings(values, environment),
     kerberos: kerberosSettings(values),
     audit: auditSettings(values),
+    backup: backupSettings(values, environment),
     zooKeeper,
     peer: peerSettings(values, peerTls),
     client: clientSettings(values, clientTls),

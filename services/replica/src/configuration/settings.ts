@@ -515,6 +515,32 @@ export const settingGroups = {
       'Memory limit for history queries, in bytes. If 0, the limit is 1/8 of (available memory minus 200 MiB), between 32 MiB and 1 GiB.',
     ),
   },
+  'Continuous backup': {
+    'backup-url': text(
+      '',
+      'URL',
+      'Directory or s3://BUCKET/PREFIX to which the leader continuously writes snapshots and the log. S3 credentials come from the standard AWS variables and files. Requires feature level 4. Default: no continuous backup.',
+    ),
+    'backup-s3-endpoint': text(
+      '',
+      'URL',
+      'URL of an S3-compatible server, such as https://s3.example.com. Default: AWS_ENDPOINT_URL, or Amazon S3.',
+    ),
+    'backup-s3-region': text('', 'REGION', 'Region of the bucket. Default: AWS_REGION, or us-east-1.'),
+    'backup-interval-ms': number(
+      2_000,
+      100,
+      60_000,
+      'Interval between uploads of the log, in milliseconds. If all data directories are lost, the writes since the last upload are lost.',
+    ),
+    'backup-retention-ms': number(
+      7 * day,
+      1_000,
+      3_650 * day,
+      'How far into the past the backup stays recoverable, in milliseconds. The two newest snapshots and the log after them are always kept.',
+    ),
+    'backup-recipients': text('', 'KEYS', 'Comma-separated age public keys (age1…) to encrypt the backup to. Default: no encryption.'),
+  },
   Shutdown: {
     'shutdown-quorum-wait-ms': number(
       0,

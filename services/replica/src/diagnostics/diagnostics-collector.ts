@@ -89,9 +89,14 @@ export class DiagnosticsCollector {
       writes: await this.valueOf('grove_writes_total'),
       writeSeconds: await this.read('grove_write_latency_seconds'),
     };
+    const backup = {
+      ageSeconds: await this.valueOf('grove_backup_age_seconds'),
+      failures: await this.valueOf('grove_backup_failures_total'),
+    };
     const status = engine.status();
     return {
       status,
+      backup,
       readiness: readinessChecks(status),
       missingInitialMembers: engine.missingInitialMembers,
       nowMs: Date.now(),

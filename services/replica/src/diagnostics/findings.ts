@@ -6,6 +6,7 @@ import { expiresImminently, expiresSoon, timeText } from '../process/certificate
 import type { Exposure } from '../process/exposure';
 import { sharesOf } from '../process/open-files';
 import type { ReadinessCheck } from '../process/readiness';
+import { staleBackup, type BackupHealth } from './backup-finding';
 import type { Buckets, RecentCounts } from './recent-counts';
 
 /** The inputs to a replica's health checks. */
@@ -25,6 +26,7 @@ export interface HealthInputs {
   readonly openFilesMax: number;
   readonly diskReserveBytes: number;
   readonly certificates: readonly CertificateExpiry[];
+  readonly backup?: BackupHealth;
   readonly unboundZooKeeperPorts: readonly number[];
   readonly exposures: readonly Exposure[];
   readonly quotas: readonly QuotaUse[];
@@ -81,7 +83,7 @@ export function evaluateFindings(facts: HealthInputs): readonly Finding[] {
     ...check(facts),
   ]);
   const ofAll = reportsClusterFindings
-    ? [elections, clusterTime, refusedWrites, unfinishedImport, sessions, quotas].flatMap((check) => [...check(facts)])
+    ? [elections, clusterTime, refusedWrites, unfinishedImport, sessions, quotas, staleBackup].flatMap((check) => [...check(facts)])
     : [];
   const found = [...own.map((each) => ({ ...each, ofCluster: false })), ...ofAll.map((each) => ({ ...each, ofCluster: true }))];
   const order: readonly Severity[] = ['problem', 'warning', 'note'];

@@ -1,7 +1,16 @@
+import { parseMoment } from '@grove/continuous-backup/dist/reading/moment';
+import type { Moment } from '@grove/continuous-backup/dist/reading/moment';
+import { SettingError, parseLocation } from '@grove/continuous-backup/dist/storage/location';
+import type { Location } from '@grove/continuous-backup/dist/storage/location';
+
 /** The parsed arguments of `grove-replica recover`. */
 export interface RecoveryArguments {
-  /** The data directory or backup file to recover from, or null to use the replica's own data directory. */
-  readonly from: string | null;
+  /** The data directory, backup file or continuous backup to recover from, or null to use the replica's own data directory. */
+  readonly from: Location | null;
+  /** The moment of a continuous backup, or null if none was given. */
+  readonly at: Moment | null;
+  /** The age identity files for an encrypted continuous backup. */
+  readonly identityFiles: readonly string[];
   /** If true, recovery proceeds even if another member is running and has data. */
   readonly isForced: boolean;
   /** If true, the recovered cluster gets a new cluster ID instead of keeping the source's. */
@@ -13,39 +22,61 @@ export interface RecoveryArguments {
 
 /** Returns the parsed arguments, or an error message. */
 export function readRecoveryArguments(args: readonly string[]): RecoveryArguments | string {
-  let from: string | null = null;
+  try {
+    return parse(args);
+  } catch (error) {
+    if (error instanceof SettingError) return error.message;
+    throw error;
+  }
+}
+
+function parse(args: readonly string[]): RecoveryArguments | string {
+  let from: Location | null = null;
+  let at: Moment | null = null;
+  const identityFiles: string[] = [];
   let isForced = false;
   let needsNewClusterId = false;
   let wantsHelp = false;
   const settings: string[] = [];
   for (let n = 0; n < args.length; n += 1) {
     const arg = args[n] ?? '';
-    if (arg === '--from' || arg.startsWith('--from=')) {
-      from = arg === '--from' ? (args[(n += 1)] ?? '') : arg.slice('--from='.length);
-      if (from === '') return '--from requires a data directory or a backup file';
-    } else if (arg === '--force') isForced = true;
+    const [, flag, inline] = /^(--from|--at|--identity)(?:=(.*))?$/s.exec(arg) ?? [];
+    const value = flag === undefined ? '' : (inline ?? args[(n += 1)] ?? '');
+    if (flag === '--from') {
+      if (value === '') return '--from requires a data directory, a backup file or the URL of a continuous backup';
+      from = parseLocation(value, flag);
+    } else if (flag === '--identity') {
+      if (value === '') return '--identity requires a file';
+      identityFiles.push(value);
+    } else if (flag === '--at') at = parseMoment(value, Date.now());
+    else if (arg === '--force') isForced = true;
     else if (arg === '--new-cluster-id') needsNewClusterId = true;
     else if (arg === '--help' || arg === '-h') wantsHelp = true;
     else settings.push(arg);
   }
-  return { from, isForced, needsNewClusterId, wantsHelp, settings };
+  return { from, at, identityFiles, isForced, needsNewClusterId, wantsHelp, settings };
 }
 
-export const recoveryHelp = `Usage: grove-replica recover [--from DIR|FILE] [--force] [--new-cluster-id] [replica settings]
+export const recoveryHelp = `Usage: grove-replica recover [--from DIR|FILE|URL] [options] [replica settings]
 
-Creates a NEW cluster from the data directory of one replica, or from a backup (grove snapshot save).
+Creates a NEW cluster from the data directory of one replica, from a backup (grove snapshot save),
+or from a continuous backup (--backup-url).
 Use it only if a majority of the voters is permanently lost: writes missing from the source are lost.
 If a majority can be restarted with its data, restart it instead; that loses no writes.
 
 Options:
-  --from DIR|FILE   Data directory or backup file to recover from. Default: --data-dir.
+  --from SOURCE     Data directory, backup file or continuous backup (a directory or s3://BUCKET/PREFIX)
+                    to recover from. Default: --data-dir.
+  --at TIME|ZXID    Moment of a continuous backup: a zxid, a date and time (local unless it has a zone),
+                    or a duration before now. See grove backup list. Default: the latest moment.
+  --identity FILE   age identity file for an encrypted continuous backup. Repeatable.
   --force           Recover even if another member is running and has data. This can leave two
                     separate clusters, each with its own clients.
   --new-cluster-id  Assign a new cluster ID, so that the original cluster's clients refuse this
                     cluster. Use it for a test copy. Default: keep the ID.
 
 Pass the replica's usual settings, as flags or GROVE_* variables. In particular, recovery uses
---replica, --members, --cluster, --data-dir and the --peer-tls-* files.
+--replica, --members, --cluster, --data-dir, --backup-s3-* and the --peer-tls-* files.
 
 Procedure:
   1. Stop all replicas, and make sure that no supervisor restarts them.

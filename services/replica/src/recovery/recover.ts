@@ -1,7 +1,9 @@
 import { randomBytes } from 'node:crypto';
-import { existsSync, statSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { existsSync, readdirSync, statSync } from 'node:fs';
+import { basename, resolve } from 'node:path';
 import { openBackup } from '@grove/backup';
+import { clusterIdOf } from '@grove/continuous-backup/dist/format/object-names';
+import { locationText } from '@grove/continuous-backup/dist/storage/location';
 import { beginRecoveredCluster, readDataDir, savedStateLoader } from '@grove/engine';
 import type { EnginePorts, PeerTransport, RescuedState, RescuedDataDir } from '@grove/engine';
 import { votersOf } from '@grove/raft';
@@ -11,6 +13,7 @@ import { identify } from '../peers/identify';
 import { SystemClock } from '../process/clock';
 import { SystemRandom } from '../process/random';
 import type { RecoveryArguments } from './arguments';
+import { readContinuousBackup } from './continuous-source';
 import { StagingDirectory, listStores } from './staging-directory';
 import { recoveryHost } from './recovery-host';
 
@@ -38,21 +41,27 @@ const offlineTransport: PeerTransport = {
 /** Creates a new cluster from a data directory or a backup. Throws if that is not possible, leaving the existing data in place. */
 export async function recoverCluster(
   configuration: Configuration,
-  { from, isForced, needsNewClusterId }: Pick<RecoveryArguments, 'from' | 'isForced' | 'needsNewClusterId'>,
+  { from, at, identityFiles, isForced, needsNewClusterId }: Omit<RecoveryArguments, 'wantsHelp' | 'settings'>,
   output: RecoveryOutput,
 ): Promise<void> {
   const target = resolve(configuration.dataDir);
-  const source = resolve(from ?? configuration.dataDir);
+  const source = from === null ? target : locationText(from);
   const isInPlace = source === target;
-  if (!existsSync(source)) throw new Error(`${source} does not exist`);
+  if (from?.type !== 's3' && !existsSync(source)) throw new Error(`${source} does not exist`);
+  const location = from !== null && (from.type === 's3' || isContinuousBackup(source)) ? from : null;
+  if (location === null && (at !== null || identityFiles.length > 0))
+    throw new Error(`--at and --identity require a continuous backup, but ${source} is not one; set --from to the replicas' --backup-url`);
   const isTargetUsed = listStores(target).length > 0;
   await assertNoMemberRunning(configuration, isForced, output);
   // Open and close the target data directory, to verify that no running replica holds its lock.
   if (!isInPlace && isTargetUsed) await withStores<boolean>(target, output, (_ports, done) => done(null, true));
 
-  const state = statSync(source).isDirectory()
-    ? await readDataDirectory(configuration, source, output)
-    : await readBackup(configuration, source, output);
+  let state: Source;
+  if (location !== null) {
+    const moment = at ?? { type: 'latest' };
+    state = { replica: 0, ...(await readContinuousBackup(configuration, { location, moment, identityFiles }, output.progress)) };
+  } else if (statSync(source).isDirectory()) state = await readDataDirectory(configuration, source, output);
+  else state = await readBackup(configuration, source, output);
   if (isInPlace && state.replica !== 0 && state.replica !== configuration.engine.replica) {
     throw new Error(`${source} belongs to replica ${state.replica}; recover and start it with --replica ${state.replica}`);
   }
@@ -84,6 +93,12 @@ export async function recoverCluster(
       ? `Now start replica ${replica}.`
       : `Now start replica ${replica}. Then start each remaining replica (${others.join(' and ')}) with an empty data directory; it joins and becomes a voter automatically.`,
   );
+}
+
+/** Returns true if a path is a timeline of a continuous backup, or a directory of timelines. */
+function isContinuousBackup(path: string): boolean {
+  if (!statSync(path).isDirectory() || listStores(path).length > 0) return false;
+  return [basename(path), ...readdirSync(path)].some((name) => clusterIdOf(name) !== null);
 }
 
 function describeClusterId(source: string, recovered: string): string {

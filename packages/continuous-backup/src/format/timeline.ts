@@ -1,0 +1,167 @@
+import { PassThrough } from 'node:stream';
+import { BackupError, readBackupStream, streamBackup } from '@grove/backup';
+import type { BackupHeader } from '@grove/backup';
+import type { Block } from '@grove/raft';
+import type { SnapshotLoader, TreeApi } from '@grove/tree';
+import { SettingError } from '../storage/location';
+import { MissingObjectError, ObjectError, StorageError, collect, messageOf } from '../storage/object-storage';
+import type { ObjectStorage } from '../storage/object-storage';
+import type { Cipher } from './encryption';
+import { decodeHead, encodeHead } from './head-codec';
+import type { Head } from './head-codec';
+import { decodeLog, encodeLog } from './log-codec';
+import { ENCRYPTED_SUFFIX, HEADS, LOGS, SNAPSHOTS } from './object-names';
+import { headKey, leadingNumber, padded, parseLogName, parseSnapshotName, timelineName } from './object-names';
+import type { LogObject, SnapshotObject } from './object-names';
+
+export interface LoadedSnapshot {
+  readonly header: BackupHeader;
+  readonly tree: TreeApi;
+}
+
+/** The objects of one cluster between two recoveries. It cannot reach any object outside its own directory. */
+export class Timeline {
+  /** `cipher` encrypts for a writer and decrypts for a reader. */
+  constructor(
+    private readonly storage: ObjectStorage,
+    readonly name: string,
+    private readonly cipher: Cipher | null,
+  ) {}
+
+  get url(): string {
+    return this.storage.urlOf(this.name);
+  }
+
+  urlOf(key: string): string {
+    return this.storage.urlOf(this.fullKey(key));
+  }
+
+  names(directory: string, after?: string): AsyncIterable<string> {
+    return this.storage.list(this.fullKey(directory), after);
+  }
+
+  delete(key: string): Promise<void> {
+    return this.storage.delete(this.fullKey(key));
+  }
+
+  /** Lists the snapshots, oldest first. */
+  async snapshots(): Promise<SnapshotObject[]> {
+    return (await collect(this.names(SNAPSHOTS))).flatMap((name) => parseSnapshotName(name) ?? []);
+  }
+
+  /** Lists the log objects that end after a zxid, ordered by their first zxid. */
+  async logsAfter(index: number): Promise<LogObject[]> {
+    const logs: LogObject[] = [];
+    for await (const name of this.names(LOGS, padded(index + 1))) {
+      const log = parseLogName(name);
+      if (log !== null) logs.push(log);
+    }
+    return logs.sort((one, other) => one.firstIndex - other.firstIndex);
+  }
+
+  /** Returns the most advanced intact head, and the heads that are not intact. */
+  async head(): Promise<{ readonly head: Head | null; readonly faults: readonly ObjectError[] }> {
+    const heads: Head[] = [];
+    const faults: ObjectError[] = [];
+    for (const name of await collect(this.names(HEADS))) {
+      const key = HEADS + name;
+      if (key !== headKey(leadingNumber(name))) continue;
+      try {
+        heads.push(decodeHead(Buffer.concat(await collect(this.read(key))), this.fullKey(key), this.urlOf(key)));
+      } catch (error) {
+        if (!(error instanceof ObjectError)) throw error;
+        // A leader deletes the heads of earlier terms.
+        if (!(error instanceof MissingObjectError)) faults.push(error);
+      }
+    }
+    heads.sort((one, other) => one.index - other.index || one.completeMs - other.completeMs);
+    return { head: heads.at(-1) ?? null, faults };
+  }
+
+  writeHead(term: number, head: Head): Promise<void> {
+    const key = this.fullKey(headKey(term));
+    return this.storage.put(key, encodeHead(key, head));
+  }
+
+  async writeLog(object: LogObject, blocks: readonly Uint8Array[]): Promise<void> {
+    const key = this.fullKey(object.key);
+    const encoded = await encodeLog(key, blocks);
+    await this.storage.put(key, this.cipher === null ? encoded : Buffer.concat(await collect(this.cipher([encoded]))));
+  }
+
+  async readLog(object: LogObject): Promise<Block[]> {
+    const { key } = object;
+    return decodeLog(Buffer.concat(await collect(this.read(key))), this.fullKey(key), object, this.urlOf(key));
+  }
+
+  /** Returns the uncompressed size. If `chunks` throws, no object is created. */
+  async writeSnapshot({ key }: SnapshotObject, header: Omit<BackupHeader, 'savedMs'>, chunks: AsyncIterable<Uint8Array>): Promise<number> {
+    const pipe = new PassThrough().on('error', () => undefined);
+    const write = (piece: Uint8Array): Promise<void> =>
+      new Promise((resolve, reject) => {
+        pipe.write(piece, (error) => (error ? reject(error) : resolve()));
+      });
+    try {
+      const [{ bytes }] = await Promise.all([
+        streamBackup({ write }, header, chunks).then((written) => {
+          pipe.end();
+          return written;
+        }),
+        this.storage.put(this.fullKey(key), this.cipher?.(pipe) ?? pipe),
+      ]);
+      return bytes;
+    } finally {
+      pipe.destroy();
+    }
+  }
+
+  /** Loads a snapshot, and verifies its checksums and its state digest. `onChunk` receives the size of each chunk. */
+  async loadSnapshot({ key, index }: SnapshotObject, loader: SnapshotLoader, onChunk: (bytes: number) => void): Promise<LoadedSnapshot> {
+    const url = this.urlOf(key);
+    const source = this.read(key);
+    const loading = <T>(work: () => T): T => {
+      try {
+        return work();
+      } catch (error) {
+        throw new ObjectError(url, `contains an invalid snapshot: ${messageOf(error)}`);
+      }
+    };
+    try {
+      const { header, chunks } = await readBackupStream(url, source);
+      const own = timelineName(header.clusterUuid ?? '', header.clusterId);
+      if (own !== this.name || header.zxid !== index)
+        throw new ObjectError(url, `has the content of another object, the snapshot of ${own} at zxid ${header.zxid}`);
+      for await (const chunk of chunks) {
+        loading(() => loader.add(chunk));
+        onChunk(chunk.length);
+      }
+      return { header, tree: loading(() => loader.finish(header.zxid, header.digest)) };
+    } catch (error) {
+      throw error instanceof BackupError ? new ObjectError(url, error.fault) : error;
+    } finally {
+      await source.return(undefined);
+    }
+  }
+
+  private async *read(key: string): AsyncGenerator<Uint8Array> {
+    const url = this.urlOf(key);
+    const stored = this.storage.get(this.fullKey(key));
+    if (!key.endsWith(ENCRYPTED_SUFFIX)) {
+      yield* stored;
+      return;
+    }
+    if (this.cipher === null) throw new SettingError(`${url} is encrypted; pass the age identity file with --identity`);
+    try {
+      yield* this.cipher(stored);
+    } catch (error) {
+      if (error instanceof ObjectError || error instanceof StorageError) throw error;
+      if (messageOf(error).includes('no identity matched'))
+        throw new ObjectError(url, 'is not encrypted to any of the given identities, or its header is corrupted');
+      throw new ObjectError(url, 'is truncated or corrupted: it cannot be decrypted');
+    }
+  }
+
+  private fullKey(key: string): string {
+    return `${this.name}/${key}`;
+  }
+}

@@ -1,0 +1,147 @@
+import type { BackupHeader } from '@grove/backup';
+import { LogReplay, clusterMembers, defaultEngineOptions, savedStateLoader } from '@grove/engine';
+import type { EngineOptions } from '@grove/engine';
+import { openBlock } from '@grove/storage';
+import type { SnapshotLoader, TreeApi } from '@grove/tree';
+import { logPath } from '../format/log-path';
+import type { LogObject, SnapshotObject } from '../format/object-names';
+import type { LoadedSnapshot } from '../format/timeline';
+import { ObjectError } from '../storage/object-storage';
+import type { Catalog } from './catalog';
+import { pointText } from './moment';
+import type { Moment, Point } from './moment';
+import { readLogs } from './read-ahead';
+
+/** An error message names at most this many objects. */
+const FAULTS_SHOWN = 3;
+
+/** The requested moment cannot be recovered. The message names the cause, and the nearest moment that can be recovered. */
+export class UnrecoverableError extends Error {}
+
+export interface ReadOptions {
+  /** Called frequently with a line of text. It may throw to cancel the work. */
+  readonly onProgress: (line: string) => void;
+  /** The settings of the replica that will own the tree. Default: the default settings. */
+  readonly engine?: EngineOptions;
+}
+
+export interface PastState {
+  readonly tree: TreeApi;
+  /** The header of a backup file of this state. */
+  readonly header: Omit<BackupHeader, 'savedMs'>;
+  /** Describes the damaged objects that other objects made up for. */
+  readonly warnings: readonly string[];
+}
+
+export function newLoader({ engine }: ReadOptions): SnapshotLoader {
+  return savedStateLoader(engine ?? { ...defaultEngineOptions, replica: 0, initialMembers: [] });
+}
+
+/** Returns the state at a moment, and never an earlier one. Throws an UnrecoverableError if that is not possible. */
+export async function readState(catalog: Catalog, moment: Moment, options: ReadOptions): Promise<PastState> {
+  const { head, headFaults, periods } = catalog;
+  const newestZxid = Math.max(head?.index ?? 0, periods.at(-1)?.to.zxid ?? 0);
+  const limit = {
+    zxid: moment.type === 'zxid' ? moment.zxid : moment.type === 'latest' ? newestZxid : Infinity,
+    timeMs: moment.type === 'time' ? moment.timeMs : Infinity,
+  };
+  const faults: string[] = [];
+  const { snapshot, header, tree } = await loadBase(catalog, limit, faults, options);
+  const replay = new LogReplay(tree, { index: snapshot.index, term: 0, chain: snapshot.chain }, limit);
+  await replayLog(catalog, replay, faults, options);
+
+  const reached = { zxid: tree.appliedZxid, timeMs: tree.lastTimeMs };
+  const completeMs = head !== null && head.index <= reached.zxid ? Math.max(head.completeMs, reached.timeMs) : reached.timeMs;
+  const isReached = replay.isAtLimit || limit.timeMs <= completeMs;
+  if (!isReached || (moment.type === 'latest' && headFaults.length > 0)) {
+    const causes = [
+      ...faults,
+      ...catalog.missing.filter(({ zxid }) => zxid === 0 || zxid === reached.zxid + 1).map(({ message }) => message),
+    ];
+    if (reached.zxid >= newestZxid) causes.push(...headFaults);
+    throw unreachable(catalog, { ...reached, timeMs: completeMs }, causes);
+  }
+  return {
+    tree,
+    warnings: faults,
+    header: {
+      ...header,
+      ...reached,
+      znodes: tree.znodeCount,
+      sessions: tree.sessionCount,
+      digest: tree.digest(),
+      featureLevel: tree.featureLevel,
+      members: replay.config === null ? header.members : clusterMembers(replay.config),
+    },
+  };
+}
+
+/** Loads the newest intact snapshot that is not after the limit. */
+async function loadBase(
+  { timeline, snapshots, missing }: Catalog,
+  limit: Point,
+  faults: string[],
+  options: ReadOptions,
+): Promise<LoadedSnapshot & { readonly snapshot: SnapshotObject }> {
+  for (const snapshot of snapshots.filter(({ index, timeMs }) => index <= limit.zxid && timeMs <= limit.timeMs).reverse()) {
+    let bytes = 0;
+    try {
+      const loaded = await timeline.loadSnapshot(snapshot, newLoader(options), (chunkBytes) => {
+        bytes += chunkBytes;
+        options.onProgress(`loading the snapshot at zxid ${snapshot.index}: ${(bytes / 1e6).toFixed(1)} MB`);
+      });
+      return { ...loaded, snapshot };
+    } catch (error) {
+      if (!(error instanceof ObjectError)) throw error;
+      faults.push(error.message);
+    }
+  }
+  const [first] = snapshots;
+  if (first !== undefined && faults.length === 0) {
+    const earliest = pointText({ zxid: first.index, timeMs: first.timeMs });
+    throw new UnrecoverableError(`the backup does not reach back that far. The earliest recoverable moment is ${earliest}`);
+  }
+  const causes = listed([...faults, ...missing.filter(({ zxid }) => zxid === 0).map(({ message }) => message)]);
+  throw new UnrecoverableError(`${causes}. Without a snapshot, neither this moment nor an earlier one can be recovered`);
+}
+
+/** Applies the log until the limit or a hole. If an object is damaged, overlapping objects are tried instead. */
+async function replayLog({ timeline, logs }: Catalog, replay: LogReplay, faults: string[], { onProgress }: ReadOptions): Promise<void> {
+  const applyPath = async (path: readonly LogObject[]): Promise<LogObject | null> => {
+    for await (const [log, blocks] of readLogs(timeline, path)) {
+      if (blocks instanceof ObjectError) {
+        faults.push(blocks.message);
+        return log;
+      }
+      const fresh = blocks.filter(({ lastIndex }) => lastIndex > replay.position.index);
+      if (fresh[0] !== undefined && !openBlock(fresh[0].bytes, replay.position).ok) {
+        faults.push(`${timeline.urlOf(log.key)} does not continue the log at zxid ${replay.position.index}`);
+        return log;
+      }
+      for (const block of fresh) replay.add(block);
+      if (replay.isAtLimit) break;
+      onProgress(`replaying the log: at ${pointText({ zxid: log.index, timeMs: log.timeMs })}`);
+    }
+    return null;
+  };
+  for (let usable = logs; !replay.isAtLimit;) {
+    const damaged = await applyPath(logPath(usable, replay.position.index));
+    if (damaged === null) return;
+    usable = usable.filter((log) => log !== damaged);
+  }
+}
+
+function unreachable({ snapshots }: Catalog, reached: Point, causes: readonly string[]): UnrecoverableError {
+  const next = snapshots.find(({ index }) => index > reached.zxid);
+  const end = next === undefined ? 'the backup ends before that moment' : 'that moment is in a gap of the backup';
+  const later =
+    next !== undefined && causes.length === 0 ? ` The backup continues at ${pointText({ zxid: next.index, timeMs: next.timeMs })}.` : '';
+  return new UnrecoverableError(
+    `${causes.length === 0 ? end : listed(causes)}.${later} The latest recoverable moment before that is ${pointText(reached)}; to use it, pass --at ${reached.zxid}`,
+  );
+}
+
+function listed(faults: readonly string[]): string {
+  const more = faults.length > FAULTS_SHOWN ? [`${faults.length - FAULTS_SHOWN} more objects cannot be used`] : [];
+  return [...faults.slice(0, FAULTS_SHOWN), ...more].join('; ');
+}

@@ -1,0 +1,53 @@
+import { createReadStream } from 'node:fs';
+import { mkdir, readdir, rm } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { AtomicFile } from '@grove/backup';
+import { MissingObjectError } from './object-storage';
+import type { ObjectBody, ObjectStorage } from './object-storage';
+
+const isMissing = (error: unknown): boolean => (error as NodeJS.ErrnoException).code === 'ENOENT';
+
+/** Stores each object as a file that only its owner can read. */
+export class DirectoryStorage implements ObjectStorage {
+  constructor(private readonly root: string) {}
+
+  urlOf(key: string): string {
+    return join(this.root, key);
+  }
+
+  async *list(directory: string, after = ''): AsyncGenerator<string> {
+    const names = await readdir(this.urlOf(directory)).catch((error: unknown) => {
+      if (isMissing(error)) return [];
+      throw error;
+    });
+    yield* names.filter((name) => name > after).sort();
+  }
+
+  async put(key: string, body: ObjectBody): Promise<void> {
+    await mkdir(dirname(this.urlOf(key)), { recursive: true });
+    const file = await AtomicFile.begin(this.urlOf(key), true);
+    try {
+      for await (const piece of body instanceof Uint8Array ? [body] : body) await file.write(piece);
+      await file.finish();
+    } catch (error) {
+      await file.discard();
+      throw error;
+    }
+  }
+
+  async *get(key: string): AsyncGenerator<Uint8Array> {
+    try {
+      yield* createReadStream(this.urlOf(key)) as AsyncIterable<Uint8Array>;
+    } catch (error) {
+      throw isMissing(error) ? new MissingObjectError(this.urlOf(key)) : error;
+    }
+  }
+
+  delete(key: string): Promise<void> {
+    return rm(this.urlOf(key), { force: true });
+  }
+
+  close(): void {
+    // No file stays open between requests.
+  }
+}

@@ -1,0 +1,181 @@
+import { fork, type ChildProcess } from 'node:child_process';
+import { setPriority } from 'node:os';
+import { locationText } from '@grove/continuous-backup/dist/storage/location';
+import type { BackupFeedApi } from '@grove/engine';
+import type { BackupMetrics, Logger } from '@grove/telemetry';
+import type { BackupSettings } from '../configuration/backup-settings';
+import { version } from '../version';
+import { FeedSource, within } from './feed-source';
+import type { ShipperCommand, ShipperEvent, ShipperSettings } from './shipper-protocol';
+
+/** How long startup waits for the shipper to validate the public keys. */
+const VALIDATION_MS = 30_000;
+const RESTART_MS = 2_000;
+const FLUSH_MS_MAX = 4_000;
+const POLL_MS = 1_000;
+/** Every replica keeps the log of this many polls beyond the interval, so that it can continue the backup if it becomes the leader. */
+const RETAINED_POLLS = 15;
+/** While failures continue, one is logged per this interval. */
+const FAILURE_LOG_MS = 60_000;
+/** The shipper yields to the replica, but must not starve: its delay is the data that a disaster loses. */
+const NICE = 5;
+const HEAP_MEGABYTES = 256;
+
+/** Runs the shipper of the continuous backup in a child process, and restarts it if it exits. No failure of it affects the replica. */
+export class BackupSupervisor {
+  private feed: BackupFeedApi | undefined;
+  private child: ChildProcess | null = null;
+  private onStarted: (problem: string | null) => void = () => undefined;
+  private readonly poller = setInterval(() => this.retainLog(), POLL_MS).unref();
+  /** The applied index at the recent polls, oldest first. */
+  private readonly appliedIndexes: number[] = [];
+  /** The backup contains every write that was acknowledged before this monotonic time. */
+  private completeMs = -Infinity;
+  private failureLoggedMs = -Infinity;
+  private isFailing = false;
+  private isStopping = false;
+
+  private constructor(
+    private readonly settings: ShipperSettings,
+    private readonly program: string,
+    private readonly metrics: BackupMetrics,
+    private readonly logger: Logger,
+  ) {
+    metrics.reportAge(() => this.ageMs());
+  }
+
+  /** Returns null if continuous backup is disabled. Throws if a public key is invalid. Does not contact the storage. */
+  static async start(
+    { location, ...settings }: BackupSettings,
+    program: string,
+    metrics: BackupMetrics,
+    logger: Logger,
+  ): Promise<BackupSupervisor | null> {
+    if (location === null) return null;
+    const supervisor = new BackupSupervisor({ ...settings, location, version }, program, metrics, logger);
+    const isEncrypted = settings.recipients.length > 0;
+    supervisor.spawn();
+    const problem = isEncrypted ? await within<string | null>(VALIDATION_MS, (done) => (supervisor.onStarted = done)) : null;
+    if (problem !== null) {
+      await supervisor.stop(0);
+      throw new Error(problem);
+    }
+    logger.log('info', 'continuous backup is enabled', { url: locationText(location), encrypted: isEncrypted });
+    return supervisor;
+  }
+
+  /** Called after the engine has started. */
+  attach(feed: BackupFeedApi | undefined): void {
+    this.feed = feed;
+  }
+
+  /** Stores the last writes, for at most `limitMs`, and ends the shipper. */
+  async stop(limitMs: number): Promise<void> {
+    const { child } = this;
+    this.isStopping = true;
+    clearInterval(this.poller);
+    if (child === null) return;
+    send(child, { type: 'stop' });
+    const isFlushed = await within<true>(Math.max(0, Math.min(limitMs, FLUSH_MS_MAX)), (done) => child.once('exit', () => done(true)));
+    if (isFlushed === null && this.feed !== undefined)
+      this.logger.log('warn', 'the continuous backup did not finish before the shutdown; the next leader continues it');
+    child.kill('SIGKILL');
+  }
+
+  /** Returns Infinity if the leader knows of no complete backup, and null on other replicas. */
+  private ageMs(): number | null {
+    return (this.feed?.status()?.leaderTerm ?? 0) === 0 ? null : performance.now() - this.completeMs;
+  }
+
+  private retainLog(): void {
+    const { feed, appliedIndexes } = this;
+    const polls = RETAINED_POLLS + this.settings.intervalMs / POLL_MS;
+    appliedIndexes.push(feed?.status()?.appliedIndex ?? 0);
+    if (appliedIndexes.length > polls) appliedIndexes.shift();
+    const isBehind = (this.ageMs() ?? 0) > (appliedIndexes.length - 1) * POLL_MS;
+    feed?.retainLogAfter(isBehind ? 0 : (appliedIndexes[0] ?? 0));
+  }
+
+  private spawn(): void {
+    if (this.isStopping) return;
+    const source = new FeedSource(() => this.feed);
+    let isEnded = false;
+    const onEnded = (reason: string): void => {
+      if (isEnded) return;
+      isEnded = true;
+      this.child = null;
+      void source.closeSnapshot();
+      this.onStarted(null);
+      if (this.isStopping) return;
+      this.onFailure(`the backup process ended (${reason}); restarting it`);
+      setTimeout(() => this.spawn(), RESTART_MS).unref();
+    };
+    try {
+      const child = fork(this.program, [], {
+        execArgv: [`--max-old-space-size=${HEAP_MEGABYTES}`, '--max-semi-space-size=2', '--no-warnings'],
+        stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
+        serialization: 'advanced',
+      });
+      child.once('exit', (code, signal) => onEnded(signal ?? `exit code ${String(code)}`));
+      child.on('error', ({ message }) => onEnded(message));
+      if (child.pid === undefined) return;
+      this.child = child;
+      child.on('message', (event: ShipperEvent) => !isEnded && this.onEvent(child, source, event));
+      send(child, { type: 'start', settings: this.settings });
+      lowerPriority(child.pid);
+    } catch (error) {
+      onEnded(String(error));
+    }
+  }
+
+  private onEvent(child: ChildProcess, source: FeedSource, event: ShipperEvent): void {
+    switch (event.type) {
+      case 'started':
+        this.onStarted(event.problem);
+        break;
+      case 'call':
+        source[event.method](event.argument as never).then(
+          (value: unknown) => send(child, { type: 'result', id: event.id, value }),
+          (error: unknown) => send(child, { type: 'error', id: event.id, message: (error as Error).message }),
+        );
+        break;
+      case 'complete':
+        this.completeMs = Math.max(this.completeMs, performance.now() - event.ageMs);
+        this.onSuccess();
+        break;
+      case 'failure':
+        this.onFailure(event.reason);
+        if (event.isStalled) child.kill('SIGKILL');
+        break;
+      case 'log':
+        this.logger.log(...event.entry);
+        break;
+    }
+  }
+
+  private onSuccess(): void {
+    if (!this.isFailing || this.completeMs < this.failureLoggedMs) return;
+    this.isFailing = false;
+    this.logger.log('info', 'the continuous backup is up to date');
+  }
+
+  private onFailure(reason: string): void {
+    this.metrics.countFailure();
+    if (this.isFailing && performance.now() - this.failureLoggedMs < FAILURE_LOG_MS) return;
+    this.isFailing = true;
+    this.failureLoggedMs = performance.now();
+    this.logger.log('error', 'continuous backup failed', { reason });
+  }
+}
+
+function send(child: ChildProcess, command: ShipperCommand): void {
+  child.send(command, () => undefined);
+}
+
+function lowerPriority(pid: number): void {
+  try {
+    setPriority(pid, NICE);
+  } catch {
+    // The replica already runs at a lower priority, which the child has inherited.
+  }
+}

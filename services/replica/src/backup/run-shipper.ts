@@ -1,0 +1,91 @@
+import { SettingError, Shipper, StalledError, encrypterFor, messageOf, openStorage } from '@grove/continuous-backup';
+import type { ShippingEvents, ShippingSource } from '@grove/continuous-backup';
+import { tolerateClosedTerminal } from '../process/closed-terminal';
+import { STOP_SIGNALS } from '../process/stop-signals';
+import type { ShipperCommand, ShipperEvent, ShipperSettings } from './shipper-protocol';
+
+/** How often a follower's shipper checks whether the replica has become the leader. */
+const FOLLOWER_POLL_MS = 500;
+
+/** Runs this process as the shipper of a replica. It pulls data from the replica at the pace of the storage. */
+export function runShipper(): void {
+  // Ignore signals sent to the whole process group, because the replica needs its shipper during graceful shutdown.
+  for (const signal of STOP_SIGNALS) process.on(signal, () => undefined);
+  tolerateClosedTerminal();
+  // `process.exit` would wait for a thread that hangs in a file system call.
+  process.on('disconnect', () => process.kill(process.pid, 'SIGKILL'));
+  const shipper = new ShipperProcess();
+  process.on('message', (command: ShipperCommand) => shipper.onCommand(command));
+}
+
+function send(event: ShipperEvent): void {
+  process.send?.(event, () => undefined);
+}
+
+const events: ShippingEvents = {
+  onComplete: (ageMs) => send({ type: 'complete', ageMs }),
+  onFailure: (error) => send({ type: 'failure', reason: messageOf(error), isStalled: error instanceof StalledError }),
+  log: (...entry) => send({ type: 'log', entry }),
+};
+
+class ShipperProcess {
+  private readonly calls = new Map<number, { resolve(value: unknown): void; reject(error: Error): void }>();
+  private lastId = 0;
+  private isStopping = false;
+  private wake = (): void => undefined;
+
+  private readonly source: ShippingSource = {
+    status: () => this.call('status'),
+    catchUp: () => this.call('catchUp'),
+    readLog: (after) => this.call('readLog', after),
+    openSnapshot: (indexMin) => this.call('openSnapshot', indexMin),
+    readChunk: (chunk) => this.call('readChunk', chunk),
+    closeSnapshot: () => this.call('closeSnapshot'),
+  };
+
+  onCommand(command: ShipperCommand): void {
+    if (command.type === 'start') {
+      this.run(command.settings).catch((error: unknown) => {
+        if (!(error instanceof SettingError)) throw error;
+        send({ type: 'started', problem: error.message });
+      });
+    } else if (command.type === 'stop') {
+      this.isStopping = true;
+      this.wake();
+    } else {
+      const call = this.calls.get(command.id);
+      this.calls.delete(command.id);
+      if (command.type === 'result') call?.resolve(command.value);
+      else call?.reject(new Error(command.message));
+    }
+  }
+
+  private async run({ location, s3, intervalMs, ...settings }: ShipperSettings): Promise<void> {
+    const encrypter = await encrypterFor(settings.recipients);
+    send({ type: 'started', problem: null });
+    const deps = { ...settings, source: this.source, events, nowMs: () => performance.now() };
+    const shipper = new Shipper(await openStorage(location, s3), encrypter, deps);
+    while (!this.isStopping) {
+      const startMs = performance.now();
+      const isLeader = await shipper.ship();
+      await this.pause(startMs + (isLeader ? intervalMs : Math.min(intervalMs, FOLLOWER_POLL_MS)) - performance.now());
+    }
+    await shipper.flush();
+    process.disconnect();
+  }
+
+  private pause(ms: number): Promise<void> {
+    return new Promise((resolve) => {
+      this.wake = resolve;
+      setTimeout(resolve, this.isStopping ? 0 : Math.max(0, ms));
+    });
+  }
+
+  private call<T>(method: keyof ShippingSource, argument?: unknown): Promise<T> {
+    return new Promise((resolve, reject) => {
+      this.lastId += 1;
+      this.calls.set(this.lastId, { resolve, reject });
+      send({ type: 'call', id: this.lastId, method, argument });
+    });
+  }
+}

@@ -1,0 +1,46 @@
+import { createRequire } from 'node:module';
+import type { Moment } from '@grove/continuous-backup';
+import { pointText } from '@grove/continuous-backup/dist/reading/moment';
+import { s3Options } from '@grove/continuous-backup/dist/storage/location';
+import type { Location } from '@grove/continuous-backup/dist/storage/location';
+import type { RescuedState } from '@grove/engine';
+import type * as BackupProgram from '../backup-program';
+import { backupProgramPath } from '../backup-program-path';
+import type { Configuration } from '../configuration/configuration';
+
+const PROGRESS_MS = 1_000;
+
+/** Reads the state at a moment from a continuous backup. `summary` describes it for the operator. */
+export async function readContinuousBackup(
+  { engine, backup }: Configuration,
+  source: { readonly location: Location; readonly moment: Moment; readonly identityFiles: readonly string[] },
+  progress: (line: string) => void,
+): Promise<RescuedState & { readonly summary: readonly string[] }> {
+  const { BackupReader, readState } = createRequire(__filename)(backupProgramPath) as typeof BackupProgram;
+  const s3 = source.location.type === 's3' ? s3Options(backup.s3, process.env, '--backup-s3') : backup.s3;
+  const reader = await BackupReader.open({ ...source, s3 });
+  try {
+    const catalog = await reader.onlyCatalog();
+    const { url } = catalog.timeline;
+    progress(`reading ${url} …`);
+    let reportedMs = performance.now();
+    const onProgress = (line: string): void => {
+      if (performance.now() - reportedMs < PROGRESS_MS) return;
+      reportedMs = performance.now();
+      progress(`${line} …`);
+    };
+    const { tree, header, warnings } = await readState(catalog, source.moment, { engine, onProgress });
+    for (const warning of warnings) progress(`warning: ${warning}; other objects were used instead`);
+    const { clusterId, earlierClusterIds } = header;
+    const end = catalog.periods.at(-1)?.to ?? header;
+    const summary = [
+      `${url} contains ${tree.znodeCount} znodes of cluster ${header.cluster} at ${pointText(header)}.`,
+      end.zxid > header.zxid
+        ? `The backup continues to ${pointText(end)}. Those later writes are left out.`
+        : `Writes after ${new Date(end.timeMs).toISOString()} are not in the backup.`,
+    ];
+    return { tree, lineage: { clusterId, earlierClusterIds }, term: 0, newest: await reader.newestWrite(catalog), summary };
+  } finally {
+    reader.close();
+  }
+}
