@@ -41,6 +41,7 @@ exports.layouts = [
       'workers',
       'recipes',
       'backup',
+      'history',
       'diagnostics',
       'kerberos',
       'zookeeper',

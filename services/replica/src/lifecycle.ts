@@ -20,6 +20,7 @@ import { withFatalExceptions, withScopedCallbacks } from './engine-boundary';
 import { engineObserver } from './engine-observer';
 import { clientPort as inProcessClientPort } from './grpc/client-port';
 import { ClientServer } from './grpc/client-server';
+import { HistoryService } from './history/history-service';
 import { HistoryRecording } from './history/recording';
 import { ConnectFrontEnd, queueBytesMax } from './json/connect-front-end';
 import { withNodesApi } from './nodes-api/nodes-front-end';
@@ -121,6 +122,7 @@ export class Replica {
   private history: HistoryRecording | null = null;
   /** Null if continuous backup is disabled. */
   private backup: BackupSupervisor | null = null;
+  private historyService: HistoryService | null = null;
   private diagnostics: DiagnosticsCollector | null = null;
   /** Exports traces to the OpenTelemetry collector. Null if tracing is disabled. */
   private readonly traces: TraceExporter | null;
@@ -188,6 +190,8 @@ export class Replica {
     const stores = await this.deps.openStores(configuration.dataDir, (error) => this.fatal('disk failure', error));
     const history = await HistoryRecording.open(configuration, stores.retainedLog, logger);
     this.history = history;
+    const historyService = new HistoryService(configuration, history, logger);
+    this.historyService = historyService;
     const access = await this.openAccess();
     // The transport and the engine depend on each other. Creating the transport first is safe, because it opens no connections until the
     // engine requests them.
@@ -225,6 +229,7 @@ export class Replica {
       ...stores,
       ...access,
       history: history.store,
+      missedEvents: historyService.missedEvents,
       diskSpace: diskSpace(configuration.dataDir),
       host: this.host(),
     });
@@ -251,6 +256,7 @@ export class Replica {
         : new WorkerPool(configuration, logger, (error) => this.fatal('cannot serve clients', error), plaintextClients);
     this.clientServer = new ClientServer(frontEndEngine, configuration, this.clock, this.metrics, port);
     this.clientServer.add('grove.v1.RecipeService', recipeMethods(engine, configuration.client.streamsMax, this.clock, this.metrics));
+    this.clientServer.add('grove.v1.HistoryService', historyService.methods(frontEndEngine, this.clock, this.metrics));
     this.diagnostics = new DiagnosticsCollector(
       engine,
       this.configuration,
@@ -334,6 +340,7 @@ export class Replica {
     if (engine !== null) {
       await new Promise<void>((resolve) => engine.retire(resolve));
       await drained;
+      await this.historyService?.stop();
       await waitUntilSpare();
       await this.reconciler?.leave(deadline.endMs - closeMs);
       this.reconciler?.stop();

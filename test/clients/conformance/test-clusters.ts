@@ -36,6 +36,8 @@ export async function startTestClusters({ signer, file }: TestCredentials): Prom
         'token-keys': file('keys'),
         'session-timeout-min-ms': 1_000,
         'history-max-bytes': HISTORY_BYTES,
+        // With a history on disk, a watch would resume instead of failing with COMPACTED.
+        'history-retention-ms': 0,
       },
     }),
     GroveCluster.start({ name: 'conformance-foreign', replicas: 1 }),
