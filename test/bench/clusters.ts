@@ -7,7 +7,7 @@ import { baseline, grove, groveZooKeeper } from './targets/grove';
 import { groveAccess } from './targets/grove-access';
 import { groveQuotas } from './targets/grove-quotas';
 import { SERVERS, type RunningTarget, type Target, type TargetName, type TargetOptions } from './targets/target';
-import { withFiveServers, withTls } from './targets/variants';
+import { withFiveServers, withFlags, withTls } from './targets/variants';
 import { zookeeper } from './targets/zookeeper';
 
 export const TARGETS: Readonly<Record<TargetName, Target>> = {
@@ -15,6 +15,7 @@ export const TARGETS: Readonly<Record<TargetName, Target>> = {
   baseline,
   'grove-access': groveAccess,
   'grove-quotas': groveQuotas,
+  'grove-no-history': withFlags('grove-no-history', grove, { 'history-retention-ms': '0' }),
   'grove-zookeeper': groveZooKeeper,
   'grove-tls': withTls('grove-tls', grove),
   'grove-five': withFiveServers('grove-five', grove),

@@ -46,6 +46,7 @@ ${Object.entries(SUITES)
                      (default: ${DEFAULT_TARGETS.join(', ')});
                      grove-zookeeper uses ZooKeeper's wire protocol, baseline is the checkout in GROVE_BENCH_BASELINE,
                      grove-access has 1,000 rules and the audit log, grove-quotas has ACLs and quotas,
+                     grove-no-history keeps no history on disk,
                      -tls uses TLS on all connections, -five has five servers;
                      targets that are not installed are skipped, with installation instructions
   --rounds N         measurements per workload and target (default depends on the suite)

@@ -261,6 +261,8 @@ export interface HistorySupplier {
   readonly obstacle: string | null;
   /** The size of the newest stored snapshot, or 0. */
   readonly stateBytes: number;
+  /** The zxid of the last purge that this replica has completed, or 0. */
+  readonly purgedZxid: number;
   /** Calls `done` after all changes that are applied now have been passed to the store. The call may be synchronous. */
   passOn(done: () => void): void;
   /** Calls `done` after another process can read all applied blocks in the log. */

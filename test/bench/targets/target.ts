@@ -1,6 +1,15 @@
 import type { ConnectionAuth, Protocol } from '../load/job';
 
-export const GROVE_TARGETS = ['grove', 'baseline', 'grove-access', 'grove-quotas', 'grove-tls', 'grove-five', 'grove-zookeeper'] as const;
+export const GROVE_TARGETS = [
+  'grove',
+  'baseline',
+  'grove-access',
+  'grove-quotas',
+  'grove-no-history',
+  'grove-tls',
+  'grove-five',
+  'grove-zookeeper',
+] as const;
 export const TARGET_NAMES = [...GROVE_TARGETS, 'zookeeper', 'zookeeper-tls', 'zookeeper-five', 'etcd', 'etcd-tls', 'etcd-five'] as const;
 export type TargetName = (typeof TARGET_NAMES)[number];
 

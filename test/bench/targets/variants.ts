@@ -7,6 +7,14 @@ export function withFiveServers(name: TargetName, target: Target): Target {
   return { ...target, name, start: async (options) => Object.assign(await target.start({ ...options, servers: 5 }), { name }) };
 }
 
+export function withFlags(name: TargetName, target: Target, flags: Readonly<Record<string, string>>): Target {
+  return {
+    ...target,
+    name,
+    start: async (options) => Object.assign(await target.start({ ...options, flags: { ...options.flags, ...flags } }), { name }),
+  };
+}
+
 export function withTls(name: TargetName, target: Target): Target {
   return {
     name,

@@ -27,8 +27,8 @@ const IMPORTING = 'the history begins after the migration from ZooKeeper has fin
 export interface HistoryRecorderDeps extends Pick<BaseCopierDeps, 'snapshots' | 'schedule'> {
   readonly store: HistoryStore;
   readonly incarnation: string;
-  readonly logStore: Pick<LogStore, 'flush'>;
-  readonly apply: Pick<ApplyLoop, 'position' | 'isAtBlockEnd' | 'observer'>;
+  readonly logStore: Pick<LogStore, 'flush' | 'purgedZxid'>;
+  readonly apply: Pick<ApplyLoop, 'position' | 'observer'>;
   readonly clock: Clock;
   readonly log: Host['log'];
   readonly diskSpace: DiskSpace | undefined;
@@ -76,8 +76,17 @@ export class HistoryRecorder implements ApplyObserver, HistorySupplier {
     return this.deps.snapshots.newest?.bytes ?? 0;
   }
 
+  get purgedZxid(): number {
+    return this.deps.logStore.purgedZxid;
+  }
+
+  /** Unlike the apply loop's flag, this is also false during the callbacks of a configuration or level block. */
+  private get isAtBlockEnd(): boolean {
+    return this.deps.tree().appliedZxid === this.deps.apply.position.index;
+  }
+
   passOn(done: () => void): void {
-    if (this.pending !== null && !this.deps.apply.isAtBlockEnd) {
+    if (this.pending !== null && !this.isAtBlockEnd) {
       this.waiters.push(done);
       return;
     }
@@ -96,7 +105,7 @@ export class HistoryRecorder implements ApplyObserver, HistorySupplier {
       this.detach();
       this.releaseWaiters();
     }
-    if (this.pending === null && this.deps.apply.isAtBlockEnd) this.attach();
+    if (this.pending === null && this.isAtBlockEnd) this.attach();
   }
 
   beforeEntry(zxid: number, entry: EntryView): void {
@@ -201,7 +210,7 @@ export class HistoryRecorder implements ApplyObserver, HistorySupplier {
 
   private beginDueBase(): void {
     const { apply, store } = this.deps;
-    if (this.isBaseDue && apply.isAtBlockEnd) this.bases.begin(store.expectBase(), this.deps.tree(), apply.position);
+    if (this.isBaseDue && this.isAtBlockEnd) this.bases.begin(store.expectBase(), this.deps.tree(), apply.position);
   }
 
   private measureDisk(nowMs: number): void {

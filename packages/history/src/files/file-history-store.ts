@@ -2,17 +2,15 @@ import type { BaseOffer, BaseSink, HistoryStore, HistorySupplier, Host, Recorded
 import type { LogPosition } from '@grove/raft';
 import type { HistoryRange } from '@grove/wire';
 import { rangeOf, type Run } from './catalog';
-import { HistoryFiles } from './history-files';
-import { fitsFirstBase, fitsNextBase, isOldestBaseExpired, whyBaseIsDue, type Limits } from './retention';
+import { HistoryDirectory } from './history-directory';
+import type { HistoryFiles } from './history-files';
+import { changeFileBytes, fitsFirstBase, fitsNextBase, isOldestBaseExpired, whyBaseIsDue, type Limits } from './retention';
 
 const MIB = 1024 * 1024;
 /** Recording stops if this much waits for the disk, and resumes after all of it is written. */
 const QUEUED_BYTES_MAX = 64 * MIB;
 /** Recording begins only if the disk has this much room in addition to two bases. */
 const SPARE_BYTES_MIN = 16 * MIB;
-/** Delays before the directory is opened again after a failure. The delay doubles while failures follow each other. */
-const RETRY_MS_MIN = 1_000;
-const RETRY_MS_MAX = 60_000;
 const SAVE_INTERVAL_MS = 60_000;
 const CHECK_INTERVAL_MS = 5_000;
 const LIMITS_INTERVAL_MS = 250;
@@ -46,14 +44,8 @@ export interface FileHistoryOptions extends Limits {
 
 /** Decides when the history is recorded, and keeps it within its limits. See DESIGN.md. */
 export class FileHistoryStore implements HistoryStore {
-  purgedZxid = 0;
-  /** Null after a failure, until the directory has been opened again. */
-  private files: HistoryFiles | null = null;
+  private readonly directory: HistoryDirectory;
   private failure = '';
-  private readonly retry = { dueMs: 0, delayMs: RETRY_MS_MIN };
-  private failedMs = 0;
-  /** Resolves after the failed directory is closed, or after the attempt to open it again. */
-  private reopening: Promise<void> = Promise.resolve();
   private engine: { readonly incarnation: string; readonly supplier: HistorySupplier } | null = null;
   /** The run that is being recorded. */
   private run: Run | null = null;
@@ -75,51 +67,46 @@ export class FileHistoryStore implements HistoryStore {
   private readonly due = { base: 0, limits: 0, save: 0, check: 0 };
   private isClosed = false;
 
-  private constructor(private readonly options: FileHistoryOptions) {}
+  private constructor(private readonly options: FileHistoryOptions) {
+    this.directory = new HistoryDirectory(options.directory, {
+      onOpened: (files) => this.onOpened(files),
+      onFailed: (error) => this.onFailed(error),
+    });
+  }
 
   /** Never rejects: a directory that cannot be opened is tried again later. A retention period of 0 deletes the history. */
   static async open(options: FileHistoryOptions): Promise<FileHistoryStore> {
     const store = new FileHistoryStore(options);
-    await store.load();
-    await store.files?.queue.settled();
+    await store.directory.open();
+    await store.settled();
     return store;
   }
 
-  private async load(): Promise<void> {
-    this.retry.dueMs = Infinity;
-    try {
-      const files: HistoryFiles = await HistoryFiles.open(this.options.directory, (error) => {
-        if (this.files === files) this.fail(error);
-      });
-      this.files = files;
-      const baseTimesMs = files.runs.flatMap(({ bases }) => bases.map(({ uptimeMs }) => uptimeMs));
-      this.uptimeMs = Math.max(this.uptimeMs, files.savedState?.uptimeMs ?? 0, ...baseTimesMs);
-      if (this.options.retentionMs === 0 || files.runs.some(({ after }) => after < this.minZxid)) files.removeAll();
-      files.removeUnreadable();
-      this.trimSegments(files);
-      this.checkIncarnation();
-    } catch (error) {
-      // Nothing else limits the retained segments now.
-      if (this.options.segments.bytes() > this.limits.maxBytes) await this.options.segments.disable().catch(() => undefined);
-      this.fail(error as Error);
-    }
+  private get files(): HistoryFiles | null {
+    return this.directory.files;
   }
 
-  /** Stops recording after an I/O error. The directory is opened again later. */
-  fail(error: Error): void {
-    const { files, retry } = this;
-    this.files = null;
+  private onOpened(files: HistoryFiles): void {
+    const baseTimesMs = files.runs.flatMap(({ bases }) => bases.map(({ uptimeMs }) => uptimeMs));
+    this.uptimeMs = Math.max(this.uptimeMs, files.savedState?.uptimeMs ?? 0, ...baseTimesMs);
+    if (this.options.retentionMs === 0) files.removeAll();
+    this.trimSegments(files);
+    this.checkIncarnation();
+  }
+
+  private onFailed(error: Error): void {
+    const { segments } = this.options;
     this.run = null;
     this.isDeleting = false;
     this.failure = `the history failed (${error.message}); check the disk and the permissions of the data directory`;
     this.noteInterruption(this.failure);
-    if (this.uptimeMs - this.failedMs > 2 * RETRY_MS_MAX) retry.delayMs = RETRY_MS_MIN;
-    this.failedMs = this.uptimeMs;
-    retry.dueMs = Infinity;
-    this.reopening = (files?.queue.end() ?? Promise.resolve()).then(() => {
-      retry.dueMs = this.uptimeMs + retry.delayMs;
-      retry.delayMs = Math.min(RETRY_MS_MAX, 2 * retry.delayMs);
-    });
+    // Nothing else limits the retained segments while the directory cannot be opened.
+    if (segments.bytes() > this.limits.maxBytes) segments.disable().catch(() => undefined);
+  }
+
+  /** Reports that a log segment could not be retained. Recording resumes later, with a new range. */
+  fail(error: Error): void {
+    this.directory.fail(error);
   }
 
   connect(incarnation: string, supplier: HistorySupplier): void {
@@ -130,7 +117,7 @@ export class FileHistoryStore implements HistoryStore {
   private checkIncarnation(): void {
     const { engine, files } = this;
     if (engine === null || files === null || files.savedState?.incarnation === engine.incarnation) return;
-    if (files.runs.length > 0) this.discard('it does not belong to this data directory');
+    if (files.runs.length > 0) this.discard('its state file is missing, corrupted, or from another data directory');
   }
 
   // Recording.
@@ -145,7 +132,7 @@ export class FileHistoryStore implements HistoryStore {
     if (files === null || this.isClosed || index < Math.max(this.minZxid, last?.last.zxid ?? 0)) return false;
     if (last?.last.zxid === index && last.last.chain !== chain) this.discard('it describes another log');
     const continued = files.runs.at(-1)?.last.zxid === index ? last : undefined;
-    const obstacle = this.obstacle(continued !== undefined && continued.bases.length > 0);
+    const obstacle = this.obstacle(continued !== undefined);
     if (obstacle !== null) {
       if (obstacle !== DISABLED && obstacle !== PURGING) this.noteInterruption(obstacle);
       return false;
@@ -177,9 +164,11 @@ export class FileHistoryStore implements HistoryStore {
   }
 
   stopRecording(): void {
+    const { files, run } = this;
     this.run = null;
-    this.files?.abortBase();
-    this.files?.closeChangeFile();
+    if (files === null || run === null) return;
+    files.endRun();
+    if (run.bases.length === 0) this.trimSegments(files);
   }
 
   append(changes: RecordedChanges): void {
@@ -190,7 +179,7 @@ export class FileHistoryStore implements HistoryStore {
       this.noteInterruption(DISK_SLOW);
       this.stopRecording();
     } else {
-      files.append(run, changes);
+      files.append(run, changes, changeFileBytes(this.limits.maxBytes));
     }
   }
 
@@ -281,7 +270,7 @@ export class FileHistoryStore implements HistoryStore {
     this.polledMs = nowMs;
     this.wallMs = wallMs;
     if (this.isClosed) return;
-    if (this.files === null && this.uptimeMs >= this.retry.dueMs) this.reopening = this.load();
+    this.directory.poll(this.uptimeMs);
     if (this.uptimeMs >= due.limits) {
       due.limits = this.uptimeMs + LIMITS_INTERVAL_MS;
       this.applyLimits();
@@ -357,15 +346,13 @@ export class FileHistoryStore implements HistoryStore {
     this.purges += 1;
     void this.removeDurably().then((error) => {
       this.purges -= 1;
-      if (error === null) this.purgedZxid = this.minZxid;
       this.engine?.supplier.resume();
       done(error);
     });
   }
 
   private async removeDurably(): Promise<Error | null> {
-    await this.reopening;
-    if (this.files === null) await (this.reopening = this.retry.dueMs === Infinity ? this.reopening : this.load());
+    await this.directory.open();
     const { files } = this;
     if (files === null) return new Error(this.failure);
     this.removeAll();
@@ -390,6 +377,10 @@ export class FileHistoryStore implements HistoryStore {
     return this.ranges;
   }
 
+  get purgedZxid(): number {
+    return this.engine?.supplier.purgedZxid ?? 0;
+  }
+
   /** Why the current state is not in the history, or an empty string. */
   get inactiveReason(): string {
     if (this.options.retentionMs === 0) return DISABLED;
@@ -401,10 +392,10 @@ export class FileHistoryStore implements HistoryStore {
   /** Must be called after the engine has stopped. */
   async close(): Promise<void> {
     this.isClosed = true;
-    await this.reopening;
-    this.stopRecording();
-    if (this.files !== null && this.files.runs.length > 0) this.saveState();
-    this.files?.queue.sync();
-    await this.files?.queue.end();
+    await this.directory.close((files) => {
+      this.stopRecording();
+      if (files.runs.length > 0) this.saveState();
+      files.queue.sync();
+    });
   }
 }

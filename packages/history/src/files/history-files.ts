@@ -7,8 +7,6 @@ import { readRange, withFile } from './file-access';
 import { FileQueue } from './file-queue';
 import { decodeState, encodeState, type WriterState } from './state-file';
 
-/** A change file is closed at this size. A query reads one file at a time. */
-const CHANGE_FILE_BYTES = 4 * 1024 * 1024;
 /** A base waits while this much is queued. */
 const BASE_QUEUED_BYTES = 2 * 1024 * 1024;
 const STATE_NAME = 'state';
@@ -25,6 +23,8 @@ export class HistoryFiles {
   bytes: number;
   private openFile: ChangeFile | null = null;
   private incompleteBase: IncompleteBase | null = null;
+  /** A run that has just begun and waits for its first base. Any other run without a base is deleted. */
+  private newRun: Run | null = null;
 
   private constructor(
     private readonly directory: string,
@@ -50,11 +50,9 @@ export class HistoryFiles {
         await withFile(join(directory, last.name), (file) => file.datasync());
       });
     }
-    return new HistoryFiles(directory, queue, runs, state);
-  }
-
-  get isWritingBase(): boolean {
-    return this.incompleteBase !== null;
+    const files = new HistoryFiles(directory, queue, runs, state);
+    files.removeUnreadable();
+    return files;
   }
 
   private all(): { readonly name: string; readonly bytes: number }[] {
@@ -64,11 +62,20 @@ export class HistoryFiles {
   beginRun(zxid: number, chain: number): Run {
     const run: Run = { after: zxid, last: { zxid, chain, timeMs: 0 }, bases: [], files: [] };
     this.runs.push(run);
-    this.removeUnreadable();
+    this.newRun = run;
     return run;
   }
 
-  append(run: Run, changes: RecordedChanges): void {
+  /** Closes the files of the last run. */
+  endRun(): void {
+    this.newRun = null;
+    this.abortBase();
+    this.closeChangeFile();
+    this.removeUnreadable();
+  }
+
+  /** The change file is closed once it has `fileBytes`. */
+  append(run: Run, changes: RecordedChanges, fileBytes: number): void {
     const { span, frame } = encodeBatch(changes);
     if (this.openFile === null) {
       this.openFile = { name: fileName('changes', span.after), span, bytes: 0 };
@@ -78,7 +85,7 @@ export class HistoryFiles {
     }
     run.last = endOf(span);
     this.write(this.openFile, frame);
-    if (this.openFile.bytes >= CHANGE_FILE_BYTES) this.closeChangeFile();
+    if (this.openFile.bytes >= fileBytes) this.closeChangeFile();
   }
 
   closeChangeFile(): void {
@@ -124,7 +131,7 @@ export class HistoryFiles {
     };
   }
 
-  abortBase(): void {
+  private abortBase(): void {
     if (this.incompleteBase !== null) this.remove(this.incompleteBase);
     this.incompleteBase = null;
   }
@@ -143,10 +150,10 @@ export class HistoryFiles {
     this.openFile = null;
   }
 
-  /** Deletes the changes that no base precedes. The last run may still get its first base. */
-  removeUnreadable(): void {
+  /** Deletes the changes that no base precedes. */
+  private removeUnreadable(): void {
     for (const run of [...this.runs]) {
-      const first = run.bases[0]?.zxid ?? (run === this.runs.at(-1) ? run.after : Infinity);
+      const first = run.bases[0]?.zxid ?? (run === this.newRun ? run.after : Infinity);
       const count = run.files.filter(({ span }) => span.last <= first).length;
       for (const file of run.files.splice(0, count)) {
         if (file === this.openFile) this.openFile = null;

@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import type { EngineOptions } from '@grove/engine';
 import { ApplyLoop } from '@grove/engine/dist/log/apply-loop';
 import { TestCluster } from '@grove/engine/dist/testing/test-cluster';
@@ -119,6 +120,8 @@ export class RecordedCluster {
     for (let passedMs = 0; passedMs < durationMs; passedMs += stepMs) {
       this.cluster.clock.run(stepMs);
       for (const store of this.stores.values()) await store.settled();
+      // A store that is opening its directory again has no queue to wait for.
+      await setImmediate();
     }
   }
 

@@ -7,14 +7,23 @@ import type { Run } from './catalog';
 
 /** The number of bases per retention period, and per size limit of changes, if the bases are small. */
 const BASES_PER_LIMIT = 4;
+/** The changes between two bases fill at least this share of the size limit, unless the bases are due by age. */
+const DUE_SHARE_MIN = 1 / 16;
 /** A query scans the changes since the nearest base. */
 const SCANNED_CHANGES_MAX = 5_000_000;
+/** A query reads one change file at a time. */
+const CHANGE_FILE_BYTES_MAX = 4 * 1024 * 1024;
 /** A first base may take this share of the size limit. */
 const FIRST_BASE_SHARE = 0.75;
 
 export interface Limits {
   readonly retentionMs: number;
   readonly maxBytes: number;
+}
+
+/** Returns the size at which a change file is closed. Only whole files are deleted. */
+export function changeFileBytes(maxBytes: number): number {
+  return Math.min(CHANGE_FILE_BYTES_MAX, maxBytes * DUE_SHARE_MIN);
 }
 
 /** Returns true if a range can begin with a base of this size. */
@@ -48,7 +57,9 @@ export function whyBaseIsDue(run: Run, baseBytes: number, uptimeMs: number, { re
   const perPeriod = Math.min(BASES_PER_LIMIT, Math.max(1, Math.floor(maxBytes / 2 / Math.max(1, baseBytes)) - 1));
   if (uptimeMs - base.uptimeMs >= retentionMs / perPeriod) return 'age';
   const since = sinceLastBase(run);
-  return since.bytes >= maxBytes / BASES_PER_LIMIT || (since.changes >= SCANNED_CHANGES_MAX && since.bytes >= baseBytes) ? 'size' : null;
+  // A large base is replaced earlier, while two bases still fit.
+  const dueBytes = Math.max(maxBytes * DUE_SHARE_MIN, Math.min(maxBytes / BASES_PER_LIMIT, (maxBytes - 2 * baseBytes) / 2));
+  return since.bytes >= dueBytes || (since.changes >= SCANNED_CHANGES_MAX && since.bytes >= baseBytes) ? 'size' : null;
 }
 
 /** Returns true if the oldest base describes no state of the retention period, or if it cannot be replaced and is far too old. */
