@@ -1,31 +1,21 @@
-import { spawn } from 'node:child_process';
-import { createHash } from 'node:crypto';
 import { rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { GroveCluster } from '../cluster/grove-cluster';
 import { recover } from '../cluster/recover-command';
-import { newDataDirectory, repositoryRoot } from '../cluster/repository';
-import { processUsage } from '../cluster/server-process';
+import { newDataDirectory } from '../cluster/repository';
 import { pause } from '../cluster/until';
+import { measureClientImpact } from './client-impact';
 import { withClusters } from './clusters';
-import { resultOf, type GeneratorOptions } from './load/start-generator';
-import { measure, prepare } from './measure';
+import { SUPERUSER, grove } from './grove-command';
+import { resultOf } from './load/start-generator';
+import { prepare } from './measure';
 import { Figures, type Suite } from './suite';
-import type { RunningTarget } from './targets/target';
-import { workload } from './workloads';
 
 const ZNODES = 1_000_000;
 const QUICK_ZNODES = 50_000;
 const DATA_BYTES = 100;
 const PER_PARENT = 1_000;
 const WINDOW_MS = 4_000;
-const USAGE_EVERY_MS = 50;
-
-const PASSWORD = 'super:secret';
-const SUPERUSER = `super:${createHash('sha1').update(PASSWORD).digest('base64')}`;
-
-const LOAD = workload('write', DATA_BYTES, 0, { sessions: 30, outstanding: 10 });
-const GROVE = join(repositoryRoot, 'services', 'cli', 'bin', 'grove.cjs');
 
 /** Measures the duration of saving and restoring a large tree, and the impact on clients that keep writing. */
 export const backupSuite: Suite = {
@@ -48,7 +38,7 @@ export const backupSuite: Suite = {
         await resultOf('filled', { type: 'fill', ...fillOptions, from: 0, to: znodes }, generator);
 
         const during = async (name: string, work: () => Promise<void>): Promise<void> => {
-          const felt = await measureClientImpact(target, generator, work);
+          const felt = await measureClientImpact(target, generator, WINDOW_MS, work);
           record(name, 'time', 's', felt.seconds);
           record(name, 'writes of the clients meanwhile', 'op/s', felt.throughput);
           record(name, 'their p99, worst window', 'ms', felt.p99Ms);
@@ -75,34 +65,6 @@ export const backupSuite: Suite = {
   },
 };
 
-interface ClientImpact {
-  readonly seconds: number;
-  readonly throughput: number;
-  readonly p99Ms: number;
-  readonly longestGapMs: number;
-}
-
-/** Runs a write load while `work` runs, to measure the impact of `work` on clients. */
-async function measureClientImpact(target: RunningTarget, generator: GeneratorOptions, work: () => Promise<void>): Promise<ClientImpact> {
-  let isDone = false;
-  const startMs = performance.now();
-  let endMs = startMs;
-  const working = work().finally(() => {
-    isDone = true;
-    endMs = performance.now();
-  });
-  let [operations, durationMs, p99Ms, longestGapMs] = [0, 0, 0, 0];
-  do {
-    const { load } = await measure(LOAD, target, { warmUpMs: 0, measureMs: WINDOW_MS }, generator);
-    operations += load.operations;
-    durationMs += load.durationMs;
-    p99Ms = Math.max(p99Ms, load.p99Ms);
-    longestGapMs = Math.max(longestGapMs, load.longestGapMs);
-  } while (!isDone);
-  await working;
-  return { seconds: (endMs - startMs) / 1_000, throughput: (operations * 1_000) / durationMs, p99Ms, longestGapMs };
-}
-
 /** Recovers the backup into a new three-replica cluster and waits until it is ready. */
 async function recoverBeside(file: string): Promise<void> {
   const fresh = await GroveCluster.make({ name: 'bench-recovered' });
@@ -115,30 +77,4 @@ async function recoverBeside(file: string): Promise<void> {
   } finally {
     await fresh.close();
   }
-}
-
-interface Usage {
-  readonly cpuMs: number;
-  readonly residentBytes: number;
-}
-
-/** Runs a CLI command and measures its CPU and memory use. */
-function grove(args: readonly string[], endpoints: readonly string[]): Promise<Usage> {
-  return new Promise((resolve, reject) => {
-    const env = { ...process.env, GROVE_ENDPOINTS: endpoints.join(','), GROVE_AUTH: `digest:${PASSWORD}` };
-    const child = spawn(process.execPath, [GROVE, ...args], { stdio: ['ignore', 'ignore', 'pipe'], env });
-    let output = '';
-    let usage: Usage = { cpuMs: 0, residentBytes: 0 };
-    const timer = setInterval(() => {
-      const now = child.pid === undefined ? null : processUsage(child.pid);
-      if (now !== null) usage = { cpuMs: now.cpuMs, residentBytes: Math.max(usage.residentBytes, now.residentBytes) };
-    }, USAGE_EVERY_MS);
-    child.stderr.setEncoding('utf8').on('data', (piece: string) => (output = (output + piece).slice(-2_000)));
-    child.once('error', reject);
-    child.once('close', (code) => {
-      clearInterval(timer);
-      if (code === 0) resolve(usage);
-      else reject(new Error(`grove ${args.slice(0, 2).join(' ')} exited with ${code}: ${output}`));
-    });
-  });
 }

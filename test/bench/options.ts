@@ -4,6 +4,7 @@ import { clientSuite } from './client';
 import { compareSuite } from './compare';
 import { growthSuite } from './growth';
 import { headlineSuite } from './headline';
+import { historySuite } from './history';
 import { migrationSuite } from './migration';
 import { recoverySuite } from './recovery';
 import { scaleSuite } from './scale';
@@ -27,6 +28,7 @@ export const SUITES: Readonly<Record<string, Suite>> = {
   unary: unarySuite,
   client: clientSuite,
   backup: backupSuite,
+  history: historySuite,
   tree: treeSuite,
   migration: migrationSuite,
 };
