@@ -1,6 +1,7 @@
 import {
   ErrorCode,
   decodeExamination,
+  decodeGetHistoryInfoResponse,
   decodeMembership,
   decodeNewLeader,
   decodeRelayResponse,
@@ -8,12 +9,14 @@ import {
   decodeStatusResponse,
   decodeTraffic,
   encodeExamineRequest,
+  encodeGetHistoryInfoRequest,
   encodeListMembersRequest,
   encodeListSessionsRequest,
   encodeNumberedRequest,
   encodeRelayRequest,
 } from '@grove/wire';
-import type { CallOptions, Examination, Membership, RelayedMethod, ReplicaStatus, SessionDetails, Traffic } from '@grove/wire';
+import type { CallOptions, Examination, HistoryInfo, Membership, RelayedMethod } from '@grove/wire';
+import type { ReplicaStatus, SessionDetails, Traffic } from '@grove/wire';
 import { authenticatedCall } from './authenticated-call';
 import type { SessionsFilter } from './diagnostics';
 import { methods } from './grpc-channel';
@@ -32,6 +35,8 @@ export interface ReplicaCalls {
   listSessions(filter?: SessionsFilter, options?: MembershipOptions): Promise<readonly SessionDetails[]>;
   /** Lists the replica's busiest clients and paths. */
   listTraffic(limit?: number, options?: MembershipOptions): Promise<Traffic>;
+  /** Returns the history that the replica retains. */
+  historyInfo(options?: MembershipOptions): Promise<HistoryInfo>;
   /** Transfers leadership from the replica, which must be the leader, and returns the new leader's ID. */
   transferLeadership(to?: number, options?: MembershipOptions): Promise<number>;
 }
@@ -81,6 +86,13 @@ export function relayedCalls(endpoint: string, replica: number): ReplicaCalls {
       }
     },
     listTraffic: (limit = 20, options) => relay('ListTraffic', (call) => encodeNumberedRequest(limit, call), decodeTraffic, options),
+    historyInfo: (options) =>
+      relay(
+        'GetHistoryInfo',
+        (call) => encodeGetHistoryInfoRequest({ ...call, allowReadOnly: true }),
+        decodeGetHistoryInfoResponse,
+        options,
+      ),
     transferLeadership: (to = 0, options) =>
       relay('TransferLeadership', (call) => encodeNumberedRequest(to, call), decodeNewLeader, options),
   };

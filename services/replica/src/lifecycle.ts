@@ -270,7 +270,15 @@ export class Replica {
     );
     this.clientServer.add(
       'grove.v1.DiagnosticsService',
-      relayMethods(frontEndEngine, this.configuration, this.diagnostics, this.peerServer, this.clock, this.metrics),
+      relayMethods(
+        frontEndEngine,
+        this.configuration,
+        this.diagnostics,
+        historyService.infoHandler(frontEndEngine),
+        this.peerServer,
+        this.clock,
+        this.metrics,
+      ),
     );
     this.connectFrontEnd = new ConnectFrontEnd(
       configuration.client.browserOrigins,

@@ -7954,6 +7954,9 @@ export namespace grove {
 
       /** RelayRequest transferLeadership */
       transferLeadership?: grove.v1.ITransferLeadershipRequest | null;
+
+      /** RelayRequest getHistoryInfo */
+      getHistoryInfo?: grove.v1.IGetHistoryInfoRequest | null;
     }
 
     /** Represents a RelayRequest. */
@@ -7982,8 +7985,11 @@ export namespace grove {
       /** RelayRequest transferLeadership. */
       public transferLeadership?: grove.v1.ITransferLeadershipRequest | null;
 
+      /** RelayRequest getHistoryInfo. */
+      public getHistoryInfo?: grove.v1.IGetHistoryInfoRequest | null;
+
       /** RelayRequest request. */
-      public request?: 'status' | 'examine' | 'listSessions' | 'listTraffic' | 'transferLeadership';
+      public request?: 'status' | 'examine' | 'listSessions' | 'listTraffic' | 'transferLeadership' | 'getHistoryInfo';
 
       /**
        * Encodes the specified RelayRequest message. Does not implicitly {@link grove.v1.RelayRequest.verify|verify} messages.
@@ -8023,6 +8029,9 @@ export namespace grove {
 
       /** RelayResponse transferLeadership */
       transferLeadership?: grove.v1.ITransferLeadershipResponse | null;
+
+      /** RelayResponse getHistoryInfo */
+      getHistoryInfo?: grove.v1.IGetHistoryInfoResponse | null;
     }
 
     /** Represents a RelayResponse. */
@@ -8051,8 +8060,11 @@ export namespace grove {
       /** RelayResponse transferLeadership. */
       public transferLeadership?: grove.v1.ITransferLeadershipResponse | null;
 
+      /** RelayResponse getHistoryInfo. */
+      public getHistoryInfo?: grove.v1.IGetHistoryInfoResponse | null;
+
       /** RelayResponse response. */
-      public response?: 'failure' | 'status' | 'examine' | 'listSessions' | 'listTraffic' | 'transferLeadership';
+      public response?: 'failure' | 'status' | 'examine' | 'listSessions' | 'listTraffic' | 'transferLeadership' | 'getHistoryInfo';
 
       /**
        * Encodes the specified RelayResponse message. Does not implicitly {@link grove.v1.RelayResponse.verify|verify} messages.
@@ -8121,6 +8133,1067 @@ export namespace grove {
       RELAY_FAILURE_KIND_UNREACHABLE = 1,
       RELAY_FAILURE_KIND_TIMEOUT = 2,
       RELAY_FAILURE_KIND_UNSUPPORTED = 3,
+    }
+
+    /** Properties of a Moment. */
+    interface IMoment {
+      /** Moment zxid */
+      zxid?: number | Long | null;
+
+      /** Moment timeMs */
+      timeMs?: number | Long | null;
+    }
+
+    /** Represents a Moment. */
+    class Moment implements IMoment {
+      /**
+       * Constructs a new Moment.
+       * @param [properties] Properties to set
+       */
+      constructor(properties?: grove.v1.IMoment);
+
+      /** Moment zxid. */
+      public zxid?: number | Long | null;
+
+      /** Moment timeMs. */
+      public timeMs?: number | Long | null;
+
+      /** Moment moment. */
+      public moment?: 'zxid' | 'timeMs';
+
+      /**
+       * Encodes the specified Moment message. Does not implicitly {@link grove.v1.Moment.verify|verify} messages.
+       * @param message Moment message or plain object to encode
+       * @param [writer] Writer to encode to
+       * @returns Writer
+       */
+      public static encode(message: grove.v1.IMoment, writer?: $protobuf.Writer): $protobuf.Writer;
+
+      /**
+       * Decodes a Moment message from the specified reader or buffer.
+       * @param reader Reader or buffer to decode from
+       * @param [length] Message length if known beforehand
+       * @returns Moment
+       * @throws {Error} If the payload is not a reader or valid buffer
+       * @throws {$protobuf.util.ProtocolError} If required fields are missing
+       */
+      public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.Moment;
+    }
+
+    /** Properties of a HistoryPoint. */
+    interface IHistoryPoint {
+      /** HistoryPoint zxid */
+      zxid?: number | Long | null;
+
+      /** HistoryPoint timeMs */
+      timeMs?: number | Long | null;
+    }
+
+    /** Represents a HistoryPoint. */
+    class HistoryPoint implements IHistoryPoint {
+      /**
+       * Constructs a new HistoryPoint.
+       * @param [properties] Properties to set
+       */
+      constructor(properties?: grove.v1.IHistoryPoint);
+
+      /** HistoryPoint zxid. */
+      public zxid: number | Long;
+
+      /** HistoryPoint timeMs. */
+      public timeMs: number | Long;
+
+      /**
+       * Encodes the specified HistoryPoint message. Does not implicitly {@link grove.v1.HistoryPoint.verify|verify} messages.
+       * @param message HistoryPoint message or plain object to encode
+       * @param [writer] Writer to encode to
+       * @returns Writer
+       */
+      public static encode(message: grove.v1.IHistoryPoint, writer?: $protobuf.Writer): $protobuf.Writer;
+
+      /**
+       * Decodes a HistoryPoint message from the specified reader or buffer.
+       * @param reader Reader or buffer to decode from
+       * @param [length] Message length if known beforehand
+       * @returns HistoryPoint
+       * @throws {Error} If the payload is not a reader or valid buffer
+       * @throws {$protobuf.util.ProtocolError} If required fields are missing
+       */
+      public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.HistoryPoint;
+    }
+
+    /** Properties of a HistoryRange. */
+    interface IHistoryRange {
+      /** HistoryRange first */
+      first?: grove.v1.IHistoryPoint | null;
+
+      /** HistoryRange last */
+      last?: grove.v1.IHistoryPoint | null;
+    }
+
+    /** Represents a HistoryRange. */
+    class HistoryRange implements IHistoryRange {
+      /**
+       * Constructs a new HistoryRange.
+       * @param [properties] Properties to set
+       */
+      constructor(properties?: grove.v1.IHistoryRange);
+
+      /** HistoryRange first. */
+      public first?: grove.v1.IHistoryPoint | null;
+
+      /** HistoryRange last. */
+      public last?: grove.v1.IHistoryPoint | null;
+
+      /**
+       * Encodes the specified HistoryRange message. Does not implicitly {@link grove.v1.HistoryRange.verify|verify} messages.
+       * @param message HistoryRange message or plain object to encode
+       * @param [writer] Writer to encode to
+       * @returns Writer
+       */
+      public static encode(message: grove.v1.IHistoryRange, writer?: $protobuf.Writer): $protobuf.Writer;
+
+      /**
+       * Decodes a HistoryRange message from the specified reader or buffer.
+       * @param reader Reader or buffer to decode from
+       * @param [length] Message length if known beforehand
+       * @returns HistoryRange
+       * @throws {Error} If the payload is not a reader or valid buffer
+       * @throws {$protobuf.util.ProtocolError} If required fields are missing
+       */
+      public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.HistoryRange;
+    }
+
+    /** Properties of a GetHistoryInfoRequest. */
+    interface IGetHistoryInfoRequest {
+      /** GetHistoryInfoRequest call */
+      call?: grove.v1.ICallOptions | null;
+    }
+
+    /** Represents a GetHistoryInfoRequest. */
+    class GetHistoryInfoRequest implements IGetHistoryInfoRequest {
+      /**
+       * Constructs a new GetHistoryInfoRequest.
+       * @param [properties] Properties to set
+       */
+      constructor(properties?: grove.v1.IGetHistoryInfoRequest);
+
+      /** GetHistoryInfoRequest call. */
+      public call?: grove.v1.ICallOptions | null;
+
+      /**
+       * Encodes the specified GetHistoryInfoRequest message. Does not implicitly {@link grove.v1.GetHistoryInfoRequest.verify|verify} messages.
+       * @param message GetHistoryInfoRequest message or plain object to encode
+       * @param [writer] Writer to encode to
+       * @returns Writer
+       */
+      public static encode(message: grove.v1.IGetHistoryInfoRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+      /**
+       * Decodes a GetHistoryInfoRequest message from the specified reader or buffer.
+       * @param reader Reader or buffer to decode from
+       * @param [length] Message length if known beforehand
+       * @returns GetHistoryInfoRequest
+       * @throws {Error} If the payload is not a reader or valid buffer
+       * @throws {$protobuf.util.ProtocolError} If required fields are missing
+       */
+      public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.GetHistoryInfoRequest;
+    }
+
+    /** Properties of a GetHistoryInfoResponse. */
+    interface IGetHistoryInfoResponse {
+      /** GetHistoryInfoResponse replica */
+      replica?: number | null;
+
+      /** GetHistoryInfoResponse ranges */
+      ranges?: grove.v1.IHistoryRange[] | null;
+
+      /** GetHistoryInfoResponse bytes */
+      bytes?: number | Long | null;
+
+      /** GetHistoryInfoResponse maxBytes */
+      maxBytes?: number | Long | null;
+
+      /** GetHistoryInfoResponse retentionMs */
+      retentionMs?: number | Long | null;
+
+      /** GetHistoryInfoResponse inactiveReason */
+      inactiveReason?: string | null;
+
+      /** GetHistoryInfoResponse purgedZxid */
+      purgedZxid?: number | Long | null;
+    }
+
+    /** Represents a GetHistoryInfoResponse. */
+    class GetHistoryInfoResponse implements IGetHistoryInfoResponse {
+      /**
+       * Constructs a new GetHistoryInfoResponse.
+       * @param [properties] Properties to set
+       */
+      constructor(properties?: grove.v1.IGetHistoryInfoResponse);
+
+      /** GetHistoryInfoResponse replica. */
+      public replica: number;
+
+      /** GetHistoryInfoResponse ranges. */
+      public ranges: grove.v1.IHistoryRange[];
+
+      /** GetHistoryInfoResponse bytes. */
+      public bytes: number | Long;
+
+      /** GetHistoryInfoResponse maxBytes. */
+      public maxBytes: number | Long;
+
+      /** GetHistoryInfoResponse retentionMs. */
+      public retentionMs: number | Long;
+
+      /** GetHistoryInfoResponse inactiveReason. */
+      public inactiveReason: string;
+
+      /** GetHistoryInfoResponse purgedZxid. */
+      public purgedZxid: number | Long;
+
+      /**
+       * Encodes the specified GetHistoryInfoResponse message. Does not implicitly {@link grove.v1.GetHistoryInfoResponse.verify|verify} messages.
+       * @param message GetHistoryInfoResponse message or plain object to encode
+       * @param [writer] Writer to encode to
+       * @returns Writer
+       */
+      public static encode(message: grove.v1.IGetHistoryInfoResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+      /**
+       * Decodes a GetHistoryInfoResponse message from the specified reader or buffer.
+       * @param reader Reader or buffer to decode from
+       * @param [length] Message length if known beforehand
+       * @returns GetHistoryInfoResponse
+       * @throws {Error} If the payload is not a reader or valid buffer
+       * @throws {$protobuf.util.ProtocolError} If required fields are missing
+       */
+      public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.GetHistoryInfoResponse;
+    }
+
+    /** Properties of a PastZnode. */
+    interface IPastZnode {
+      /** PastZnode path */
+      path?: string | null;
+
+      /** PastZnode data */
+      data?: Uint8Array | null;
+
+      /** PastZnode noData */
+      noData?: boolean | null;
+
+      /** PastZnode stat */
+      stat?: grove.v1.IStat | null;
+
+      /** PastZnode acl */
+      acl?: grove.v1.IAcl[] | null;
+
+      /** PastZnode unreadable */
+      unreadable?: boolean | null;
+    }
+
+    /** Represents a PastZnode. */
+    class PastZnode implements IPastZnode {
+      /**
+       * Constructs a new PastZnode.
+       * @param [properties] Properties to set
+       */
+      constructor(properties?: grove.v1.IPastZnode);
+
+      /** PastZnode path. */
+      public path: string;
+
+      /** PastZnode data. */
+      public data: Uint8Array;
+
+      /** PastZnode noData. */
+      public noData: boolean;
+
+      /** PastZnode stat. */
+      public stat?: grove.v1.IStat | null;
+
+      /** PastZnode acl. */
+      public acl: grove.v1.IAcl[];
+
+      /** PastZnode unreadable. */
+      public unreadable: boolean;
+
+      /**
+       * Encodes the specified PastZnode message. Does not implicitly {@link grove.v1.PastZnode.verify|verify} messages.
+       * @param message PastZnode message or plain object to encode
+       * @param [writer] Writer to encode to
+       * @returns Writer
+       */
+      public static encode(message: grove.v1.IPastZnode, writer?: $protobuf.Writer): $protobuf.Writer;
+
+      /**
+       * Decodes a PastZnode message from the specified reader or buffer.
+       * @param reader Reader or buffer to decode from
+       * @param [length] Message length if known beforehand
+       * @returns PastZnode
+       * @throws {Error} If the payload is not a reader or valid buffer
+       * @throws {$protobuf.util.ProtocolError} If required fields are missing
+       */
+      public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.PastZnode;
+    }
+
+    /** ChangeType enum. */
+    enum ChangeType {
+      CHANGE_TYPE_UNSPECIFIED = 0,
+      CHANGE_TYPE_CREATED = 1,
+      CHANGE_TYPE_DELETED = 2,
+      CHANGE_TYPE_DATA_CHANGED = 3,
+      CHANGE_TYPE_ACL_CHANGED = 4,
+      CHANGE_TYPE_SEQUENCE_ADVANCED = 5,
+    }
+
+    /** ChangeCause enum. */
+    enum ChangeCause {
+      CHANGE_CAUSE_UNSPECIFIED = 0,
+      CHANGE_CAUSE_WRITE = 1,
+      CHANGE_CAUSE_SESSION_CLOSED = 2,
+      CHANGE_CAUSE_SESSION_EXPIRED = 3,
+      CHANGE_CAUSE_CLUSTER = 4,
+    }
+
+    /** Properties of a Change. */
+    interface IChange {
+      /** Change zxid */
+      zxid?: number | Long | null;
+
+      /** Change timeMs */
+      timeMs?: number | Long | null;
+
+      /** Change type */
+      type?: grove.v1.ChangeType | null;
+
+      /** Change path */
+      path?: string | null;
+
+      /** Change cause */
+      cause?: grove.v1.ChangeCause | null;
+
+      /** Change sessionId */
+      sessionId?: number | Long | null;
+
+      /** Change identities */
+      identities?: grove.v1.IIdentity[] | null;
+
+      /** Change before */
+      before?: grove.v1.IPastZnode | null;
+
+      /** Change after */
+      after?: grove.v1.IPastZnode | null;
+
+      /** Change cursor */
+      cursor?: Uint8Array | null;
+    }
+
+    /** Represents a Change. */
+    class Change implements IChange {
+      /**
+       * Constructs a new Change.
+       * @param [properties] Properties to set
+       */
+      constructor(properties?: grove.v1.IChange);
+
+      /** Change zxid. */
+      public zxid: number | Long;
+
+      /** Change timeMs. */
+      public timeMs: number | Long;
+
+      /** Change type. */
+      public type: grove.v1.ChangeType;
+
+      /** Change path. */
+      public path: string;
+
+      /** Change cause. */
+      public cause: grove.v1.ChangeCause;
+
+      /** Change sessionId. */
+      public sessionId: number | Long;
+
+      /** Change identities. */
+      public identities: grove.v1.IIdentity[];
+
+      /** Change before. */
+      public before?: grove.v1.IPastZnode | null;
+
+      /** Change after. */
+      public after?: grove.v1.IPastZnode | null;
+
+      /** Change cursor. */
+      public cursor: Uint8Array;
+
+      /**
+       * Encodes the specified Change message. Does not implicitly {@link grove.v1.Change.verify|verify} messages.
+       * @param message Change message or plain object to encode
+       * @param [writer] Writer to encode to
+       * @returns Writer
+       */
+      public static encode(message: grove.v1.IChange, writer?: $protobuf.Writer): $protobuf.Writer;
+
+      /**
+       * Decodes a Change message from the specified reader or buffer.
+       * @param reader Reader or buffer to decode from
+       * @param [length] Message length if known beforehand
+       * @returns Change
+       * @throws {Error} If the payload is not a reader or valid buffer
+       * @throws {$protobuf.util.ProtocolError} If required fields are missing
+       */
+      public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.Change;
+    }
+
+    /** Properties of a ListChangesRequest. */
+    interface IListChangesRequest {
+      /** ListChangesRequest path */
+      path?: string | null;
+
+      /** ListChangesRequest recursive */
+      recursive?: boolean | null;
+
+      /** ListChangesRequest since */
+      since?: grove.v1.IMoment | null;
+
+      /** ListChangesRequest until */
+      until?: grove.v1.IMoment | null;
+
+      /** ListChangesRequest limit */
+      limit?: number | null;
+
+      /** ListChangesRequest withoutData */
+      withoutData?: boolean | null;
+
+      /** ListChangesRequest beforeCursor */
+      beforeCursor?: Uint8Array | null;
+
+      /** ListChangesRequest call */
+      call?: grove.v1.ICallOptions | null;
+    }
+
+    /** Represents a ListChangesRequest. */
+    class ListChangesRequest implements IListChangesRequest {
+      /**
+       * Constructs a new ListChangesRequest.
+       * @param [properties] Properties to set
+       */
+      constructor(properties?: grove.v1.IListChangesRequest);
+
+      /** ListChangesRequest path. */
+      public path: string;
+
+      /** ListChangesRequest recursive. */
+      public recursive: boolean;
+
+      /** ListChangesRequest since. */
+      public since?: grove.v1.IMoment | null;
+
+      /** ListChangesRequest until. */
+      public until?: grove.v1.IMoment | null;
+
+      /** ListChangesRequest limit. */
+      public limit: number;
+
+      /** ListChangesRequest withoutData. */
+      public withoutData: boolean;
+
+      /** ListChangesRequest beforeCursor. */
+      public beforeCursor: Uint8Array;
+
+      /** ListChangesRequest call. */
+      public call?: grove.v1.ICallOptions | null;
+
+      /**
+       * Encodes the specified ListChangesRequest message. Does not implicitly {@link grove.v1.ListChangesRequest.verify|verify} messages.
+       * @param message ListChangesRequest message or plain object to encode
+       * @param [writer] Writer to encode to
+       * @returns Writer
+       */
+      public static encode(message: grove.v1.IListChangesRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+      /**
+       * Decodes a ListChangesRequest message from the specified reader or buffer.
+       * @param reader Reader or buffer to decode from
+       * @param [length] Message length if known beforehand
+       * @returns ListChangesRequest
+       * @throws {Error} If the payload is not a reader or valid buffer
+       * @throws {$protobuf.util.ProtocolError} If required fields are missing
+       */
+      public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.ListChangesRequest;
+    }
+
+    /** Properties of a ListChangesResponse. */
+    interface IListChangesResponse {
+      /** ListChangesResponse changes */
+      changes?: grove.v1.IChange[] | null;
+
+      /** ListChangesResponse range */
+      range?: grove.v1.IHistoryRange | null;
+
+      /** ListChangesResponse hasMore */
+      hasMore?: boolean | null;
+    }
+
+    /** Represents a ListChangesResponse. */
+    class ListChangesResponse implements IListChangesResponse {
+      /**
+       * Constructs a new ListChangesResponse.
+       * @param [properties] Properties to set
+       */
+      constructor(properties?: grove.v1.IListChangesResponse);
+
+      /** ListChangesResponse changes. */
+      public changes: grove.v1.IChange[];
+
+      /** ListChangesResponse range. */
+      public range?: grove.v1.IHistoryRange | null;
+
+      /** ListChangesResponse hasMore. */
+      public hasMore: boolean;
+
+      /**
+       * Encodes the specified ListChangesResponse message. Does not implicitly {@link grove.v1.ListChangesResponse.verify|verify} messages.
+       * @param message ListChangesResponse message or plain object to encode
+       * @param [writer] Writer to encode to
+       * @returns Writer
+       */
+      public static encode(message: grove.v1.IListChangesResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+      /**
+       * Decodes a ListChangesResponse message from the specified reader or buffer.
+       * @param reader Reader or buffer to decode from
+       * @param [length] Message length if known beforehand
+       * @returns ListChangesResponse
+       * @throws {Error} If the payload is not a reader or valid buffer
+       * @throws {$protobuf.util.ProtocolError} If required fields are missing
+       */
+      public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.ListChangesResponse;
+    }
+
+    /** Properties of a ReadAtRequest. */
+    interface IReadAtRequest {
+      /** ReadAtRequest path */
+      path?: string | null;
+
+      /** ReadAtRequest at */
+      at?: grove.v1.IMoment | null;
+
+      /** ReadAtRequest depth */
+      depth?: number | null;
+
+      /** ReadAtRequest withoutData */
+      withoutData?: boolean | null;
+
+      /** ReadAtRequest call */
+      call?: grove.v1.ICallOptions | null;
+    }
+
+    /** Represents a ReadAtRequest. */
+    class ReadAtRequest implements IReadAtRequest {
+      /**
+       * Constructs a new ReadAtRequest.
+       * @param [properties] Properties to set
+       */
+      constructor(properties?: grove.v1.IReadAtRequest);
+
+      /** ReadAtRequest path. */
+      public path: string;
+
+      /** ReadAtRequest at. */
+      public at?: grove.v1.IMoment | null;
+
+      /** ReadAtRequest depth. */
+      public depth: number;
+
+      /** ReadAtRequest withoutData. */
+      public withoutData: boolean;
+
+      /** ReadAtRequest call. */
+      public call?: grove.v1.ICallOptions | null;
+
+      /**
+       * Encodes the specified ReadAtRequest message. Does not implicitly {@link grove.v1.ReadAtRequest.verify|verify} messages.
+       * @param message ReadAtRequest message or plain object to encode
+       * @param [writer] Writer to encode to
+       * @returns Writer
+       */
+      public static encode(message: grove.v1.IReadAtRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+      /**
+       * Decodes a ReadAtRequest message from the specified reader or buffer.
+       * @param reader Reader or buffer to decode from
+       * @param [length] Message length if known beforehand
+       * @returns ReadAtRequest
+       * @throws {Error} If the payload is not a reader or valid buffer
+       * @throws {$protobuf.util.ProtocolError} If required fields are missing
+       */
+      public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.ReadAtRequest;
+    }
+
+    /** Properties of a ReadAtResponse. */
+    interface IReadAtResponse {
+      /** ReadAtResponse at */
+      at?: grove.v1.IHistoryPoint | null;
+
+      /** ReadAtResponse znodes */
+      znodes?: grove.v1.IPastZnode[] | null;
+    }
+
+    /** Represents a ReadAtResponse. */
+    class ReadAtResponse implements IReadAtResponse {
+      /**
+       * Constructs a new ReadAtResponse.
+       * @param [properties] Properties to set
+       */
+      constructor(properties?: grove.v1.IReadAtResponse);
+
+      /** ReadAtResponse at. */
+      public at?: grove.v1.IHistoryPoint | null;
+
+      /** ReadAtResponse znodes. */
+      public znodes: grove.v1.IPastZnode[];
+
+      /**
+       * Encodes the specified ReadAtResponse message. Does not implicitly {@link grove.v1.ReadAtResponse.verify|verify} messages.
+       * @param message ReadAtResponse message or plain object to encode
+       * @param [writer] Writer to encode to
+       * @returns Writer
+       */
+      public static encode(message: grove.v1.IReadAtResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+      /**
+       * Decodes a ReadAtResponse message from the specified reader or buffer.
+       * @param reader Reader or buffer to decode from
+       * @param [length] Message length if known beforehand
+       * @returns ReadAtResponse
+       * @throws {Error} If the payload is not a reader or valid buffer
+       * @throws {$protobuf.util.ProtocolError} If required fields are missing
+       */
+      public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.ReadAtResponse;
+    }
+
+    /** Properties of a DiffRequest. */
+    interface IDiffRequest {
+      /** DiffRequest path */
+      path?: string | null;
+
+      /** DiffRequest recursive */
+      recursive?: boolean | null;
+
+      /** DiffRequest from */
+      from?: grove.v1.IMoment | null;
+
+      /** DiffRequest to */
+      to?: grove.v1.IMoment | null;
+
+      /** DiffRequest withoutData */
+      withoutData?: boolean | null;
+
+      /** DiffRequest call */
+      call?: grove.v1.ICallOptions | null;
+    }
+
+    /** Represents a DiffRequest. */
+    class DiffRequest implements IDiffRequest {
+      /**
+       * Constructs a new DiffRequest.
+       * @param [properties] Properties to set
+       */
+      constructor(properties?: grove.v1.IDiffRequest);
+
+      /** DiffRequest path. */
+      public path: string;
+
+      /** DiffRequest recursive. */
+      public recursive: boolean;
+
+      /** DiffRequest from. */
+      public from?: grove.v1.IMoment | null;
+
+      /** DiffRequest to. */
+      public to?: grove.v1.IMoment | null;
+
+      /** DiffRequest withoutData. */
+      public withoutData: boolean;
+
+      /** DiffRequest call. */
+      public call?: grove.v1.ICallOptions | null;
+
+      /**
+       * Encodes the specified DiffRequest message. Does not implicitly {@link grove.v1.DiffRequest.verify|verify} messages.
+       * @param message DiffRequest message or plain object to encode
+       * @param [writer] Writer to encode to
+       * @returns Writer
+       */
+      public static encode(message: grove.v1.IDiffRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+      /**
+       * Decodes a DiffRequest message from the specified reader or buffer.
+       * @param reader Reader or buffer to decode from
+       * @param [length] Message length if known beforehand
+       * @returns DiffRequest
+       * @throws {Error} If the payload is not a reader or valid buffer
+       * @throws {$protobuf.util.ProtocolError} If required fields are missing
+       */
+      public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.DiffRequest;
+    }
+
+    /** Properties of a Difference. */
+    interface IDifference {
+      /** Difference path */
+      path?: string | null;
+
+      /** Difference before */
+      before?: grove.v1.IPastZnode | null;
+
+      /** Difference after */
+      after?: grove.v1.IPastZnode | null;
+
+      /** Difference dataDiffers */
+      dataDiffers?: boolean | null;
+
+      /** Difference aclDiffers */
+      aclDiffers?: boolean | null;
+    }
+
+    /** Represents a Difference. */
+    class Difference implements IDifference {
+      /**
+       * Constructs a new Difference.
+       * @param [properties] Properties to set
+       */
+      constructor(properties?: grove.v1.IDifference);
+
+      /** Difference path. */
+      public path: string;
+
+      /** Difference before. */
+      public before?: grove.v1.IPastZnode | null;
+
+      /** Difference after. */
+      public after?: grove.v1.IPastZnode | null;
+
+      /** Difference dataDiffers. */
+      public dataDiffers: boolean;
+
+      /** Difference aclDiffers. */
+      public aclDiffers: boolean;
+
+      /**
+       * Encodes the specified Difference message. Does not implicitly {@link grove.v1.Difference.verify|verify} messages.
+       * @param message Difference message or plain object to encode
+       * @param [writer] Writer to encode to
+       * @returns Writer
+       */
+      public static encode(message: grove.v1.IDifference, writer?: $protobuf.Writer): $protobuf.Writer;
+
+      /**
+       * Decodes a Difference message from the specified reader or buffer.
+       * @param reader Reader or buffer to decode from
+       * @param [length] Message length if known beforehand
+       * @returns Difference
+       * @throws {Error} If the payload is not a reader or valid buffer
+       * @throws {$protobuf.util.ProtocolError} If required fields are missing
+       */
+      public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.Difference;
+    }
+
+    /** Properties of a DiffResponse. */
+    interface IDiffResponse {
+      /** DiffResponse range */
+      range?: grove.v1.IHistoryRange | null;
+
+      /** DiffResponse differences */
+      differences?: grove.v1.IDifference[] | null;
+    }
+
+    /** Represents a DiffResponse. */
+    class DiffResponse implements IDiffResponse {
+      /**
+       * Constructs a new DiffResponse.
+       * @param [properties] Properties to set
+       */
+      constructor(properties?: grove.v1.IDiffResponse);
+
+      /** DiffResponse range. */
+      public range?: grove.v1.IHistoryRange | null;
+
+      /** DiffResponse differences. */
+      public differences: grove.v1.IDifference[];
+
+      /**
+       * Encodes the specified DiffResponse message. Does not implicitly {@link grove.v1.DiffResponse.verify|verify} messages.
+       * @param message DiffResponse message or plain object to encode
+       * @param [writer] Writer to encode to
+       * @returns Writer
+       */
+      public static encode(message: grove.v1.IDiffResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+      /**
+       * Decodes a DiffResponse message from the specified reader or buffer.
+       * @param reader Reader or buffer to decode from
+       * @param [length] Message length if known beforehand
+       * @returns DiffResponse
+       * @throws {Error} If the payload is not a reader or valid buffer
+       * @throws {$protobuf.util.ProtocolError} If required fields are missing
+       */
+      public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.DiffResponse;
+    }
+
+    /** Properties of a RestoreRequest. */
+    interface IRestoreRequest {
+      /** RestoreRequest path */
+      path?: string | null;
+
+      /** RestoreRequest at */
+      at?: grove.v1.IMoment | null;
+
+      /** RestoreRequest dryRun */
+      dryRun?: boolean | null;
+
+      /** RestoreRequest overwrite */
+      overwrite?: boolean | null;
+
+      /** RestoreRequest deleteNewer */
+      deleteNewer?: boolean | null;
+
+      /** RestoreRequest previewedZxid */
+      previewedZxid?: number | Long | null;
+
+      /** RestoreRequest withoutDescendants */
+      withoutDescendants?: boolean | null;
+
+      /** RestoreRequest call */
+      call?: grove.v1.ICallOptions | null;
+    }
+
+    /** Represents a RestoreRequest. */
+    class RestoreRequest implements IRestoreRequest {
+      /**
+       * Constructs a new RestoreRequest.
+       * @param [properties] Properties to set
+       */
+      constructor(properties?: grove.v1.IRestoreRequest);
+
+      /** RestoreRequest path. */
+      public path: string;
+
+      /** RestoreRequest at. */
+      public at?: grove.v1.IMoment | null;
+
+      /** RestoreRequest dryRun. */
+      public dryRun: boolean;
+
+      /** RestoreRequest overwrite. */
+      public overwrite: boolean;
+
+      /** RestoreRequest deleteNewer. */
+      public deleteNewer: boolean;
+
+      /** RestoreRequest previewedZxid. */
+      public previewedZxid: number | Long;
+
+      /** RestoreRequest withoutDescendants. */
+      public withoutDescendants: boolean;
+
+      /** RestoreRequest call. */
+      public call?: grove.v1.ICallOptions | null;
+
+      /**
+       * Encodes the specified RestoreRequest message. Does not implicitly {@link grove.v1.RestoreRequest.verify|verify} messages.
+       * @param message RestoreRequest message or plain object to encode
+       * @param [writer] Writer to encode to
+       * @returns Writer
+       */
+      public static encode(message: grove.v1.IRestoreRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+      /**
+       * Decodes a RestoreRequest message from the specified reader or buffer.
+       * @param reader Reader or buffer to decode from
+       * @param [length] Message length if known beforehand
+       * @returns RestoreRequest
+       * @throws {Error} If the payload is not a reader or valid buffer
+       * @throws {$protobuf.util.ProtocolError} If required fields are missing
+       */
+      public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.RestoreRequest;
+    }
+
+    /** RestoreAction enum. */
+    enum RestoreAction {
+      RESTORE_ACTION_UNSPECIFIED = 0,
+      RESTORE_ACTION_CREATE = 1,
+      RESTORE_ACTION_OVERWRITE = 2,
+      RESTORE_ACTION_DELETE = 3,
+      RESTORE_ACTION_KEEP_CHANGED = 4,
+      RESTORE_ACTION_KEEP_NEWER = 5,
+      RESTORE_ACTION_SKIP_EPHEMERAL = 6,
+      RESTORE_ACTION_CONFLICT = 7,
+      RESTORE_ACTION_FAILED = 8,
+    }
+
+    /** Properties of a RestoreStep. */
+    interface IRestoreStep {
+      /** RestoreStep path */
+      path?: string | null;
+
+      /** RestoreStep action */
+      action?: grove.v1.RestoreAction | null;
+
+      /** RestoreStep reason */
+      reason?: string | null;
+    }
+
+    /** Represents a RestoreStep. */
+    class RestoreStep implements IRestoreStep {
+      /**
+       * Constructs a new RestoreStep.
+       * @param [properties] Properties to set
+       */
+      constructor(properties?: grove.v1.IRestoreStep);
+
+      /** RestoreStep path. */
+      public path: string;
+
+      /** RestoreStep action. */
+      public action: grove.v1.RestoreAction;
+
+      /** RestoreStep reason. */
+      public reason: string;
+
+      /**
+       * Encodes the specified RestoreStep message. Does not implicitly {@link grove.v1.RestoreStep.verify|verify} messages.
+       * @param message RestoreStep message or plain object to encode
+       * @param [writer] Writer to encode to
+       * @returns Writer
+       */
+      public static encode(message: grove.v1.IRestoreStep, writer?: $protobuf.Writer): $protobuf.Writer;
+
+      /**
+       * Decodes a RestoreStep message from the specified reader or buffer.
+       * @param reader Reader or buffer to decode from
+       * @param [length] Message length if known beforehand
+       * @returns RestoreStep
+       * @throws {Error} If the payload is not a reader or valid buffer
+       * @throws {$protobuf.util.ProtocolError} If required fields are missing
+       */
+      public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.RestoreStep;
+    }
+
+    /** Properties of a RestoreResponse. */
+    interface IRestoreResponse {
+      /** RestoreResponse range */
+      range?: grove.v1.IHistoryRange | null;
+
+      /** RestoreResponse steps */
+      steps?: grove.v1.IRestoreStep[] | null;
+    }
+
+    /** Represents a RestoreResponse. */
+    class RestoreResponse implements IRestoreResponse {
+      /**
+       * Constructs a new RestoreResponse.
+       * @param [properties] Properties to set
+       */
+      constructor(properties?: grove.v1.IRestoreResponse);
+
+      /** RestoreResponse range. */
+      public range?: grove.v1.IHistoryRange | null;
+
+      /** RestoreResponse steps. */
+      public steps: grove.v1.IRestoreStep[];
+
+      /**
+       * Encodes the specified RestoreResponse message. Does not implicitly {@link grove.v1.RestoreResponse.verify|verify} messages.
+       * @param message RestoreResponse message or plain object to encode
+       * @param [writer] Writer to encode to
+       * @returns Writer
+       */
+      public static encode(message: grove.v1.IRestoreResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+      /**
+       * Decodes a RestoreResponse message from the specified reader or buffer.
+       * @param reader Reader or buffer to decode from
+       * @param [length] Message length if known beforehand
+       * @returns RestoreResponse
+       * @throws {Error} If the payload is not a reader or valid buffer
+       * @throws {$protobuf.util.ProtocolError} If required fields are missing
+       */
+      public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.RestoreResponse;
+    }
+
+    /** Properties of a PurgeHistoryRequest. */
+    interface IPurgeHistoryRequest {
+      /** PurgeHistoryRequest call */
+      call?: grove.v1.ICallOptions | null;
+    }
+
+    /** Represents a PurgeHistoryRequest. */
+    class PurgeHistoryRequest implements IPurgeHistoryRequest {
+      /**
+       * Constructs a new PurgeHistoryRequest.
+       * @param [properties] Properties to set
+       */
+      constructor(properties?: grove.v1.IPurgeHistoryRequest);
+
+      /** PurgeHistoryRequest call. */
+      public call?: grove.v1.ICallOptions | null;
+
+      /**
+       * Encodes the specified PurgeHistoryRequest message. Does not implicitly {@link grove.v1.PurgeHistoryRequest.verify|verify} messages.
+       * @param message PurgeHistoryRequest message or plain object to encode
+       * @param [writer] Writer to encode to
+       * @returns Writer
+       */
+      public static encode(message: grove.v1.IPurgeHistoryRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+      /**
+       * Decodes a PurgeHistoryRequest message from the specified reader or buffer.
+       * @param reader Reader or buffer to decode from
+       * @param [length] Message length if known beforehand
+       * @returns PurgeHistoryRequest
+       * @throws {Error} If the payload is not a reader or valid buffer
+       * @throws {$protobuf.util.ProtocolError} If required fields are missing
+       */
+      public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.PurgeHistoryRequest;
+    }
+
+    /** Properties of a PurgeHistoryResponse. */
+    interface IPurgeHistoryResponse {
+      /** PurgeHistoryResponse zxid */
+      zxid?: number | Long | null;
+    }
+
+    /** Represents a PurgeHistoryResponse. */
+    class PurgeHistoryResponse implements IPurgeHistoryResponse {
+      /**
+       * Constructs a new PurgeHistoryResponse.
+       * @param [properties] Properties to set
+       */
+      constructor(properties?: grove.v1.IPurgeHistoryResponse);
+
+      /** PurgeHistoryResponse zxid. */
+      public zxid: number | Long;
+
+      /**
+       * Encodes the specified PurgeHistoryResponse message. Does not implicitly {@link grove.v1.PurgeHistoryResponse.verify|verify} messages.
+       * @param message PurgeHistoryResponse message or plain object to encode
+       * @param [writer] Writer to encode to
+       * @returns Writer
+       */
+      public static encode(message: grove.v1.IPurgeHistoryResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+      /**
+       * Decodes a PurgeHistoryResponse message from the specified reader or buffer.
+       * @param reader Reader or buffer to decode from
+       * @param [length] Message length if known beforehand
+       * @returns PurgeHistoryResponse
+       * @throws {Error} If the payload is not a reader or valid buffer
+       * @throws {$protobuf.util.ProtocolError} If required fields are missing
+       */
+      public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.PurgeHistoryResponse;
     }
 
     /** Role enum. */
@@ -9457,1067 +10530,6 @@ export namespace grove {
        * @throws {$protobuf.util.ProtocolError} If required fields are missing
        */
       public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.ImportStateResponse;
-    }
-
-    /** Properties of a Moment. */
-    interface IMoment {
-      /** Moment zxid */
-      zxid?: number | Long | null;
-
-      /** Moment timeMs */
-      timeMs?: number | Long | null;
-    }
-
-    /** Represents a Moment. */
-    class Moment implements IMoment {
-      /**
-       * Constructs a new Moment.
-       * @param [properties] Properties to set
-       */
-      constructor(properties?: grove.v1.IMoment);
-
-      /** Moment zxid. */
-      public zxid?: number | Long | null;
-
-      /** Moment timeMs. */
-      public timeMs?: number | Long | null;
-
-      /** Moment moment. */
-      public moment?: 'zxid' | 'timeMs';
-
-      /**
-       * Encodes the specified Moment message. Does not implicitly {@link grove.v1.Moment.verify|verify} messages.
-       * @param message Moment message or plain object to encode
-       * @param [writer] Writer to encode to
-       * @returns Writer
-       */
-      public static encode(message: grove.v1.IMoment, writer?: $protobuf.Writer): $protobuf.Writer;
-
-      /**
-       * Decodes a Moment message from the specified reader or buffer.
-       * @param reader Reader or buffer to decode from
-       * @param [length] Message length if known beforehand
-       * @returns Moment
-       * @throws {Error} If the payload is not a reader or valid buffer
-       * @throws {$protobuf.util.ProtocolError} If required fields are missing
-       */
-      public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.Moment;
-    }
-
-    /** Properties of a HistoryPoint. */
-    interface IHistoryPoint {
-      /** HistoryPoint zxid */
-      zxid?: number | Long | null;
-
-      /** HistoryPoint timeMs */
-      timeMs?: number | Long | null;
-    }
-
-    /** Represents a HistoryPoint. */
-    class HistoryPoint implements IHistoryPoint {
-      /**
-       * Constructs a new HistoryPoint.
-       * @param [properties] Properties to set
-       */
-      constructor(properties?: grove.v1.IHistoryPoint);
-
-      /** HistoryPoint zxid. */
-      public zxid: number | Long;
-
-      /** HistoryPoint timeMs. */
-      public timeMs: number | Long;
-
-      /**
-       * Encodes the specified HistoryPoint message. Does not implicitly {@link grove.v1.HistoryPoint.verify|verify} messages.
-       * @param message HistoryPoint message or plain object to encode
-       * @param [writer] Writer to encode to
-       * @returns Writer
-       */
-      public static encode(message: grove.v1.IHistoryPoint, writer?: $protobuf.Writer): $protobuf.Writer;
-
-      /**
-       * Decodes a HistoryPoint message from the specified reader or buffer.
-       * @param reader Reader or buffer to decode from
-       * @param [length] Message length if known beforehand
-       * @returns HistoryPoint
-       * @throws {Error} If the payload is not a reader or valid buffer
-       * @throws {$protobuf.util.ProtocolError} If required fields are missing
-       */
-      public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.HistoryPoint;
-    }
-
-    /** Properties of a HistoryRange. */
-    interface IHistoryRange {
-      /** HistoryRange first */
-      first?: grove.v1.IHistoryPoint | null;
-
-      /** HistoryRange last */
-      last?: grove.v1.IHistoryPoint | null;
-    }
-
-    /** Represents a HistoryRange. */
-    class HistoryRange implements IHistoryRange {
-      /**
-       * Constructs a new HistoryRange.
-       * @param [properties] Properties to set
-       */
-      constructor(properties?: grove.v1.IHistoryRange);
-
-      /** HistoryRange first. */
-      public first?: grove.v1.IHistoryPoint | null;
-
-      /** HistoryRange last. */
-      public last?: grove.v1.IHistoryPoint | null;
-
-      /**
-       * Encodes the specified HistoryRange message. Does not implicitly {@link grove.v1.HistoryRange.verify|verify} messages.
-       * @param message HistoryRange message or plain object to encode
-       * @param [writer] Writer to encode to
-       * @returns Writer
-       */
-      public static encode(message: grove.v1.IHistoryRange, writer?: $protobuf.Writer): $protobuf.Writer;
-
-      /**
-       * Decodes a HistoryRange message from the specified reader or buffer.
-       * @param reader Reader or buffer to decode from
-       * @param [length] Message length if known beforehand
-       * @returns HistoryRange
-       * @throws {Error} If the payload is not a reader or valid buffer
-       * @throws {$protobuf.util.ProtocolError} If required fields are missing
-       */
-      public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.HistoryRange;
-    }
-
-    /** Properties of a GetHistoryInfoRequest. */
-    interface IGetHistoryInfoRequest {
-      /** GetHistoryInfoRequest call */
-      call?: grove.v1.ICallOptions | null;
-    }
-
-    /** Represents a GetHistoryInfoRequest. */
-    class GetHistoryInfoRequest implements IGetHistoryInfoRequest {
-      /**
-       * Constructs a new GetHistoryInfoRequest.
-       * @param [properties] Properties to set
-       */
-      constructor(properties?: grove.v1.IGetHistoryInfoRequest);
-
-      /** GetHistoryInfoRequest call. */
-      public call?: grove.v1.ICallOptions | null;
-
-      /**
-       * Encodes the specified GetHistoryInfoRequest message. Does not implicitly {@link grove.v1.GetHistoryInfoRequest.verify|verify} messages.
-       * @param message GetHistoryInfoRequest message or plain object to encode
-       * @param [writer] Writer to encode to
-       * @returns Writer
-       */
-      public static encode(message: grove.v1.IGetHistoryInfoRequest, writer?: $protobuf.Writer): $protobuf.Writer;
-
-      /**
-       * Decodes a GetHistoryInfoRequest message from the specified reader or buffer.
-       * @param reader Reader or buffer to decode from
-       * @param [length] Message length if known beforehand
-       * @returns GetHistoryInfoRequest
-       * @throws {Error} If the payload is not a reader or valid buffer
-       * @throws {$protobuf.util.ProtocolError} If required fields are missing
-       */
-      public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.GetHistoryInfoRequest;
-    }
-
-    /** Properties of a GetHistoryInfoResponse. */
-    interface IGetHistoryInfoResponse {
-      /** GetHistoryInfoResponse replica */
-      replica?: number | null;
-
-      /** GetHistoryInfoResponse ranges */
-      ranges?: grove.v1.IHistoryRange[] | null;
-
-      /** GetHistoryInfoResponse bytes */
-      bytes?: number | Long | null;
-
-      /** GetHistoryInfoResponse maxBytes */
-      maxBytes?: number | Long | null;
-
-      /** GetHistoryInfoResponse retentionMs */
-      retentionMs?: number | Long | null;
-
-      /** GetHistoryInfoResponse inactiveReason */
-      inactiveReason?: string | null;
-
-      /** GetHistoryInfoResponse purgedZxid */
-      purgedZxid?: number | Long | null;
-    }
-
-    /** Represents a GetHistoryInfoResponse. */
-    class GetHistoryInfoResponse implements IGetHistoryInfoResponse {
-      /**
-       * Constructs a new GetHistoryInfoResponse.
-       * @param [properties] Properties to set
-       */
-      constructor(properties?: grove.v1.IGetHistoryInfoResponse);
-
-      /** GetHistoryInfoResponse replica. */
-      public replica: number;
-
-      /** GetHistoryInfoResponse ranges. */
-      public ranges: grove.v1.IHistoryRange[];
-
-      /** GetHistoryInfoResponse bytes. */
-      public bytes: number | Long;
-
-      /** GetHistoryInfoResponse maxBytes. */
-      public maxBytes: number | Long;
-
-      /** GetHistoryInfoResponse retentionMs. */
-      public retentionMs: number | Long;
-
-      /** GetHistoryInfoResponse inactiveReason. */
-      public inactiveReason: string;
-
-      /** GetHistoryInfoResponse purgedZxid. */
-      public purgedZxid: number | Long;
-
-      /**
-       * Encodes the specified GetHistoryInfoResponse message. Does not implicitly {@link grove.v1.GetHistoryInfoResponse.verify|verify} messages.
-       * @param message GetHistoryInfoResponse message or plain object to encode
-       * @param [writer] Writer to encode to
-       * @returns Writer
-       */
-      public static encode(message: grove.v1.IGetHistoryInfoResponse, writer?: $protobuf.Writer): $protobuf.Writer;
-
-      /**
-       * Decodes a GetHistoryInfoResponse message from the specified reader or buffer.
-       * @param reader Reader or buffer to decode from
-       * @param [length] Message length if known beforehand
-       * @returns GetHistoryInfoResponse
-       * @throws {Error} If the payload is not a reader or valid buffer
-       * @throws {$protobuf.util.ProtocolError} If required fields are missing
-       */
-      public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.GetHistoryInfoResponse;
-    }
-
-    /** Properties of a PastZnode. */
-    interface IPastZnode {
-      /** PastZnode path */
-      path?: string | null;
-
-      /** PastZnode data */
-      data?: Uint8Array | null;
-
-      /** PastZnode noData */
-      noData?: boolean | null;
-
-      /** PastZnode stat */
-      stat?: grove.v1.IStat | null;
-
-      /** PastZnode acl */
-      acl?: grove.v1.IAcl[] | null;
-
-      /** PastZnode unreadable */
-      unreadable?: boolean | null;
-    }
-
-    /** Represents a PastZnode. */
-    class PastZnode implements IPastZnode {
-      /**
-       * Constructs a new PastZnode.
-       * @param [properties] Properties to set
-       */
-      constructor(properties?: grove.v1.IPastZnode);
-
-      /** PastZnode path. */
-      public path: string;
-
-      /** PastZnode data. */
-      public data: Uint8Array;
-
-      /** PastZnode noData. */
-      public noData: boolean;
-
-      /** PastZnode stat. */
-      public stat?: grove.v1.IStat | null;
-
-      /** PastZnode acl. */
-      public acl: grove.v1.IAcl[];
-
-      /** PastZnode unreadable. */
-      public unreadable: boolean;
-
-      /**
-       * Encodes the specified PastZnode message. Does not implicitly {@link grove.v1.PastZnode.verify|verify} messages.
-       * @param message PastZnode message or plain object to encode
-       * @param [writer] Writer to encode to
-       * @returns Writer
-       */
-      public static encode(message: grove.v1.IPastZnode, writer?: $protobuf.Writer): $protobuf.Writer;
-
-      /**
-       * Decodes a PastZnode message from the specified reader or buffer.
-       * @param reader Reader or buffer to decode from
-       * @param [length] Message length if known beforehand
-       * @returns PastZnode
-       * @throws {Error} If the payload is not a reader or valid buffer
-       * @throws {$protobuf.util.ProtocolError} If required fields are missing
-       */
-      public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.PastZnode;
-    }
-
-    /** ChangeType enum. */
-    enum ChangeType {
-      CHANGE_TYPE_UNSPECIFIED = 0,
-      CHANGE_TYPE_CREATED = 1,
-      CHANGE_TYPE_DELETED = 2,
-      CHANGE_TYPE_DATA_CHANGED = 3,
-      CHANGE_TYPE_ACL_CHANGED = 4,
-      CHANGE_TYPE_SEQUENCE_ADVANCED = 5,
-    }
-
-    /** ChangeCause enum. */
-    enum ChangeCause {
-      CHANGE_CAUSE_UNSPECIFIED = 0,
-      CHANGE_CAUSE_WRITE = 1,
-      CHANGE_CAUSE_SESSION_CLOSED = 2,
-      CHANGE_CAUSE_SESSION_EXPIRED = 3,
-      CHANGE_CAUSE_CLUSTER = 4,
-    }
-
-    /** Properties of a Change. */
-    interface IChange {
-      /** Change zxid */
-      zxid?: number | Long | null;
-
-      /** Change timeMs */
-      timeMs?: number | Long | null;
-
-      /** Change type */
-      type?: grove.v1.ChangeType | null;
-
-      /** Change path */
-      path?: string | null;
-
-      /** Change cause */
-      cause?: grove.v1.ChangeCause | null;
-
-      /** Change sessionId */
-      sessionId?: number | Long | null;
-
-      /** Change identities */
-      identities?: grove.v1.IIdentity[] | null;
-
-      /** Change before */
-      before?: grove.v1.IPastZnode | null;
-
-      /** Change after */
-      after?: grove.v1.IPastZnode | null;
-
-      /** Change cursor */
-      cursor?: Uint8Array | null;
-    }
-
-    /** Represents a Change. */
-    class Change implements IChange {
-      /**
-       * Constructs a new Change.
-       * @param [properties] Properties to set
-       */
-      constructor(properties?: grove.v1.IChange);
-
-      /** Change zxid. */
-      public zxid: number | Long;
-
-      /** Change timeMs. */
-      public timeMs: number | Long;
-
-      /** Change type. */
-      public type: grove.v1.ChangeType;
-
-      /** Change path. */
-      public path: string;
-
-      /** Change cause. */
-      public cause: grove.v1.ChangeCause;
-
-      /** Change sessionId. */
-      public sessionId: number | Long;
-
-      /** Change identities. */
-      public identities: grove.v1.IIdentity[];
-
-      /** Change before. */
-      public before?: grove.v1.IPastZnode | null;
-
-      /** Change after. */
-      public after?: grove.v1.IPastZnode | null;
-
-      /** Change cursor. */
-      public cursor: Uint8Array;
-
-      /**
-       * Encodes the specified Change message. Does not implicitly {@link grove.v1.Change.verify|verify} messages.
-       * @param message Change message or plain object to encode
-       * @param [writer] Writer to encode to
-       * @returns Writer
-       */
-      public static encode(message: grove.v1.IChange, writer?: $protobuf.Writer): $protobuf.Writer;
-
-      /**
-       * Decodes a Change message from the specified reader or buffer.
-       * @param reader Reader or buffer to decode from
-       * @param [length] Message length if known beforehand
-       * @returns Change
-       * @throws {Error} If the payload is not a reader or valid buffer
-       * @throws {$protobuf.util.ProtocolError} If required fields are missing
-       */
-      public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.Change;
-    }
-
-    /** Properties of a ListChangesRequest. */
-    interface IListChangesRequest {
-      /** ListChangesRequest path */
-      path?: string | null;
-
-      /** ListChangesRequest recursive */
-      recursive?: boolean | null;
-
-      /** ListChangesRequest since */
-      since?: grove.v1.IMoment | null;
-
-      /** ListChangesRequest until */
-      until?: grove.v1.IMoment | null;
-
-      /** ListChangesRequest limit */
-      limit?: number | null;
-
-      /** ListChangesRequest withoutData */
-      withoutData?: boolean | null;
-
-      /** ListChangesRequest beforeCursor */
-      beforeCursor?: Uint8Array | null;
-
-      /** ListChangesRequest call */
-      call?: grove.v1.ICallOptions | null;
-    }
-
-    /** Represents a ListChangesRequest. */
-    class ListChangesRequest implements IListChangesRequest {
-      /**
-       * Constructs a new ListChangesRequest.
-       * @param [properties] Properties to set
-       */
-      constructor(properties?: grove.v1.IListChangesRequest);
-
-      /** ListChangesRequest path. */
-      public path: string;
-
-      /** ListChangesRequest recursive. */
-      public recursive: boolean;
-
-      /** ListChangesRequest since. */
-      public since?: grove.v1.IMoment | null;
-
-      /** ListChangesRequest until. */
-      public until?: grove.v1.IMoment | null;
-
-      /** ListChangesRequest limit. */
-      public limit: number;
-
-      /** ListChangesRequest withoutData. */
-      public withoutData: boolean;
-
-      /** ListChangesRequest beforeCursor. */
-      public beforeCursor: Uint8Array;
-
-      /** ListChangesRequest call. */
-      public call?: grove.v1.ICallOptions | null;
-
-      /**
-       * Encodes the specified ListChangesRequest message. Does not implicitly {@link grove.v1.ListChangesRequest.verify|verify} messages.
-       * @param message ListChangesRequest message or plain object to encode
-       * @param [writer] Writer to encode to
-       * @returns Writer
-       */
-      public static encode(message: grove.v1.IListChangesRequest, writer?: $protobuf.Writer): $protobuf.Writer;
-
-      /**
-       * Decodes a ListChangesRequest message from the specified reader or buffer.
-       * @param reader Reader or buffer to decode from
-       * @param [length] Message length if known beforehand
-       * @returns ListChangesRequest
-       * @throws {Error} If the payload is not a reader or valid buffer
-       * @throws {$protobuf.util.ProtocolError} If required fields are missing
-       */
-      public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.ListChangesRequest;
-    }
-
-    /** Properties of a ListChangesResponse. */
-    interface IListChangesResponse {
-      /** ListChangesResponse changes */
-      changes?: grove.v1.IChange[] | null;
-
-      /** ListChangesResponse range */
-      range?: grove.v1.IHistoryRange | null;
-
-      /** ListChangesResponse hasMore */
-      hasMore?: boolean | null;
-    }
-
-    /** Represents a ListChangesResponse. */
-    class ListChangesResponse implements IListChangesResponse {
-      /**
-       * Constructs a new ListChangesResponse.
-       * @param [properties] Properties to set
-       */
-      constructor(properties?: grove.v1.IListChangesResponse);
-
-      /** ListChangesResponse changes. */
-      public changes: grove.v1.IChange[];
-
-      /** ListChangesResponse range. */
-      public range?: grove.v1.IHistoryRange | null;
-
-      /** ListChangesResponse hasMore. */
-      public hasMore: boolean;
-
-      /**
-       * Encodes the specified ListChangesResponse message. Does not implicitly {@link grove.v1.ListChangesResponse.verify|verify} messages.
-       * @param message ListChangesResponse message or plain object to encode
-       * @param [writer] Writer to encode to
-       * @returns Writer
-       */
-      public static encode(message: grove.v1.IListChangesResponse, writer?: $protobuf.Writer): $protobuf.Writer;
-
-      /**
-       * Decodes a ListChangesResponse message from the specified reader or buffer.
-       * @param reader Reader or buffer to decode from
-       * @param [length] Message length if known beforehand
-       * @returns ListChangesResponse
-       * @throws {Error} If the payload is not a reader or valid buffer
-       * @throws {$protobuf.util.ProtocolError} If required fields are missing
-       */
-      public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.ListChangesResponse;
-    }
-
-    /** Properties of a ReadAtRequest. */
-    interface IReadAtRequest {
-      /** ReadAtRequest path */
-      path?: string | null;
-
-      /** ReadAtRequest at */
-      at?: grove.v1.IMoment | null;
-
-      /** ReadAtRequest depth */
-      depth?: number | null;
-
-      /** ReadAtRequest withoutData */
-      withoutData?: boolean | null;
-
-      /** ReadAtRequest call */
-      call?: grove.v1.ICallOptions | null;
-    }
-
-    /** Represents a ReadAtRequest. */
-    class ReadAtRequest implements IReadAtRequest {
-      /**
-       * Constructs a new ReadAtRequest.
-       * @param [properties] Properties to set
-       */
-      constructor(properties?: grove.v1.IReadAtRequest);
-
-      /** ReadAtRequest path. */
-      public path: string;
-
-      /** ReadAtRequest at. */
-      public at?: grove.v1.IMoment | null;
-
-      /** ReadAtRequest depth. */
-      public depth: number;
-
-      /** ReadAtRequest withoutData. */
-      public withoutData: boolean;
-
-      /** ReadAtRequest call. */
-      public call?: grove.v1.ICallOptions | null;
-
-      /**
-       * Encodes the specified ReadAtRequest message. Does not implicitly {@link grove.v1.ReadAtRequest.verify|verify} messages.
-       * @param message ReadAtRequest message or plain object to encode
-       * @param [writer] Writer to encode to
-       * @returns Writer
-       */
-      public static encode(message: grove.v1.IReadAtRequest, writer?: $protobuf.Writer): $protobuf.Writer;
-
-      /**
-       * Decodes a ReadAtRequest message from the specified reader or buffer.
-       * @param reader Reader or buffer to decode from
-       * @param [length] Message length if known beforehand
-       * @returns ReadAtRequest
-       * @throws {Error} If the payload is not a reader or valid buffer
-       * @throws {$protobuf.util.ProtocolError} If required fields are missing
-       */
-      public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.ReadAtRequest;
-    }
-
-    /** Properties of a ReadAtResponse. */
-    interface IReadAtResponse {
-      /** ReadAtResponse at */
-      at?: grove.v1.IHistoryPoint | null;
-
-      /** ReadAtResponse znodes */
-      znodes?: grove.v1.IPastZnode[] | null;
-    }
-
-    /** Represents a ReadAtResponse. */
-    class ReadAtResponse implements IReadAtResponse {
-      /**
-       * Constructs a new ReadAtResponse.
-       * @param [properties] Properties to set
-       */
-      constructor(properties?: grove.v1.IReadAtResponse);
-
-      /** ReadAtResponse at. */
-      public at?: grove.v1.IHistoryPoint | null;
-
-      /** ReadAtResponse znodes. */
-      public znodes: grove.v1.IPastZnode[];
-
-      /**
-       * Encodes the specified ReadAtResponse message. Does not implicitly {@link grove.v1.ReadAtResponse.verify|verify} messages.
-       * @param message ReadAtResponse message or plain object to encode
-       * @param [writer] Writer to encode to
-       * @returns Writer
-       */
-      public static encode(message: grove.v1.IReadAtResponse, writer?: $protobuf.Writer): $protobuf.Writer;
-
-      /**
-       * Decodes a ReadAtResponse message from the specified reader or buffer.
-       * @param reader Reader or buffer to decode from
-       * @param [length] Message length if known beforehand
-       * @returns ReadAtResponse
-       * @throws {Error} If the payload is not a reader or valid buffer
-       * @throws {$protobuf.util.ProtocolError} If required fields are missing
-       */
-      public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.ReadAtResponse;
-    }
-
-    /** Properties of a DiffRequest. */
-    interface IDiffRequest {
-      /** DiffRequest path */
-      path?: string | null;
-
-      /** DiffRequest recursive */
-      recursive?: boolean | null;
-
-      /** DiffRequest from */
-      from?: grove.v1.IMoment | null;
-
-      /** DiffRequest to */
-      to?: grove.v1.IMoment | null;
-
-      /** DiffRequest withoutData */
-      withoutData?: boolean | null;
-
-      /** DiffRequest call */
-      call?: grove.v1.ICallOptions | null;
-    }
-
-    /** Represents a DiffRequest. */
-    class DiffRequest implements IDiffRequest {
-      /**
-       * Constructs a new DiffRequest.
-       * @param [properties] Properties to set
-       */
-      constructor(properties?: grove.v1.IDiffRequest);
-
-      /** DiffRequest path. */
-      public path: string;
-
-      /** DiffRequest recursive. */
-      public recursive: boolean;
-
-      /** DiffRequest from. */
-      public from?: grove.v1.IMoment | null;
-
-      /** DiffRequest to. */
-      public to?: grove.v1.IMoment | null;
-
-      /** DiffRequest withoutData. */
-      public withoutData: boolean;
-
-      /** DiffRequest call. */
-      public call?: grove.v1.ICallOptions | null;
-
-      /**
-       * Encodes the specified DiffRequest message. Does not implicitly {@link grove.v1.DiffRequest.verify|verify} messages.
-       * @param message DiffRequest message or plain object to encode
-       * @param [writer] Writer to encode to
-       * @returns Writer
-       */
-      public static encode(message: grove.v1.IDiffRequest, writer?: $protobuf.Writer): $protobuf.Writer;
-
-      /**
-       * Decodes a DiffRequest message from the specified reader or buffer.
-       * @param reader Reader or buffer to decode from
-       * @param [length] Message length if known beforehand
-       * @returns DiffRequest
-       * @throws {Error} If the payload is not a reader or valid buffer
-       * @throws {$protobuf.util.ProtocolError} If required fields are missing
-       */
-      public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.DiffRequest;
-    }
-
-    /** Properties of a Difference. */
-    interface IDifference {
-      /** Difference path */
-      path?: string | null;
-
-      /** Difference before */
-      before?: grove.v1.IPastZnode | null;
-
-      /** Difference after */
-      after?: grove.v1.IPastZnode | null;
-
-      /** Difference dataDiffers */
-      dataDiffers?: boolean | null;
-
-      /** Difference aclDiffers */
-      aclDiffers?: boolean | null;
-    }
-
-    /** Represents a Difference. */
-    class Difference implements IDifference {
-      /**
-       * Constructs a new Difference.
-       * @param [properties] Properties to set
-       */
-      constructor(properties?: grove.v1.IDifference);
-
-      /** Difference path. */
-      public path: string;
-
-      /** Difference before. */
-      public before?: grove.v1.IPastZnode | null;
-
-      /** Difference after. */
-      public after?: grove.v1.IPastZnode | null;
-
-      /** Difference dataDiffers. */
-      public dataDiffers: boolean;
-
-      /** Difference aclDiffers. */
-      public aclDiffers: boolean;
-
-      /**
-       * Encodes the specified Difference message. Does not implicitly {@link grove.v1.Difference.verify|verify} messages.
-       * @param message Difference message or plain object to encode
-       * @param [writer] Writer to encode to
-       * @returns Writer
-       */
-      public static encode(message: grove.v1.IDifference, writer?: $protobuf.Writer): $protobuf.Writer;
-
-      /**
-       * Decodes a Difference message from the specified reader or buffer.
-       * @param reader Reader or buffer to decode from
-       * @param [length] Message length if known beforehand
-       * @returns Difference
-       * @throws {Error} If the payload is not a reader or valid buffer
-       * @throws {$protobuf.util.ProtocolError} If required fields are missing
-       */
-      public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.Difference;
-    }
-
-    /** Properties of a DiffResponse. */
-    interface IDiffResponse {
-      /** DiffResponse range */
-      range?: grove.v1.IHistoryRange | null;
-
-      /** DiffResponse differences */
-      differences?: grove.v1.IDifference[] | null;
-    }
-
-    /** Represents a DiffResponse. */
-    class DiffResponse implements IDiffResponse {
-      /**
-       * Constructs a new DiffResponse.
-       * @param [properties] Properties to set
-       */
-      constructor(properties?: grove.v1.IDiffResponse);
-
-      /** DiffResponse range. */
-      public range?: grove.v1.IHistoryRange | null;
-
-      /** DiffResponse differences. */
-      public differences: grove.v1.IDifference[];
-
-      /**
-       * Encodes the specified DiffResponse message. Does not implicitly {@link grove.v1.DiffResponse.verify|verify} messages.
-       * @param message DiffResponse message or plain object to encode
-       * @param [writer] Writer to encode to
-       * @returns Writer
-       */
-      public static encode(message: grove.v1.IDiffResponse, writer?: $protobuf.Writer): $protobuf.Writer;
-
-      /**
-       * Decodes a DiffResponse message from the specified reader or buffer.
-       * @param reader Reader or buffer to decode from
-       * @param [length] Message length if known beforehand
-       * @returns DiffResponse
-       * @throws {Error} If the payload is not a reader or valid buffer
-       * @throws {$protobuf.util.ProtocolError} If required fields are missing
-       */
-      public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.DiffResponse;
-    }
-
-    /** Properties of a RestoreRequest. */
-    interface IRestoreRequest {
-      /** RestoreRequest path */
-      path?: string | null;
-
-      /** RestoreRequest at */
-      at?: grove.v1.IMoment | null;
-
-      /** RestoreRequest dryRun */
-      dryRun?: boolean | null;
-
-      /** RestoreRequest overwrite */
-      overwrite?: boolean | null;
-
-      /** RestoreRequest deleteNewer */
-      deleteNewer?: boolean | null;
-
-      /** RestoreRequest previewedZxid */
-      previewedZxid?: number | Long | null;
-
-      /** RestoreRequest withoutDescendants */
-      withoutDescendants?: boolean | null;
-
-      /** RestoreRequest call */
-      call?: grove.v1.ICallOptions | null;
-    }
-
-    /** Represents a RestoreRequest. */
-    class RestoreRequest implements IRestoreRequest {
-      /**
-       * Constructs a new RestoreRequest.
-       * @param [properties] Properties to set
-       */
-      constructor(properties?: grove.v1.IRestoreRequest);
-
-      /** RestoreRequest path. */
-      public path: string;
-
-      /** RestoreRequest at. */
-      public at?: grove.v1.IMoment | null;
-
-      /** RestoreRequest dryRun. */
-      public dryRun: boolean;
-
-      /** RestoreRequest overwrite. */
-      public overwrite: boolean;
-
-      /** RestoreRequest deleteNewer. */
-      public deleteNewer: boolean;
-
-      /** RestoreRequest previewedZxid. */
-      public previewedZxid: number | Long;
-
-      /** RestoreRequest withoutDescendants. */
-      public withoutDescendants: boolean;
-
-      /** RestoreRequest call. */
-      public call?: grove.v1.ICallOptions | null;
-
-      /**
-       * Encodes the specified RestoreRequest message. Does not implicitly {@link grove.v1.RestoreRequest.verify|verify} messages.
-       * @param message RestoreRequest message or plain object to encode
-       * @param [writer] Writer to encode to
-       * @returns Writer
-       */
-      public static encode(message: grove.v1.IRestoreRequest, writer?: $protobuf.Writer): $protobuf.Writer;
-
-      /**
-       * Decodes a RestoreRequest message from the specified reader or buffer.
-       * @param reader Reader or buffer to decode from
-       * @param [length] Message length if known beforehand
-       * @returns RestoreRequest
-       * @throws {Error} If the payload is not a reader or valid buffer
-       * @throws {$protobuf.util.ProtocolError} If required fields are missing
-       */
-      public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.RestoreRequest;
-    }
-
-    /** RestoreAction enum. */
-    enum RestoreAction {
-      RESTORE_ACTION_UNSPECIFIED = 0,
-      RESTORE_ACTION_CREATE = 1,
-      RESTORE_ACTION_OVERWRITE = 2,
-      RESTORE_ACTION_DELETE = 3,
-      RESTORE_ACTION_KEEP_CHANGED = 4,
-      RESTORE_ACTION_KEEP_NEWER = 5,
-      RESTORE_ACTION_SKIP_EPHEMERAL = 6,
-      RESTORE_ACTION_CONFLICT = 7,
-      RESTORE_ACTION_FAILED = 8,
-    }
-
-    /** Properties of a RestoreStep. */
-    interface IRestoreStep {
-      /** RestoreStep path */
-      path?: string | null;
-
-      /** RestoreStep action */
-      action?: grove.v1.RestoreAction | null;
-
-      /** RestoreStep reason */
-      reason?: string | null;
-    }
-
-    /** Represents a RestoreStep. */
-    class RestoreStep implements IRestoreStep {
-      /**
-       * Constructs a new RestoreStep.
-       * @param [properties] Properties to set
-       */
-      constructor(properties?: grove.v1.IRestoreStep);
-
-      /** RestoreStep path. */
-      public path: string;
-
-      /** RestoreStep action. */
-      public action: grove.v1.RestoreAction;
-
-      /** RestoreStep reason. */
-      public reason: string;
-
-      /**
-       * Encodes the specified RestoreStep message. Does not implicitly {@link grove.v1.RestoreStep.verify|verify} messages.
-       * @param message RestoreStep message or plain object to encode
-       * @param [writer] Writer to encode to
-       * @returns Writer
-       */
-      public static encode(message: grove.v1.IRestoreStep, writer?: $protobuf.Writer): $protobuf.Writer;
-
-      /**
-       * Decodes a RestoreStep message from the specified reader or buffer.
-       * @param reader Reader or buffer to decode from
-       * @param [length] Message length if known beforehand
-       * @returns RestoreStep
-       * @throws {Error} If the payload is not a reader or valid buffer
-       * @throws {$protobuf.util.ProtocolError} If required fields are missing
-       */
-      public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.RestoreStep;
-    }
-
-    /** Properties of a RestoreResponse. */
-    interface IRestoreResponse {
-      /** RestoreResponse range */
-      range?: grove.v1.IHistoryRange | null;
-
-      /** RestoreResponse steps */
-      steps?: grove.v1.IRestoreStep[] | null;
-    }
-
-    /** Represents a RestoreResponse. */
-    class RestoreResponse implements IRestoreResponse {
-      /**
-       * Constructs a new RestoreResponse.
-       * @param [properties] Properties to set
-       */
-      constructor(properties?: grove.v1.IRestoreResponse);
-
-      /** RestoreResponse range. */
-      public range?: grove.v1.IHistoryRange | null;
-
-      /** RestoreResponse steps. */
-      public steps: grove.v1.IRestoreStep[];
-
-      /**
-       * Encodes the specified RestoreResponse message. Does not implicitly {@link grove.v1.RestoreResponse.verify|verify} messages.
-       * @param message RestoreResponse message or plain object to encode
-       * @param [writer] Writer to encode to
-       * @returns Writer
-       */
-      public static encode(message: grove.v1.IRestoreResponse, writer?: $protobuf.Writer): $protobuf.Writer;
-
-      /**
-       * Decodes a RestoreResponse message from the specified reader or buffer.
-       * @param reader Reader or buffer to decode from
-       * @param [length] Message length if known beforehand
-       * @returns RestoreResponse
-       * @throws {Error} If the payload is not a reader or valid buffer
-       * @throws {$protobuf.util.ProtocolError} If required fields are missing
-       */
-      public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.RestoreResponse;
-    }
-
-    /** Properties of a PurgeHistoryRequest. */
-    interface IPurgeHistoryRequest {
-      /** PurgeHistoryRequest call */
-      call?: grove.v1.ICallOptions | null;
-    }
-
-    /** Represents a PurgeHistoryRequest. */
-    class PurgeHistoryRequest implements IPurgeHistoryRequest {
-      /**
-       * Constructs a new PurgeHistoryRequest.
-       * @param [properties] Properties to set
-       */
-      constructor(properties?: grove.v1.IPurgeHistoryRequest);
-
-      /** PurgeHistoryRequest call. */
-      public call?: grove.v1.ICallOptions | null;
-
-      /**
-       * Encodes the specified PurgeHistoryRequest message. Does not implicitly {@link grove.v1.PurgeHistoryRequest.verify|verify} messages.
-       * @param message PurgeHistoryRequest message or plain object to encode
-       * @param [writer] Writer to encode to
-       * @returns Writer
-       */
-      public static encode(message: grove.v1.IPurgeHistoryRequest, writer?: $protobuf.Writer): $protobuf.Writer;
-
-      /**
-       * Decodes a PurgeHistoryRequest message from the specified reader or buffer.
-       * @param reader Reader or buffer to decode from
-       * @param [length] Message length if known beforehand
-       * @returns PurgeHistoryRequest
-       * @throws {Error} If the payload is not a reader or valid buffer
-       * @throws {$protobuf.util.ProtocolError} If required fields are missing
-       */
-      public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.PurgeHistoryRequest;
-    }
-
-    /** Properties of a PurgeHistoryResponse. */
-    interface IPurgeHistoryResponse {
-      /** PurgeHistoryResponse zxid */
-      zxid?: number | Long | null;
-    }
-
-    /** Represents a PurgeHistoryResponse. */
-    class PurgeHistoryResponse implements IPurgeHistoryResponse {
-      /**
-       * Constructs a new PurgeHistoryResponse.
-       * @param [properties] Properties to set
-       */
-      constructor(properties?: grove.v1.IPurgeHistoryResponse);
-
-      /** PurgeHistoryResponse zxid. */
-      public zxid: number | Long;
-
-      /**
-       * Encodes the specified PurgeHistoryResponse message. Does not implicitly {@link grove.v1.PurgeHistoryResponse.verify|verify} messages.
-       * @param message PurgeHistoryResponse message or plain object to encode
-       * @param [writer] Writer to encode to
-       * @returns Writer
-       */
-      public static encode(message: grove.v1.IPurgeHistoryResponse, writer?: $protobuf.Writer): $protobuf.Writer;
-
-      /**
-       * Decodes a PurgeHistoryResponse message from the specified reader or buffer.
-       * @param reader Reader or buffer to decode from
-       * @param [length] Message length if known beforehand
-       * @returns PurgeHistoryResponse
-       * @throws {Error} If the payload is not a reader or valid buffer
-       * @throws {$protobuf.util.ProtocolError} If required fields are missing
-       */
-      public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.PurgeHistoryResponse;
     }
 
     /** HoldKind enum. */

@@ -11056,11 +11056,14 @@ $root.grove = (function () {
       RelayRequest.prototype.listSessions = null;
       RelayRequest.prototype.listTraffic = null;
       RelayRequest.prototype.transferLeadership = null;
+      RelayRequest.prototype.getHistoryInfo = null;
 
       var $oneOfFields;
 
       Object.defineProperty(RelayRequest.prototype, 'request', {
-        get: $util.oneOfGetter(($oneOfFields = ['status', 'examine', 'listSessions', 'listTraffic', 'transferLeadership'])),
+        get: $util.oneOfGetter(
+          ($oneOfFields = ['status', 'examine', 'listSessions', 'listTraffic', 'transferLeadership', 'getHistoryInfo']),
+        ),
         set: $util.oneOfSetter($oneOfFields),
       });
 
@@ -11079,6 +11082,8 @@ $root.grove = (function () {
           $root.grove.v1.ListTrafficRequest.encode(message.listTraffic, writer.uint32(42).fork(), q + 1).ldelim();
         if (message.transferLeadership != null && Object.hasOwnProperty.call(message, 'transferLeadership'))
           $root.grove.v1.TransferLeadershipRequest.encode(message.transferLeadership, writer.uint32(50).fork(), q + 1).ldelim();
+        if (message.getHistoryInfo != null && Object.hasOwnProperty.call(message, 'getHistoryInfo'))
+          $root.grove.v1.GetHistoryInfoRequest.encode(message.getHistoryInfo, writer.uint32(58).fork(), q + 1).ldelim();
         return writer;
       };
 
@@ -11123,6 +11128,10 @@ $root.grove = (function () {
               message.transferLeadership = $root.grove.v1.TransferLeadershipRequest.decode(reader, reader.uint32(), undefined, long + 1);
               break;
             }
+            case 7: {
+              message.getHistoryInfo = $root.grove.v1.GetHistoryInfoRequest.decode(reader, reader.uint32(), undefined, long + 1);
+              break;
+            }
             default:
               reader.skipType(tag & 7, long);
               break;
@@ -11151,11 +11160,14 @@ $root.grove = (function () {
       RelayResponse.prototype.listSessions = null;
       RelayResponse.prototype.listTraffic = null;
       RelayResponse.prototype.transferLeadership = null;
+      RelayResponse.prototype.getHistoryInfo = null;
 
       var $oneOfFields;
 
       Object.defineProperty(RelayResponse.prototype, 'response', {
-        get: $util.oneOfGetter(($oneOfFields = ['failure', 'status', 'examine', 'listSessions', 'listTraffic', 'transferLeadership'])),
+        get: $util.oneOfGetter(
+          ($oneOfFields = ['failure', 'status', 'examine', 'listSessions', 'listTraffic', 'transferLeadership', 'getHistoryInfo']),
+        ),
         set: $util.oneOfSetter($oneOfFields),
       });
 
@@ -11175,6 +11187,8 @@ $root.grove = (function () {
           $root.grove.v1.ListTrafficResponse.encode(message.listTraffic, writer.uint32(42).fork(), q + 1).ldelim();
         if (message.transferLeadership != null && Object.hasOwnProperty.call(message, 'transferLeadership'))
           $root.grove.v1.TransferLeadershipResponse.encode(message.transferLeadership, writer.uint32(50).fork(), q + 1).ldelim();
+        if (message.getHistoryInfo != null && Object.hasOwnProperty.call(message, 'getHistoryInfo'))
+          $root.grove.v1.GetHistoryInfoResponse.encode(message.getHistoryInfo, writer.uint32(58).fork(), q + 1).ldelim();
         return writer;
       };
 
@@ -11217,6 +11231,10 @@ $root.grove = (function () {
             }
             case 6: {
               message.transferLeadership = $root.grove.v1.TransferLeadershipResponse.decode(reader, reader.uint32(), undefined, long + 1);
+              break;
+            }
+            case 7: {
+              message.getHistoryInfo = $root.grove.v1.GetHistoryInfoResponse.decode(reader, reader.uint32(), undefined, long + 1);
               break;
             }
             default:
@@ -11301,6 +11319,1454 @@ $root.grove = (function () {
       values[(valuesById[2] = 'RELAY_FAILURE_KIND_TIMEOUT')] = 2;
       values[(valuesById[3] = 'RELAY_FAILURE_KIND_UNSUPPORTED')] = 3;
       return values;
+    })();
+
+    v1.Moment = (function () {
+      function Moment(properties) {
+        if (properties)
+          for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+            if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
+      }
+
+      Moment.prototype.zxid = null;
+      Moment.prototype.timeMs = null;
+
+      var $oneOfFields;
+
+      Object.defineProperty(Moment.prototype, 'moment', {
+        get: $util.oneOfGetter(($oneOfFields = ['zxid', 'timeMs'])),
+        set: $util.oneOfSetter($oneOfFields),
+      });
+
+      Moment.encode = function encode(message, writer, q) {
+        if (!writer) writer = $Writer.create();
+        if (q === undefined) q = 0;
+        if (q > $util.recursionLimit) throw Error('max depth exceeded');
+        if (message.zxid != null && Object.hasOwnProperty.call(message, 'zxid')) writer.uint32(8).int64(message.zxid);
+        if (message.timeMs != null && Object.hasOwnProperty.call(message, 'timeMs')) writer.uint32(16).int64(message.timeMs);
+        return writer;
+      };
+
+      Moment.decode = function decode(reader, length, error, long) {
+        if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
+        if (long === undefined) long = 0;
+        if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
+        var end, message;
+        if (length === undefined) end = reader.len;
+        else {
+          end = reader.pos + length;
+          if (end > reader.len) throw RangeError('index out of range');
+          length = reader.len;
+          reader.len = end;
+        }
+        message = new $root.grove.v1.Moment();
+        while (reader.pos < end) {
+          var tag = reader.uint32();
+          if (tag === error) break;
+          switch (tag >>> 3) {
+            case 1: {
+              message.zxid = reader.int64();
+              break;
+            }
+            case 2: {
+              message.timeMs = reader.int64();
+              break;
+            }
+            default:
+              reader.skipType(tag & 7, long);
+              break;
+          }
+        }
+        if (length !== undefined) {
+          if (reader.pos !== end) throw RangeError('index out of range');
+          reader.len = length;
+        }
+        return message;
+      };
+
+      return Moment;
+    })();
+
+    v1.HistoryPoint = (function () {
+      function HistoryPoint(properties) {
+        if (properties)
+          for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+            if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
+      }
+
+      HistoryPoint.prototype.zxid = $util.Long ? $util.Long.fromBits(0, 0, false) : 0;
+      HistoryPoint.prototype.timeMs = $util.Long ? $util.Long.fromBits(0, 0, false) : 0;
+
+      HistoryPoint.encode = function encode(message, writer, q) {
+        if (!writer) writer = $Writer.create();
+        if (q === undefined) q = 0;
+        if (q > $util.recursionLimit) throw Error('max depth exceeded');
+        if (message.zxid != null && Object.hasOwnProperty.call(message, 'zxid')) writer.uint32(8).int64(message.zxid);
+        if (message.timeMs != null && Object.hasOwnProperty.call(message, 'timeMs')) writer.uint32(16).int64(message.timeMs);
+        return writer;
+      };
+
+      HistoryPoint.decode = function decode(reader, length, error, long) {
+        if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
+        if (long === undefined) long = 0;
+        if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
+        var end, message;
+        if (length === undefined) end = reader.len;
+        else {
+          end = reader.pos + length;
+          if (end > reader.len) throw RangeError('index out of range');
+          length = reader.len;
+          reader.len = end;
+        }
+        message = new $root.grove.v1.HistoryPoint();
+        while (reader.pos < end) {
+          var tag = reader.uint32();
+          if (tag === error) break;
+          switch (tag >>> 3) {
+            case 1: {
+              message.zxid = reader.int64();
+              break;
+            }
+            case 2: {
+              message.timeMs = reader.int64();
+              break;
+            }
+            default:
+              reader.skipType(tag & 7, long);
+              break;
+          }
+        }
+        if (length !== undefined) {
+          if (reader.pos !== end) throw RangeError('index out of range');
+          reader.len = length;
+        }
+        return message;
+      };
+
+      return HistoryPoint;
+    })();
+
+    v1.HistoryRange = (function () {
+      function HistoryRange(properties) {
+        if (properties)
+          for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+            if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
+      }
+
+      HistoryRange.prototype.first = null;
+      HistoryRange.prototype.last = null;
+
+      HistoryRange.encode = function encode(message, writer, q) {
+        if (!writer) writer = $Writer.create();
+        if (q === undefined) q = 0;
+        if (q > $util.recursionLimit) throw Error('max depth exceeded');
+        if (message.first != null && Object.hasOwnProperty.call(message, 'first'))
+          $root.grove.v1.HistoryPoint.encode(message.first, writer.uint32(10).fork(), q + 1).ldelim();
+        if (message.last != null && Object.hasOwnProperty.call(message, 'last'))
+          $root.grove.v1.HistoryPoint.encode(message.last, writer.uint32(18).fork(), q + 1).ldelim();
+        return writer;
+      };
+
+      HistoryRange.decode = function decode(reader, length, error, long) {
+        if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
+        if (long === undefined) long = 0;
+        if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
+        var end, message;
+        if (length === undefined) end = reader.len;
+        else {
+          end = reader.pos + length;
+          if (end > reader.len) throw RangeError('index out of range');
+          length = reader.len;
+          reader.len = end;
+        }
+        message = new $root.grove.v1.HistoryRange();
+        while (reader.pos < end) {
+          var tag = reader.uint32();
+          if (tag === error) break;
+          switch (tag >>> 3) {
+            case 1: {
+              message.first = $root.grove.v1.HistoryPoint.decode(reader, reader.uint32(), undefined, long + 1);
+              break;
+            }
+            case 2: {
+              message.last = $root.grove.v1.HistoryPoint.decode(reader, reader.uint32(), undefined, long + 1);
+              break;
+            }
+            default:
+              reader.skipType(tag & 7, long);
+              break;
+          }
+        }
+        if (length !== undefined) {
+          if (reader.pos !== end) throw RangeError('index out of range');
+          reader.len = length;
+        }
+        return message;
+      };
+
+      return HistoryRange;
+    })();
+
+    v1.GetHistoryInfoRequest = (function () {
+      function GetHistoryInfoRequest(properties) {
+        if (properties)
+          for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+            if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
+      }
+
+      GetHistoryInfoRequest.prototype.call = null;
+
+      GetHistoryInfoRequest.encode = function encode(message, writer, q) {
+        if (!writer) writer = $Writer.create();
+        if (q === undefined) q = 0;
+        if (q > $util.recursionLimit) throw Error('max depth exceeded');
+        if (message.call != null && Object.hasOwnProperty.call(message, 'call'))
+          $root.grove.v1.CallOptions.encode(message.call, writer.uint32(122).fork(), q + 1).ldelim();
+        return writer;
+      };
+
+      GetHistoryInfoRequest.decode = function decode(reader, length, error, long) {
+        if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
+        if (long === undefined) long = 0;
+        if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
+        var end, message;
+        if (length === undefined) end = reader.len;
+        else {
+          end = reader.pos + length;
+          if (end > reader.len) throw RangeError('index out of range');
+          length = reader.len;
+          reader.len = end;
+        }
+        message = new $root.grove.v1.GetHistoryInfoRequest();
+        while (reader.pos < end) {
+          var tag = reader.uint32();
+          if (tag === error) break;
+          switch (tag >>> 3) {
+            case 15: {
+              message.call = $root.grove.v1.CallOptions.decode(reader, reader.uint32(), undefined, long + 1);
+              break;
+            }
+            default:
+              reader.skipType(tag & 7, long);
+              break;
+          }
+        }
+        if (length !== undefined) {
+          if (reader.pos !== end) throw RangeError('index out of range');
+          reader.len = length;
+        }
+        return message;
+      };
+
+      return GetHistoryInfoRequest;
+    })();
+
+    v1.GetHistoryInfoResponse = (function () {
+      function GetHistoryInfoResponse(properties) {
+        this.ranges = [];
+        if (properties)
+          for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+            if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
+      }
+
+      GetHistoryInfoResponse.prototype.replica = 0;
+      GetHistoryInfoResponse.prototype.ranges = $util.emptyArray;
+      GetHistoryInfoResponse.prototype.bytes = $util.Long ? $util.Long.fromBits(0, 0, false) : 0;
+      GetHistoryInfoResponse.prototype.maxBytes = $util.Long ? $util.Long.fromBits(0, 0, false) : 0;
+      GetHistoryInfoResponse.prototype.retentionMs = $util.Long ? $util.Long.fromBits(0, 0, false) : 0;
+      GetHistoryInfoResponse.prototype.inactiveReason = '';
+      GetHistoryInfoResponse.prototype.purgedZxid = $util.Long ? $util.Long.fromBits(0, 0, false) : 0;
+
+      GetHistoryInfoResponse.encode = function encode(message, writer, q) {
+        if (!writer) writer = $Writer.create();
+        if (q === undefined) q = 0;
+        if (q > $util.recursionLimit) throw Error('max depth exceeded');
+        if (message.replica != null && Object.hasOwnProperty.call(message, 'replica')) writer.uint32(8).int32(message.replica);
+        if (message.ranges != null && message.ranges.length)
+          for (var i = 0; i < message.ranges.length; ++i)
+            $root.grove.v1.HistoryRange.encode(message.ranges[i], writer.uint32(18).fork(), q + 1).ldelim();
+        if (message.bytes != null && Object.hasOwnProperty.call(message, 'bytes')) writer.uint32(24).int64(message.bytes);
+        if (message.maxBytes != null && Object.hasOwnProperty.call(message, 'maxBytes')) writer.uint32(32).int64(message.maxBytes);
+        if (message.retentionMs != null && Object.hasOwnProperty.call(message, 'retentionMs')) writer.uint32(40).int64(message.retentionMs);
+        if (message.inactiveReason != null && Object.hasOwnProperty.call(message, 'inactiveReason'))
+          writer.uint32(50).string(message.inactiveReason);
+        if (message.purgedZxid != null && Object.hasOwnProperty.call(message, 'purgedZxid')) writer.uint32(56).int64(message.purgedZxid);
+        return writer;
+      };
+
+      GetHistoryInfoResponse.decode = function decode(reader, length, error, long) {
+        if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
+        if (long === undefined) long = 0;
+        if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
+        var end, message;
+        if (length === undefined) end = reader.len;
+        else {
+          end = reader.pos + length;
+          if (end > reader.len) throw RangeError('index out of range');
+          length = reader.len;
+          reader.len = end;
+        }
+        message = new $root.grove.v1.GetHistoryInfoResponse();
+        while (reader.pos < end) {
+          var tag = reader.uint32();
+          if (tag === error) break;
+          switch (tag >>> 3) {
+            case 1: {
+              message.replica = reader.int32();
+              break;
+            }
+            case 2: {
+              if (!(message.ranges && message.ranges.length)) message.ranges = [];
+              message.ranges.push($root.grove.v1.HistoryRange.decode(reader, reader.uint32(), undefined, long + 1));
+              break;
+            }
+            case 3: {
+              message.bytes = reader.int64();
+              break;
+            }
+            case 4: {
+              message.maxBytes = reader.int64();
+              break;
+            }
+            case 5: {
+              message.retentionMs = reader.int64();
+              break;
+            }
+            case 6: {
+              message.inactiveReason = reader.string();
+              break;
+            }
+            case 7: {
+              message.purgedZxid = reader.int64();
+              break;
+            }
+            default:
+              reader.skipType(tag & 7, long);
+              break;
+          }
+        }
+        if (length !== undefined) {
+          if (reader.pos !== end) throw RangeError('index out of range');
+          reader.len = length;
+        }
+        return message;
+      };
+
+      return GetHistoryInfoResponse;
+    })();
+
+    v1.PastZnode = (function () {
+      function PastZnode(properties) {
+        this.acl = [];
+        if (properties)
+          for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+            if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
+      }
+
+      PastZnode.prototype.path = '';
+      PastZnode.prototype.data = $util.newBuffer([]);
+      PastZnode.prototype.noData = false;
+      PastZnode.prototype.stat = null;
+      PastZnode.prototype.acl = $util.emptyArray;
+      PastZnode.prototype.unreadable = false;
+
+      PastZnode.encode = function encode(message, writer, q) {
+        if (!writer) writer = $Writer.create();
+        if (q === undefined) q = 0;
+        if (q > $util.recursionLimit) throw Error('max depth exceeded');
+        if (message.path != null && Object.hasOwnProperty.call(message, 'path')) writer.uint32(10).string(message.path);
+        if (message.data != null && Object.hasOwnProperty.call(message, 'data')) writer.uint32(18).bytes(message.data);
+        if (message.noData != null && Object.hasOwnProperty.call(message, 'noData')) writer.uint32(24).bool(message.noData);
+        if (message.stat != null && Object.hasOwnProperty.call(message, 'stat'))
+          $root.grove.v1.Stat.encode(message.stat, writer.uint32(34).fork(), q + 1).ldelim();
+        if (message.acl != null && message.acl.length)
+          for (var i = 0; i < message.acl.length; ++i) $root.grove.v1.Acl.encode(message.acl[i], writer.uint32(42).fork(), q + 1).ldelim();
+        if (message.unreadable != null && Object.hasOwnProperty.call(message, 'unreadable')) writer.uint32(48).bool(message.unreadable);
+        return writer;
+      };
+
+      PastZnode.decode = function decode(reader, length, error, long) {
+        if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
+        if (long === undefined) long = 0;
+        if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
+        var end, message;
+        if (length === undefined) end = reader.len;
+        else {
+          end = reader.pos + length;
+          if (end > reader.len) throw RangeError('index out of range');
+          length = reader.len;
+          reader.len = end;
+        }
+        message = new $root.grove.v1.PastZnode();
+        while (reader.pos < end) {
+          var tag = reader.uint32();
+          if (tag === error) break;
+          switch (tag >>> 3) {
+            case 1: {
+              message.path = reader.string();
+              break;
+            }
+            case 2: {
+              message.data = reader.bytes();
+              break;
+            }
+            case 3: {
+              message.noData = reader.bool();
+              break;
+            }
+            case 4: {
+              message.stat = $root.grove.v1.Stat.decode(reader, reader.uint32(), undefined, long + 1);
+              break;
+            }
+            case 5: {
+              if (!(message.acl && message.acl.length)) message.acl = [];
+              message.acl.push($root.grove.v1.Acl.decode(reader, reader.uint32(), undefined, long + 1));
+              break;
+            }
+            case 6: {
+              message.unreadable = reader.bool();
+              break;
+            }
+            default:
+              reader.skipType(tag & 7, long);
+              break;
+          }
+        }
+        if (length !== undefined) {
+          if (reader.pos !== end) throw RangeError('index out of range');
+          reader.len = length;
+        }
+        return message;
+      };
+
+      return PastZnode;
+    })();
+
+    v1.ChangeType = (function () {
+      var valuesById = {},
+        values = Object.create(valuesById);
+      values[(valuesById[0] = 'CHANGE_TYPE_UNSPECIFIED')] = 0;
+      values[(valuesById[1] = 'CHANGE_TYPE_CREATED')] = 1;
+      values[(valuesById[2] = 'CHANGE_TYPE_DELETED')] = 2;
+      values[(valuesById[3] = 'CHANGE_TYPE_DATA_CHANGED')] = 3;
+      values[(valuesById[4] = 'CHANGE_TYPE_ACL_CHANGED')] = 4;
+      values[(valuesById[5] = 'CHANGE_TYPE_SEQUENCE_ADVANCED')] = 5;
+      return values;
+    })();
+
+    v1.ChangeCause = (function () {
+      var valuesById = {},
+        values = Object.create(valuesById);
+      values[(valuesById[0] = 'CHANGE_CAUSE_UNSPECIFIED')] = 0;
+      values[(valuesById[1] = 'CHANGE_CAUSE_WRITE')] = 1;
+      values[(valuesById[2] = 'CHANGE_CAUSE_SESSION_CLOSED')] = 2;
+      values[(valuesById[3] = 'CHANGE_CAUSE_SESSION_EXPIRED')] = 3;
+      values[(valuesById[4] = 'CHANGE_CAUSE_CLUSTER')] = 4;
+      return values;
+    })();
+
+    v1.Change = (function () {
+      function Change(properties) {
+        this.identities = [];
+        if (properties)
+          for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+            if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
+      }
+
+      Change.prototype.zxid = $util.Long ? $util.Long.fromBits(0, 0, false) : 0;
+      Change.prototype.timeMs = $util.Long ? $util.Long.fromBits(0, 0, false) : 0;
+      Change.prototype.type = 0;
+      Change.prototype.path = '';
+      Change.prototype.cause = 0;
+      Change.prototype.sessionId = $util.Long ? $util.Long.fromBits(0, 0, false) : 0;
+      Change.prototype.identities = $util.emptyArray;
+      Change.prototype.before = null;
+      Change.prototype.after = null;
+      Change.prototype.cursor = $util.newBuffer([]);
+
+      Change.encode = function encode(message, writer, q) {
+        if (!writer) writer = $Writer.create();
+        if (q === undefined) q = 0;
+        if (q > $util.recursionLimit) throw Error('max depth exceeded');
+        if (message.zxid != null && Object.hasOwnProperty.call(message, 'zxid')) writer.uint32(8).int64(message.zxid);
+        if (message.timeMs != null && Object.hasOwnProperty.call(message, 'timeMs')) writer.uint32(16).int64(message.timeMs);
+        if (message.type != null && Object.hasOwnProperty.call(message, 'type')) writer.uint32(24).int32(message.type);
+        if (message.path != null && Object.hasOwnProperty.call(message, 'path')) writer.uint32(34).string(message.path);
+        if (message.cause != null && Object.hasOwnProperty.call(message, 'cause')) writer.uint32(40).int32(message.cause);
+        if (message.sessionId != null && Object.hasOwnProperty.call(message, 'sessionId')) writer.uint32(48).int64(message.sessionId);
+        if (message.identities != null && message.identities.length)
+          for (var i = 0; i < message.identities.length; ++i)
+            $root.grove.v1.Identity.encode(message.identities[i], writer.uint32(58).fork(), q + 1).ldelim();
+        if (message.before != null && Object.hasOwnProperty.call(message, 'before'))
+          $root.grove.v1.PastZnode.encode(message.before, writer.uint32(66).fork(), q + 1).ldelim();
+        if (message.after != null && Object.hasOwnProperty.call(message, 'after'))
+          $root.grove.v1.PastZnode.encode(message.after, writer.uint32(74).fork(), q + 1).ldelim();
+        if (message.cursor != null && Object.hasOwnProperty.call(message, 'cursor')) writer.uint32(82).bytes(message.cursor);
+        return writer;
+      };
+
+      Change.decode = function decode(reader, length, error, long) {
+        if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
+        if (long === undefined) long = 0;
+        if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
+        var end, message;
+        if (length === undefined) end = reader.len;
+        else {
+          end = reader.pos + length;
+          if (end > reader.len) throw RangeError('index out of range');
+          length = reader.len;
+          reader.len = end;
+        }
+        message = new $root.grove.v1.Change();
+        while (reader.pos < end) {
+          var tag = reader.uint32();
+          if (tag === error) break;
+          switch (tag >>> 3) {
+            case 1: {
+              message.zxid = reader.int64();
+              break;
+            }
+            case 2: {
+              message.timeMs = reader.int64();
+              break;
+            }
+            case 3: {
+              message.type = reader.int32();
+              break;
+            }
+            case 4: {
+              message.path = reader.string();
+              break;
+            }
+            case 5: {
+              message.cause = reader.int32();
+              break;
+            }
+            case 6: {
+              message.sessionId = reader.int64();
+              break;
+            }
+            case 7: {
+              if (!(message.identities && message.identities.length)) message.identities = [];
+              message.identities.push($root.grove.v1.Identity.decode(reader, reader.uint32(), undefined, long + 1));
+              break;
+            }
+            case 8: {
+              message.before = $root.grove.v1.PastZnode.decode(reader, reader.uint32(), undefined, long + 1);
+              break;
+            }
+            case 9: {
+              message.after = $root.grove.v1.PastZnode.decode(reader, reader.uint32(), undefined, long + 1);
+              break;
+            }
+            case 10: {
+              message.cursor = reader.bytes();
+              break;
+            }
+            default:
+              reader.skipType(tag & 7, long);
+              break;
+          }
+        }
+        if (length !== undefined) {
+          if (reader.pos !== end) throw RangeError('index out of range');
+          reader.len = length;
+        }
+        return message;
+      };
+
+      return Change;
+    })();
+
+    v1.ListChangesRequest = (function () {
+      function ListChangesRequest(properties) {
+        if (properties)
+          for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+            if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
+      }
+
+      ListChangesRequest.prototype.path = '';
+      ListChangesRequest.prototype.recursive = false;
+      ListChangesRequest.prototype.since = null;
+      ListChangesRequest.prototype.until = null;
+      ListChangesRequest.prototype.limit = 0;
+      ListChangesRequest.prototype.withoutData = false;
+      ListChangesRequest.prototype.beforeCursor = $util.newBuffer([]);
+      ListChangesRequest.prototype.call = null;
+
+      ListChangesRequest.encode = function encode(message, writer, q) {
+        if (!writer) writer = $Writer.create();
+        if (q === undefined) q = 0;
+        if (q > $util.recursionLimit) throw Error('max depth exceeded');
+        if (message.path != null && Object.hasOwnProperty.call(message, 'path')) writer.uint32(10).string(message.path);
+        if (message.recursive != null && Object.hasOwnProperty.call(message, 'recursive')) writer.uint32(16).bool(message.recursive);
+        if (message.since != null && Object.hasOwnProperty.call(message, 'since'))
+          $root.grove.v1.Moment.encode(message.since, writer.uint32(26).fork(), q + 1).ldelim();
+        if (message.until != null && Object.hasOwnProperty.call(message, 'until'))
+          $root.grove.v1.Moment.encode(message.until, writer.uint32(34).fork(), q + 1).ldelim();
+        if (message.limit != null && Object.hasOwnProperty.call(message, 'limit')) writer.uint32(40).int32(message.limit);
+        if (message.withoutData != null && Object.hasOwnProperty.call(message, 'withoutData')) writer.uint32(48).bool(message.withoutData);
+        if (message.beforeCursor != null && Object.hasOwnProperty.call(message, 'beforeCursor'))
+          writer.uint32(58).bytes(message.beforeCursor);
+        if (message.call != null && Object.hasOwnProperty.call(message, 'call'))
+          $root.grove.v1.CallOptions.encode(message.call, writer.uint32(122).fork(), q + 1).ldelim();
+        return writer;
+      };
+
+      ListChangesRequest.decode = function decode(reader, length, error, long) {
+        if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
+        if (long === undefined) long = 0;
+        if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
+        var end, message;
+        if (length === undefined) end = reader.len;
+        else {
+          end = reader.pos + length;
+          if (end > reader.len) throw RangeError('index out of range');
+          length = reader.len;
+          reader.len = end;
+        }
+        message = new $root.grove.v1.ListChangesRequest();
+        while (reader.pos < end) {
+          var tag = reader.uint32();
+          if (tag === error) break;
+          switch (tag >>> 3) {
+            case 1: {
+              message.path = reader.string();
+              break;
+            }
+            case 2: {
+              message.recursive = reader.bool();
+              break;
+            }
+            case 3: {
+              message.since = $root.grove.v1.Moment.decode(reader, reader.uint32(), undefined, long + 1);
+              break;
+            }
+            case 4: {
+              message.until = $root.grove.v1.Moment.decode(reader, reader.uint32(), undefined, long + 1);
+              break;
+            }
+            case 5: {
+              message.limit = reader.int32();
+              break;
+            }
+            case 6: {
+              message.withoutData = reader.bool();
+              break;
+            }
+            case 7: {
+              message.beforeCursor = reader.bytes();
+              break;
+            }
+            case 15: {
+              message.call = $root.grove.v1.CallOptions.decode(reader, reader.uint32(), undefined, long + 1);
+              break;
+            }
+            default:
+              reader.skipType(tag & 7, long);
+              break;
+          }
+        }
+        if (length !== undefined) {
+          if (reader.pos !== end) throw RangeError('index out of range');
+          reader.len = length;
+        }
+        return message;
+      };
+
+      return ListChangesRequest;
+    })();
+
+    v1.ListChangesResponse = (function () {
+      function ListChangesResponse(properties) {
+        this.changes = [];
+        if (properties)
+          for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+            if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
+      }
+
+      ListChangesResponse.prototype.changes = $util.emptyArray;
+      ListChangesResponse.prototype.range = null;
+      ListChangesResponse.prototype.hasMore = false;
+
+      ListChangesResponse.encode = function encode(message, writer, q) {
+        if (!writer) writer = $Writer.create();
+        if (q === undefined) q = 0;
+        if (q > $util.recursionLimit) throw Error('max depth exceeded');
+        if (message.changes != null && message.changes.length)
+          for (var i = 0; i < message.changes.length; ++i)
+            $root.grove.v1.Change.encode(message.changes[i], writer.uint32(10).fork(), q + 1).ldelim();
+        if (message.range != null && Object.hasOwnProperty.call(message, 'range'))
+          $root.grove.v1.HistoryRange.encode(message.range, writer.uint32(18).fork(), q + 1).ldelim();
+        if (message.hasMore != null && Object.hasOwnProperty.call(message, 'hasMore')) writer.uint32(24).bool(message.hasMore);
+        return writer;
+      };
+
+      ListChangesResponse.decode = function decode(reader, length, error, long) {
+        if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
+        if (long === undefined) long = 0;
+        if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
+        var end, message;
+        if (length === undefined) end = reader.len;
+        else {
+          end = reader.pos + length;
+          if (end > reader.len) throw RangeError('index out of range');
+          length = reader.len;
+          reader.len = end;
+        }
+        message = new $root.grove.v1.ListChangesResponse();
+        while (reader.pos < end) {
+          var tag = reader.uint32();
+          if (tag === error) break;
+          switch (tag >>> 3) {
+            case 1: {
+              if (!(message.changes && message.changes.length)) message.changes = [];
+              message.changes.push($root.grove.v1.Change.decode(reader, reader.uint32(), undefined, long + 1));
+              break;
+            }
+            case 2: {
+              message.range = $root.grove.v1.HistoryRange.decode(reader, reader.uint32(), undefined, long + 1);
+              break;
+            }
+            case 3: {
+              message.hasMore = reader.bool();
+              break;
+            }
+            default:
+              reader.skipType(tag & 7, long);
+              break;
+          }
+        }
+        if (length !== undefined) {
+          if (reader.pos !== end) throw RangeError('index out of range');
+          reader.len = length;
+        }
+        return message;
+      };
+
+      return ListChangesResponse;
+    })();
+
+    v1.ReadAtRequest = (function () {
+      function ReadAtRequest(properties) {
+        if (properties)
+          for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+            if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
+      }
+
+      ReadAtRequest.prototype.path = '';
+      ReadAtRequest.prototype.at = null;
+      ReadAtRequest.prototype.depth = 0;
+      ReadAtRequest.prototype.withoutData = false;
+      ReadAtRequest.prototype.call = null;
+
+      ReadAtRequest.encode = function encode(message, writer, q) {
+        if (!writer) writer = $Writer.create();
+        if (q === undefined) q = 0;
+        if (q > $util.recursionLimit) throw Error('max depth exceeded');
+        if (message.path != null && Object.hasOwnProperty.call(message, 'path')) writer.uint32(10).string(message.path);
+        if (message.at != null && Object.hasOwnProperty.call(message, 'at'))
+          $root.grove.v1.Moment.encode(message.at, writer.uint32(18).fork(), q + 1).ldelim();
+        if (message.depth != null && Object.hasOwnProperty.call(message, 'depth')) writer.uint32(24).int32(message.depth);
+        if (message.withoutData != null && Object.hasOwnProperty.call(message, 'withoutData')) writer.uint32(32).bool(message.withoutData);
+        if (message.call != null && Object.hasOwnProperty.call(message, 'call'))
+          $root.grove.v1.CallOptions.encode(message.call, writer.uint32(122).fork(), q + 1).ldelim();
+        return writer;
+      };
+
+      ReadAtRequest.decode = function decode(reader, length, error, long) {
+        if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
+        if (long === undefined) long = 0;
+        if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
+        var end, message;
+        if (length === undefined) end = reader.len;
+        else {
+          end = reader.pos + length;
+          if (end > reader.len) throw RangeError('index out of range');
+          length = reader.len;
+          reader.len = end;
+        }
+        message = new $root.grove.v1.ReadAtRequest();
+        while (reader.pos < end) {
+          var tag = reader.uint32();
+          if (tag === error) break;
+          switch (tag >>> 3) {
+            case 1: {
+              message.path = reader.string();
+              break;
+            }
+            case 2: {
+              message.at = $root.grove.v1.Moment.decode(reader, reader.uint32(), undefined, long + 1);
+              break;
+            }
+            case 3: {
+              message.depth = reader.int32();
+              break;
+            }
+            case 4: {
+              message.withoutData = reader.bool();
+              break;
+            }
+            case 15: {
+              message.call = $root.grove.v1.CallOptions.decode(reader, reader.uint32(), undefined, long + 1);
+              break;
+            }
+            default:
+              reader.skipType(tag & 7, long);
+              break;
+          }
+        }
+        if (length !== undefined) {
+          if (reader.pos !== end) throw RangeError('index out of range');
+          reader.len = length;
+        }
+        return message;
+      };
+
+      return ReadAtRequest;
+    })();
+
+    v1.ReadAtResponse = (function () {
+      function ReadAtResponse(properties) {
+        this.znodes = [];
+        if (properties)
+          for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+            if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
+      }
+
+      ReadAtResponse.prototype.at = null;
+      ReadAtResponse.prototype.znodes = $util.emptyArray;
+
+      ReadAtResponse.encode = function encode(message, writer, q) {
+        if (!writer) writer = $Writer.create();
+        if (q === undefined) q = 0;
+        if (q > $util.recursionLimit) throw Error('max depth exceeded');
+        if (message.at != null && Object.hasOwnProperty.call(message, 'at'))
+          $root.grove.v1.HistoryPoint.encode(message.at, writer.uint32(10).fork(), q + 1).ldelim();
+        if (message.znodes != null && message.znodes.length)
+          for (var i = 0; i < message.znodes.length; ++i)
+            $root.grove.v1.PastZnode.encode(message.znodes[i], writer.uint32(18).fork(), q + 1).ldelim();
+        return writer;
+      };
+
+      ReadAtResponse.decode = function decode(reader, length, error, long) {
+        if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
+        if (long === undefined) long = 0;
+        if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
+        var end, message;
+        if (length === undefined) end = reader.len;
+        else {
+          end = reader.pos + length;
+          if (end > reader.len) throw RangeError('index out of range');
+          length = reader.len;
+          reader.len = end;
+        }
+        message = new $root.grove.v1.ReadAtResponse();
+        while (reader.pos < end) {
+          var tag = reader.uint32();
+          if (tag === error) break;
+          switch (tag >>> 3) {
+            case 1: {
+              message.at = $root.grove.v1.HistoryPoint.decode(reader, reader.uint32(), undefined, long + 1);
+              break;
+            }
+            case 2: {
+              if (!(message.znodes && message.znodes.length)) message.znodes = [];
+              message.znodes.push($root.grove.v1.PastZnode.decode(reader, reader.uint32(), undefined, long + 1));
+              break;
+            }
+            default:
+              reader.skipType(tag & 7, long);
+              break;
+          }
+        }
+        if (length !== undefined) {
+          if (reader.pos !== end) throw RangeError('index out of range');
+          reader.len = length;
+        }
+        return message;
+      };
+
+      return ReadAtResponse;
+    })();
+
+    v1.DiffRequest = (function () {
+      function DiffRequest(properties) {
+        if (properties)
+          for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+            if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
+      }
+
+      DiffRequest.prototype.path = '';
+      DiffRequest.prototype.recursive = false;
+      DiffRequest.prototype.from = null;
+      DiffRequest.prototype.to = null;
+      DiffRequest.prototype.withoutData = false;
+      DiffRequest.prototype.call = null;
+
+      DiffRequest.encode = function encode(message, writer, q) {
+        if (!writer) writer = $Writer.create();
+        if (q === undefined) q = 0;
+        if (q > $util.recursionLimit) throw Error('max depth exceeded');
+        if (message.path != null && Object.hasOwnProperty.call(message, 'path')) writer.uint32(10).string(message.path);
+        if (message.recursive != null && Object.hasOwnProperty.call(message, 'recursive')) writer.uint32(16).bool(message.recursive);
+        if (message.from != null && Object.hasOwnProperty.call(message, 'from'))
+          $root.grove.v1.Moment.encode(message.from, writer.uint32(26).fork(), q + 1).ldelim();
+        if (message.to != null && Object.hasOwnProperty.call(message, 'to'))
+          $root.grove.v1.Moment.encode(message.to, writer.uint32(34).fork(), q + 1).ldelim();
+        if (message.withoutData != null && Object.hasOwnProperty.call(message, 'withoutData')) writer.uint32(40).bool(message.withoutData);
+        if (message.call != null && Object.hasOwnProperty.call(message, 'call'))
+          $root.grove.v1.CallOptions.encode(message.call, writer.uint32(122).fork(), q + 1).ldelim();
+        return writer;
+      };
+
+      DiffRequest.decode = function decode(reader, length, error, long) {
+        if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
+        if (long === undefined) long = 0;
+        if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
+        var end, message;
+        if (length === undefined) end = reader.len;
+        else {
+          end = reader.pos + length;
+          if (end > reader.len) throw RangeError('index out of range');
+          length = reader.len;
+          reader.len = end;
+        }
+        message = new $root.grove.v1.DiffRequest();
+        while (reader.pos < end) {
+          var tag = reader.uint32();
+          if (tag === error) break;
+          switch (tag >>> 3) {
+            case 1: {
+              message.path = reader.string();
+              break;
+            }
+            case 2: {
+              message.recursive = reader.bool();
+              break;
+            }
+            case 3: {
+              message.from = $root.grove.v1.Moment.decode(reader, reader.uint32(), undefined, long + 1);
+              break;
+            }
+            case 4: {
+              message.to = $root.grove.v1.Moment.decode(reader, reader.uint32(), undefined, long + 1);
+              break;
+            }
+            case 5: {
+              message.withoutData = reader.bool();
+              break;
+            }
+            case 15: {
+              message.call = $root.grove.v1.CallOptions.decode(reader, reader.uint32(), undefined, long + 1);
+              break;
+            }
+            default:
+              reader.skipType(tag & 7, long);
+              break;
+          }
+        }
+        if (length !== undefined) {
+          if (reader.pos !== end) throw RangeError('index out of range');
+          reader.len = length;
+        }
+        return message;
+      };
+
+      return DiffRequest;
+    })();
+
+    v1.Difference = (function () {
+      function Difference(properties) {
+        if (properties)
+          for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+            if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
+      }
+
+      Difference.prototype.path = '';
+      Difference.prototype.before = null;
+      Difference.prototype.after = null;
+      Difference.prototype.dataDiffers = false;
+      Difference.prototype.aclDiffers = false;
+
+      Difference.encode = function encode(message, writer, q) {
+        if (!writer) writer = $Writer.create();
+        if (q === undefined) q = 0;
+        if (q > $util.recursionLimit) throw Error('max depth exceeded');
+        if (message.path != null && Object.hasOwnProperty.call(message, 'path')) writer.uint32(10).string(message.path);
+        if (message.before != null && Object.hasOwnProperty.call(message, 'before'))
+          $root.grove.v1.PastZnode.encode(message.before, writer.uint32(18).fork(), q + 1).ldelim();
+        if (message.after != null && Object.hasOwnProperty.call(message, 'after'))
+          $root.grove.v1.PastZnode.encode(message.after, writer.uint32(26).fork(), q + 1).ldelim();
+        if (message.dataDiffers != null && Object.hasOwnProperty.call(message, 'dataDiffers')) writer.uint32(32).bool(message.dataDiffers);
+        if (message.aclDiffers != null && Object.hasOwnProperty.call(message, 'aclDiffers')) writer.uint32(40).bool(message.aclDiffers);
+        return writer;
+      };
+
+      Difference.decode = function decode(reader, length, error, long) {
+        if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
+        if (long === undefined) long = 0;
+        if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
+        var end, message;
+        if (length === undefined) end = reader.len;
+        else {
+          end = reader.pos + length;
+          if (end > reader.len) throw RangeError('index out of range');
+          length = reader.len;
+          reader.len = end;
+        }
+        message = new $root.grove.v1.Difference();
+        while (reader.pos < end) {
+          var tag = reader.uint32();
+          if (tag === error) break;
+          switch (tag >>> 3) {
+            case 1: {
+              message.path = reader.string();
+              break;
+            }
+            case 2: {
+              message.before = $root.grove.v1.PastZnode.decode(reader, reader.uint32(), undefined, long + 1);
+              break;
+            }
+            case 3: {
+              message.after = $root.grove.v1.PastZnode.decode(reader, reader.uint32(), undefined, long + 1);
+              break;
+            }
+            case 4: {
+              message.dataDiffers = reader.bool();
+              break;
+            }
+            case 5: {
+              message.aclDiffers = reader.bool();
+              break;
+            }
+            default:
+              reader.skipType(tag & 7, long);
+              break;
+          }
+        }
+        if (length !== undefined) {
+          if (reader.pos !== end) throw RangeError('index out of range');
+          reader.len = length;
+        }
+        return message;
+      };
+
+      return Difference;
+    })();
+
+    v1.DiffResponse = (function () {
+      function DiffResponse(properties) {
+        this.differences = [];
+        if (properties)
+          for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+            if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
+      }
+
+      DiffResponse.prototype.range = null;
+      DiffResponse.prototype.differences = $util.emptyArray;
+
+      DiffResponse.encode = function encode(message, writer, q) {
+        if (!writer) writer = $Writer.create();
+        if (q === undefined) q = 0;
+        if (q > $util.recursionLimit) throw Error('max depth exceeded');
+        if (message.range != null && Object.hasOwnProperty.call(message, 'range'))
+          $root.grove.v1.HistoryRange.encode(message.range, writer.uint32(10).fork(), q + 1).ldelim();
+        if (message.differences != null && message.differences.length)
+          for (var i = 0; i < message.differences.length; ++i)
+            $root.grove.v1.Difference.encode(message.differences[i], writer.uint32(18).fork(), q + 1).ldelim();
+        return writer;
+      };
+
+      DiffResponse.decode = function decode(reader, length, error, long) {
+        if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
+        if (long === undefined) long = 0;
+        if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
+        var end, message;
+        if (length === undefined) end = reader.len;
+        else {
+          end = reader.pos + length;
+          if (end > reader.len) throw RangeError('index out of range');
+          length = reader.len;
+          reader.len = end;
+        }
+        message = new $root.grove.v1.DiffResponse();
+        while (reader.pos < end) {
+          var tag = reader.uint32();
+          if (tag === error) break;
+          switch (tag >>> 3) {
+            case 1: {
+              message.range = $root.grove.v1.HistoryRange.decode(reader, reader.uint32(), undefined, long + 1);
+              break;
+            }
+            case 2: {
+              if (!(message.differences && message.differences.length)) message.differences = [];
+              message.differences.push($root.grove.v1.Difference.decode(reader, reader.uint32(), undefined, long + 1));
+              break;
+            }
+            default:
+              reader.skipType(tag & 7, long);
+              break;
+          }
+        }
+        if (length !== undefined) {
+          if (reader.pos !== end) throw RangeError('index out of range');
+          reader.len = length;
+        }
+        return message;
+      };
+
+      return DiffResponse;
+    })();
+
+    v1.RestoreRequest = (function () {
+      function RestoreRequest(properties) {
+        if (properties)
+          for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+            if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
+      }
+
+      RestoreRequest.prototype.path = '';
+      RestoreRequest.prototype.at = null;
+      RestoreRequest.prototype.dryRun = false;
+      RestoreRequest.prototype.overwrite = false;
+      RestoreRequest.prototype.deleteNewer = false;
+      RestoreRequest.prototype.previewedZxid = $util.Long ? $util.Long.fromBits(0, 0, false) : 0;
+      RestoreRequest.prototype.withoutDescendants = false;
+      RestoreRequest.prototype.call = null;
+
+      RestoreRequest.encode = function encode(message, writer, q) {
+        if (!writer) writer = $Writer.create();
+        if (q === undefined) q = 0;
+        if (q > $util.recursionLimit) throw Error('max depth exceeded');
+        if (message.path != null && Object.hasOwnProperty.call(message, 'path')) writer.uint32(10).string(message.path);
+        if (message.at != null && Object.hasOwnProperty.call(message, 'at'))
+          $root.grove.v1.Moment.encode(message.at, writer.uint32(18).fork(), q + 1).ldelim();
+        if (message.dryRun != null && Object.hasOwnProperty.call(message, 'dryRun')) writer.uint32(24).bool(message.dryRun);
+        if (message.overwrite != null && Object.hasOwnProperty.call(message, 'overwrite')) writer.uint32(32).bool(message.overwrite);
+        if (message.deleteNewer != null && Object.hasOwnProperty.call(message, 'deleteNewer')) writer.uint32(40).bool(message.deleteNewer);
+        if (message.previewedZxid != null && Object.hasOwnProperty.call(message, 'previewedZxid'))
+          writer.uint32(48).int64(message.previewedZxid);
+        if (message.withoutDescendants != null && Object.hasOwnProperty.call(message, 'withoutDescendants'))
+          writer.uint32(56).bool(message.withoutDescendants);
+        if (message.call != null && Object.hasOwnProperty.call(message, 'call'))
+          $root.grove.v1.CallOptions.encode(message.call, writer.uint32(122).fork(), q + 1).ldelim();
+        return writer;
+      };
+
+      RestoreRequest.decode = function decode(reader, length, error, long) {
+        if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
+        if (long === undefined) long = 0;
+        if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
+        var end, message;
+        if (length === undefined) end = reader.len;
+        else {
+          end = reader.pos + length;
+          if (end > reader.len) throw RangeError('index out of range');
+          length = reader.len;
+          reader.len = end;
+        }
+        message = new $root.grove.v1.RestoreRequest();
+        while (reader.pos < end) {
+          var tag = reader.uint32();
+          if (tag === error) break;
+          switch (tag >>> 3) {
+            case 1: {
+              message.path = reader.string();
+              break;
+            }
+            case 2: {
+              message.at = $root.grove.v1.Moment.decode(reader, reader.uint32(), undefined, long + 1);
+              break;
+            }
+            case 3: {
+              message.dryRun = reader.bool();
+              break;
+            }
+            case 4: {
+              message.overwrite = reader.bool();
+              break;
+            }
+            case 5: {
+              message.deleteNewer = reader.bool();
+              break;
+            }
+            case 6: {
+              message.previewedZxid = reader.int64();
+              break;
+            }
+            case 7: {
+              message.withoutDescendants = reader.bool();
+              break;
+            }
+            case 15: {
+              message.call = $root.grove.v1.CallOptions.decode(reader, reader.uint32(), undefined, long + 1);
+              break;
+            }
+            default:
+              reader.skipType(tag & 7, long);
+              break;
+          }
+        }
+        if (length !== undefined) {
+          if (reader.pos !== end) throw RangeError('index out of range');
+          reader.len = length;
+        }
+        return message;
+      };
+
+      return RestoreRequest;
+    })();
+
+    v1.RestoreAction = (function () {
+      var valuesById = {},
+        values = Object.create(valuesById);
+      values[(valuesById[0] = 'RESTORE_ACTION_UNSPECIFIED')] = 0;
+      values[(valuesById[1] = 'RESTORE_ACTION_CREATE')] = 1;
+      values[(valuesById[2] = 'RESTORE_ACTION_OVERWRITE')] = 2;
+      values[(valuesById[3] = 'RESTORE_ACTION_DELETE')] = 3;
+      values[(valuesById[4] = 'RESTORE_ACTION_KEEP_CHANGED')] = 4;
+      values[(valuesById[5] = 'RESTORE_ACTION_KEEP_NEWER')] = 5;
+      values[(valuesById[6] = 'RESTORE_ACTION_SKIP_EPHEMERAL')] = 6;
+      values[(valuesById[7] = 'RESTORE_ACTION_CONFLICT')] = 7;
+      values[(valuesById[8] = 'RESTORE_ACTION_FAILED')] = 8;
+      return values;
+    })();
+
+    v1.RestoreStep = (function () {
+      function RestoreStep(properties) {
+        if (properties)
+          for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+            if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
+      }
+
+      RestoreStep.prototype.path = '';
+      RestoreStep.prototype.action = 0;
+      RestoreStep.prototype.reason = '';
+
+      RestoreStep.encode = function encode(message, writer, q) {
+        if (!writer) writer = $Writer.create();
+        if (q === undefined) q = 0;
+        if (q > $util.recursionLimit) throw Error('max depth exceeded');
+        if (message.path != null && Object.hasOwnProperty.call(message, 'path')) writer.uint32(10).string(message.path);
+        if (message.action != null && Object.hasOwnProperty.call(message, 'action')) writer.uint32(16).int32(message.action);
+        if (message.reason != null && Object.hasOwnProperty.call(message, 'reason')) writer.uint32(26).string(message.reason);
+        return writer;
+      };
+
+      RestoreStep.decode = function decode(reader, length, error, long) {
+        if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
+        if (long === undefined) long = 0;
+        if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
+        var end, message;
+        if (length === undefined) end = reader.len;
+        else {
+          end = reader.pos + length;
+          if (end > reader.len) throw RangeError('index out of range');
+          length = reader.len;
+          reader.len = end;
+        }
+        message = new $root.grove.v1.RestoreStep();
+        while (reader.pos < end) {
+          var tag = reader.uint32();
+          if (tag === error) break;
+          switch (tag >>> 3) {
+            case 1: {
+              message.path = reader.string();
+              break;
+            }
+            case 2: {
+              message.action = reader.int32();
+              break;
+            }
+            case 3: {
+              message.reason = reader.string();
+              break;
+            }
+            default:
+              reader.skipType(tag & 7, long);
+              break;
+          }
+        }
+        if (length !== undefined) {
+          if (reader.pos !== end) throw RangeError('index out of range');
+          reader.len = length;
+        }
+        return message;
+      };
+
+      return RestoreStep;
+    })();
+
+    v1.RestoreResponse = (function () {
+      function RestoreResponse(properties) {
+        this.steps = [];
+        if (properties)
+          for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+            if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
+      }
+
+      RestoreResponse.prototype.range = null;
+      RestoreResponse.prototype.steps = $util.emptyArray;
+
+      RestoreResponse.encode = function encode(message, writer, q) {
+        if (!writer) writer = $Writer.create();
+        if (q === undefined) q = 0;
+        if (q > $util.recursionLimit) throw Error('max depth exceeded');
+        if (message.range != null && Object.hasOwnProperty.call(message, 'range'))
+          $root.grove.v1.HistoryRange.encode(message.range, writer.uint32(10).fork(), q + 1).ldelim();
+        if (message.steps != null && message.steps.length)
+          for (var i = 0; i < message.steps.length; ++i)
+            $root.grove.v1.RestoreStep.encode(message.steps[i], writer.uint32(18).fork(), q + 1).ldelim();
+        return writer;
+      };
+
+      RestoreResponse.decode = function decode(reader, length, error, long) {
+        if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
+        if (long === undefined) long = 0;
+        if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
+        var end, message;
+        if (length === undefined) end = reader.len;
+        else {
+          end = reader.pos + length;
+          if (end > reader.len) throw RangeError('index out of range');
+          length = reader.len;
+          reader.len = end;
+        }
+        message = new $root.grove.v1.RestoreResponse();
+        while (reader.pos < end) {
+          var tag = reader.uint32();
+          if (tag === error) break;
+          switch (tag >>> 3) {
+            case 1: {
+              message.range = $root.grove.v1.HistoryRange.decode(reader, reader.uint32(), undefined, long + 1);
+              break;
+            }
+            case 2: {
+              if (!(message.steps && message.steps.length)) message.steps = [];
+              message.steps.push($root.grove.v1.RestoreStep.decode(reader, reader.uint32(), undefined, long + 1));
+              break;
+            }
+            default:
+              reader.skipType(tag & 7, long);
+              break;
+          }
+        }
+        if (length !== undefined) {
+          if (reader.pos !== end) throw RangeError('index out of range');
+          reader.len = length;
+        }
+        return message;
+      };
+
+      return RestoreResponse;
+    })();
+
+    v1.PurgeHistoryRequest = (function () {
+      function PurgeHistoryRequest(properties) {
+        if (properties)
+          for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+            if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
+      }
+
+      PurgeHistoryRequest.prototype.call = null;
+
+      PurgeHistoryRequest.encode = function encode(message, writer, q) {
+        if (!writer) writer = $Writer.create();
+        if (q === undefined) q = 0;
+        if (q > $util.recursionLimit) throw Error('max depth exceeded');
+        if (message.call != null && Object.hasOwnProperty.call(message, 'call'))
+          $root.grove.v1.CallOptions.encode(message.call, writer.uint32(122).fork(), q + 1).ldelim();
+        return writer;
+      };
+
+      PurgeHistoryRequest.decode = function decode(reader, length, error, long) {
+        if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
+        if (long === undefined) long = 0;
+        if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
+        var end, message;
+        if (length === undefined) end = reader.len;
+        else {
+          end = reader.pos + length;
+          if (end > reader.len) throw RangeError('index out of range');
+          length = reader.len;
+          reader.len = end;
+        }
+        message = new $root.grove.v1.PurgeHistoryRequest();
+        while (reader.pos < end) {
+          var tag = reader.uint32();
+          if (tag === error) break;
+          switch (tag >>> 3) {
+            case 15: {
+              message.call = $root.grove.v1.CallOptions.decode(reader, reader.uint32(), undefined, long + 1);
+              break;
+            }
+            default:
+              reader.skipType(tag & 7, long);
+              break;
+          }
+        }
+        if (length !== undefined) {
+          if (reader.pos !== end) throw RangeError('index out of range');
+          reader.len = length;
+        }
+        return message;
+      };
+
+      return PurgeHistoryRequest;
+    })();
+
+    v1.PurgeHistoryResponse = (function () {
+      function PurgeHistoryResponse(properties) {
+        if (properties)
+          for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+            if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
+      }
+
+      PurgeHistoryResponse.prototype.zxid = $util.Long ? $util.Long.fromBits(0, 0, false) : 0;
+
+      PurgeHistoryResponse.encode = function encode(message, writer, q) {
+        if (!writer) writer = $Writer.create();
+        if (q === undefined) q = 0;
+        if (q > $util.recursionLimit) throw Error('max depth exceeded');
+        if (message.zxid != null && Object.hasOwnProperty.call(message, 'zxid')) writer.uint32(8).int64(message.zxid);
+        return writer;
+      };
+
+      PurgeHistoryResponse.decode = function decode(reader, length, error, long) {
+        if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
+        if (long === undefined) long = 0;
+        if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
+        var end, message;
+        if (length === undefined) end = reader.len;
+        else {
+          end = reader.pos + length;
+          if (end > reader.len) throw RangeError('index out of range');
+          length = reader.len;
+          reader.len = end;
+        }
+        message = new $root.grove.v1.PurgeHistoryResponse();
+        while (reader.pos < end) {
+          var tag = reader.uint32();
+          if (tag === error) break;
+          switch (tag >>> 3) {
+            case 1: {
+              message.zxid = reader.int64();
+              break;
+            }
+            default:
+              reader.skipType(tag & 7, long);
+              break;
+          }
+        }
+        if (length !== undefined) {
+          if (reader.pos !== end) throw RangeError('index out of range');
+          reader.len = length;
+        }
+        return message;
+      };
+
+      return PurgeHistoryResponse;
     })();
 
     v1.Role = (function () {
@@ -13160,1454 +14626,6 @@ $root.grove = (function () {
       };
 
       return ImportStateResponse;
-    })();
-
-    v1.Moment = (function () {
-      function Moment(properties) {
-        if (properties)
-          for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
-            if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
-      }
-
-      Moment.prototype.zxid = null;
-      Moment.prototype.timeMs = null;
-
-      var $oneOfFields;
-
-      Object.defineProperty(Moment.prototype, 'moment', {
-        get: $util.oneOfGetter(($oneOfFields = ['zxid', 'timeMs'])),
-        set: $util.oneOfSetter($oneOfFields),
-      });
-
-      Moment.encode = function encode(message, writer, q) {
-        if (!writer) writer = $Writer.create();
-        if (q === undefined) q = 0;
-        if (q > $util.recursionLimit) throw Error('max depth exceeded');
-        if (message.zxid != null && Object.hasOwnProperty.call(message, 'zxid')) writer.uint32(8).int64(message.zxid);
-        if (message.timeMs != null && Object.hasOwnProperty.call(message, 'timeMs')) writer.uint32(16).int64(message.timeMs);
-        return writer;
-      };
-
-      Moment.decode = function decode(reader, length, error, long) {
-        if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
-        if (long === undefined) long = 0;
-        if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
-        var end, message;
-        if (length === undefined) end = reader.len;
-        else {
-          end = reader.pos + length;
-          if (end > reader.len) throw RangeError('index out of range');
-          length = reader.len;
-          reader.len = end;
-        }
-        message = new $root.grove.v1.Moment();
-        while (reader.pos < end) {
-          var tag = reader.uint32();
-          if (tag === error) break;
-          switch (tag >>> 3) {
-            case 1: {
-              message.zxid = reader.int64();
-              break;
-            }
-            case 2: {
-              message.timeMs = reader.int64();
-              break;
-            }
-            default:
-              reader.skipType(tag & 7, long);
-              break;
-          }
-        }
-        if (length !== undefined) {
-          if (reader.pos !== end) throw RangeError('index out of range');
-          reader.len = length;
-        }
-        return message;
-      };
-
-      return Moment;
-    })();
-
-    v1.HistoryPoint = (function () {
-      function HistoryPoint(properties) {
-        if (properties)
-          for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
-            if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
-      }
-
-      HistoryPoint.prototype.zxid = $util.Long ? $util.Long.fromBits(0, 0, false) : 0;
-      HistoryPoint.prototype.timeMs = $util.Long ? $util.Long.fromBits(0, 0, false) : 0;
-
-      HistoryPoint.encode = function encode(message, writer, q) {
-        if (!writer) writer = $Writer.create();
-        if (q === undefined) q = 0;
-        if (q > $util.recursionLimit) throw Error('max depth exceeded');
-        if (message.zxid != null && Object.hasOwnProperty.call(message, 'zxid')) writer.uint32(8).int64(message.zxid);
-        if (message.timeMs != null && Object.hasOwnProperty.call(message, 'timeMs')) writer.uint32(16).int64(message.timeMs);
-        return writer;
-      };
-
-      HistoryPoint.decode = function decode(reader, length, error, long) {
-        if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
-        if (long === undefined) long = 0;
-        if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
-        var end, message;
-        if (length === undefined) end = reader.len;
-        else {
-          end = reader.pos + length;
-          if (end > reader.len) throw RangeError('index out of range');
-          length = reader.len;
-          reader.len = end;
-        }
-        message = new $root.grove.v1.HistoryPoint();
-        while (reader.pos < end) {
-          var tag = reader.uint32();
-          if (tag === error) break;
-          switch (tag >>> 3) {
-            case 1: {
-              message.zxid = reader.int64();
-              break;
-            }
-            case 2: {
-              message.timeMs = reader.int64();
-              break;
-            }
-            default:
-              reader.skipType(tag & 7, long);
-              break;
-          }
-        }
-        if (length !== undefined) {
-          if (reader.pos !== end) throw RangeError('index out of range');
-          reader.len = length;
-        }
-        return message;
-      };
-
-      return HistoryPoint;
-    })();
-
-    v1.HistoryRange = (function () {
-      function HistoryRange(properties) {
-        if (properties)
-          for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
-            if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
-      }
-
-      HistoryRange.prototype.first = null;
-      HistoryRange.prototype.last = null;
-
-      HistoryRange.encode = function encode(message, writer, q) {
-        if (!writer) writer = $Writer.create();
-        if (q === undefined) q = 0;
-        if (q > $util.recursionLimit) throw Error('max depth exceeded');
-        if (message.first != null && Object.hasOwnProperty.call(message, 'first'))
-          $root.grove.v1.HistoryPoint.encode(message.first, writer.uint32(10).fork(), q + 1).ldelim();
-        if (message.last != null && Object.hasOwnProperty.call(message, 'last'))
-          $root.grove.v1.HistoryPoint.encode(message.last, writer.uint32(18).fork(), q + 1).ldelim();
-        return writer;
-      };
-
-      HistoryRange.decode = function decode(reader, length, error, long) {
-        if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
-        if (long === undefined) long = 0;
-        if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
-        var end, message;
-        if (length === undefined) end = reader.len;
-        else {
-          end = reader.pos + length;
-          if (end > reader.len) throw RangeError('index out of range');
-          length = reader.len;
-          reader.len = end;
-        }
-        message = new $root.grove.v1.HistoryRange();
-        while (reader.pos < end) {
-          var tag = reader.uint32();
-          if (tag === error) break;
-          switch (tag >>> 3) {
-            case 1: {
-              message.first = $root.grove.v1.HistoryPoint.decode(reader, reader.uint32(), undefined, long + 1);
-              break;
-            }
-            case 2: {
-              message.last = $root.grove.v1.HistoryPoint.decode(reader, reader.uint32(), undefined, long + 1);
-              break;
-            }
-            default:
-              reader.skipType(tag & 7, long);
-              break;
-          }
-        }
-        if (length !== undefined) {
-          if (reader.pos !== end) throw RangeError('index out of range');
-          reader.len = length;
-        }
-        return message;
-      };
-
-      return HistoryRange;
-    })();
-
-    v1.GetHistoryInfoRequest = (function () {
-      function GetHistoryInfoRequest(properties) {
-        if (properties)
-          for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
-            if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
-      }
-
-      GetHistoryInfoRequest.prototype.call = null;
-
-      GetHistoryInfoRequest.encode = function encode(message, writer, q) {
-        if (!writer) writer = $Writer.create();
-        if (q === undefined) q = 0;
-        if (q > $util.recursionLimit) throw Error('max depth exceeded');
-        if (message.call != null && Object.hasOwnProperty.call(message, 'call'))
-          $root.grove.v1.CallOptions.encode(message.call, writer.uint32(122).fork(), q + 1).ldelim();
-        return writer;
-      };
-
-      GetHistoryInfoRequest.decode = function decode(reader, length, error, long) {
-        if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
-        if (long === undefined) long = 0;
-        if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
-        var end, message;
-        if (length === undefined) end = reader.len;
-        else {
-          end = reader.pos + length;
-          if (end > reader.len) throw RangeError('index out of range');
-          length = reader.len;
-          reader.len = end;
-        }
-        message = new $root.grove.v1.GetHistoryInfoRequest();
-        while (reader.pos < end) {
-          var tag = reader.uint32();
-          if (tag === error) break;
-          switch (tag >>> 3) {
-            case 15: {
-              message.call = $root.grove.v1.CallOptions.decode(reader, reader.uint32(), undefined, long + 1);
-              break;
-            }
-            default:
-              reader.skipType(tag & 7, long);
-              break;
-          }
-        }
-        if (length !== undefined) {
-          if (reader.pos !== end) throw RangeError('index out of range');
-          reader.len = length;
-        }
-        return message;
-      };
-
-      return GetHistoryInfoRequest;
-    })();
-
-    v1.GetHistoryInfoResponse = (function () {
-      function GetHistoryInfoResponse(properties) {
-        this.ranges = [];
-        if (properties)
-          for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
-            if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
-      }
-
-      GetHistoryInfoResponse.prototype.replica = 0;
-      GetHistoryInfoResponse.prototype.ranges = $util.emptyArray;
-      GetHistoryInfoResponse.prototype.bytes = $util.Long ? $util.Long.fromBits(0, 0, false) : 0;
-      GetHistoryInfoResponse.prototype.maxBytes = $util.Long ? $util.Long.fromBits(0, 0, false) : 0;
-      GetHistoryInfoResponse.prototype.retentionMs = $util.Long ? $util.Long.fromBits(0, 0, false) : 0;
-      GetHistoryInfoResponse.prototype.inactiveReason = '';
-      GetHistoryInfoResponse.prototype.purgedZxid = $util.Long ? $util.Long.fromBits(0, 0, false) : 0;
-
-      GetHistoryInfoResponse.encode = function encode(message, writer, q) {
-        if (!writer) writer = $Writer.create();
-        if (q === undefined) q = 0;
-        if (q > $util.recursionLimit) throw Error('max depth exceeded');
-        if (message.replica != null && Object.hasOwnProperty.call(message, 'replica')) writer.uint32(8).int32(message.replica);
-        if (message.ranges != null && message.ranges.length)
-          for (var i = 0; i < message.ranges.length; ++i)
-            $root.grove.v1.HistoryRange.encode(message.ranges[i], writer.uint32(18).fork(), q + 1).ldelim();
-        if (message.bytes != null && Object.hasOwnProperty.call(message, 'bytes')) writer.uint32(24).int64(message.bytes);
-        if (message.maxBytes != null && Object.hasOwnProperty.call(message, 'maxBytes')) writer.uint32(32).int64(message.maxBytes);
-        if (message.retentionMs != null && Object.hasOwnProperty.call(message, 'retentionMs')) writer.uint32(40).int64(message.retentionMs);
-        if (message.inactiveReason != null && Object.hasOwnProperty.call(message, 'inactiveReason'))
-          writer.uint32(50).string(message.inactiveReason);
-        if (message.purgedZxid != null && Object.hasOwnProperty.call(message, 'purgedZxid')) writer.uint32(56).int64(message.purgedZxid);
-        return writer;
-      };
-
-      GetHistoryInfoResponse.decode = function decode(reader, length, error, long) {
-        if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
-        if (long === undefined) long = 0;
-        if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
-        var end, message;
-        if (length === undefined) end = reader.len;
-        else {
-          end = reader.pos + length;
-          if (end > reader.len) throw RangeError('index out of range');
-          length = reader.len;
-          reader.len = end;
-        }
-        message = new $root.grove.v1.GetHistoryInfoResponse();
-        while (reader.pos < end) {
-          var tag = reader.uint32();
-          if (tag === error) break;
-          switch (tag >>> 3) {
-            case 1: {
-              message.replica = reader.int32();
-              break;
-            }
-            case 2: {
-              if (!(message.ranges && message.ranges.length)) message.ranges = [];
-              message.ranges.push($root.grove.v1.HistoryRange.decode(reader, reader.uint32(), undefined, long + 1));
-              break;
-            }
-            case 3: {
-              message.bytes = reader.int64();
-              break;
-            }
-            case 4: {
-              message.maxBytes = reader.int64();
-              break;
-            }
-            case 5: {
-              message.retentionMs = reader.int64();
-              break;
-            }
-            case 6: {
-              message.inactiveReason = reader.string();
-              break;
-            }
-            case 7: {
-              message.purgedZxid = reader.int64();
-              break;
-            }
-            default:
-              reader.skipType(tag & 7, long);
-              break;
-          }
-        }
-        if (length !== undefined) {
-          if (reader.pos !== end) throw RangeError('index out of range');
-          reader.len = length;
-        }
-        return message;
-      };
-
-      return GetHistoryInfoResponse;
-    })();
-
-    v1.PastZnode = (function () {
-      function PastZnode(properties) {
-        this.acl = [];
-        if (properties)
-          for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
-            if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
-      }
-
-      PastZnode.prototype.path = '';
-      PastZnode.prototype.data = $util.newBuffer([]);
-      PastZnode.prototype.noData = false;
-      PastZnode.prototype.stat = null;
-      PastZnode.prototype.acl = $util.emptyArray;
-      PastZnode.prototype.unreadable = false;
-
-      PastZnode.encode = function encode(message, writer, q) {
-        if (!writer) writer = $Writer.create();
-        if (q === undefined) q = 0;
-        if (q > $util.recursionLimit) throw Error('max depth exceeded');
-        if (message.path != null && Object.hasOwnProperty.call(message, 'path')) writer.uint32(10).string(message.path);
-        if (message.data != null && Object.hasOwnProperty.call(message, 'data')) writer.uint32(18).bytes(message.data);
-        if (message.noData != null && Object.hasOwnProperty.call(message, 'noData')) writer.uint32(24).bool(message.noData);
-        if (message.stat != null && Object.hasOwnProperty.call(message, 'stat'))
-          $root.grove.v1.Stat.encode(message.stat, writer.uint32(34).fork(), q + 1).ldelim();
-        if (message.acl != null && message.acl.length)
-          for (var i = 0; i < message.acl.length; ++i) $root.grove.v1.Acl.encode(message.acl[i], writer.uint32(42).fork(), q + 1).ldelim();
-        if (message.unreadable != null && Object.hasOwnProperty.call(message, 'unreadable')) writer.uint32(48).bool(message.unreadable);
-        return writer;
-      };
-
-      PastZnode.decode = function decode(reader, length, error, long) {
-        if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
-        if (long === undefined) long = 0;
-        if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
-        var end, message;
-        if (length === undefined) end = reader.len;
-        else {
-          end = reader.pos + length;
-          if (end > reader.len) throw RangeError('index out of range');
-          length = reader.len;
-          reader.len = end;
-        }
-        message = new $root.grove.v1.PastZnode();
-        while (reader.pos < end) {
-          var tag = reader.uint32();
-          if (tag === error) break;
-          switch (tag >>> 3) {
-            case 1: {
-              message.path = reader.string();
-              break;
-            }
-            case 2: {
-              message.data = reader.bytes();
-              break;
-            }
-            case 3: {
-              message.noData = reader.bool();
-              break;
-            }
-            case 4: {
-              message.stat = $root.grove.v1.Stat.decode(reader, reader.uint32(), undefined, long + 1);
-              break;
-            }
-            case 5: {
-              if (!(message.acl && message.acl.length)) message.acl = [];
-              message.acl.push($root.grove.v1.Acl.decode(reader, reader.uint32(), undefined, long + 1));
-              break;
-            }
-            case 6: {
-              message.unreadable = reader.bool();
-              break;
-            }
-            default:
-              reader.skipType(tag & 7, long);
-              break;
-          }
-        }
-        if (length !== undefined) {
-          if (reader.pos !== end) throw RangeError('index out of range');
-          reader.len = length;
-        }
-        return message;
-      };
-
-      return PastZnode;
-    })();
-
-    v1.ChangeType = (function () {
-      var valuesById = {},
-        values = Object.create(valuesById);
-      values[(valuesById[0] = 'CHANGE_TYPE_UNSPECIFIED')] = 0;
-      values[(valuesById[1] = 'CHANGE_TYPE_CREATED')] = 1;
-      values[(valuesById[2] = 'CHANGE_TYPE_DELETED')] = 2;
-      values[(valuesById[3] = 'CHANGE_TYPE_DATA_CHANGED')] = 3;
-      values[(valuesById[4] = 'CHANGE_TYPE_ACL_CHANGED')] = 4;
-      values[(valuesById[5] = 'CHANGE_TYPE_SEQUENCE_ADVANCED')] = 5;
-      return values;
-    })();
-
-    v1.ChangeCause = (function () {
-      var valuesById = {},
-        values = Object.create(valuesById);
-      values[(valuesById[0] = 'CHANGE_CAUSE_UNSPECIFIED')] = 0;
-      values[(valuesById[1] = 'CHANGE_CAUSE_WRITE')] = 1;
-      values[(valuesById[2] = 'CHANGE_CAUSE_SESSION_CLOSED')] = 2;
-      values[(valuesById[3] = 'CHANGE_CAUSE_SESSION_EXPIRED')] = 3;
-      values[(valuesById[4] = 'CHANGE_CAUSE_CLUSTER')] = 4;
-      return values;
-    })();
-
-    v1.Change = (function () {
-      function Change(properties) {
-        this.identities = [];
-        if (properties)
-          for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
-            if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
-      }
-
-      Change.prototype.zxid = $util.Long ? $util.Long.fromBits(0, 0, false) : 0;
-      Change.prototype.timeMs = $util.Long ? $util.Long.fromBits(0, 0, false) : 0;
-      Change.prototype.type = 0;
-      Change.prototype.path = '';
-      Change.prototype.cause = 0;
-      Change.prototype.sessionId = $util.Long ? $util.Long.fromBits(0, 0, false) : 0;
-      Change.prototype.identities = $util.emptyArray;
-      Change.prototype.before = null;
-      Change.prototype.after = null;
-      Change.prototype.cursor = $util.newBuffer([]);
-
-      Change.encode = function encode(message, writer, q) {
-        if (!writer) writer = $Writer.create();
-        if (q === undefined) q = 0;
-        if (q > $util.recursionLimit) throw Error('max depth exceeded');
-        if (message.zxid != null && Object.hasOwnProperty.call(message, 'zxid')) writer.uint32(8).int64(message.zxid);
-        if (message.timeMs != null && Object.hasOwnProperty.call(message, 'timeMs')) writer.uint32(16).int64(message.timeMs);
-        if (message.type != null && Object.hasOwnProperty.call(message, 'type')) writer.uint32(24).int32(message.type);
-        if (message.path != null && Object.hasOwnProperty.call(message, 'path')) writer.uint32(34).string(message.path);
-        if (message.cause != null && Object.hasOwnProperty.call(message, 'cause')) writer.uint32(40).int32(message.cause);
-        if (message.sessionId != null && Object.hasOwnProperty.call(message, 'sessionId')) writer.uint32(48).int64(message.sessionId);
-        if (message.identities != null && message.identities.length)
-          for (var i = 0; i < message.identities.length; ++i)
-            $root.grove.v1.Identity.encode(message.identities[i], writer.uint32(58).fork(), q + 1).ldelim();
-        if (message.before != null && Object.hasOwnProperty.call(message, 'before'))
-          $root.grove.v1.PastZnode.encode(message.before, writer.uint32(66).fork(), q + 1).ldelim();
-        if (message.after != null && Object.hasOwnProperty.call(message, 'after'))
-          $root.grove.v1.PastZnode.encode(message.after, writer.uint32(74).fork(), q + 1).ldelim();
-        if (message.cursor != null && Object.hasOwnProperty.call(message, 'cursor')) writer.uint32(82).bytes(message.cursor);
-        return writer;
-      };
-
-      Change.decode = function decode(reader, length, error, long) {
-        if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
-        if (long === undefined) long = 0;
-        if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
-        var end, message;
-        if (length === undefined) end = reader.len;
-        else {
-          end = reader.pos + length;
-          if (end > reader.len) throw RangeError('index out of range');
-          length = reader.len;
-          reader.len = end;
-        }
-        message = new $root.grove.v1.Change();
-        while (reader.pos < end) {
-          var tag = reader.uint32();
-          if (tag === error) break;
-          switch (tag >>> 3) {
-            case 1: {
-              message.zxid = reader.int64();
-              break;
-            }
-            case 2: {
-              message.timeMs = reader.int64();
-              break;
-            }
-            case 3: {
-              message.type = reader.int32();
-              break;
-            }
-            case 4: {
-              message.path = reader.string();
-              break;
-            }
-            case 5: {
-              message.cause = reader.int32();
-              break;
-            }
-            case 6: {
-              message.sessionId = reader.int64();
-              break;
-            }
-            case 7: {
-              if (!(message.identities && message.identities.length)) message.identities = [];
-              message.identities.push($root.grove.v1.Identity.decode(reader, reader.uint32(), undefined, long + 1));
-              break;
-            }
-            case 8: {
-              message.before = $root.grove.v1.PastZnode.decode(reader, reader.uint32(), undefined, long + 1);
-              break;
-            }
-            case 9: {
-              message.after = $root.grove.v1.PastZnode.decode(reader, reader.uint32(), undefined, long + 1);
-              break;
-            }
-            case 10: {
-              message.cursor = reader.bytes();
-              break;
-            }
-            default:
-              reader.skipType(tag & 7, long);
-              break;
-          }
-        }
-        if (length !== undefined) {
-          if (reader.pos !== end) throw RangeError('index out of range');
-          reader.len = length;
-        }
-        return message;
-      };
-
-      return Change;
-    })();
-
-    v1.ListChangesRequest = (function () {
-      function ListChangesRequest(properties) {
-        if (properties)
-          for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
-            if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
-      }
-
-      ListChangesRequest.prototype.path = '';
-      ListChangesRequest.prototype.recursive = false;
-      ListChangesRequest.prototype.since = null;
-      ListChangesRequest.prototype.until = null;
-      ListChangesRequest.prototype.limit = 0;
-      ListChangesRequest.prototype.withoutData = false;
-      ListChangesRequest.prototype.beforeCursor = $util.newBuffer([]);
-      ListChangesRequest.prototype.call = null;
-
-      ListChangesRequest.encode = function encode(message, writer, q) {
-        if (!writer) writer = $Writer.create();
-        if (q === undefined) q = 0;
-        if (q > $util.recursionLimit) throw Error('max depth exceeded');
-        if (message.path != null && Object.hasOwnProperty.call(message, 'path')) writer.uint32(10).string(message.path);
-        if (message.recursive != null && Object.hasOwnProperty.call(message, 'recursive')) writer.uint32(16).bool(message.recursive);
-        if (message.since != null && Object.hasOwnProperty.call(message, 'since'))
-          $root.grove.v1.Moment.encode(message.since, writer.uint32(26).fork(), q + 1).ldelim();
-        if (message.until != null && Object.hasOwnProperty.call(message, 'until'))
-          $root.grove.v1.Moment.encode(message.until, writer.uint32(34).fork(), q + 1).ldelim();
-        if (message.limit != null && Object.hasOwnProperty.call(message, 'limit')) writer.uint32(40).int32(message.limit);
-        if (message.withoutData != null && Object.hasOwnProperty.call(message, 'withoutData')) writer.uint32(48).bool(message.withoutData);
-        if (message.beforeCursor != null && Object.hasOwnProperty.call(message, 'beforeCursor'))
-          writer.uint32(58).bytes(message.beforeCursor);
-        if (message.call != null && Object.hasOwnProperty.call(message, 'call'))
-          $root.grove.v1.CallOptions.encode(message.call, writer.uint32(122).fork(), q + 1).ldelim();
-        return writer;
-      };
-
-      ListChangesRequest.decode = function decode(reader, length, error, long) {
-        if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
-        if (long === undefined) long = 0;
-        if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
-        var end, message;
-        if (length === undefined) end = reader.len;
-        else {
-          end = reader.pos + length;
-          if (end > reader.len) throw RangeError('index out of range');
-          length = reader.len;
-          reader.len = end;
-        }
-        message = new $root.grove.v1.ListChangesRequest();
-        while (reader.pos < end) {
-          var tag = reader.uint32();
-          if (tag === error) break;
-          switch (tag >>> 3) {
-            case 1: {
-              message.path = reader.string();
-              break;
-            }
-            case 2: {
-              message.recursive = reader.bool();
-              break;
-            }
-            case 3: {
-              message.since = $root.grove.v1.Moment.decode(reader, reader.uint32(), undefined, long + 1);
-              break;
-            }
-            case 4: {
-              message.until = $root.grove.v1.Moment.decode(reader, reader.uint32(), undefined, long + 1);
-              break;
-            }
-            case 5: {
-              message.limit = reader.int32();
-              break;
-            }
-            case 6: {
-              message.withoutData = reader.bool();
-              break;
-            }
-            case 7: {
-              message.beforeCursor = reader.bytes();
-              break;
-            }
-            case 15: {
-              message.call = $root.grove.v1.CallOptions.decode(reader, reader.uint32(), undefined, long + 1);
-              break;
-            }
-            default:
-              reader.skipType(tag & 7, long);
-              break;
-          }
-        }
-        if (length !== undefined) {
-          if (reader.pos !== end) throw RangeError('index out of range');
-          reader.len = length;
-        }
-        return message;
-      };
-
-      return ListChangesRequest;
-    })();
-
-    v1.ListChangesResponse = (function () {
-      function ListChangesResponse(properties) {
-        this.changes = [];
-        if (properties)
-          for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
-            if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
-      }
-
-      ListChangesResponse.prototype.changes = $util.emptyArray;
-      ListChangesResponse.prototype.range = null;
-      ListChangesResponse.prototype.hasMore = false;
-
-      ListChangesResponse.encode = function encode(message, writer, q) {
-        if (!writer) writer = $Writer.create();
-        if (q === undefined) q = 0;
-        if (q > $util.recursionLimit) throw Error('max depth exceeded');
-        if (message.changes != null && message.changes.length)
-          for (var i = 0; i < message.changes.length; ++i)
-            $root.grove.v1.Change.encode(message.changes[i], writer.uint32(10).fork(), q + 1).ldelim();
-        if (message.range != null && Object.hasOwnProperty.call(message, 'range'))
-          $root.grove.v1.HistoryRange.encode(message.range, writer.uint32(18).fork(), q + 1).ldelim();
-        if (message.hasMore != null && Object.hasOwnProperty.call(message, 'hasMore')) writer.uint32(24).bool(message.hasMore);
-        return writer;
-      };
-
-      ListChangesResponse.decode = function decode(reader, length, error, long) {
-        if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
-        if (long === undefined) long = 0;
-        if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
-        var end, message;
-        if (length === undefined) end = reader.len;
-        else {
-          end = reader.pos + length;
-          if (end > reader.len) throw RangeError('index out of range');
-          length = reader.len;
-          reader.len = end;
-        }
-        message = new $root.grove.v1.ListChangesResponse();
-        while (reader.pos < end) {
-          var tag = reader.uint32();
-          if (tag === error) break;
-          switch (tag >>> 3) {
-            case 1: {
-              if (!(message.changes && message.changes.length)) message.changes = [];
-              message.changes.push($root.grove.v1.Change.decode(reader, reader.uint32(), undefined, long + 1));
-              break;
-            }
-            case 2: {
-              message.range = $root.grove.v1.HistoryRange.decode(reader, reader.uint32(), undefined, long + 1);
-              break;
-            }
-            case 3: {
-              message.hasMore = reader.bool();
-              break;
-            }
-            default:
-              reader.skipType(tag & 7, long);
-              break;
-          }
-        }
-        if (length !== undefined) {
-          if (reader.pos !== end) throw RangeError('index out of range');
-          reader.len = length;
-        }
-        return message;
-      };
-
-      return ListChangesResponse;
-    })();
-
-    v1.ReadAtRequest = (function () {
-      function ReadAtRequest(properties) {
-        if (properties)
-          for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
-            if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
-      }
-
-      ReadAtRequest.prototype.path = '';
-      ReadAtRequest.prototype.at = null;
-      ReadAtRequest.prototype.depth = 0;
-      ReadAtRequest.prototype.withoutData = false;
-      ReadAtRequest.prototype.call = null;
-
-      ReadAtRequest.encode = function encode(message, writer, q) {
-        if (!writer) writer = $Writer.create();
-        if (q === undefined) q = 0;
-        if (q > $util.recursionLimit) throw Error('max depth exceeded');
-        if (message.path != null && Object.hasOwnProperty.call(message, 'path')) writer.uint32(10).string(message.path);
-        if (message.at != null && Object.hasOwnProperty.call(message, 'at'))
-          $root.grove.v1.Moment.encode(message.at, writer.uint32(18).fork(), q + 1).ldelim();
-        if (message.depth != null && Object.hasOwnProperty.call(message, 'depth')) writer.uint32(24).int32(message.depth);
-        if (message.withoutData != null && Object.hasOwnProperty.call(message, 'withoutData')) writer.uint32(32).bool(message.withoutData);
-        if (message.call != null && Object.hasOwnProperty.call(message, 'call'))
-          $root.grove.v1.CallOptions.encode(message.call, writer.uint32(122).fork(), q + 1).ldelim();
-        return writer;
-      };
-
-      ReadAtRequest.decode = function decode(reader, length, error, long) {
-        if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
-        if (long === undefined) long = 0;
-        if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
-        var end, message;
-        if (length === undefined) end = reader.len;
-        else {
-          end = reader.pos + length;
-          if (end > reader.len) throw RangeError('index out of range');
-          length = reader.len;
-          reader.len = end;
-        }
-        message = new $root.grove.v1.ReadAtRequest();
-        while (reader.pos < end) {
-          var tag = reader.uint32();
-          if (tag === error) break;
-          switch (tag >>> 3) {
-            case 1: {
-              message.path = reader.string();
-              break;
-            }
-            case 2: {
-              message.at = $root.grove.v1.Moment.decode(reader, reader.uint32(), undefined, long + 1);
-              break;
-            }
-            case 3: {
-              message.depth = reader.int32();
-              break;
-            }
-            case 4: {
-              message.withoutData = reader.bool();
-              break;
-            }
-            case 15: {
-              message.call = $root.grove.v1.CallOptions.decode(reader, reader.uint32(), undefined, long + 1);
-              break;
-            }
-            default:
-              reader.skipType(tag & 7, long);
-              break;
-          }
-        }
-        if (length !== undefined) {
-          if (reader.pos !== end) throw RangeError('index out of range');
-          reader.len = length;
-        }
-        return message;
-      };
-
-      return ReadAtRequest;
-    })();
-
-    v1.ReadAtResponse = (function () {
-      function ReadAtResponse(properties) {
-        this.znodes = [];
-        if (properties)
-          for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
-            if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
-      }
-
-      ReadAtResponse.prototype.at = null;
-      ReadAtResponse.prototype.znodes = $util.emptyArray;
-
-      ReadAtResponse.encode = function encode(message, writer, q) {
-        if (!writer) writer = $Writer.create();
-        if (q === undefined) q = 0;
-        if (q > $util.recursionLimit) throw Error('max depth exceeded');
-        if (message.at != null && Object.hasOwnProperty.call(message, 'at'))
-          $root.grove.v1.HistoryPoint.encode(message.at, writer.uint32(10).fork(), q + 1).ldelim();
-        if (message.znodes != null && message.znodes.length)
-          for (var i = 0; i < message.znodes.length; ++i)
-            $root.grove.v1.PastZnode.encode(message.znodes[i], writer.uint32(18).fork(), q + 1).ldelim();
-        return writer;
-      };
-
-      ReadAtResponse.decode = function decode(reader, length, error, long) {
-        if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
-        if (long === undefined) long = 0;
-        if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
-        var end, message;
-        if (length === undefined) end = reader.len;
-        else {
-          end = reader.pos + length;
-          if (end > reader.len) throw RangeError('index out of range');
-          length = reader.len;
-          reader.len = end;
-        }
-        message = new $root.grove.v1.ReadAtResponse();
-        while (reader.pos < end) {
-          var tag = reader.uint32();
-          if (tag === error) break;
-          switch (tag >>> 3) {
-            case 1: {
-              message.at = $root.grove.v1.HistoryPoint.decode(reader, reader.uint32(), undefined, long + 1);
-              break;
-            }
-            case 2: {
-              if (!(message.znodes && message.znodes.length)) message.znodes = [];
-              message.znodes.push($root.grove.v1.PastZnode.decode(reader, reader.uint32(), undefined, long + 1));
-              break;
-            }
-            default:
-              reader.skipType(tag & 7, long);
-              break;
-          }
-        }
-        if (length !== undefined) {
-          if (reader.pos !== end) throw RangeError('index out of range');
-          reader.len = length;
-        }
-        return message;
-      };
-
-      return ReadAtResponse;
-    })();
-
-    v1.DiffRequest = (function () {
-      function DiffRequest(properties) {
-        if (properties)
-          for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
-            if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
-      }
-
-      DiffRequest.prototype.path = '';
-      DiffRequest.prototype.recursive = false;
-      DiffRequest.prototype.from = null;
-      DiffRequest.prototype.to = null;
-      DiffRequest.prototype.withoutData = false;
-      DiffRequest.prototype.call = null;
-
-      DiffRequest.encode = function encode(message, writer, q) {
-        if (!writer) writer = $Writer.create();
-        if (q === undefined) q = 0;
-        if (q > $util.recursionLimit) throw Error('max depth exceeded');
-        if (message.path != null && Object.hasOwnProperty.call(message, 'path')) writer.uint32(10).string(message.path);
-        if (message.recursive != null && Object.hasOwnProperty.call(message, 'recursive')) writer.uint32(16).bool(message.recursive);
-        if (message.from != null && Object.hasOwnProperty.call(message, 'from'))
-          $root.grove.v1.Moment.encode(message.from, writer.uint32(26).fork(), q + 1).ldelim();
-        if (message.to != null && Object.hasOwnProperty.call(message, 'to'))
-          $root.grove.v1.Moment.encode(message.to, writer.uint32(34).fork(), q + 1).ldelim();
-        if (message.withoutData != null && Object.hasOwnProperty.call(message, 'withoutData')) writer.uint32(40).bool(message.withoutData);
-        if (message.call != null && Object.hasOwnProperty.call(message, 'call'))
-          $root.grove.v1.CallOptions.encode(message.call, writer.uint32(122).fork(), q + 1).ldelim();
-        return writer;
-      };
-
-      DiffRequest.decode = function decode(reader, length, error, long) {
-        if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
-        if (long === undefined) long = 0;
-        if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
-        var end, message;
-        if (length === undefined) end = reader.len;
-        else {
-          end = reader.pos + length;
-          if (end > reader.len) throw RangeError('index out of range');
-          length = reader.len;
-          reader.len = end;
-        }
-        message = new $root.grove.v1.DiffRequest();
-        while (reader.pos < end) {
-          var tag = reader.uint32();
-          if (tag === error) break;
-          switch (tag >>> 3) {
-            case 1: {
-              message.path = reader.string();
-              break;
-            }
-            case 2: {
-              message.recursive = reader.bool();
-              break;
-            }
-            case 3: {
-              message.from = $root.grove.v1.Moment.decode(reader, reader.uint32(), undefined, long + 1);
-              break;
-            }
-            case 4: {
-              message.to = $root.grove.v1.Moment.decode(reader, reader.uint32(), undefined, long + 1);
-              break;
-            }
-            case 5: {
-              message.withoutData = reader.bool();
-              break;
-            }
-            case 15: {
-              message.call = $root.grove.v1.CallOptions.decode(reader, reader.uint32(), undefined, long + 1);
-              break;
-            }
-            default:
-              reader.skipType(tag & 7, long);
-              break;
-          }
-        }
-        if (length !== undefined) {
-          if (reader.pos !== end) throw RangeError('index out of range');
-          reader.len = length;
-        }
-        return message;
-      };
-
-      return DiffRequest;
-    })();
-
-    v1.Difference = (function () {
-      function Difference(properties) {
-        if (properties)
-          for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
-            if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
-      }
-
-      Difference.prototype.path = '';
-      Difference.prototype.before = null;
-      Difference.prototype.after = null;
-      Difference.prototype.dataDiffers = false;
-      Difference.prototype.aclDiffers = false;
-
-      Difference.encode = function encode(message, writer, q) {
-        if (!writer) writer = $Writer.create();
-        if (q === undefined) q = 0;
-        if (q > $util.recursionLimit) throw Error('max depth exceeded');
-        if (message.path != null && Object.hasOwnProperty.call(message, 'path')) writer.uint32(10).string(message.path);
-        if (message.before != null && Object.hasOwnProperty.call(message, 'before'))
-          $root.grove.v1.PastZnode.encode(message.before, writer.uint32(18).fork(), q + 1).ldelim();
-        if (message.after != null && Object.hasOwnProperty.call(message, 'after'))
-          $root.grove.v1.PastZnode.encode(message.after, writer.uint32(26).fork(), q + 1).ldelim();
-        if (message.dataDiffers != null && Object.hasOwnProperty.call(message, 'dataDiffers')) writer.uint32(32).bool(message.dataDiffers);
-        if (message.aclDiffers != null && Object.hasOwnProperty.call(message, 'aclDiffers')) writer.uint32(40).bool(message.aclDiffers);
-        return writer;
-      };
-
-      Difference.decode = function decode(reader, length, error, long) {
-        if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
-        if (long === undefined) long = 0;
-        if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
-        var end, message;
-        if (length === undefined) end = reader.len;
-        else {
-          end = reader.pos + length;
-          if (end > reader.len) throw RangeError('index out of range');
-          length = reader.len;
-          reader.len = end;
-        }
-        message = new $root.grove.v1.Difference();
-        while (reader.pos < end) {
-          var tag = reader.uint32();
-          if (tag === error) break;
-          switch (tag >>> 3) {
-            case 1: {
-              message.path = reader.string();
-              break;
-            }
-            case 2: {
-              message.before = $root.grove.v1.PastZnode.decode(reader, reader.uint32(), undefined, long + 1);
-              break;
-            }
-            case 3: {
-              message.after = $root.grove.v1.PastZnode.decode(reader, reader.uint32(), undefined, long + 1);
-              break;
-            }
-            case 4: {
-              message.dataDiffers = reader.bool();
-              break;
-            }
-            case 5: {
-              message.aclDiffers = reader.bool();
-              break;
-            }
-            default:
-              reader.skipType(tag & 7, long);
-              break;
-          }
-        }
-        if (length !== undefined) {
-          if (reader.pos !== end) throw RangeError('index out of range');
-          reader.len = length;
-        }
-        return message;
-      };
-
-      return Difference;
-    })();
-
-    v1.DiffResponse = (function () {
-      function DiffResponse(properties) {
-        this.differences = [];
-        if (properties)
-          for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
-            if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
-      }
-
-      DiffResponse.prototype.range = null;
-      DiffResponse.prototype.differences = $util.emptyArray;
-
-      DiffResponse.encode = function encode(message, writer, q) {
-        if (!writer) writer = $Writer.create();
-        if (q === undefined) q = 0;
-        if (q > $util.recursionLimit) throw Error('max depth exceeded');
-        if (message.range != null && Object.hasOwnProperty.call(message, 'range'))
-          $root.grove.v1.HistoryRange.encode(message.range, writer.uint32(10).fork(), q + 1).ldelim();
-        if (message.differences != null && message.differences.length)
-          for (var i = 0; i < message.differences.length; ++i)
-            $root.grove.v1.Difference.encode(message.differences[i], writer.uint32(18).fork(), q + 1).ldelim();
-        return writer;
-      };
-
-      DiffResponse.decode = function decode(reader, length, error, long) {
-        if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
-        if (long === undefined) long = 0;
-        if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
-        var end, message;
-        if (length === undefined) end = reader.len;
-        else {
-          end = reader.pos + length;
-          if (end > reader.len) throw RangeError('index out of range');
-          length = reader.len;
-          reader.len = end;
-        }
-        message = new $root.grove.v1.DiffResponse();
-        while (reader.pos < end) {
-          var tag = reader.uint32();
-          if (tag === error) break;
-          switch (tag >>> 3) {
-            case 1: {
-              message.range = $root.grove.v1.HistoryRange.decode(reader, reader.uint32(), undefined, long + 1);
-              break;
-            }
-            case 2: {
-              if (!(message.differences && message.differences.length)) message.differences = [];
-              message.differences.push($root.grove.v1.Difference.decode(reader, reader.uint32(), undefined, long + 1));
-              break;
-            }
-            default:
-              reader.skipType(tag & 7, long);
-              break;
-          }
-        }
-        if (length !== undefined) {
-          if (reader.pos !== end) throw RangeError('index out of range');
-          reader.len = length;
-        }
-        return message;
-      };
-
-      return DiffResponse;
-    })();
-
-    v1.RestoreRequest = (function () {
-      function RestoreRequest(properties) {
-        if (properties)
-          for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
-            if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
-      }
-
-      RestoreRequest.prototype.path = '';
-      RestoreRequest.prototype.at = null;
-      RestoreRequest.prototype.dryRun = false;
-      RestoreRequest.prototype.overwrite = false;
-      RestoreRequest.prototype.deleteNewer = false;
-      RestoreRequest.prototype.previewedZxid = $util.Long ? $util.Long.fromBits(0, 0, false) : 0;
-      RestoreRequest.prototype.withoutDescendants = false;
-      RestoreRequest.prototype.call = null;
-
-      RestoreRequest.encode = function encode(message, writer, q) {
-        if (!writer) writer = $Writer.create();
-        if (q === undefined) q = 0;
-        if (q > $util.recursionLimit) throw Error('max depth exceeded');
-        if (message.path != null && Object.hasOwnProperty.call(message, 'path')) writer.uint32(10).string(message.path);
-        if (message.at != null && Object.hasOwnProperty.call(message, 'at'))
-          $root.grove.v1.Moment.encode(message.at, writer.uint32(18).fork(), q + 1).ldelim();
-        if (message.dryRun != null && Object.hasOwnProperty.call(message, 'dryRun')) writer.uint32(24).bool(message.dryRun);
-        if (message.overwrite != null && Object.hasOwnProperty.call(message, 'overwrite')) writer.uint32(32).bool(message.overwrite);
-        if (message.deleteNewer != null && Object.hasOwnProperty.call(message, 'deleteNewer')) writer.uint32(40).bool(message.deleteNewer);
-        if (message.previewedZxid != null && Object.hasOwnProperty.call(message, 'previewedZxid'))
-          writer.uint32(48).int64(message.previewedZxid);
-        if (message.withoutDescendants != null && Object.hasOwnProperty.call(message, 'withoutDescendants'))
-          writer.uint32(56).bool(message.withoutDescendants);
-        if (message.call != null && Object.hasOwnProperty.call(message, 'call'))
-          $root.grove.v1.CallOptions.encode(message.call, writer.uint32(122).fork(), q + 1).ldelim();
-        return writer;
-      };
-
-      RestoreRequest.decode = function decode(reader, length, error, long) {
-        if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
-        if (long === undefined) long = 0;
-        if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
-        var end, message;
-        if (length === undefined) end = reader.len;
-        else {
-          end = reader.pos + length;
-          if (end > reader.len) throw RangeError('index out of range');
-          length = reader.len;
-          reader.len = end;
-        }
-        message = new $root.grove.v1.RestoreRequest();
-        while (reader.pos < end) {
-          var tag = reader.uint32();
-          if (tag === error) break;
-          switch (tag >>> 3) {
-            case 1: {
-              message.path = reader.string();
-              break;
-            }
-            case 2: {
-              message.at = $root.grove.v1.Moment.decode(reader, reader.uint32(), undefined, long + 1);
-              break;
-            }
-            case 3: {
-              message.dryRun = reader.bool();
-              break;
-            }
-            case 4: {
-              message.overwrite = reader.bool();
-              break;
-            }
-            case 5: {
-              message.deleteNewer = reader.bool();
-              break;
-            }
-            case 6: {
-              message.previewedZxid = reader.int64();
-              break;
-            }
-            case 7: {
-              message.withoutDescendants = reader.bool();
-              break;
-            }
-            case 15: {
-              message.call = $root.grove.v1.CallOptions.decode(reader, reader.uint32(), undefined, long + 1);
-              break;
-            }
-            default:
-              reader.skipType(tag & 7, long);
-              break;
-          }
-        }
-        if (length !== undefined) {
-          if (reader.pos !== end) throw RangeError('index out of range');
-          reader.len = length;
-        }
-        return message;
-      };
-
-      return RestoreRequest;
-    })();
-
-    v1.RestoreAction = (function () {
-      var valuesById = {},
-        values = Object.create(valuesById);
-      values[(valuesById[0] = 'RESTORE_ACTION_UNSPECIFIED')] = 0;
-      values[(valuesById[1] = 'RESTORE_ACTION_CREATE')] = 1;
-      values[(valuesById[2] = 'RESTORE_ACTION_OVERWRITE')] = 2;
-      values[(valuesById[3] = 'RESTORE_ACTION_DELETE')] = 3;
-      values[(valuesById[4] = 'RESTORE_ACTION_KEEP_CHANGED')] = 4;
-      values[(valuesById[5] = 'RESTORE_ACTION_KEEP_NEWER')] = 5;
-      values[(valuesById[6] = 'RESTORE_ACTION_SKIP_EPHEMERAL')] = 6;
-      values[(valuesById[7] = 'RESTORE_ACTION_CONFLICT')] = 7;
-      values[(valuesById[8] = 'RESTORE_ACTION_FAILED')] = 8;
-      return values;
-    })();
-
-    v1.RestoreStep = (function () {
-      function RestoreStep(properties) {
-        if (properties)
-          for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
-            if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
-      }
-
-      RestoreStep.prototype.path = '';
-      RestoreStep.prototype.action = 0;
-      RestoreStep.prototype.reason = '';
-
-      RestoreStep.encode = function encode(message, writer, q) {
-        if (!writer) writer = $Writer.create();
-        if (q === undefined) q = 0;
-        if (q > $util.recursionLimit) throw Error('max depth exceeded');
-        if (message.path != null && Object.hasOwnProperty.call(message, 'path')) writer.uint32(10).string(message.path);
-        if (message.action != null && Object.hasOwnProperty.call(message, 'action')) writer.uint32(16).int32(message.action);
-        if (message.reason != null && Object.hasOwnProperty.call(message, 'reason')) writer.uint32(26).string(message.reason);
-        return writer;
-      };
-
-      RestoreStep.decode = function decode(reader, length, error, long) {
-        if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
-        if (long === undefined) long = 0;
-        if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
-        var end, message;
-        if (length === undefined) end = reader.len;
-        else {
-          end = reader.pos + length;
-          if (end > reader.len) throw RangeError('index out of range');
-          length = reader.len;
-          reader.len = end;
-        }
-        message = new $root.grove.v1.RestoreStep();
-        while (reader.pos < end) {
-          var tag = reader.uint32();
-          if (tag === error) break;
-          switch (tag >>> 3) {
-            case 1: {
-              message.path = reader.string();
-              break;
-            }
-            case 2: {
-              message.action = reader.int32();
-              break;
-            }
-            case 3: {
-              message.reason = reader.string();
-              break;
-            }
-            default:
-              reader.skipType(tag & 7, long);
-              break;
-          }
-        }
-        if (length !== undefined) {
-          if (reader.pos !== end) throw RangeError('index out of range');
-          reader.len = length;
-        }
-        return message;
-      };
-
-      return RestoreStep;
-    })();
-
-    v1.RestoreResponse = (function () {
-      function RestoreResponse(properties) {
-        this.steps = [];
-        if (properties)
-          for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
-            if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
-      }
-
-      RestoreResponse.prototype.range = null;
-      RestoreResponse.prototype.steps = $util.emptyArray;
-
-      RestoreResponse.encode = function encode(message, writer, q) {
-        if (!writer) writer = $Writer.create();
-        if (q === undefined) q = 0;
-        if (q > $util.recursionLimit) throw Error('max depth exceeded');
-        if (message.range != null && Object.hasOwnProperty.call(message, 'range'))
-          $root.grove.v1.HistoryRange.encode(message.range, writer.uint32(10).fork(), q + 1).ldelim();
-        if (message.steps != null && message.steps.length)
-          for (var i = 0; i < message.steps.length; ++i)
-            $root.grove.v1.RestoreStep.encode(message.steps[i], writer.uint32(18).fork(), q + 1).ldelim();
-        return writer;
-      };
-
-      RestoreResponse.decode = function decode(reader, length, error, long) {
-        if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
-        if (long === undefined) long = 0;
-        if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
-        var end, message;
-        if (length === undefined) end = reader.len;
-        else {
-          end = reader.pos + length;
-          if (end > reader.len) throw RangeError('index out of range');
-          length = reader.len;
-          reader.len = end;
-        }
-        message = new $root.grove.v1.RestoreResponse();
-        while (reader.pos < end) {
-          var tag = reader.uint32();
-          if (tag === error) break;
-          switch (tag >>> 3) {
-            case 1: {
-              message.range = $root.grove.v1.HistoryRange.decode(reader, reader.uint32(), undefined, long + 1);
-              break;
-            }
-            case 2: {
-              if (!(message.steps && message.steps.length)) message.steps = [];
-              message.steps.push($root.grove.v1.RestoreStep.decode(reader, reader.uint32(), undefined, long + 1));
-              break;
-            }
-            default:
-              reader.skipType(tag & 7, long);
-              break;
-          }
-        }
-        if (length !== undefined) {
-          if (reader.pos !== end) throw RangeError('index out of range');
-          reader.len = length;
-        }
-        return message;
-      };
-
-      return RestoreResponse;
-    })();
-
-    v1.PurgeHistoryRequest = (function () {
-      function PurgeHistoryRequest(properties) {
-        if (properties)
-          for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
-            if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
-      }
-
-      PurgeHistoryRequest.prototype.call = null;
-
-      PurgeHistoryRequest.encode = function encode(message, writer, q) {
-        if (!writer) writer = $Writer.create();
-        if (q === undefined) q = 0;
-        if (q > $util.recursionLimit) throw Error('max depth exceeded');
-        if (message.call != null && Object.hasOwnProperty.call(message, 'call'))
-          $root.grove.v1.CallOptions.encode(message.call, writer.uint32(122).fork(), q + 1).ldelim();
-        return writer;
-      };
-
-      PurgeHistoryRequest.decode = function decode(reader, length, error, long) {
-        if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
-        if (long === undefined) long = 0;
-        if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
-        var end, message;
-        if (length === undefined) end = reader.len;
-        else {
-          end = reader.pos + length;
-          if (end > reader.len) throw RangeError('index out of range');
-          length = reader.len;
-          reader.len = end;
-        }
-        message = new $root.grove.v1.PurgeHistoryRequest();
-        while (reader.pos < end) {
-          var tag = reader.uint32();
-          if (tag === error) break;
-          switch (tag >>> 3) {
-            case 15: {
-              message.call = $root.grove.v1.CallOptions.decode(reader, reader.uint32(), undefined, long + 1);
-              break;
-            }
-            default:
-              reader.skipType(tag & 7, long);
-              break;
-          }
-        }
-        if (length !== undefined) {
-          if (reader.pos !== end) throw RangeError('index out of range');
-          reader.len = length;
-        }
-        return message;
-      };
-
-      return PurgeHistoryRequest;
-    })();
-
-    v1.PurgeHistoryResponse = (function () {
-      function PurgeHistoryResponse(properties) {
-        if (properties)
-          for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
-            if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
-      }
-
-      PurgeHistoryResponse.prototype.zxid = $util.Long ? $util.Long.fromBits(0, 0, false) : 0;
-
-      PurgeHistoryResponse.encode = function encode(message, writer, q) {
-        if (!writer) writer = $Writer.create();
-        if (q === undefined) q = 0;
-        if (q > $util.recursionLimit) throw Error('max depth exceeded');
-        if (message.zxid != null && Object.hasOwnProperty.call(message, 'zxid')) writer.uint32(8).int64(message.zxid);
-        return writer;
-      };
-
-      PurgeHistoryResponse.decode = function decode(reader, length, error, long) {
-        if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
-        if (long === undefined) long = 0;
-        if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
-        var end, message;
-        if (length === undefined) end = reader.len;
-        else {
-          end = reader.pos + length;
-          if (end > reader.len) throw RangeError('index out of range');
-          length = reader.len;
-          reader.len = end;
-        }
-        message = new $root.grove.v1.PurgeHistoryResponse();
-        while (reader.pos < end) {
-          var tag = reader.uint32();
-          if (tag === error) break;
-          switch (tag >>> 3) {
-            case 1: {
-              message.zxid = reader.int64();
-              break;
-            }
-            default:
-              reader.skipType(tag & 7, long);
-              break;
-          }
-        }
-        if (length !== undefined) {
-          if (reader.pos !== end) throw RangeError('index out of range');
-          reader.len = length;
-        }
-        return message;
-      };
-
-      return PurgeHistoryResponse;
     })();
 
     v1.HoldKind = (function () {

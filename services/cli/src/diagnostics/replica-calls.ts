@@ -1,4 +1,14 @@
-import { ErrorCode, GroveError, examine, listSessions, listTraffic, relayedCalls, status, transferLeadership } from '@grove/client';
+import {
+  ErrorCode,
+  GroveError,
+  examine,
+  historyInfo,
+  listSessions,
+  listTraffic,
+  relayedCalls,
+  status,
+  transferLeadership,
+} from '@grove/client';
 import type { ReplicaCalls } from '@grove/client';
 import type { ProbedReplica } from '@grove/diagnosis';
 
@@ -9,6 +19,7 @@ export function directCalls(endpoint: string): ReplicaCalls {
     examine: (options) => examine(endpoint, options),
     listSessions: (filter, options) => listSessions(endpoint, filter, options),
     listTraffic: (limit, options) => listTraffic(endpoint, limit, options),
+    historyInfo: (options) => historyInfo(endpoint, options),
     transferLeadership: (to, options) => transferLeadership(endpoint, to, options),
   };
 }

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { historyInfo } from '@grove/client';
+import { ErrorCode, historyInfo } from '@grove/client';
 import type { HistoryInfo } from '@grove/client';
 import type { ProbedReplica } from '@grove/diagnosis';
 import { unlessInterrupted } from '../client/context';
@@ -7,8 +7,9 @@ import type { Context } from '../client/context';
 import { withHistory } from '../client/history-client';
 import { anonymousOptions, probeFailureOf } from '../diagnostics/probe';
 import { probeAllReplicas } from '../diagnostics/probe-replicas';
+import { callProbed } from '../diagnostics/replica-calls';
 import { replicaLabel } from '../diagnostics/replica-label';
-import { usageError } from '../errors/cli-error';
+import { hasCode, usageError } from '../errors/cli-error';
 import { duration } from '../locks/lock-queue';
 import { json, megabytes, table } from '../output/format';
 import { outputTimeFormat, pointText } from '../output/moments';
@@ -19,8 +20,6 @@ import { confirm } from './confirm';
 /** Implements `grove history status` and `grove history purge`. */
 
 const POLL_MS = 200;
-/** An endpoint may be a load balancer, which picks a replica for each connection. */
-const DIALS_MAX = 10;
 
 interface ReplicaHistory {
   readonly replica: number | null;
@@ -29,21 +28,23 @@ interface ReplicaHistory {
   readonly error: string | null;
 }
 
-/** Asks a replica without credentials. Its advertised address is dialed only with the cluster ID, which any other cluster refuses. */
-async function askReplica(context: Context, { replica, endpoint, via, status, silence }: ProbedReplica): Promise<ReplicaHistory> {
+/** Asks a replica, without credentials. */
+async function askReplica(context: Context, probed: ProbedReplica): Promise<ReplicaHistory> {
+  const { replica, endpoint, via, status, silence } = probed;
   const failure = (error: string): ReplicaHistory => ({ replica, endpoint, history: null, error });
   if (status === null) return failure(silence?.reason ?? 'no response');
   const { clusterId } = status;
   if (clusterId === undefined) return failure('history requires feature level 4; upgrade all replicas, then run `grove member raise`');
+  const options = { ...anonymousOptions(context), clusterId };
   try {
-    for (let dial = 0; dial < DIALS_MAX; dial++) {
-      const history = await historyInfo(endpoint, { ...anonymousOptions(context), clusterId });
-      if (history.replica === replica) return { replica, endpoint, history, error: null };
-    }
-    return failure('the address leads to another replica from here');
+    const history = await callProbed(probed, (calls) => calls.historyInfo(options)).catch((error: unknown) => {
+      // If the request cannot be relayed, try the advertised address. Another cluster at that address refuses the cluster ID.
+      if (via === undefined || !hasCode(error, ErrorCode.UNIMPLEMENTED)) throw error;
+      return historyInfo(endpoint, options);
+    });
+    return history.replica === replica ? { replica, endpoint, history, error: null } : failure('the address leads to another replica');
   } catch (error) {
-    const { reason } = probeFailureOf(context, error);
-    return failure(via === undefined ? reason : `it is up, but not reachable from here (${reason}); add its address to --endpoints`);
+    return failure(probeFailureOf(context, error).reason);
   }
 }
 

@@ -3,7 +3,7 @@ import type { Metrics } from '@grove/telemetry';
 import type { Configuration } from '../configuration/configuration';
 import type { Method } from '../grpc/grpc-call';
 import { maintenanceCalls } from '../grpc/maintenance';
-import { unaryMethod } from '../grpc/unary-method';
+import { unaryMethod, type UnaryHandler } from '../grpc/unary-method';
 import type { PeerServer } from '../peers/peer-server';
 import { callRelay } from '../peers/relay-call';
 import type { DiagnosticsCollector } from './diagnostics-collector';
@@ -17,6 +17,7 @@ export function relayMethods(
   engine: EngineApi,
   configuration: Configuration,
   collector: DiagnosticsCollector,
+  historyInfo: UnaryHandler,
   peerServer: PeerServer,
   clock: Clock,
   metrics: Metrics,
@@ -33,6 +34,7 @@ export function relayMethods(
       Examine: examineHandler(engine.diagnosis, collector),
       ListSessions: listSessionsHandler(engine.diagnosis),
       ListTraffic: listTrafficHandler(engine.diagnosis),
+      GetHistoryInfo: historyInfo,
     },
     incarnation: () => engine.incarnation,
     members: () => engine.status().config.members,

@@ -23,7 +23,14 @@ function newCluster(both: Partial<RelayDeps> = {}, second: Partial<RelayDeps> = 
     cluster: 'grove',
     hasClientTls: true,
     hasPeerTls: true,
-    handlers: { Status: handler, Examine: handler, ListSessions: handler, ListTraffic: handler, TransferLeadership: handler },
+    handlers: {
+      Status: handler,
+      Examine: handler,
+      ListSessions: handler,
+      ListTraffic: handler,
+      TransferLeadership: handler,
+      GetHistoryInfo: handler,
+    },
     incarnation: () => `own-${replica}`,
     members: () => members,
     callPeer: (address, request, _, done) => {

@@ -46,11 +46,7 @@ export class HistoryService {
   /** Returns the gRPC methods, keyed by name. */
   methods(engine: EngineApi, clock: Clock, metrics: Metrics): Readonly<Record<string, Method>> {
     const handlers: Record<string, UnaryHandler> = {
-      GetHistoryInfo: (bytes, reply, caller) => {
-        const request = decodeGetHistoryInfoRequest(bytes);
-        if (request === null) reply.malformed();
-        else this.getInfo(engine, { ...request.call, caller }, reply);
-      },
+      GetHistoryInfo: this.infoHandler(engine),
       ListChanges: this.streaming(
         engine,
         'listChanges',
@@ -80,6 +76,15 @@ export class HistoryService {
     return Object.fromEntries(
       Object.entries(handlers).map(([name, handler]) => [name, unaryMethod(name, handler, maxFrameBytes, clock, metrics)]),
     );
+  }
+
+  /** Returns the handler of GetHistoryInfo, which other members can also relay. */
+  infoHandler(engine: EngineApi): UnaryHandler {
+    return (bytes, reply, caller) => {
+      const request = decodeGetHistoryInfoRequest(bytes);
+      if (request === null) reply.malformed();
+      else this.getInfo(engine, { ...request.call, caller }, reply);
+    };
   }
 
   /** Ends the remaining calls and the query process. Call this before the engine stops. */
