@@ -24,7 +24,7 @@ def test_changes_are_listed_in_pages_and_past_states_can_be_read(client: Client)
     rest = client.history.changes("/past", recursive=True, since=first.zxid - 1, before=page.changes[-1].cursor)
     assert ([change.path for change in rest.changes], rest.has_more) == (["/past/a", "/past"], False)
     assert client.history.get("/past/a", first.zxid).stat == first.stat
-    assert client.history.get_children("/past", first.zxid) == ["a"]
+    assert client.history.children("/past", first.zxid) == ["a"]
     assert list(client.history.get_subtree("/past", page.changes[0].time)) == ["/past"]
     assert [(d.path, d.after) for d in client.history.diff("/past", first.zxid, recursive=True)] == [("/past/a", None)]
     with pytest.raises(grovekeeper.NoNodeError):
@@ -44,7 +44,7 @@ def test_restore_brings_back_sequence_counters_and_reports_changed_znodes(client
     assert [(step.path, step.action) for step in result.unrestored] == [("/undo", "keep_changed")]
     assert client.create("/undo/queue/n-", sequential=True).path == "/undo/queue/n-0000000041"
     assert client.history.restore("/undo", zxid, overwrite=True, delete_newer=True).unrestored == []
-    assert (client.get("/undo").text, client.get_children("/undo/queue")) == ("", [])
+    assert (client.get("/undo").text, client.children("/undo/queue")) == ("", [])
 
 
 def test_calls_fail_over_and_honour_their_timeout(client: Client, grove_replica: Replica, proxy: Proxy) -> None:

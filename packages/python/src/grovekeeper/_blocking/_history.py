@@ -74,7 +74,7 @@ class History:
         """Returns a znode as it was at a moment. Raises NoNodeError if it did not exist then."""
         return (self._read(path, at, timeout, depth=0))[0]
 
-    def get_children(self, path: str, at: Moment, *, timeout: float | None = None) -> list[str]:
+    def children(self, path: str, at: Moment, *, timeout: float | None = None) -> list[str]:
         """Returns the names of a znode's children at a moment, in creation order."""
         znodes = self._read(path, at, timeout, depth=1, without_data=True)
         return [znode.path.rpartition("/")[2] for znode in znodes[1:]]
