@@ -195,6 +195,15 @@ describe('a recursive delete', () => {
     expect(err).toBe(`to undo, run with the same credentials:\n  ${undo}\n`);
   });
 
+  test('names the state before its first write if it takes several', async () => {
+    history.info = () => [info];
+    cli.server.tree.maxSubtreeDeletions = 10;
+    await fill(100);
+    const { out } = await cli.run(['rm', '-r', '/a', '--json']);
+    // Before the first deletion, the command opens a session and tries to delete the whole subtree. Then come 101 deletions and a close.
+    expect(JSON.parse(out)).toMatchObject([{ deleted: 101, undo: expect.stringContaining(`--at ${cli.server.tree.zxid - 102} `) }]);
+  });
+
   test.each([
     ['is small', 5, info],
     ['is not recorded', 100, { ...info, inactiveReason: 'disabled' }],

@@ -131,6 +131,11 @@ describe('a cluster whose advertised addresses lead to another cluster', () => {
     ['tree', '-d /d', /= x/],
     ['rm', '-r /a /files'],
     ['snapshot restore', 'DIR/backup /files'],
+    ['log', '/a', /deleted {2}\/a/],
+    ['diff', '/b --from ZXID', /^created {2}\/b/],
+    ['restore', '/ --at ZXID --missing-only'],
+    ['history status', '', /^(?:.*\n){4}$/],
+    ['history purge', '--yes', /on 3 of 3 replicas/],
     ['sessions', '', /^SESSION_ID +127\.0\.0\.1:\d+ +THIRD /m],
     ['top', '-n 100', /^127\.0\.0\.1\S* +THIRD /m],
     ['session close', 'SESSION_ID'],
@@ -191,7 +196,7 @@ describe('a cluster whose advertised addresses lead to another cluster', () => {
     'every command refuses %s',
     async (_, endpoints, environment) => {
       for (const [name, args] of [...commands, ...testedElsewhere]) {
-        const line = lineOf(name, args, { SESSION_ID: 1, THIRD: 3 });
+        const line = lineOf(name, args, { SESSION_ID: 1, THIRD: 3, ZXID: 1 });
         const result = await grove(endpoints(), line, { ...SUPER, ...environment() });
         expect({ line, ...result }).toEqual({ line, code: 1, out: '', err: expect.stringContaining('WRONGCLUSTER') as string });
       }
@@ -208,7 +213,12 @@ describe('a cluster whose advertised addresses lead to another cluster', () => {
       const [entry = 0, third = 0] = own.ids.filter((id) => id !== leader);
       const client = await connect({ endpoints: [own.endpoint(third)] });
       await client.exists('/');
-      const values = { SESSION_ID: client.sessionId, THIRD: third, SPARE: `127.0.0.1:${sparePeer}/127.0.0.1:${spareClient}` };
+      const values = {
+        SESSION_ID: client.sessionId,
+        ZXID: client.lastZxid,
+        THIRD: third,
+        SPARE: `127.0.0.1:${sparePeer}/127.0.0.1:${spareClient}`,
+      };
       const failures: unknown[] = [];
       for (const [name, args, output = /^/] of commands) {
         const line = lineOf(name, args, values);
