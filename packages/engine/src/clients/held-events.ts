@@ -17,7 +17,7 @@ const BACKLOG_SHARE = 1 / 2;
  */
 export class HeldEvents implements SessionWatcher {
   /** The encoded events, grouped into frames. Null if they did not fit in memory, or after `release`. */
-  frames: Uint8Array[][] | null = [];
+  private frames: Uint8Array[][] | null = [];
   private readonly afterZxid: number;
   private readonly writer = new ByteWriter(256);
   private bytes = 0;
@@ -94,11 +94,17 @@ export class HeldEvents implements SessionWatcher {
     // A replay from disk always ends with a bookmark that has `access_changed` set, which supersedes this one.
   }
 
+  /** Removes and returns the events since the last call, or null if some were discarded. */
+  take(): Uint8Array[][] | null {
+    this.host.requestMemory.bytes -= this.bytes;
+    this.bytes = 0;
+    return this.frames?.splice(0) ?? null;
+  }
+
   /** Removes the watches and discards the events. */
   release(): void {
     this.host.watches.removeWatcher(this);
-    this.host.requestMemory.bytes -= this.bytes;
-    this.bytes = 0;
+    this.take();
     this.frames = null;
   }
 }

@@ -15,12 +15,8 @@ import { HeldEvents } from './held-events';
 import type { RequestQueue } from './request-queue';
 import type { SessionServices } from './session-services';
 
-/**
- * The session's other requests wait for the replay, so it is abandoned after this long without progress, or after this many reads that did
- * not reach the in-memory history. The setWatches requests then fail with COMPACTED.
- */
-const STALLED_MS_MAX = 30_000;
-const READS_MAX = 10;
+/** The session's other requests wait for the replay, so it is abandoned after this long. Its setWatches requests then fail with COMPACTED. */
+const REPLAY_MS_MAX = 60_000;
 
 /** The parts of a connection that a replay uses. */
 export interface ReplayDeps {
@@ -55,8 +51,7 @@ export class SessionReplay implements ReplayClient, WaitingReader {
   /** True while a further setWatches request can share this replay. */
   private isJoinable = true;
   private live: HeldEvents | null = null;
-  private reads = 0;
-  private progressMs = 0;
+  private readonly deadlineMs: number;
   private holdsApply = false;
 
   private constructor(
@@ -65,6 +60,7 @@ export class SessionReplay implements ReplayClient, WaitingReader {
     private readonly from: ChangePosition,
   ) {
     this.disk = new DiskReplay(port, () => deps.host.tree(), this, from);
+    this.deadlineMs = deps.host.nowMs() + REPLAY_MS_MAX;
   }
 
   /** Returns a replay if only the disk has the events that this setWatches request has missed. Pass the request to `hold` next. */
@@ -127,7 +123,7 @@ export class SessionReplay implements ReplayClient, WaitingReader {
 
   /** Called periodically. */
   checkProgress(nowMs: number): void {
-    if (this.phase === 'reading' && nowMs - this.progressMs > STALLED_MS_MAX) this.onUnavailable();
+    if (nowMs > this.deadlineMs && this.phase !== 'abandoned' && this.phase !== 'finished') this.onUnavailable();
   }
 
   drain(): void {
@@ -147,8 +143,6 @@ export class SessionReplay implements ReplayClient, WaitingReader {
 
   private read(): void {
     this.phase = 'reading';
-    this.reads += 1;
-    this.progressMs = this.deps.host.nowMs();
     this.disk.start();
   }
 
@@ -164,7 +158,6 @@ export class SessionReplay implements ReplayClient, WaitingReader {
 
   onEvents(events: readonly Uint8Array[]): void {
     this.isJoinable = false;
-    this.progressMs = this.deps.host.nowMs();
     this.send(events);
     this.wake();
   }
@@ -185,16 +178,21 @@ export class SessionReplay implements ReplayClient, WaitingReader {
 
   /** Sends the held events and executes the held requests, or reads again if events are still missing. */
   private handOver(): void {
-    const { host, connection } = this.deps;
+    const { host, connection, backlog, builder } = this.deps;
     const tree = host.tree();
-    const frames = this.live?.frames ?? null;
-    if (frames === null && this.phase === 'read' && this.reads < READS_MAX && !isInMemory(tree.history, this.disk.position)) {
-      this.releaseApply();
+    const frames = this.live?.take() ?? null;
+    if (frames !== null) {
+      for (const events of frames) this.send(events);
+      this.disk.position = { zxid: tree.appliedZxid, ordinal: WHOLE_ZXID };
+    }
+    this.releaseApply();
+    // A full backlog would delay the setWatches requests, and their position could leave the in-memory history meanwhile.
+    if (!connection.isServed || backlog.isFull(builder.byteLength)) return;
+    const { position } = this.disk;
+    if (this.phase === 'read' && !isInMemory(tree.history, position)) {
       this.read();
       return;
     }
-    for (const events of frames ?? []) this.send(events);
-    const position = frames === null ? this.disk.position : { zxid: tree.appliedZxid, ordinal: WHOLE_ZXID };
     const held = [...this.held];
     this.abort();
     this.deps.onFinished(this.requestIds, { position, own: this.own, below: this.below });

@@ -225,6 +225,23 @@ describe('persistent watches behind the in-memory history', () => {
     expect(setup.engine.status().watches).toBe(1);
   });
 
+  test('keep their place while the held events fill the backlog of the client', () => {
+    const setup = new Setup();
+    const client = new TestClient(setup.cluster, READER);
+    let isFull = (): boolean => client.events.length > 30;
+    const sink = { send: (frame: Uint8Array) => client.see(frame), backlogBytes: () => (isFull() ? 2 ** 21 : 0), end: () => undefined };
+    const stream = setup.engine.openStream(sink, READER);
+    client.openOver(stream, 40_000).add(setup.setWatches());
+    client.flush();
+    setup.cluster.clock.until(() => setup.reads === 1);
+    setup.write(60, 5);
+    expect([isFull(), client.answers]).toEqual([true, []]);
+    isFull = (): boolean => false;
+    stream.drained?.();
+    expect(client.answerTo(1).code).toBe(0);
+    expect([pathsOf(client), setup.reads]).toEqual([setup.paths, 1]);
+  });
+
   test('share one replay if they are split over several requests', () => {
     const setup = new Setup();
     const client = setup.session(setup.setWatches());
@@ -261,7 +278,10 @@ describe('persistent watches behind the in-memory history', () => {
     const setup = new Setup();
     setup.fault = fault;
     const client = setup.session(setup.setWatches(), create('/other/own'));
-    setup.cluster.clock.until(() => client.answers.length === 2, 35_000);
+    for (let seconds = 0; seconds < 65 && client.answers.length < 2; seconds += 1) {
+      client.ping();
+      setup.cluster.clock.run(1_000);
+    }
     expect(client.answers.map(({ code }) => code)).toEqual([ErrorCode.COMPACTED, 0]);
     expect([setup.activeReads, setup.engine.status().watches]).toEqual([0, 0]);
   });
