@@ -1,6 +1,4 @@
 import { fork, type ChildProcess } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
-import { getPriority, setPriority } from 'node:os';
 import type { QueryView } from '@grove/engine';
 import { HistoryError } from '@grove/history';
 import type { Logger } from '@grove/telemetry';
@@ -13,9 +11,6 @@ import type { PartOf, Query, QueryCommand, QueryEvent, QueryFailure, QuerySettin
 const IDLE_MS = 60_000;
 /** The process is killed after missing this many heartbeats. */
 const SILENT_BEATS_MAX = 30;
-/** Added to the replica's nice value. If all cores are busy, the process gets about a third of the CPU time of a normal one. */
-const NICE = 5;
-const NICE_MAX = 19;
 /** The beginning of the process's error output is kept for the log. */
 const STDERR_CHARS_MAX = 2_000;
 
@@ -112,7 +107,6 @@ export class QueryProcess implements QueryRunner {
       serialization: 'advanced',
     });
     const child: Child = { process, inboxes: new Map() };
-    if (process.pid !== undefined) lowerPriority(process.pid);
     let stderr = '';
     let silentBeats = 0;
     const beats = setInterval(() => ++silentBeats > SILENT_BEATS_MAX && process.kill('SIGKILL'), HEARTBEAT_MS).unref();
@@ -148,14 +142,4 @@ export class QueryProcess implements QueryRunner {
 function send({ process }: Child, command: QueryCommand): void {
   // A process that failed to start has no channel. Its 'error' event fails the queries.
   if (process.connected) process.send(command, () => undefined);
-}
-
-/** Gives a process less CPU time than the replica, and makes it the kernel's first choice if memory runs out. */
-function lowerPriority(pid: number): void {
-  try {
-    setPriority(pid, Math.min(NICE_MAX, getPriority() + NICE));
-    writeFileSync(`/proc/${pid}/oom_score_adj`, '1000');
-  } catch {
-    // The process has exited, or the platform is not Linux.
-  }
 }

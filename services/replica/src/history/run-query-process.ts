@@ -4,6 +4,7 @@ import type { HistoryQueries, QueryContext } from '@grove/history';
 import { encodeDiffResponse, encodeListChangesResponse, encodeReadAtResponse } from '@grove/wire';
 import { STOP_SIGNALS } from '../process/stop-signals';
 import { interruptible } from './interruptible-source';
+import { lowerOwnPriority } from './query-priority';
 import { HEARTBEAT_MS } from './query-protocol';
 import type { PartOf, Query, QueryCommand, QueryEvent, QuerySettings } from './query-protocol';
 import { QueryServer } from './query-server';
@@ -19,6 +20,7 @@ export function runQueryProcess(): void {
 }
 
 function serve(settings: QuerySettings): void {
+  lowerOwnPriority();
   const programBytes = memoryBytes();
   const server = new QueryServer({
     memoryMaxBytes: settings.memoryMaxBytes,
