@@ -1,6 +1,6 @@
-/** Bundles the console's page (packages/console/page) into an HTML file, a script and a style sheet. bundle.mjs calls this. */
-import { copyFileSync, existsSync, mkdirSync, readdirSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+/** Bundles the console's page (packages/console/page) into an HTML file, a style sheet, a script and its chunks. bundle.mjs calls this. */
+import { copyFileSync, existsSync, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { repositoryRoot } from './setup.mjs';
 import { sourceAliases } from './workspace-sources.mjs';
@@ -29,6 +29,8 @@ export async function buildPage(outputDir) {
     absWorkingDir: repositoryRoot,
     alias: sourceAliases(),
     bundle: true,
+    splitting: true,
+    chunkNames: '[name]-[hash]',
     minify: true,
     format: 'esm',
     target: ['chrome123', 'firefox120', 'safari17.5'],
@@ -38,6 +40,9 @@ export async function buildPage(outputDir) {
     logLevel: 'warning',
   });
   mkdirSync(outputDir, { recursive: true });
+  // Remove the chunks of earlier builds, because the console serves every file in the directory.
+  const current = new Set(['index.html', ...Object.keys(metafile.outputs).map((path) => basename(path))]);
+  for (const name of readdirSync(outputDir)) if (!current.has(name)) rmSync(join(outputDir, name), { force: true });
   copyFileSync(join(sources, 'index.html'), join(outputDir, 'index.html'));
   return metafile;
 }

@@ -1,10 +1,22 @@
+import { execFile } from 'node:child_process';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { connect, type GroveClient } from '@grove/client';
 import type { Browser, Page } from 'playwright-core';
 import { GroveCluster } from '../cluster/grove-cluster';
+import { repositoryRoot } from '../cluster/repository';
+import { superuser } from '../cluster/superuser';
 import { UnaryClient } from '../cluster/unary-client';
 import { until } from '../cluster/until';
 import { describeInBrowser, startBrowser } from './chromium';
 import { RunningConsole } from './running-console';
+import { aclCases } from './tree-cases/acl-cases';
+import { browsingCases } from './tree-cases/browsing-cases';
+import { editorCases } from './tree-cases/editor-cases';
+import { transferCases } from './tree-cases/transfer-cases';
+import type { TreeFixture } from './tree-cases/tree-fixture';
 
+const cli = join(repositoryRoot, 'services', 'cli', 'bin', 'grove.cjs');
 const minutes = 60_000;
 const longTest = 'isLongRun' in globalThis ? test : test.skip;
 
@@ -15,9 +27,13 @@ describeInBrowser('the console in a browser', () => {
   let page: Page;
   /** A client that changes the tree independently of the console. It is connected to a replica that is never stopped. */
   let other: UnaryClient;
+  let client: GroveClient;
+  /** Uncaught exceptions and violations of the Content Security Policy in the current page. */
+  let faults: string[];
 
   beforeAll(async () => {
-    cluster = await GroveCluster.start({ name: 'browser' });
+    cluster = await GroveCluster.start({ name: 'browser', flags: superuser.flags });
+    client = await connect({ endpoints: cluster.endpoints(), auth: superuser.auth });
     other = new UnaryClient(cluster.endpoint(3));
     grove = await RunningConsole.start(cluster.endpoints());
     browser = await startBrowser();
@@ -26,6 +42,7 @@ describeInBrowser('the console in a browser', () => {
     await browser.close();
     expect(await grove.stop()).toBe(0);
     other.close();
+    await client.close(0);
     await cluster.close();
   }, minutes);
 
@@ -35,12 +52,19 @@ describeInBrowser('the console in a browser', () => {
     page.on('dialog', () => {
       throw new Error('the page has run what it was to show');
     });
+    faults = [];
+    page.on('pageerror', ({ message }) => faults.push(message));
+    page.on('console', (message) => message.text().includes('Content Security Policy') && faults.push(message.text()));
     await page.goto(grove.url);
   });
-  afterEach(() => page.close());
+  afterEach(async () => {
+    await page.close();
+    expect(faults).toEqual([]);
+  });
 
   const line = (name: string) => page.getByRole('treeitem').filter({ has: page.getByText(name, { exact: true }) });
   const value = () => page.getByRole('region', { name: 'Value' });
+  const editor = () => page.getByRole('textbox', { name: 'Data' });
   const open = (path: string) => page.evaluate(`location.hash = ${JSON.stringify(`#/tree${path}`)}`);
 
   const createChildren = async (parent: string, count: number): Promise<void> => {
@@ -78,12 +102,12 @@ describeInBrowser('the console in a browser', () => {
       await other.create('/edited', Buffer.from('first'));
       await open('/edited');
       await page.getByRole('button', { name: 'Edit' }).click();
-      await page.getByLabel('Data').fill('mine');
+      await editor().fill('mine');
       // The unsaved edit survives navigating to another znode.
       await open('/');
       await page.getByRole('heading', { name: '/', exact: true }).waitFor();
       await open('/edited');
-      expect(await page.getByLabel('Data').inputValue()).toBe('mine');
+      expect(await editor().textContent()).toBe('mine');
       await other.setData('/edited', Buffer.from('theirs'));
       await page.getByRole('button', { name: 'Save' }).click();
       await page.getByRole('region', { name: 'Their version' }).getByText('theirs', { exact: true }).waitFor();
@@ -103,7 +127,7 @@ describeInBrowser('the console in a browser', () => {
       await other.create('/remade', Buffer.from('first'));
       await open('/remade');
       await page.getByRole('button', { name: 'Edit' }).click();
-      await page.getByLabel('Data').fill('mine');
+      await editor().fill('mine');
       await other.delete('/remade');
       // The recreated znode has version 0, like the deleted znode, so a version check alone would not detect the conflict.
       await other.create('/remade', Buffer.from('theirs'));
@@ -167,7 +191,7 @@ describeInBrowser('the console in a browser', () => {
       for (const name of ['one', 'two']) {
         await page.getByRole('button', { name: 'New child' }).click();
         await page.getByRole('dialog').getByLabel('Name').fill(name);
-        await page.getByRole('dialog').getByLabel('Data').fill(`data of ${name}`);
+        await editor().fill(`data of ${name}`);
         await page.getByRole('button', { name: 'Create' }).click();
         await value().getByText(`data of ${name}`).waitFor();
         await open('/parent');
@@ -243,6 +267,19 @@ describeInBrowser('the console in a browser', () => {
     minutes,
   );
 
+  const fixture: TreeFixture = {
+    get page() {
+      return page;
+    },
+    get client() {
+      return client;
+    },
+    grove: (...args) => promisify(execFile)(process.execPath, [cli, '--endpoints', cluster.endpoint(3), ...superuser.args, ...args]),
+    open,
+    createChildren,
+  };
+  for (const cases of [editorCases, browsingCases, aclCases, transferCases]) cases(fixture);
+
   test(
     'fails over to another replica and shows a notice',
     async () => {
@@ -254,10 +291,10 @@ describeInBrowser('the console in a browser', () => {
       const id = cluster.ids.find((each) => cluster.endpoint(each) === used) ?? 0;
       await cluster.kill(id);
       await status.getByText(`Failed over from ${used}`).waitFor();
-      const client = id === 3 ? new UnaryClient(cluster.endpoint(1)) : other;
-      await until('a write', 20_000, () => client.setData('/followed', Buffer.from('after')));
+      const writer = id === 3 ? new UnaryClient(cluster.endpoint(1)) : other;
+      await until('a write', 20_000, () => writer.setData('/followed', Buffer.from('after')));
       await value().getByText('after').waitFor();
-      if (client !== other) client.close();
+      if (writer !== other) writer.close();
       cluster.startReplica(id);
       await cluster.waitReady();
     },

@@ -7,10 +7,12 @@ import { UserText } from './user-text';
 export function Dialog({
   title,
   onClose,
+  isWide = false,
   children,
 }: {
   readonly title: string;
   readonly onClose: () => void;
+  readonly isWide?: boolean;
   readonly children: ComponentChildren;
 }) {
   const element = useRef<HTMLDialogElement>(null);
@@ -22,6 +24,9 @@ export function Dialog({
   return (
     <dialog
       ref={element}
+      class={isWide ? 'wide' : ''}
+      // Browsers close a dialog on a repeated Escape even if `cancel` is prevented, but only the owner may remove it.
+      onClose={() => element.current?.showModal()}
       aria-label={escapeInvisible(title)}
       onCancel={(event: Event) => {
         event.preventDefault();

@@ -7,6 +7,9 @@ const invisible = String.raw`[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}\p{Default_Ignorable
 const inLine = new RegExp(String.raw`${emoji}|(${invisible}|(?! )[\p{Zs}\u2800])`, 'gu');
 const inBlock = new RegExp(String.raw`${emoji}|\r\n|[\n\t]|(${invisible})`, 'gu');
 
+/** Matches one invisible character other than a line feed or a tab. */
+export const invisibleInText = new RegExp(String.raw`(?![\n\t])${invisible}`, 'u');
+
 const named: Readonly<Record<string, string>> = { '\n': String.raw`\n`, '\r': String.raw`\r`, '\t': String.raw`\t` };
 
 export interface TextRun {

@@ -1,5 +1,5 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { extname, join } from 'node:path';
 
 export interface PageFile {
   readonly type: string;
@@ -13,9 +13,9 @@ export interface PageFile {
 const pageDirectories = ['page', '../dist/page', '../../console', 'console'];
 
 const types: Readonly<Record<string, string>> = {
-  'index.html': 'text/html; charset=utf-8',
-  'main.js': 'text/javascript; charset=utf-8',
-  'style.css': 'text/css; charset=utf-8',
+  '.html': 'text/html; charset=utf-8',
+  '.js': 'text/javascript; charset=utf-8',
+  '.css': 'text/css; charset=utf-8',
 };
 
 /** Returns the page's files by URL path, or null if the page is not built. */
@@ -24,9 +24,9 @@ export function readPage(): ReadonlyMap<string, PageFile> | null {
     .map((candidate) => join(__dirname, candidate))
     .find((candidate) => existsSync(join(candidate, 'main.js')));
   if (directory === undefined) return null;
-  const files = Object.entries(types).map(([name, type]): [string, PageFile] => [
-    name === 'index.html' ? '/' : `/${name}`,
-    { type, content: readFileSync(join(directory, name)) },
-  ]);
+  const files = readdirSync(directory).flatMap((name): [string, PageFile][] => {
+    const type = types[extname(name)];
+    return type === undefined ? [] : [[name === 'index.html' ? '/' : `/${name}`, { type, content: readFileSync(join(directory, name)) }]];
+  });
   return new Map(files);
 }

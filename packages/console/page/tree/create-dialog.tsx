@@ -1,10 +1,13 @@
-import { useState } from 'preact/hooks';
+import { useRef, useState } from 'preact/hooks';
 import { Dialog } from '../dialog';
 import { ErrorNote } from '../components';
 import { go } from '../route';
 import { toBase64 } from './bytes';
+import { CodeField } from './editing/code-field';
+import { useCode } from './editing/use-code';
 import { callInOrder } from './in-order';
 import { childOf } from './paths';
+import { znodeTab } from './znode-tab';
 
 /** The kinds of znode that the user can create. Ephemeral znodes are not offered, because the page has no session that could own them. */
 const kinds = {
@@ -24,9 +27,13 @@ export function CreateDialog({ parent, onClose }: { readonly parent: string; rea
   });
   const [error, setError] = useState<unknown>(null);
   const [isCreating, setCreating] = useState(false);
-  const change = (part: Partial<typeof form>): void => setForm({ ...form, ...part });
+  const code = useCode(form.name, form.data);
+  const cancel = useRef<HTMLButtonElement>(null);
+  const change = (part: Partial<typeof form>): void => setForm((before) => ({ ...before, ...part }));
   const create = async (event: Event): Promise<void> => {
     event.preventDefault();
+    // Data with a syntax error is accepted only after the error has been shown.
+    if (code.problem === null && !code.check()) return;
     setError(null);
     setCreating(true);
     try {
@@ -38,6 +45,7 @@ export function CreateDialog({ parent, onClose }: { readonly parent: string; rea
         ...(form.kind === 'NODE_KIND_TTL' && { ttlMs: String(Math.round(Number(form.seconds) * 1_000)) }),
       });
       onClose();
+      znodeTab.set('Data');
       go('tree', path);
     } catch (failure) {
       setError(failure);
@@ -67,10 +75,10 @@ export function CreateDialog({ parent, onClose }: { readonly parent: string; rea
           />{' '}
           Sequential (append a sequence number)
         </label>
-        <label class="field">
+        <div class="field">
           Data
-          <textarea rows={5} spellcheck={false} value={form.data} onInput={({ currentTarget }) => change({ data: currentTarget.value })} />
-        </label>
+          <CodeField code={code} onChange={(data) => change({ data })} onLeave={() => cancel.current?.focus()} />
+        </div>
         <label class="field">
           Kind
           <select value={form.kind} onChange={({ currentTarget }) => change({ kind: currentTarget.value as keyof typeof kinds })}>
@@ -96,11 +104,11 @@ export function CreateDialog({ parent, onClose }: { readonly parent: string; rea
         )}
         <ErrorNote error={error} />
         <div class="actions">
-          <button type="button" onClick={onClose}>
+          <button type="button" onClick={onClose} ref={cancel}>
             Cancel
           </button>
           <button type="submit" class="main" disabled={isCreating}>
-            {isCreating ? 'Creating …' : 'Create'}
+            {isCreating ? 'Creating …' : code.problem === null ? 'Create' : 'Create anyway'}
           </button>
         </div>
       </form>

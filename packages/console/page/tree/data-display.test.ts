@@ -1,5 +1,5 @@
 import { fromBase64, fromHex, gzip, isGzip, toBase64, toHex, type Bytes } from './bytes';
-import { bytesOf, draftOf } from './draft';
+import { bytesOf, draftOf } from './editing/draft';
 import { formatJson } from './format-json';
 import { displayOf } from './data-display';
 import { describeIdentity, describePermissions } from './acl-text';

@@ -1,5 +1,5 @@
 import { hexLines } from './bytes';
-import { formatJson } from './format-json';
+import { formatOneLineJson } from './format-json';
 
 /** Znode data formatted for display. */
 export interface DataDisplay {
@@ -8,6 +8,8 @@ export interface DataDisplay {
   /** An alternative interpretation of the data, such as the date that a number represents. Empty if there is none. */
   readonly remark: string;
 }
+
+export const byteOrderMark = '\ufeff';
 
 /** Decodes UTF-8. Returns null if the bytes are invalid UTF-8 or contain control characters. */
 export function textOf(bytes: Uint8Array): string | null {
@@ -24,8 +26,10 @@ export function displayOf(bytes: Uint8Array): DataDisplay {
   const text = textOf(bytes);
   if (text === null) return { kind: 'binary', text: hexLines(bytes), remark: binaryNumberOf(bytes) };
   if (/^\s*[+-]?\d+(\.\d+)?([eE][+-]?\d+)?\s*$/.test(text)) return { kind: 'number', text, remark: timestampRemark(Number(text)) };
-  const json = formatJson(text);
-  return json === null ? { kind: 'text', text, remark: '' } : { kind: 'JSON', text: json, remark: '' };
+  const json = formatOneLineJson(text.startsWith(byteOrderMark) ? text.slice(1) : text);
+  return json === null
+    ? { kind: 'text', text, remark: '' }
+    : { kind: 'JSON', text: json, remark: text.startsWith(byteOrderMark) ? 'with a byte order mark' : '' };
 }
 
 /** Formats data of 4 or 8 bytes as a big-endian integer, which is how ZooKeeper recipes store counters. */

@@ -1,5 +1,6 @@
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import { Bytes as Size } from '../components';
+import { UserText } from '../user-text';
 import { fromBase64, gunzip, isGzip, type Bytes } from './bytes';
 import { displayOf } from './data-display';
 import type { Znode } from './znode';
@@ -24,7 +25,7 @@ export function DataView({ znode }: { readonly znode: Znode }) {
         {remark !== '' && ` · ${remark}`}
       </p>
       <pre class="data" tabIndex={0} aria-label="Data">
-        {isShort ? text : text.slice(0, charactersAtFirst)}
+        <UserText text={isShort ? text : text.slice(0, charactersAtFirst)} isMultiline />
       </pre>
       {!isShort && (
         <button type="button" onClick={() => setShowsAll(true)}>

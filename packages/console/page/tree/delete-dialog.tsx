@@ -3,8 +3,10 @@ import { Dialog } from '../dialog';
 import { formatCount } from '../human';
 import { ErrorNote } from '../components';
 import { go } from '../route';
+import { PathText, UserText } from '../user-text';
 import { deleteSubtree } from './delete-subtree';
 import { callInOrder } from './in-order';
+import { compareNames } from './natural-order';
 import { parentOf } from './paths';
 import { isEphemeral, type ChildrenPage, type Stat } from './znode';
 
@@ -66,7 +68,9 @@ export function DeleteDialog({ path, onClose }: { readonly path: string; readonl
   return (
     <Dialog title="Delete znode?" onClose={onClose}>
       <form class="stack" onSubmit={(event) => void remove(event)}>
-        <p class="path">{path}</p>
+        <p class="path">
+          <PathText path={path} />
+        </p>
         {hasChanged && (
           <p class="warning" role="alert">
             This znode or its subtree changed after the dialog opened. Review it and confirm again.
@@ -75,7 +79,7 @@ export function DeleteDialog({ path, onClose }: { readonly path: string; readonl
         {count > 0 && (
           <p class="warning">
             This also deletes {count === 1 ? 'the znode' : `all ${formatCount(count)} znodes`} below it:{' '}
-            <span class="path">{names.join(', ')}</span>
+            <span class="path">{names.map((name, index) => [index > 0 && ', ', <UserText key={name} text={name} />])}</span>
             {count > names.length && ' and more'}.
           </p>
         )}
@@ -104,5 +108,5 @@ async function readPreview(path: string): Promise<DeletePreview> {
     callInOrder<{ readonly count?: string; readonly zxid?: string }>('GetAllChildrenNumber', request),
     callInOrder<ChildrenPage>('GetChildren', { ...request, pageSize: namesShown }),
   ]);
-  return { stat, count: Number(count), names: [...children].sort() };
+  return { stat, count: Number(count), names: [...children].sort(compareNames) };
 }

@@ -1,5 +1,6 @@
 import { CallError } from '../calls';
 import { callInOrder } from './in-order';
+import { compareNames } from './natural-order';
 import { childOf, parentOf } from './paths';
 import type { ChildrenPage } from './znode';
 
@@ -45,7 +46,7 @@ export async function* findZnodes(text: string, signal: AbortSignal): AsyncGener
           if (isFound) paths.push(path);
           if (children > 0 && (!isPath || isFound)) next.push({ path, children });
         }
-        yield { paths: paths.sort(), scanned: page.length };
+        yield { paths: paths.sort(compareNames), scanned: page.length };
       }
     }
     parents = next;

@@ -1,6 +1,9 @@
 /** Maximum indentation depth. Without a limit, the output for deeply nested JSON would be mostly spaces. */
 const indentedMax = 30;
 
+/** Matches a string, a punctuation mark, or a literal such as a number. */
+export const jsonToken = /"[^"\\]*(?:\\.[^"\\]*)*"|[[\]{},:]|[^\s[\]{},:"]+/g;
+
 /**
  * Pretty-prints JSON, or returns null if the text is not a JSON object or array. Only whitespace changes. Unlike parsing and serializing,
  * this preserves long numbers and duplicate keys.
@@ -10,8 +13,7 @@ export function formatJson(text: string): string | null {
   let depth = 0;
   let before = '';
   let result = '';
-  // Tokens are strings, punctuation, and literals such as numbers.
-  for (const [token] of text.matchAll(/"(?:[^"\\]|\\.)*"|[[\]{},:]|[^\s[\]{},:"]+/g)) {
+  for (const [token] of text.matchAll(jsonToken)) {
     const isEnd = token === '}' || token === ']';
     const isFirst = before === '{' || before === '[';
     if (isEnd) depth -= 1;
@@ -22,6 +24,12 @@ export function formatJson(text: string): string | null {
     before = token;
   }
   return result;
+}
+
+/** Like `formatJson`, but returns JSON that already has several lines unchanged, because its author chose that layout. */
+export function formatOneLineJson(text: string): string | null {
+  const formatted = formatJson(text);
+  return formatted !== null && text.trim().includes('\n') ? text : formatted;
 }
 
 export function isJson(text: string): boolean {

@@ -1,4 +1,5 @@
 import { useState } from 'preact/hooks';
+import { UserText } from '../user-text';
 import { unsaved } from './unsaved';
 
 /**
@@ -15,7 +16,9 @@ export function LostEdit({ path }: { readonly path: string }) {
   return (
     <section class="stack" aria-label="Unsaved changes">
       <p class="warning">You had unsaved changes to this znode:</p>
-      <pre class="data">{edited.text}</pre>
+      <pre class="data">
+        <UserText text={edited.text} isMultiline />
+      </pre>
       <div class="actions">
         <button type="button" onClick={forget}>
           Discard

@@ -18,3 +18,8 @@ export function ancestorsOf(path: string): readonly string[] {
   const parts = path.split('/').slice(1, -1);
   return ['/', ...parts.map((_, index) => `/${parts.slice(0, index + 1).join('/')}`)];
 }
+
+/** Returns true for the subtree that Grove itself manages. */
+export function isReserved(path: string): boolean {
+  return /^\/zookeeper(\/|$)/.test(path);
+}

@@ -1,4 +1,6 @@
-/** Operations on a sorted array of unique names, which can have more than 100,000 entries. */
+import { compareNames } from './natural-order';
+
+/** Operations on an array of unique names in natural order, which can have more than 100,000 entries. */
 
 /** Returns the index of a name, or the index at which it would be inserted. */
 export function lowerBound(names: readonly string[], name: string): number {
@@ -6,7 +8,7 @@ export function lowerBound(names: readonly string[], name: string): number {
   let high = names.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
-    if ((names[middle] ?? '') < name) low = middle + 1;
+    if (compareNames(names[middle] ?? '', name) < 0) low = middle + 1;
     else high = middle;
   }
   return low;
@@ -28,13 +30,13 @@ export function remove(names: string[], name: string): void {
 
 /** Returns the sorted union of both arrays. `more` may be unsorted. */
 export function merged(names: readonly string[], more: readonly string[]): string[] {
-  const added = [...more].sort();
+  const added = [...more].sort(compareNames);
   const all: string[] = [];
   let [left, right] = [0, 0];
   while (left < names.length || right < added.length) {
     const one = names[left];
     const other = added[right];
-    const next = other === undefined || (one !== undefined && one <= other) ? (one ?? '') : other;
+    const next = other === undefined || (one !== undefined && compareNames(one, other) <= 0) ? (one ?? '') : other;
     if (one === next) left += 1;
     if (other === next) right += 1;
     if (all.at(-1) !== next) all.push(next);

@@ -2,8 +2,7 @@ import type { ComponentChildren } from 'preact';
 import { duration, formatCount } from '../human';
 import { Ago, Bytes } from '../components';
 import { hashOf } from '../route';
-import { describeIdentity, describePermissions } from './acl-text';
-import type { Acl, Stat } from './znode';
+import type { Stat } from './znode';
 
 const kinds: Readonly<Record<string, string>> = {
   NODE_KIND_EPHEMERAL: 'Ephemeral: deleted when its session ends',
@@ -56,18 +55,5 @@ function StatField({ name, children }: { readonly name: string; readonly childre
       <dt>{name}</dt>
       <dd>{children}</dd>
     </div>
-  );
-}
-
-/** Shows a znode's ACL, one entry per line. */
-export function AclView({ acl }: { readonly acl: readonly Acl[] }) {
-  return (
-    <ul class="rights">
-      {acl.map((entry, index) => (
-        <li key={index}>
-          <strong>{describeIdentity(entry)}</strong>: {describePermissions(entry)}
-        </li>
-      ))}
-    </ul>
   );
 }

@@ -2,6 +2,7 @@ import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { formatCount } from '../human';
 import { hashOf, go } from '../route';
 import { useStore } from '../store';
+import { UserText } from '../user-text';
 import { ancestorsOf, parentOf } from './paths';
 import type { Row } from './tree-rows';
 import { tree } from './tree-store';
@@ -19,8 +20,10 @@ export function TreeList({ selected }: { readonly selected: string }) {
   const [view, setView] = useState({ top: 0, height: 800 });
   /** Path of the row with the keyboard focus. */
   const [active, setActive] = useState(selected === '' ? '/' : selected);
-  /** Path to scroll into view as soon as its row is loaded. */
+  /** Path to keep in view until the user scrolls or operates the tree. Its row moves while pages of children, which are unsorted, arrive. */
   const wanted = useRef('');
+  /** The scroll position that `showWanted` left. Any other position means that the user has scrolled. */
+  const placedTop = useRef(0);
   /** The top visible row and its scroll offset. They are used to keep that row in place when rows are inserted above it. */
   const edge = useRef({ path: '/', offset: 0 });
 
@@ -36,35 +39,64 @@ export function TreeList({ selected }: { readonly selected: string }) {
     edge.current = { path: tree.rows.slice(index, 1)[0]?.path ?? '/', offset: element.scrollTop - index * rowPx };
     setView({ top: element.scrollTop, height: element.clientHeight });
   };
-  const show = (path: string): boolean => {
+  const show = (path: string): void => {
     const element = frame.current;
     const index = tree.rows.indexOf(path);
-    if (element === null || index < 0) return false;
+    if (element === null || index < 0) return;
     const top = index * rowPx;
     if (top < element.scrollTop) element.scrollTop = top;
     else if (top + rowPx > element.scrollTop + element.clientHeight) element.scrollTop = top + rowPx - element.clientHeight;
     updateViewport();
-    return true;
+  };
+
+  /** Centers the wanted row if it is loaded but out of view. */
+  const showWanted = (): void => {
+    const element = frame.current;
+    if (element === null) return;
+    const rowTop = wanted.current === '' ? -1 : tree.rows.indexOf(wanted.current) * rowPx;
+    if (rowTop >= 0 && (rowTop < element.scrollTop - 1 || rowTop + rowPx > element.scrollTop + element.clientHeight + 1)) {
+      element.scrollTop = rowTop - (element.clientHeight - rowPx) / 2;
+      updateViewport();
+    }
+    placedTop.current = element.scrollTop;
+  };
+  const onScroll = (): void => {
+    if (frame.current?.offsetParent !== null && frame.current?.scrollTop !== placedTop.current) wanted.current = '';
+    updateViewport();
   };
 
   useEffect(() => {
     const element = frame.current;
     if (element === null) return undefined;
-    const observer = new ResizeObserver(updateViewport);
+    const observer = new ResizeObserver(() => {
+      updateViewport();
+      showWanted();
+    });
     observer.observe(element);
     return () => observer.disconnect();
   }, []);
-  // Expand the ancestors of the selected znode, for example after the user follows a link.
+  // Reveal the selected znode, for example after the user follows a link.
   useEffect(() => {
-    if (selected === '') return;
-    for (const path of ancestorsOf(selected)) tree.open(path);
-    setActive(selected);
-    wanted.current = show(selected) ? '' : selected;
+    if (selected === '') return undefined;
+    const reveal = (): void => {
+      for (const path of ancestorsOf(selected)) tree.open(path);
+      setActive(selected);
+      wanted.current = selected;
+      showWanted();
+    };
+    // A link to the znode that is already selected does not change the route.
+    const onClick = ({ target }: MouseEvent): void => {
+      if (target instanceof Element && target.closest('a')?.hash === hashOf('tree', selected)) reveal();
+    };
+    reveal();
+    addEventListener('click', onClick);
+    return () => removeEventListener('click', onClick);
   }, [selected]);
   useLayoutEffect(() => {
-    if (wanted.current !== '' && show(wanted.current)) wanted.current = '';
+    // `top` was computed before this render, so it must be applied first. Otherwise it would undo the scroll to the wanted row.
     const element = frame.current;
     if (element !== null && element.scrollTop > 0 && Math.abs(element.scrollTop - top) >= 1) element.scrollTop = top;
+    showWanted();
   }, [version]);
   useEffect(() => void tree.setVisiblePaths(rows.map(({ path }) => path)), [version, view]);
 
@@ -97,6 +129,7 @@ export function TreeList({ selected }: { readonly selected: string }) {
     const step = steps[event.key];
     if (step === undefined) return;
     event.preventDefault();
+    wanted.current = '';
     step();
   };
 
@@ -107,7 +140,8 @@ export function TreeList({ selected }: { readonly selected: string }) {
       aria-label="Znodes"
       tabIndex={0}
       ref={frame}
-      onScroll={updateViewport}
+      onScroll={onScroll}
+      onPointerDown={() => (wanted.current = '')}
       onKeyDown={onKeyDown}
       {...(rows.some(({ path }) => path === active) && { 'aria-activedescendant': idOf(active) })}
     >
@@ -168,7 +202,7 @@ function TreeRow({
         {mayOpen ? (isOpen ? '▾' : '▸') : ''}
       </span>
       <a class="name" href={hashOf('tree', path)} tabIndex={-1}>
-        {name}
+        <UserText text={name} />
       </a>
       {stat !== null && isEphemeral(stat) && (
         <span class="badge" title="Ephemeral: deleted when its session ends">

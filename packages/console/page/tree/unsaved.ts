@@ -1,4 +1,4 @@
-import type { Draft } from './draft';
+import type { Draft } from './editing/draft';
 import type { Znode } from './znode';
 
 /**
@@ -11,7 +11,10 @@ export interface EditBase {
 }
 
 /** An edit in progress. */
-export interface Edited extends Draft, EditBase {}
+export interface Edited extends Draft, EditBase {
+  /** The mzxid of the data that the draft was made from. It differs from `mzxid` if editing continued after a conflict. */
+  readonly openedMzxid: string;
+}
 
 export function editBaseOf({ stat = {} }: Znode): EditBase {
   return { version: stat.version ?? 0, mzxid: stat.mzxid ?? '0' };

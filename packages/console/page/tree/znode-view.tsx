@@ -1,4 +1,4 @@
-import { useEffect, useRef, useState } from 'preact/hooks';
+import { useRef, useState } from 'preact/hooks';
 import { CallError } from '../calls';
 import { usePolling } from '../cluster/use-polling';
 import { useKeys } from '../keys';
@@ -8,22 +8,24 @@ import { go, hashOf } from '../route';
 import { useStore } from '../store';
 import { Tabs } from '../tabs';
 import { UserText } from '../user-text';
+import { AclTab } from './acl/acl-tab';
+import { ChildrenTab } from './children/children-tab';
 import { CreateDialog } from './create-dialog';
 import { DataView } from './data-view';
 import { DeleteDialog } from './delete-dialog';
-import { Editor } from './editor';
+import { Editor } from './editing/editor';
 import { callInOrder } from './in-order';
 import { LostEdit } from './lost-edit';
-import { ancestorsOf, nameOf } from './paths';
-import { AclView, StatView } from './stat-view';
+import { ancestorsOf, isReserved, nameOf } from './paths';
+import { StatView } from './stat-view';
+import { CopyDialog } from './transfer/copy-dialog';
+import { ExportDialog } from './transfer/export-dialog';
+import { ImportDialog } from './transfer/import-dialog';
 import { unsaved } from './unsaved';
-import { isEphemeral, type Acl, type Stat, type Znode } from './znode';
+import { isEphemeral, type Stat, type Znode } from './znode';
 import { znodeTab, znodeTabs } from './znode-tab';
 
-interface GetAclResponse {
-  readonly acl?: readonly Acl[];
-  readonly zxid?: string;
-}
+type OpenDialog = 'create' | 'delete' | 'copy' | 'move' | 'export' | 'import';
 
 /**
  * The znode is polled rather than watched, because a watch would occupy one of the six connections per server that the browser shares among
@@ -31,29 +33,45 @@ interface GetAclResponse {
  */
 const pollIntervalMs = 250;
 
-/** Live view of a znode's data, stat and ACL. */
+/** Live view of a znode's data, children, ACL and history. */
 export function ZnodeView({ path }: { readonly path: string }) {
   const { znode, changes, error } = useZnode(path);
-  const acl = useAcl(path, znode?.stat);
   const tab = useStore(znodeTab);
   const article = useRef<HTMLElement>(null);
-  const [open, setOpen] = useState<'editor' | 'create' | 'delete' | null>(() => (unsaved.has(path) ? 'editor' : null));
+  const [isEditing, setEditing] = useState(() => unsaved.has(path));
+  const [open, setOpen] = useState<OpenDialog | null>(null);
+  const edit = (): void => {
+    znodeTab.set('Data');
+    setEditing(true);
+  };
+  const stopEditing = (): void => {
+    setEditing(false);
+    // Closing the editor removes the focused element.
+    article.current?.querySelector<HTMLElement>('[role=tab][aria-selected=true]')?.focus();
+  };
   const close = (): void => setOpen(null);
   const stat = znode?.stat ?? {};
   const isGone = error instanceof CallError && error.reason === 'NONODE';
   const isThere = znode !== null && !isGone;
   const mayHaveChildren = isThere && !isEphemeral(stat);
   // The root and the reserved /zookeeper subtree cannot be deleted.
-  const mayDelete = isThere && !/^\/(zookeeper(\/|$)|$)/.test(path);
-  const openByKey = (what: typeof open) => () => {
+  const mayDelete = isThere && path !== '/' && !isReserved(path);
+  const isOrdinary = mayHaveChildren && !isReserved(path);
+  const subtreeActions = [
+    ['copy', 'Copy', 'Copy this subtree', isOrdinary && path !== '/'],
+    ['move', 'Move', 'Move or rename this subtree', isOrdinary && path !== '/'],
+    ['export', 'Export', 'Download this subtree as a zip file', isOrdinary],
+    ['import', 'Import', 'Import a zip file', !isEphemeral(stat) && !isReserved(path)],
+  ] as const;
+  const openByKey = (act: () => void) => () => {
     // On a narrow screen the tree hides the details pane, so show the znode before acting on it.
     if (article.current?.offsetParent === null) go('tree', path);
-    else setOpen(what);
+    else act();
   };
   useKeys({
-    ...(isThere && { e: openByKey('editor') }),
-    ...(mayHaveChildren && { n: openByKey('create') }),
-    ...(mayDelete && { Delete: openByKey('delete') }),
+    ...(isThere && { e: openByKey(edit) }),
+    ...(mayHaveChildren && { n: openByKey(() => setOpen('create')) }),
+    ...(mayDelete && { Delete: openByKey(() => setOpen('delete')) }),
   });
 
   return (
@@ -70,7 +88,7 @@ export function ZnodeView({ path }: { readonly path: string }) {
         <UserText text={nameOf(path)} />
       </h1>
       <div class="actions">
-        <button type="button" disabled={!isThere} onClick={() => setOpen('editor')} title="Edit data (e)">
+        <button type="button" disabled={!isThere} onClick={edit} title="Edit data (e)">
           Edit
         </button>
         <button type="button" disabled={!mayHaveChildren} onClick={() => setOpen('create')} title="Create a child znode (n)">
@@ -79,18 +97,26 @@ export function ZnodeView({ path }: { readonly path: string }) {
         <button type="button" class="danger" disabled={!mayDelete} onClick={() => setOpen('delete')} title="Delete this znode (Delete)">
           Delete
         </button>
+        <div class="actions subtree-actions" role="group" aria-label="Subtree">
+          {subtreeActions.map(([dialog, label, title, isEnabled]) => (
+            <button key={dialog} type="button" disabled={!isEnabled} onClick={() => setOpen(dialog)} title={title}>
+              {label}
+            </button>
+          ))}
+        </div>
       </div>
-      {isGone && znode !== null ? (
-        <p class="warning">This znode was deleted. Showing its last known state.</p>
-      ) : (
-        <ErrorNote error={error} />
-      )}
       <Tabs label="Znode details" names={znodeTabs} selected={tab} onSelect={(name) => znodeTab.set(name)}>
+        {tab === 'Data' &&
+          (isGone && znode !== null ? (
+            <p class="warning">This znode was deleted. Showing its last known state.</p>
+          ) : (
+            <ErrorNote error={error} />
+          ))}
         {tab === 'Data' && isGone && znode === null && <LostEdit path={path} />}
         {tab === 'Data' && znode !== null && (
           <>
-            {open === 'editor' ? (
-              <Editor path={path} current={znode} onClose={close} />
+            {isEditing ? (
+              <Editor path={path} current={znode} onClose={stopEditing} />
             ) : (
               <section class={changes === 0 ? '' : flashes[changes % 2]} aria-label="Value" aria-live="polite">
                 <DataView znode={znode} />
@@ -99,11 +125,15 @@ export function ZnodeView({ path }: { readonly path: string }) {
             <StatView stat={stat} />
           </>
         )}
-        {tab === 'ACL' && acl !== null && <AclView acl={acl} />}
+        {tab === 'Children' && <ChildrenTab path={path} />}
+        {tab === 'ACL' && <AclTab path={path} />}
         {tab === 'History' && <HistoryTab path={path} />}
       </Tabs>
       {open === 'create' && <CreateDialog parent={path} onClose={close} />}
       {open === 'delete' && <DeleteDialog path={path} onClose={close} />}
+      {(open === 'copy' || open === 'move') && <CopyDialog path={path} isMove={open === 'move'} onClose={close} />}
+      {open === 'export' && <ExportDialog path={path} onClose={close} />}
+      {open === 'import' && <ImportDialog path={path} onClose={close} />}
     </article>
   );
 }
@@ -153,24 +183,4 @@ function useZnode(path: string): Current {
 /** Returns true if the data, children and ACL are all unchanged. */
 function isSame(one: Stat, other: Stat): boolean {
   return one.mzxid === other.mzxid && one.pzxid === other.pzxid && one.aversion === other.aversion;
-}
-
-/**
- * Returns the znode's ACL, or null if the ACL is not loaded yet or the caller may not read it. The ACL is reloaded when its version
- * changes. It is also reloaded when the znode's czxid changes, because a recreated znode can have a different ACL with the same version.
- */
-function useAcl(path: string, stat: Stat | undefined): readonly Acl[] | null {
-  const [acl, setAcl] = useState<readonly Acl[] | null>(null);
-  useEffect(() => {
-    if (stat === undefined) return undefined;
-    const given = new AbortController();
-    callInOrder<GetAclResponse>('GetAcl', { path }, given.signal).then(
-      (answer) => setAcl(answer.acl ?? []),
-      () => {
-        if (!given.signal.aborted) setAcl(null);
-      },
-    );
-    return () => given.abort();
-  }, [path, stat === undefined, stat?.czxid, stat?.aversion]);
-  return acl;
 }

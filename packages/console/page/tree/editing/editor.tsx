@@ -1,28 +1,31 @@
-import { useEffect, useRef, useState } from 'preact/hooks';
-import { CallError } from '../calls';
-import { Ago, ErrorNote } from '../components';
-import { fromBase64, toBase64 } from './bytes';
-import { DataView } from './data-view';
-import { bytesOf, draftOf } from './draft';
-import { callInOrder } from './in-order';
-import { isJson, formatJson } from './format-json';
-import { editBaseOf, unsaved, type Edited, type EditBase } from './unsaved';
-import type { Znode } from './znode';
+import { useEffect, useState } from 'preact/hooks';
+import { CallError } from '../../calls';
+import { Ago, ErrorNote } from '../../components';
+import { UserText } from '../../user-text';
+import { fromBase64, toBase64 } from '../bytes';
+import { DataView } from '../data-view';
+import { callInOrder } from '../in-order';
+import { nameOf } from '../paths';
+import { editBaseOf, unsaved, type Edited, type EditBase } from '../unsaved';
+import type { Znode } from '../znode';
+import { bytesOf, draftOf, isUnedited } from './draft';
+import { DraftForm } from './draft-form';
 
 /**
  * Editor for a znode's data. Saving succeeds only if no other client has written the data since editing began. On a conflict, the user sees
- * both versions and chooses one. `current` is the znode's latest state, which can change during editing.
+ * both versions and chooses one. Saving without an edit writes nothing.
+ * `current` is the znode's latest state, which can change during editing.
  */
 export function Editor({ path, current, onClose }: { readonly path: string; readonly current: Znode; readonly onClose: () => void }) {
   const [edited, setEdited] = useState<Edited | null>(() => unsaved.get(path) ?? null);
   const [other, setOther] = useState<Znode | null>(null);
   const [error, setError] = useState<unknown>(null);
   const [isSaving, setSaving] = useState(false);
-  const cancel = useRef<HTMLButtonElement>(null);
 
   useEffect(() => {
     if (edited !== null) return;
-    void draftOf(fromBase64(current.data ?? '')).then((draft) => setEdited({ ...draft, ...editBaseOf(current) }));
+    const base = editBaseOf(current);
+    void draftOf(fromBase64(current.data ?? '')).then((draft) => setEdited({ ...draft, ...base, openedMzxid: base.mzxid }));
   }, []);
   if (edited === null) return null;
 
@@ -79,7 +82,9 @@ export function Editor({ path, current, onClose }: { readonly path: string; read
           </section>
           <section aria-label="Your version">
             <h3>Yours</h3>
-            <pre class="data">{edited.text}</pre>
+            <pre class="data">
+              <UserText text={edited.text} isMultiline />
+            </pre>
           </section>
         </div>
         <ErrorNote error={error} />
@@ -105,64 +110,22 @@ export function Editor({ path, current, onClose }: { readonly path: string; read
   }
 
   const isLate = editBaseOf(current).mzxid !== edited.mzxid;
-  const layout = edited.form === 'text' ? formatJson(edited.text) : null;
-  const wasJson = isJsonText(current);
-  const submit = (event: Event): void => {
-    event.preventDefault();
-    void save(edited);
-  };
   return (
-    <form
-      class="editor"
-      onSubmit={submit}
-      onKeyDown={(event) => {
-        // If there are unsaved changes, Escape moves the focus to the Cancel button instead of closing the editor.
-        if (event.key === 'Escape' && unsaved.has(path)) cancel.current?.focus();
-        else if (event.key === 'Escape') close();
-        if (event.key === 'Enter' && (event.ctrlKey || event.metaKey)) submit(event);
-      }}
+    <DraftForm
+      name={nameOf(path)}
+      draft={edited}
+      isSaving={isSaving}
+      onChange={(part) => change({ ...edited, ...part })}
+      onSave={() => (edited.mzxid === edited.openedMzxid && isUnedited(edited) ? close() : void save(edited))}
+      onCancel={close}
     >
       {isLate && <p class="warning">This znode changed after you started editing. Saving will show both versions.</p>}
-      <textarea
-        aria-label={edited.form === 'hex' ? 'Data in hexadecimal' : 'Data'}
-        rows={14}
-        spellcheck={false}
-        value={edited.text}
-        ref={focusOnce}
-        onInput={({ currentTarget }) => change({ ...edited, text: currentTarget.value })}
-      />
-      {wasJson && edited.form === 'text' && !isJson(edited.text) && (
-        <p class="warning">The original data was JSON, but this is not valid JSON.</p>
-      )}
       <ErrorNote error={error} />
-      <div class="actions">
-        <button type="submit" class="main" disabled={isSaving}>
-          Save
-        </button>
-        <button type="button" onClick={close} ref={cancel}>
-          Cancel
-        </button>
-        {layout !== null && layout !== edited.text && (
-          <button type="button" onClick={() => change({ ...edited, text: layout })}>
-            Format JSON
-          </button>
-        )}
-      </div>
-    </form>
+    </DraftForm>
   );
 }
 
 /** Reads the znode with linearizable consistency. */
 function readNewest(path: string): Promise<Znode> {
   return callInOrder<Znode>('GetData', { path, call: { consistency: 'CONSISTENCY_LINEARIZABLE' } });
-}
-
-function isJsonText({ data = '' }: Znode): boolean {
-  const text = new TextDecoder().decode(fromBase64(data));
-  return /^\s*[[{]/.test(text) && isJson(text);
-}
-
-/** Focuses an element when it is mounted. This ref callback is defined at module level so that it does not run again on every render. */
-function focusOnce(element: HTMLElement | null): void {
-  element?.focus();
 }

@@ -1,0 +1,34 @@
+import type { Acl } from '../znode';
+import { grantedBy, mistakeIn } from './acl-rules';
+
+const entry = (scheme: string, id: string, rights = 31): Acl => ({ rights, identity: { scheme, id } });
+const hash = `${'A'.repeat(27)}=`;
+const caller = [
+  { scheme: 'ip', id: '10.1.2.3' },
+  { scheme: 'digest', id: 'bob' },
+  { scheme: 'role', id: 'ops' },
+];
+
+test.each([
+  ['world', 'anyone', 31],
+  ['auth', '', 31],
+  ['ip', '10.0.0.0/8', 31],
+  ['ip', '10.1.2.4', 0],
+  ['role', 'ops', 31],
+  ['user', 'ops', 0],
+  ['digest', `bob:${hash}`, 31],
+  ['digest', 'bob:another', 0],
+])('an entry for %s:%s is known to grant %d', (scheme, id, granted) => {
+  expect(grantedBy([entry(scheme, id)], caller, [entry('digest', `bob:${hash}`)])).toBe(granted);
+});
+
+test('a superuser cannot be locked out', () => {
+  expect(grantedBy([], [{ scheme: 'super', id: '' }], [])).toBe(31);
+});
+
+test('refuses masked hashes, passwords in place of hashes, and entries without permissions', () => {
+  expect(mistakeIn(entry('digest', 'bob:x'), [entry('digest', 'bob:x')])).toContain('masked');
+  expect(mistakeIn(entry('digest', 'bob:secret'), [])).toContain('USER:HASH');
+  expect(mistakeIn(entry('world', 'anyone', 0), [])).toContain('at least one permission');
+  expect(mistakeIn(entry('digest', `bob:${hash}`), [])).toBeNull();
+});

@@ -1,0 +1,58 @@
+import { CallError } from '../../calls';
+import { callInOrder } from '../in-order';
+import type { Acl, Stat } from '../znode';
+import { grantedBy, keyOf, permissions, type Identity } from './acl-rules';
+
+/** The response of GetAcl. */
+export interface StoredAcl {
+  readonly acl?: readonly Acl[];
+  readonly stat?: Stat;
+  readonly zxid?: string;
+}
+
+export type SaveResult =
+  | { readonly kind: 'saved' }
+  | { readonly kind: 'conflict'; readonly current: StoredAcl }
+  | { readonly kind: 'invalid'; readonly error: CallError; readonly messages: readonly (string | null)[] };
+
+/** Replaces an ACL, unless it changed or the znode was recreated since `base` was read. */
+export async function saveAcl(path: string, acl: readonly Acl[], base: StoredAcl): Promise<SaveResult> {
+  const read = (): Promise<StoredAcl> => callInOrder('GetAcl', { path, call: { consistency: 'CONSISTENCY_LINEARIZABLE' } });
+  const { aversion = 0, czxid } = base.stat ?? {};
+  const current = await read();
+  if (current.stat?.czxid !== czxid) return { kind: 'conflict', current };
+  try {
+    await callInOrder('SetAcl', { path, acl, aversion });
+    return { kind: 'saved' };
+  } catch (error) {
+    if (error instanceof CallError && error.reason === 'BADVERSION') return { kind: 'conflict', current: await read() };
+    if (!(error instanceof CallError && error.reason === 'INVALIDACL')) throw error;
+    const stored = new Set(base.acl?.map(keyOf));
+    const messages: (string | null)[] = [];
+    for (const entry of acl) messages.push(stored.has(keyOf(entry)) ? null : await rejectionOf(path, entry, aversion));
+    return { kind: 'invalid', error, messages };
+  }
+}
+
+/**
+ * Asks the server whether one entry is invalid, because its error for a whole ACL does not name the entry. The server validates an ACL
+ * before it checks the version, so a request with a version that is a billion changes away validates the entry and writes nothing.
+ */
+async function rejectionOf(path: string, entry: Acl, aversion: number): Promise<string | null> {
+  const error = await callInOrder('SetAcl', { path, acl: [entry], aversion: (aversion ^ 0x40000000) & 0x7fffffff }).catch(
+    (why: unknown) => why,
+  );
+  return error instanceof CallError && error.reason === 'INVALIDACL' ? `The server rejected this entry. ${error.message}` : null;
+}
+
+export interface Lockout {
+  readonly losesAdmin: boolean;
+  readonly identities: readonly Identity[];
+}
+
+/** Returns null unless the console's caller may lose the admin or read permission by replacing `stored` with `acl`. */
+export async function lockoutBy(acl: readonly Acl[], stored: readonly Acl[]): Promise<Lockout | null> {
+  const { identities = [] } = await callInOrder<{ readonly identities?: readonly Identity[]; readonly zxid?: string }>('WhoAmI', {});
+  const lost = (grantedBy(stored, identities, stored) | permissions.Admin) & ~grantedBy(acl, identities, stored);
+  return (lost & (permissions.Admin | permissions.Read)) === 0 ? null : { losesAdmin: (lost & permissions.Admin) !== 0, identities };
+}

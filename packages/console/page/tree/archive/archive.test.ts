@@ -1,0 +1,97 @@
+import { zipSync } from 'fflate';
+import type { Bytes } from '../bytes';
+import type { ZnodeRecord } from '../transfer/znode-record';
+import { readArchive } from './read-archive';
+import { writeArchive } from './write-archive';
+
+const utf8 = (text: string): Bytes => new TextEncoder().encode(text);
+const zipOf = (files: Readonly<Record<string, string | Uint8Array>>): Bytes =>
+  zipSync(
+    Object.fromEntries(Object.entries(files).map(([name, content]) => [name, typeof content === 'string' ? utf8(content) : content])),
+    { level: 0 },
+  );
+const read = (zip: Bytes, unwraps = true) => readArchive(new File([zip], 'in.zip'), unwraps);
+const withMetadata = (znode: string): Bytes => zipOf({ 'app/a': '1', 'app.grove.json': `{"version": 1, "znodes": {"/a": ${znode}}}` });
+
+test('an export is read back with every property', async () => {
+  const plain = { data: '', isEmptyFile: false, lifetime: { kind: 'persistent', ttlMs: 0 }, nextSequence: 0 } as const;
+  const long = `/${'n'.repeat(250)}`;
+  const records: ZnodeRecord[] = [
+    { ...plain, path: '', data: 'AP8=', nextSequence: 70 },
+    { ...plain, path: '/.DS_Store', data: 'YQ==', acl: [{ rights: 0, identity: { scheme: 'ip', id: '::1' }, noRights: true }] },
+    { ...plain, path: '/__proto__', data: null, lifetime: { kind: 'ttl', ttlMs: 5 } },
+    { ...plain, path: '/a\\b', isEmptyFile: true, acl: [{ rights: 17, identity: { scheme: 'x509', id: 'CN=a, O=b' } }] },
+    ...[1, 2, 3, 4, 5].map((depth) => ({ ...plain, path: long.repeat(depth), data: 'YQ==' })),
+  ];
+  expect((await read(await writeArchive('app', records))).records).toEqual(records);
+});
+
+test.each([
+  ['without directory entries', { 'a/b': '1', c: '2' }],
+  ['with an enclosing directory', { 'top/': '', 'top/a/b': '1', 'top/c': '2' }],
+  ['with a leading dot', { './': '', './a/b': '1', './c': '2' }],
+  ['from Windows', { 'top\\a\\b': '1', 'top\\c': '2', 'top\\Thumbs.db': '' }],
+  ['from macOS', { 'top/a/b': '1', 'top/c': '2', 'top/.DS_Store': '', '__MACOSX/top/._c': '' }],
+])('reads a zip file %s', async (_, files) => {
+  const { records } = await read(zipOf(files));
+  expect(records.map(({ path, data }) => [path, data])).toEqual([
+    ['', undefined],
+    ['/a', undefined],
+    ['/a/b', 'MQ=='],
+    ['/c', 'Mg=='],
+  ]);
+});
+
+test('keeps a single directory on request', async () => {
+  const { records } = await read(withMetadata('{"kind": "container"}'), false);
+  expect(records.map(({ path, lifetime }) => [path, lifetime?.kind])).toEqual([
+    ['', undefined],
+    ['/app', undefined],
+    ['/app/a', 'container'],
+  ]);
+});
+
+test.each(['utf8', 'utf16le'] as const)(
+  'reads metadata in %s with a byte order mark and CRLF, inside another directory',
+  async (encoding) => {
+    const text = '\ufeff{"version": 1,\r\n"znodes": {"/a": {"kind": "container"}}}\r\n';
+    const bytes = encoding === 'utf8' ? utf8(text) : new Uint8Array(Uint16Array.from(text, (each) => each.charCodeAt(0)).buffer);
+    const { records } = await read(zipOf({ 'copy/app/a': '1', 'copy/app.grove.json': bytes }));
+    expect(records[1]).toMatchObject({ path: '/a', lifetime: { kind: 'container' } });
+  },
+);
+
+/** Returns a zip file of one file, with one byte changed at an offset from the start of its central directory. */
+function patched(offset: number, value: number): Bytes {
+  const zip = zipOf({ a: 'data' });
+  zip[35 + offset] = value;
+  return zip;
+}
+
+test.each([
+  ['not a zip file', utf8('{"a": 1}')],
+  ['truncated', zipOf({ a: '1' }).slice(0, -10)],
+  ['checksum does not match', patched(-1, 0)],
+  ['encrypted', patched(8, 1)],
+  ['unsupported compression', patched(10, 12)],
+  ['nothing to import', zipOf({})],
+  ['a name that is empty', zipOf({ 'a//c': '1', b: '2' })],
+  ['outside the directory', zipOf({ '../a': '1' })],
+  ['U+1F600', zipOf({ '😀': '1' })],
+  ['twice', zipOf({ a: '1', './a': '2' })],
+  ['missing or was modified', zipOf({ [`📄long-${'0'.repeat(32)}`]: '1' })],
+  ['unknown field "acls"', withMetadata('{"acls": []}')],
+  ['"ttlMs" must be an integer', withMetadata('{"kind": "ttl", "ttlMs": "5"}')],
+  ['SCHEME:ID:PERMISSIONS', withMetadata('{"acl": ["world:anyone"]}')],
+  ['must be next to the directory app', zipOf({ 'renamed/a': '1', 'app.grove.json': '{}' })],
+])('refuses a file with the cause: %s', async (cause, zip) => {
+  await expect(read(zip)).rejects.toThrow(cause);
+});
+
+test('refuses too much data before extracting it', async () => {
+  const zip = zipSync({ a: new Uint8Array(70_000) }, { level: 0 });
+  const header = new DataView(zip.buffer, 31 + 70_000);
+  header.setUint16(10, 8, true);
+  header.setUint32(24, 65_000_000, true);
+  await expect(read(zip)).rejects.toThrow('limit of 64 MB');
+});

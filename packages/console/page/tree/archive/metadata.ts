@@ -1,0 +1,92 @@
+import { kinds, type Lifetime, type ZnodeRecord } from '../transfer/znode-record';
+import type { Acl } from '../znode';
+
+/** The metadata file of an export. It lies next to the exported directory, where `grove import` does not see it. */
+
+export const metadataSuffix = '.grove.json';
+const formatVersion = 1;
+/** The letters of the permission bits, lowest bit first, as in the CLI. */
+const letters = ['r', 'w', 'c', 'd', 'a'];
+const ttlMsMax = 2 ** 40 - 1;
+const sequenceMax = 2 ** 31 - 1;
+
+export interface ZnodeMetadata extends Pick<ZnodeRecord, 'acl' | 'nextSequence'> {
+  readonly lifetime: Lifetime;
+  readonly noData: boolean;
+}
+
+/** Returns JSON with one line per znode. Default values are omitted. */
+export function formatMetadata(records: readonly ZnodeRecord[]): string {
+  const lines = records.map(({ path, data, lifetime, acl, nextSequence }) => {
+    const fields = {
+      ...(lifetime?.kind !== 'persistent' && { kind: lifetime?.kind }),
+      ...(lifetime?.kind === 'ttl' && { ttlMs: lifetime.ttlMs }),
+      ...(data === null && { noData: true }),
+      ...(nextSequence > 0 && { nextSequence }),
+      acl: acl?.map(formatEntry),
+    };
+    return `    ${JSON.stringify(path || '/')}: ${JSON.stringify(fields)}`;
+  });
+  return `{\n  "version": ${formatVersion},\n  "znodes": {\n${lines.join(',\n')}\n  }\n}\n`;
+}
+
+/** Returns the metadata by record path. Unknown fields and wrong types are errors. */
+export function parseMetadata(text: string, file: string): ReadonlyMap<string, ZnodeMetadata> {
+  let place = file;
+  try {
+    const { version, znodes } = fieldsOf(JSON.parse(text), ['version', 'znodes']);
+    if (version !== formatVersion) throw new Error(`"version" must be ${formatVersion}; a higher version requires a newer grove`);
+    return new Map(
+      Object.entries(fieldsOf(znodes)).map(([path, value]) => {
+        place = `The entry "${path}" in ${file}`;
+        if (!path.startsWith('/')) throw new Error('the path must start with /');
+        return [path === '/' ? '' : path, parseZnode(value)];
+      }),
+    );
+  } catch (cause) {
+    throw new Error(`${place} is invalid: ${cause instanceof Error ? cause.message : String(cause)}.`, { cause });
+  }
+}
+
+function parseZnode(value: unknown): ZnodeMetadata {
+  const {
+    kind = 'persistent',
+    ttlMs,
+    noData = false,
+    nextSequence = 0,
+    acl,
+  } = fieldsOf(value, ['kind', 'ttlMs', 'noData', 'nextSequence', 'acl']);
+  if (typeof kind !== 'string' || !Object.hasOwn(kinds, kind)) throw new Error('"kind" must be "persistent", "container" or "ttl"');
+  if (kind !== 'ttl' && ttlMs !== undefined) throw new Error('"ttlMs" requires the kind "ttl"');
+  if (typeof noData !== 'boolean') throw new Error('"noData" must be true or false');
+  if (acl !== undefined && (!Array.isArray(acl) || acl.length === 0)) throw new Error('"acl" must be a list with at least one entry');
+  return {
+    lifetime: { kind: kind as Lifetime['kind'], ttlMs: kind === 'ttl' ? integerOf('ttlMs', ttlMs, 1, ttlMsMax) : 0 },
+    noData,
+    nextSequence: integerOf('nextSequence', nextSequence, 0, sequenceMax),
+    acl: acl?.map(parseEntry),
+  };
+}
+
+function formatEntry({ rights = 0, identity: { scheme = '', id = '' } = {} }: Acl): string {
+  return `${scheme}:${id}:${letters.filter((_, bit) => (rights & (1 << bit)) !== 0).join('')}`;
+}
+
+function parseEntry(value: unknown): Acl {
+  const [, scheme, id = '', granted = ''] = (typeof value === 'string' ? /^([a-z0-9]+):(.*):([rwcda]*)$/s.exec(value) : null) ?? [];
+  if (scheme === undefined) throw new Error('an ACL entry must have the form "SCHEME:ID:PERMISSIONS", such as "world:anyone:rwcda"');
+  const rights = letters.reduce((sum, letter, bit) => (granted.includes(letter) ? sum | (1 << bit) : sum), 0);
+  return { rights, identity: { scheme, id }, ...(rights === 0 && { noRights: true }) };
+}
+
+function fieldsOf(value: unknown, known?: readonly string[]): Readonly<Record<string, unknown>> {
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) throw new Error('expected a JSON object');
+  const unknown = Object.keys(value).find((name) => known?.includes(name) === false);
+  if (unknown !== undefined) throw new Error(`unknown field "${unknown}"; the fields are ${known?.join(', ') ?? ''}`);
+  return value as Record<string, unknown>;
+}
+
+function integerOf(name: string, value: unknown, min: number, max: number): number {
+  if (typeof value === 'number' && Number.isInteger(value) && value >= min && value <= max) return value;
+  throw new Error(`"${name}" must be an integer from ${min} to ${max}`);
+}

@@ -1,0 +1,140 @@
+import { toBase64 } from '../bytes';
+import { compareNames } from '../natural-order';
+import type { Notice } from '../transfer/apply-plan';
+import { pathProblem } from '../transfer/check-path';
+import { checkLimits, parentRecordOf, type ZnodeRecord } from '../transfer/znode-record';
+import { aliasOf, dataFile, isAlias, pathFileSuffix } from './export-layout';
+import { metadataSuffix, parseMetadata, type ZnodeMetadata } from './metadata';
+import { textOfFile } from './text-file';
+import { readZip, zipBytesMax, type ZipEntry } from './zip-entries';
+
+export interface Archive {
+  /** Parents precede their children. */
+  readonly records: readonly ZnodeRecord[];
+  readonly notices: readonly Notice[];
+}
+
+/** Files by location, such as `/a/b`. The content of a directory is null. */
+type Files = ReadonlyMap<string, Uint8Array | null>;
+
+/** Files that macOS and Windows add to directories and zip files. */
+const systemFile = /^\/__MACOSX(\/|$)|\/(\.DS_Store|Thumbs\.db|desktop\.ini|\._[^/]*)$/;
+const pathLengthMax = 16_384;
+
+/**
+ * Reads a zip file of a directory, by the rules of `grove import`, and applies the metadata if it is an export of the console. If `unwraps`
+ * is true and the file contains a single directory, that directory is the root.
+ */
+export async function readArchive(file: File, unwraps: boolean): Promise<Archive> {
+  checkLimits(file.name, 0, file.size > zipBytesMax ? Infinity : 0);
+  const entries = readZip(new Uint8Array(await file.arrayBuffer()), file.name);
+  const files = filesOf(entries.filter(({ isLink }) => !isLink));
+  const { directory, metadata } = findContent(files);
+  const root = unwraps ? directory : '';
+  const prefix = directory.slice(root.length);
+  const skipped = entries.filter(({ isLink }) => isLink).map(({ name }) => name);
+  const contents = new Map<string, Uint8Array | null>();
+  const metadataOf = (path: string): ZnodeMetadata | undefined =>
+    path.startsWith(prefix) ? metadata?.get(path.slice(prefix.length)) : undefined;
+  for (const [location, content] of files) {
+    if (metadata !== null && location === directory + metadataSuffix) continue;
+    if (location.endsWith(pathFileSuffix) && isAlias(location.slice(location.lastIndexOf('/') + 1, -pathFileSuffix.length))) continue;
+    const isInside = location.startsWith(`${root}/`);
+    if (systemFile.test(location) && !(isInside && metadataOf(location.slice(root.length)) !== undefined)) {
+      if (content !== null) skipped.push(location.slice(1));
+    } else if (isInside) {
+      const isDirectoryData = content !== null && location.endsWith(`/${dataFile}`);
+      const path = await pathOf(isDirectoryData ? parentRecordOf(location) : location, root, files);
+      if (content !== null && (contents.get(path) ?? null) !== null)
+        throw new Error(`Two files contain data for ${path}. Remove one of them.`);
+      contents.set(path, content ?? contents.get(path) ?? null);
+    }
+  }
+  if (contents.size === 0 && metadata === null) throw new Error(`${file.name} contains nothing to import.`);
+  addParents(contents, file.name);
+  const records = [...contents.keys()].sort(compareNames).map((path) => recordOf(path, contents.get(path) ?? null, metadataOf(path)));
+  const notices: Notice[] = [
+    { text: 'Symbolic links and operating system files are skipped', paths: skipped },
+    {
+      text: 'Listed in the metadata, but missing from the directory',
+      paths: [...(metadata?.keys() ?? [])].filter((path) => !contents.has(prefix + path)),
+      isWarning: true,
+    },
+  ];
+  return { records, notices };
+}
+
+function recordOf(path: string, content: Uint8Array | null, metadata: ZnodeMetadata | undefined): ZnodeRecord {
+  const isEmptyFile = content?.length === 0;
+  if (metadata === undefined) return { path, data: content === null ? undefined : toBase64(content), isEmptyFile, nextSequence: 0 };
+  const { noData, ...rest } = metadata;
+  const data = toBase64(content ?? new Uint8Array());
+  return { path, data: noData && data === '' ? null : data, isEmptyFile, ...rest };
+}
+
+function filesOf(entries: readonly ZipEntry[]): Files {
+  // Some Windows tools separate names with backslashes. Otherwise, a backslash is part of a name.
+  const usesBackslashes = !entries.some(({ name }) => name.includes('/'));
+  const files = new Map<string, Uint8Array | null>();
+  for (const { name, content } of entries) {
+    const slashed = `/${(usesBackslashes ? name.replaceAll('\\', '/') : name).replace(/^\.?\//, '')}`;
+    const location = slashed.replace(/\/$/, '');
+    if (/\/\.\.(\/|$)/.test(location)) throw new Error(`${name} is outside the directory of the zip file. Create it again without "..".`);
+    if (location.length > pathLengthMax) throw new Error(`The path ${location.slice(1, 60)}… is too long. Shorten it.`);
+    if (files.has(location)) throw new Error(`The zip file contains ${name} twice. Remove one of them.`);
+    if (location !== '') files.set(location, slashed.endsWith('/') ? null : content);
+  }
+  return files;
+}
+
+/** Finds the directory that holds the content. An export that was extracted and zipped again may be wrapped in one more directory. */
+function findContent(files: Files): { readonly directory: string; readonly metadata: ReadonlyMap<string, ZnodeMetadata> | null } {
+  const locations = [...files.keys()].filter((location) => !systemFile.test(location));
+  const childrenOf = (parent: string): string[] => [
+    ...new Set(
+      locations
+        .filter((each) => each.startsWith(`${parent}/`))
+        .map((each) => `${parent}/${each.slice(parent.length + 1).split('/', 1)[0] ?? ''}`),
+    ),
+  ];
+  const isDirectory = (location: string): boolean => (files.get(location) ?? null) === null;
+  const [only, second] = childrenOf('');
+  const wrapper = only !== undefined && second === undefined && isDirectory(only) && !isAlias(only.slice(1)) ? only : '';
+  const siblings = childrenOf(wrapper);
+  const location = siblings.find((each) => each.endsWith(metadataSuffix) && !isDirectory(each));
+  if (location === undefined) return { directory: wrapper, metadata: null };
+  const directory = location.slice(0, -metadataSuffix.length);
+  const name = location.slice(1);
+  // Ignoring the metadata would drop the ACLs and import the password hashes in it as data.
+  if (siblings.length !== 2 || !siblings.includes(directory) || !isDirectory(directory))
+    throw new Error(`${name} must be next to the directory ${directory.slice(1)} and nothing else. Rename or remove the other files.`);
+  return { directory, metadata: parseMetadata(textOfFile(files.get(location) ?? new Uint8Array(), name), name) };
+}
+
+/** Returns the record path of a location below `root`, with aliases resolved. */
+async function pathOf(location: string, root: string, files: Files): Promise<string> {
+  let path = '';
+  let at = root;
+  for (const name of location.slice(root.length).split('/').slice(1)) {
+    at += `/${name}`;
+    path += isAlias(name) ? await pathOfAlias(name, at + pathFileSuffix, files) : `/${name}`;
+  }
+  const problem = path === '' ? null : path.length > pathLengthMax ? 'it is too long' : pathProblem(path);
+  if (problem !== null) throw new Error(`${location.slice(1)} is not a valid znode path: ${problem}. Rename it.`);
+  return path;
+}
+
+async function pathOfAlias(alias: string, pathFile: string, files: Files): Promise<string> {
+  const path = textOfFile(files.get(pathFile) ?? new Uint8Array(), pathFile.slice(1)).replace(/[\r\n]+$/, '');
+  if (path.startsWith('/') && (await aliasOf(path)) === alias) return path;
+  throw new Error(`${pathFile.slice(1)} is missing or was modified, so the znode's name is unknown. Export the subtree again.`);
+}
+
+/** Adds the directories that have no entry of their own, including the root. The loop also visits the paths that it adds. */
+function addParents(contents: Map<string, Uint8Array | null>, file: string): void {
+  if (!contents.has('')) contents.set('', null);
+  for (const path of contents.keys()) {
+    if (path !== '' && !contents.has(parentRecordOf(path))) contents.set(parentRecordOf(path), null);
+    checkLimits(file, contents.size, 0);
+  }
+}

@@ -1,0 +1,28 @@
+import { forbiddenPathCharacter } from '@grove/wire/dist/client/path-characters';
+import { isWithin } from '../../tree-relations';
+import { isReserved, nameOf } from '../paths';
+
+/** Returns the reason why a path other than the root is invalid, or null. */
+export function pathProblem(path: string): string | null {
+  if (!path.startsWith('/')) return 'it does not start with /';
+  if (/\/\.{0,2}(\/|$)/.test(path)) return 'it contains a name that is empty, "." or ".."';
+  const character = forbiddenPathCharacter(path);
+  return character === null ? null : `it contains the character ${character}, which is not allowed in znode names`;
+}
+
+/** Returns the path, or throws if znodes cannot be written there. */
+export function checkDestination(path: string): string {
+  const problem = path === '/' ? null : pathProblem(path);
+  if (problem !== null) throw new Error(`The destination is not a valid path: ${problem}.`);
+  if (isReserved(path)) throw new Error(`${path} is reserved by Grove. Choose a path outside /zookeeper.`);
+  return path;
+}
+
+/** Resolves the destination of a copy or move. As in `grove cp`, a trailing slash keeps the name of the source. */
+export function copyDestinationOf(source: string, typed: string): string {
+  const destination = checkDestination(typed.endsWith('/') ? typed + nameOf(source) : typed);
+  if (isWithin(destination, source)) throw new Error(`${source} cannot be copied or moved into itself. Choose a destination outside it.`);
+  if (isWithin(source, destination))
+    throw new Error(`${destination} contains ${source}. Enter the full new path, or end the destination with / to keep the name.`);
+  return destination;
+}

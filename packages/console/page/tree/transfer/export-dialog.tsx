@@ -1,0 +1,106 @@
+import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
+import { countText } from '../../count-text';
+import { bytes } from '../../human';
+import { loadChunk } from '../../load-chunk';
+import { isMasked } from '../acl/acl-rules';
+import { nameOf } from '../paths';
+import type { Notice } from './apply-plan';
+import { omissionsOf } from './previews';
+import { AclReader, readSubtree } from './read-subtree';
+import type { Task } from './task';
+import { Checkbox, Notices, TaskDialog } from './task-dialog';
+import { useTask } from './use-task';
+import { pathIn, sizeOf } from './znode-record';
+
+/** A finished export that waits for the user to download it. */
+interface Prepared {
+  readonly name: string;
+  readonly zip: Blob;
+  readonly summary: string;
+  readonly notices: readonly Notice[];
+}
+
+/** A download's URL must stay valid while the browser asks the user where to save the file. */
+const downloadUrlMs = 300_000;
+
+export function ExportDialog({ path, onClose }: { readonly path: string; readonly onClose: () => void }): JSX.Element {
+  const runner = useTask();
+  const [hasAcls, setHasAcls] = useState(true);
+  const [prepared, setPrepared] = useState<Prepared | null>(null);
+  const action =
+    prepared === null
+      ? { label: 'Preview', run: () => runner.run(async (task) => setPrepared(await prepare(path, hasAcls, task))) }
+      : { label: 'Download', run: () => download(prepared) };
+  const change = (checked: boolean): void => {
+    setHasAcls(checked);
+    setPrepared(null);
+  };
+  return (
+    <TaskDialog
+      title={`Export ${path}`}
+      runner={runner}
+      action={action}
+      closeLabel={prepared === null ? 'Cancel' : 'Close'}
+      onClose={onClose}
+    >
+      <p>
+        The zip file contains a directory that <code>grove import</code> accepts, and a metadata file from which the console also restores
+        kinds, ACLs and sequence counters.
+      </p>
+      <Checkbox checked={hasAcls} onChange={change}>
+        Include ACLs
+      </Checkbox>
+      {prepared !== null && (
+        <section class="stack preview" aria-label="Preview">
+          <p role="status">
+            <strong>{prepared.name}.zip</strong> ({bytes(prepared.zip.size)}): {prepared.summary}
+          </p>
+          <Notices notices={prepared.notices} />
+        </section>
+      )}
+    </TaskDialog>
+  );
+}
+
+async function prepare(root: string, hasAcls: boolean, task: Task): Promise<Prepared> {
+  const { writeArchive } = await loadChunk('the zip writer', import('../archive/write-archive'));
+  const subtree = await readSubtree(root, hasAcls ? new AclReader() : null, task);
+  const { records } = subtree;
+  task.report({ label: 'Compressing', done: 0, total: 0 });
+  const omissions = await omissionsOf(subtree, task);
+  const name =
+    nameOf(root)
+      .replace(/[^\w-]+/g, '_')
+      .replace(/^[_-]+|_$/g, '')
+      .slice(0, 64) || 'znodes';
+  const zip = new Blob([await writeArchive(name, records)], { type: 'application/zip' });
+  task.signal.throwIfAborted();
+  const withDigest = (masked: boolean): string[] =>
+    records
+      .filter(({ acl = [] }) => acl.some((entry) => entry.identity?.scheme === 'digest' && isMasked(entry) === masked))
+      .map(({ path }) => pathIn(root, path));
+  const notices = [
+    { text: 'Included', paths: records.map(({ path }) => pathIn(root, path)) },
+    ...omissions,
+    ...(root === '/' ? [{ text: '/zookeeper is reserved by Grove and is skipped.' }] : []),
+    { text: 'Keep the file private. It contains password hashes from these ACLs', paths: withDigest(false), isWarning: true },
+    {
+      text: 'These ACLs cannot be imported, because their password hashes are masked without the admin permission',
+      paths: withDigest(true),
+      isWarning: true,
+    },
+  ];
+  return {
+    name,
+    zip,
+    summary: `${countText(records.length, 'znode')} with ${bytes(records.reduce((sum, record) => sum + sizeOf(record), 0))} of data.`,
+    notices,
+  };
+}
+
+function download({ name, zip }: Prepared): void {
+  const link = Object.assign(document.createElement('a'), { href: URL.createObjectURL(zip), download: `${name}.zip` });
+  link.click();
+  setTimeout(() => URL.revokeObjectURL(link.href), downloadUrlMs);
+}

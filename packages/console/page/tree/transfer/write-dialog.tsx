@@ -1,0 +1,130 @@
+import type { ComponentChildren, JSX } from 'preact';
+import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
+import { ErrorNote } from '../../components';
+import { countText } from '../../count-text';
+import { bytes } from '../../human';
+import { go } from '../../route';
+import { PathText, UserText } from '../../user-text';
+import { applyPlan, atomicWritesOf, type Notice, type Report } from './apply-plan';
+import type { Preview } from './previews';
+import { AclReader } from './read-subtree';
+import type { Task } from './task';
+import { Checkbox, Notices, TaskDialog } from './task-dialog';
+import { useTask } from './use-task';
+import { isCoveredBy, type Step } from './write-plan';
+
+const participles = { Copy: 'Copied', Move: 'Moved', Import: 'Imported' } as const;
+
+export interface WriteDialogProps {
+  readonly title: string;
+  readonly verb: keyof typeof participles;
+  readonly makePreview: (acls: AclReader, task: Task) => Promise<Preview>;
+  /** The values of the form's fields. A change discards the preview. */
+  readonly inputs: readonly unknown[];
+  readonly onClose: () => void;
+  /** The form's fields. */
+  readonly children: ComponentChildren;
+}
+
+/** The steps of a copy, move or import: a form, a preview, the writes and a report. */
+export function WriteDialog({ title, verb, makePreview, inputs, onClose, children }: WriteDialogProps): JSX.Element {
+  const runner = useTask();
+  const [acls] = useState(() => new AclReader());
+  const [shown, setShown] = useState<{ readonly preview: Preview; readonly isRepeated: boolean } | null>(null);
+  const [hasConsent, setConsent] = useState(false);
+  const [report, setReport] = useState<Report | null>(null);
+  useLayoutEffect(() => {
+    setShown(null);
+    runner.clearError();
+  }, inputs);
+
+  const advance = async (task: Task): Promise<void> => {
+    // The preview is made again on confirmation, so that current data is written and nothing is overwritten that the user has not seen.
+    const preview = await makePreview(acls, task);
+    task.signal.throwIfAborted();
+    if (shown !== null && isCoveredBy(preview.plan, shown.preview.plan)) {
+      const result = await applyPlan(participles[verb], preview.plan, preview.source, task);
+      setReport({ ...result, notices: [...result.notices, ...preview.notices] });
+    } else {
+      setShown({ preview, isRepeated: shown !== null });
+      setConsent(false);
+    }
+  };
+
+  if (shown !== null && report !== null) {
+    const open = (): void => {
+      onClose();
+      go('tree', shown.preview.plan.destination);
+    };
+    const back = (): void => {
+      setShown(null);
+      setReport(null);
+    };
+    const action = report.isComplete ? { label: 'Open destination', run: open } : { label: 'Back', run: back };
+    return (
+      <TaskDialog title={title} runner={runner} action={action} closeLabel="Close" onClose={onClose}>
+        <p class={report.isComplete ? 'success' : 'warning'} role="alert">
+          <UserText text={report.summary} />
+        </p>
+        <ErrorNote error={report.error} />
+        <Notices notices={report.notices} />
+      </TaskDialog>
+    );
+  }
+  const needsConsent = shown?.preview.needsConsent === true;
+  const action = {
+    label: shown === null ? 'Preview' : `${verb} ${countText(shown.preview.plan.steps.length, 'znode')}`,
+    isDanger: needsConsent,
+    isDisabled: needsConsent && !hasConsent,
+    run: () => runner.run(advance),
+  };
+  return (
+    <TaskDialog title={title} runner={runner} action={action} onClose={onClose}>
+      {children}
+      {shown !== null && (
+        <section class="stack preview" aria-label="Preview">
+          {shown.isRepeated && (
+            <p class="warning" role="alert">
+              The source or the destination changed after the preview, so nothing was written. Review it and confirm again.
+            </p>
+          )}
+          <PreviewDetails preview={shown.preview} />
+          {needsConsent && (
+            <Checkbox checked={hasConsent} onChange={setConsent}>
+              Write into the existing{' '}
+              <span class="path">
+                <PathText path={shown.preview.plan.destination} />
+              </span>
+              . Its other znodes are kept.
+            </Checkbox>
+          )}
+        </section>
+      )}
+    </TaskDialog>
+  );
+}
+
+/** The details are memoized, because the dialog is rendered on every progress report. */
+function PreviewDetails({ preview }: { readonly preview: Preview }) {
+  return useMemo(() => detailsOf(preview), [preview]);
+}
+
+function detailsOf({ plan, source, notices }: Preview): JSX.Element {
+  const pathsOf = (action: Step['action']): string[] => plan.steps.filter((step) => step.action === action).map(({ path }) => path);
+  const changes: readonly Notice[] = [
+    { text: 'To overwrite', paths: pathsOf('overwrite'), isWarning: true },
+    { text: 'To create', paths: pathsOf('create') },
+    { text: 'Already present and left unchanged', paths: pathsOf('keep') },
+    { text: 'Missing parents are created with the default ACL', paths: plan.missingParent === null ? [] : [plan.missingParent] },
+  ];
+  const staged = source === null ? 'in several writes' : 'in several writes. The source is deleted after everything has been copied';
+  return (
+    <>
+      <p role="status">
+        <strong>{countText(plan.steps.length, 'znode')}</strong> with {bytes(plan.dataBytes)} of data,{' '}
+        {atomicWritesOf(plan, source) === null ? staged : 'in one atomic write'}.
+      </p>
+      <Notices notices={[...changes, ...notices]} />
+    </>
+  );
+}
