@@ -4,7 +4,7 @@ import { button, caseTimeoutMs, markup, type TreeFixture } from './tree-fixture'
 const longTest = 'isLongRun' in globalThis ? test : test.skip;
 
 export function browsingCases(fixture: TreeFixture): void {
-  const table = () => fixture.page.getByRole('table', { name: 'Children' });
+  const table = () => fixture.page.locator('table[aria-label=Children]');
   const names = () => table().locator('td:first-child').allTextContents();
   const expectFirst = (name: string) => until(`${name} to be first`, 50_000, async () => (await names())[0] === name);
   const openChildren = async (path: string): Promise<void> => {

@@ -17,7 +17,7 @@ export async function readStats(paths: readonly string[], signal: AbortSignal): 
     const parts = paths.slice(at, at + pathsPerRequest).map((path) => ({ exists: { path } }));
     const { results = [] } = await callInOrder<MultiReadResponse>('MultiRead', { parts }, signal);
     for (const { code, exists } of results) {
-      stats.push(code === undefined ? (exists?.stat ?? {}) : code === 'ERROR_CODE_NONODE' ? 'missing' : 'unreadable');
+      stats.push(exists?.stat ?? (code === 'ERROR_CODE_NONODE' ? 'missing' : 'unreadable'));
     }
   }
   return stats;

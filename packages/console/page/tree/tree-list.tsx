@@ -24,6 +24,8 @@ export function TreeList({ selected }: { readonly selected: string }) {
   const wanted = useRef('');
   /** The scroll position that `showWanted` left. Any other position means that the user has scrolled. */
   const placedTop = useRef(0);
+  /** The ancestors of the wanted row that were expanded again. Once is enough, and an unreadable ancestor would otherwise cause a loop. */
+  const reopened = useRef(new Set<string>());
   /** The top visible row and its scroll offset. They are used to keep that row in place when rows are inserted above it. */
   const edge = useRef({ path: '/', offset: 0 });
 
@@ -82,6 +84,7 @@ export function TreeList({ selected }: { readonly selected: string }) {
       for (const path of ancestorsOf(selected)) tree.open(path);
       setActive(selected);
       wanted.current = selected;
+      reopened.current.clear();
       showWanted();
     };
     // A link to the znode that is already selected does not change the route.
@@ -96,6 +99,12 @@ export function TreeList({ selected }: { readonly selected: string }) {
     // `top` was computed before this render, so it must be applied first. Otherwise it would undo the scroll to the wanted row.
     const element = frame.current;
     if (element !== null && element.scrollTop > 0 && Math.abs(element.scrollTop - top) >= 1) element.scrollTop = top;
+    // An ancestor that was just created collapses if it is expanded before the connected replica or the watch has reported it.
+    const collapsed = wanted.current === '' ? undefined : ancestorsOf(wanted.current).find((path) => !tree.rows.isOpen(path));
+    if (collapsed !== undefined && tree.rows.indexOf(collapsed) >= 0 && !reopened.current.has(collapsed)) {
+      reopened.current.add(collapsed);
+      tree.open(collapsed);
+    }
     showWanted();
   }, [version]);
   useEffect(() => void tree.setVisiblePaths(rows.map(({ path }) => path)), [version, view]);

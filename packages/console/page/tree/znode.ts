@@ -1,4 +1,4 @@
-/** Znode messages in proto3 JSON: default values are omitted and 64-bit integers are strings. */
+/** Znode messages in proto3 JSON: default values may be present or omitted, and 64-bit integers are strings. */
 
 export interface Stat {
   readonly czxid?: string;

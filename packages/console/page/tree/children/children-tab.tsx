@@ -154,7 +154,7 @@ function ChildRow({ parent, name, stat }: { readonly parent: string; readonly na
             <Bytes count={stat.dataLength ?? 0} />
           </td>
           <td class="number">{formatCount(stat.numChildren ?? 0)}</td>
-          <td>{stat.mtimeMs !== undefined && <Ago ms={stat.mtimeMs} />}</td>
+          <td>{Number(stat.mtimeMs) > 0 && <Ago ms={stat.mtimeMs ?? 0} />}</td>
           <td>
             <Kind stat={stat} />
           </td>

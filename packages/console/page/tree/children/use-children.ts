@@ -67,7 +67,7 @@ async function list(path: string, withStat: boolean, signal: AbortSignal, onProg
     const request = { path, withStat, pageSize: withStat ? statsPerPage : namesPerPage, pageToken };
     const page = await callInOrder<ChildrenPage>('GetChildren', request, signal);
     signal.throwIfAborted();
-    for (const child of page.entries ?? (page.children ?? []).map((name) => ({ name }))) found.set(child.name, child);
+    for (const child of [...(page.entries ?? []), ...(page.children ?? []).map((name) => ({ name }))]) found.set(child.name, child);
     pageToken = page.nextPageToken ?? '';
     if (pageToken !== '') onProgress(found.size);
   } while (pageToken !== '' && found.size < listedChildrenMax);
