@@ -11,7 +11,13 @@ const bob: Acl = { rights: 31, identity: digestIdentity('bob', 'secret') };
 
 export function transferCases(fixture: TreeFixture): void {
   const dialog = () => fixture.page.getByRole('dialog');
-  const shows = (text: string | RegExp) => dialog().getByText(text).first().waitFor();
+  const shows = async (text: string | RegExp): Promise<void> => {
+    try {
+      await dialog().getByText(text).first().waitFor();
+    } catch (cause) {
+      throw new Error(`expected ${String(text)} in the dialog: ${await dialog().innerText()}`, { cause });
+    }
+  };
   const preview = async (destination: string): Promise<void> => {
     await dialog().getByLabel('Destination path').fill(destination);
     await button(dialog(), 'Preview').click();
@@ -129,7 +135,7 @@ export function transferCases(fixture: TreeFixture): void {
     async () => {
       const { client } = fixture;
       await client.create('/bulky', empty);
-      for (const name of ['a', 'b', 'c', 'd']) await client.create(`/bulky/${name}`, Buffer.alloc(400_000, name));
+      for (const name of ['a', 'b', 'c', 'd']) await client.create(`/bulky/${name}`, Buffer.alloc(100_000, name));
       await start('Move', '/bulky');
       await preview('/bulky2');
       await shows('in several writes');
@@ -147,7 +153,7 @@ export function transferCases(fixture: TreeFixture): void {
       await shows(/Kept in the source.*\(2\)/);
       expect((await dataOf(client, '/bulky/b')).toString()).toBe('changed');
       expect([...(await client.getChildren('/bulky')).children].sort()).toEqual(['b', 'late']);
-      expect((await dataOf(client, '/bulky2/d')).equals(Buffer.alloc(400_000, 'd'))).toBe(true);
+      expect((await dataOf(client, '/bulky2/d')).equals(Buffer.alloc(100_000, 'd'))).toBe(true);
     },
     caseTimeoutMs,
   );

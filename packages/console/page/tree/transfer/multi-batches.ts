@@ -4,7 +4,7 @@ import type { ServerLimits } from './write-plan';
 
 /** Limits for one multi. They keep its conversion from JSON short, and other clients' latency low. */
 const partsMax = 1_000;
-const bytesMax = 1_000_000;
+const bytesMax = 250_000;
 
 interface Operations {
   readonly parts: readonly object[];
