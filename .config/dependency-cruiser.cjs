@@ -157,12 +157,17 @@ module.exports = {
     },
     {
       name: 'page-imports',
-      comment: "The console's page may import only its own files, the I/O-free packages that it shares with the CLI, and Preact.",
+      comment: "The console's page may import only its own files, the I/O-free packages that it shares with the CLI, and its libraries.",
       severity: 'error',
       from: { path: '^packages/console/page/', pathNot: notTests },
       to: {
         path: ['^packages/', '^services/', 'node_modules/'],
-        pathNot: ['^packages/console/page/', sourceOf(['lock-rules', 'diagnosis']), 'node_modules/preact/'],
+        pathNot: [
+          '^packages/console/page/',
+          sourceOf(['lock-rules', 'diagnosis']),
+          '^packages/wire/(src|dist)/client/path-characters\\.',
+          'node_modules/(preact|@codemirror|@lezer|diff|fflate|yaml)/',
+        ],
         dependencyTypesNot: ['type-only'],
       },
     },
