@@ -8,9 +8,9 @@ import { dataFilesIn, liveSegments, namesIn, parseRetainedName, retainedDirector
 
 const OPEN_FILES_MAX = 4;
 /** Limits the search for a block that is below the range of its file, and therefore the time to report a missing block. */
-const FILES_SCANNED_MAX = 16;
+const FILES_SCANNED_MAX = 8;
 /** Delays before each new listing of the files. A block can be out of sight while its file is being renamed or copied. */
-const RETRY_DELAYS_MS = [0, 0, 50, 250];
+const RETRY_DELAYS_MS = [0, 1, 50, 250];
 
 interface ListedFile {
   readonly path: string;
@@ -41,7 +41,7 @@ class FileBlockSource implements BlockSource {
       if (block !== null) break;
       if (delayMs > 0) await pause(delayMs);
       this.list();
-      block = this.search(reference) ?? this.scan(reference, FILES_SCANNED_MAX);
+      block = this.search(reference) ?? (delayMs === 0 ? this.scan(reference, FILES_SCANNED_MAX) : null);
     }
     if (block !== null) return block;
     throw new HistoryError(

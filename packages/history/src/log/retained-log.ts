@@ -13,7 +13,7 @@ interface CompleteFile {
 
 /**
  * Keeps the log's blocks after compaction, by holding the files that RocksDB has written (see "Retained log" in packages/storage/DESIGN.md).
- * It never modifies the live log, and the log never waits for it.
+ * It never modifies the live log, and no write waits for it.
  *
  * The methods that return a promise take effect in call order, and reject after an I/O error. The others never throw.
  */
@@ -30,6 +30,8 @@ export class RetainedLog {
   /** The IDs of the files that are waiting to be finished. */
   private readonly finishing = new Set<string>();
   private readonly complete = new Map<string, CompleteFile>();
+  /** Settles after the last pending copy. Files are copied only if they cannot be linked. */
+  private copies: Promise<unknown> = Promise.resolve();
   private jobs: Promise<unknown> = Promise.resolve();
 
   constructor(private readonly dataDir: string) {
@@ -133,6 +135,11 @@ export class RetainedLog {
     this.capture();
   }
 
+  /** Resolves once closed segments can be deleted without hiding their blocks from queries. With hard links, it resolves immediately. */
+  async whenCopied(): Promise<void> {
+    await this.copies;
+  }
+
   /** Call once after the log has been opened. Completes the work that the previous process left unfinished. */
   resume(): void {
     if (!this.isEnabled) return;
@@ -214,6 +221,7 @@ export class RetainedLog {
         file.release();
       }
     }).catch((error: unknown) => this.onFailure(error as Error));
+    if (!file.isLinked) this.copies = this.jobs;
   }
 
   private enqueue(job: () => Promise<void>): Promise<void> {

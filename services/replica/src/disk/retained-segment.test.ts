@@ -134,6 +134,7 @@ test.each(['with', 'without'])(
       if (kind === 3) await run((done) => log.resetTo({ index: log.logEnd.index + 100, term: 1, chain: step }, CONFIG, done));
       if (kind === 4) await fixture.reclaim();
       if (kind === 8) await fixture.restart();
+      if (links === 'without') await fixture.retained.whenCopied();
       // One reader stays open while files are renamed and deleted.
       await run((done) => fixture.log.flush(done));
       for (const block of [kept.at(-1), kept[below(kept.length)]])

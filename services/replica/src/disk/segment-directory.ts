@@ -47,7 +47,9 @@ export function openSegmentDirectory(
         done(isLost ? null : error, store);
       });
     },
-    remove: (number, done) => rm(pathOf(number), RECURSIVE, (error) => done(error ?? null)),
+    remove(number, done) {
+      void retained.whenCopied().then(() => rm(pathOf(number), RECURSIVE, (error) => done(error ?? null)));
+    },
   };
 }
 
