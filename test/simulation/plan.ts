@@ -33,6 +33,8 @@ export const PLANTED_FAULTS = [
   'journal-not-replayed',
   'journal-begins-again-early',
   'own-clock-trusted',
+  'history-not-synced',
+  'purge-keeps-snapshots',
 ] as const;
 export type PlantedFault = (typeof PLANTED_FAULTS)[number];
 
@@ -132,6 +134,10 @@ export interface SimulationPlan {
   readonly readOnlyChance: number;
   /** Whether one replica's in-memory state is corrupted after the faults end, to test divergence detection. */
   readonly corruptsMemory: boolean;
+  /** Whether the replicas record their history. */
+  readonly recordsHistory: boolean;
+  /** Mean time between purges, or null if there are none. */
+  readonly purgeEveryMs: number | null;
   readonly planted: PlantedFault | null;
 }
 
@@ -143,6 +149,8 @@ export const SIMULATED_MS_MIN = 30_000;
 const MEMBERSHIP_CHANGES_CHANCE = 0.2;
 const MEMORY_CORRUPTED_CHANCE = 0.1;
 const UPGRADES_CHANCE = 0.25;
+const HISTORY_CHANCE = 0.75;
+const PURGES_CHANCE = 0.25;
 
 /** Range of the total request rate of all clients. Slightly more than half of the requests are writes. */
 const REQUESTS_PER_SECOND = [26, 46] as const;
@@ -232,6 +240,10 @@ export function planOf(seed: number, planted: PlantedFault | null = null): Simul
   const callers = 1 + random.below(2);
   const ofClocks = new SeededRandom(seed, 8);
   const wrongClock = ofClocks.chance(WRONG_CLOCK_CHANCE) && !changesMembers ? 1 + ofClocks.below(replicas) : null;
+  // Only the planted faults that concern the history or purges run with them, so that the others are found at known seeds.
+  const ofHistory = new SeededRandom(seed, 10);
+  const recordsHistory = planted === null ? ofHistory.chance(HISTORY_CHANCE) : planted === 'history-not-synced';
+  const hasPurges = planted === null ? ofHistory.chance(PURGES_CHANCE) : planted === 'purge-keeps-snapshots';
   return {
     seed,
     replicas,
@@ -283,6 +295,8 @@ export function planOf(seed: number, planted: PlantedFault | null = null): Simul
     sessionTimeoutMs: random.chance(0.7) ? 6_000 : 4_000,
     readOnlyChance: random.chance(0.6) ? 0.6 : 0,
     corruptsMemory: random.chance(MEMORY_CORRUPTED_CHANCE),
+    recordsHistory,
+    purgeEveryMs: hasPurges ? ofHistory.between(1_000, 8_000) : null,
     planted,
   };
 }

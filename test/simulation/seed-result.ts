@@ -51,6 +51,9 @@ export interface SeedResult {
   readonly divergencesNoticed: number;
   readonly versionsChanged: number;
   readonly versionsRefused: number;
+  readonly changesRecorded: number;
+  readonly historyGaps: number;
+  readonly purges: number;
   readonly trace: readonly string[];
 }
 

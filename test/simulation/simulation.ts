@@ -22,6 +22,7 @@ import { checkMembershipAnswers } from './invariants/membership-answers';
 import { MembershipRules } from './invariants/membership-rules';
 import { MemoryBounds } from './invariants/memory-bounds';
 import { checkReads } from './invariants/reads';
+import { RecordedHistory } from './invariants/recorded-history';
 import { checkSessionClose } from './invariants/session-close';
 import { checkSessionOrder, checkUnaryOrder } from './invariants/session-order';
 import { SessionExpiry } from './invariants/session-expiry';
@@ -42,9 +43,17 @@ import { SeededRandom } from '@grove/test-kit';
 import { replay } from './replay';
 import type { SeedOptions, SeedResult } from './seed-result';
 import { SimulatedDisk } from './environment/simulated-disk';
+import { SimulatedHistory } from './environment/simulated-history';
 import { SimulatedNetwork } from './environment/simulated-network';
-import { SimulatedReplica, WALL_START_MS, type ReplicaListener, type ReplicaProcess } from './environment/simulated-replica';
+import {
+  SimulatedReplica,
+  WALL_START_MS,
+  type EngineFactory,
+  type ReplicaListener,
+  type ReplicaProcess,
+} from './environment/simulated-replica';
 import { ClonedReplicas } from './faults/cloned-replicas';
+import { Purges } from './faults/purges';
 import { Strays } from './faults/strays';
 import { Trace } from './trace';
 import { Upgrades } from './faults/upgrades';
@@ -91,6 +100,8 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
   private readonly strays: Strays;
   private readonly upgrades: Upgrades;
   private readonly copies: ClonedReplicas;
+  private readonly histories = new Map<number, SimulatedHistory>();
+  private readonly purges: Purges;
   private readonly faults: FaultSchedule;
   private violation: Violation | null = null;
   private truncations = 0;
@@ -123,6 +134,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
   private readonly clusterId = new ClusterId(this.report);
   private readonly divergence = new SilentDivergence(this.report, () => this.queue.nowMs);
   private readonly answerAfterCommit = new AnswerAfterCommit(this.report, this.logs, () => this.quorum());
+  private readonly recordedHistory = new RecordedHistory(this.report, (id) => this.replicas[id - 1]);
   private readonly bounds: MemoryBounds;
 
   constructor(
@@ -173,17 +185,12 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
         featureLevel: this.upgrades.levelAtStart(id),
         initialMembers: options.initialMembers.map((member) => ({ ...member, peerAddress: allReplicas[member.id - 1]?.peerAddress ?? '' })),
       });
-      const created = new SimulatedReplica(
-        id,
-        disk,
-        this.queue,
-        network,
-        random.fork(),
-        clock,
-        optionsNow,
-        engineFactory(plan.planted),
-        this,
-      );
+      if (plan.recordsHistory) this.histories.set(id, new SimulatedHistory(id, this.recordedHistory));
+      const makeEngine: EngineFactory = (engineOptions, ports) => {
+        const history = this.histories.get(id)?.reopen(ports.clock);
+        return engineFactory(plan.planted)(engineOptions, history === undefined ? ports : { ...ports, history });
+      };
+      const created = new SimulatedReplica(id, disk, this.queue, network, random.fork(), clock, optionsNow, makeEngine, this);
       allReplicas.push(created);
       return created;
     };
@@ -229,6 +236,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
       this.report,
       this.trace,
     );
+    this.purges = new Purges(this.queue, new SeededRandom(plan.seed, 13), this.replicas, this.histories, this.report, this.trace);
     this.faults = new FaultSchedule(
       plan,
       this.queue,
@@ -252,6 +260,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
     for (const replica of this.replicas) replica.start();
     this.users.start();
     this.faults.start(BOOTSTRAP_MS);
+    if (this.plan.purgeEveryMs !== null) this.purges.start(this.plan.purgeEveryMs, this.plan.faultsEndMs);
     const wrong = this.replicas.find(({ id }) => id === this.plan.wrongClock);
     if (wrong !== undefined) stepClock(wrong, this.queue, new SeededRandom(this.plan.seed, 9), this.plan.faultsEndMs, this.trace);
     this.advance(this.plan.faultsEndMs);
@@ -304,6 +313,19 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
       DRAIN_MS_MAX,
       () => this.isIdle(),
       () => 'a replica still holds state for completed requests',
+    );
+    this.await(
+      'purge',
+      DRAIN_MS_MAX,
+      () => this.purges.areComplete,
+      () => 'a replica has not completed the last purge',
+    );
+    this.purges.checkAll();
+    this.await(
+      'history',
+      DRAIN_MS_MAX,
+      () => this.replicas.every(({ id }) => this.histories.get(id)?.isCompleteUpTo(lastZxid) ?? true),
+      () => `a replica's history has not reached zxid ${lastZxid}`,
     );
     this.advance(SIMULATED_MS_MIN);
     const finalState = this.violation === null ? this.readFinalState() : null;
@@ -563,6 +585,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
     checkWatchStreams(this.history, replayed, this.report);
     checkMembershipAnswers(this.membershipRequests.all, this.committed.blocks, this.plan.replicas, this.report);
     checkStrayVolumes(this.strays.volumes, this.committed.blocks, this.report);
+    this.recordedHistory.check(this.committed.blocks, replayed);
     checkFinalState(finalState, replayed, this.report);
   }
 
@@ -612,6 +635,9 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
       divergencesNoticed: this.divergence.hasExited ? 1 : 0,
       versionsChanged: this.upgrades.changes,
       versionsRefused: this.upgrades.refused,
+      changesRecorded: this.recordedHistory.changes,
+      historyGaps: this.recordedHistory.gaps,
+      purges: this.purges.confirmed,
       trace: this.trace.lines,
     };
   }

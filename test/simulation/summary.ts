@@ -33,6 +33,9 @@ const REQUIRED = [
   'versionsRefused',
   'journalsReplayed',
   'journalsDamaged',
+  'changesRecorded',
+  'historyGaps',
+  'purges',
 ] as const;
 
 const COUNTED = [
@@ -80,6 +83,9 @@ const COUNTED = [
   'versionsRefused',
   'journalsReplayed',
   'journalsDamaged',
+  'changesRecorded',
+  'historyGaps',
+  'purges',
   'events',
 ] as const;
 
@@ -128,6 +134,9 @@ const NAMES: Readonly<Record<(typeof COUNTED)[number], string>> = {
   journalsReplayed: 'startups that replayed the journal',
   journalsDamaged: 'journals lost or corrupted',
   diskFaults: 'disks slow, hung, failed or full',
+  changesRecorded: 'changes recorded in a history',
+  historyGaps: 'history gaps after a snapshot install',
+  purges: 'confirmed purges',
   events: 'simulated events',
 };
 

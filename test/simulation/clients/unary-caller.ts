@@ -188,7 +188,7 @@ export class UnaryCaller {
     if (this.trace.enabled) this.trace.add(this.name, `← r${replica.id} ${record.operation.type}: ${code} at ${zxid}`);
     const known = record.answer;
     if (record.abandoned) return;
-    if (code === ErrorCode.UNIMPLEMENTED && record.operation.type === 'put') {
+    if (code === ErrorCode.UNIMPLEMENTED && (record.operation.type === 'put' || record.operation.type === 'advanceSequence')) {
       // Below its feature level, a put is refused without a log entry.
       if (known === null) this.open--;
       record.abandoned = known === null;

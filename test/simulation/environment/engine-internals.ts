@@ -13,7 +13,7 @@ export interface EngineInternals {
     readonly committedConfig: ClusterConfig;
     tree(): TreeApi;
   } | null;
-  readonly recovered: { readonly incarnation: string; readonly log: { readonly damaged: boolean } } | null;
+  readonly recovered: { readonly incarnation: string; readonly log: { readonly damaged: boolean; readonly purgedZxid: number } } | null;
 }
 
 /** Returns a replica's private engine state, or null if its process is down. */

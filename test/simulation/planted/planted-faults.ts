@@ -13,6 +13,8 @@ import {
   skipOnResume,
   ignoreWatchAcls,
   trustOwnClock,
+  skipHistorySync,
+  keepPurgedSnapshots,
 } from './planted-replica-faults';
 import { wrapJournalEarly, ignoreJournal } from './planted-journal-faults';
 import { changeMembersEarly, forgetJointMajority, raftModuleExporting } from './planted-membership-faults';
@@ -41,6 +43,8 @@ export function plant(fault: PlantedFault): void {
 
 const PLANTS: Readonly<Partial<Record<PlantedFault, () => void>>> = {
   'vote-forgotten': forgetVotes,
+  'history-not-synced': skipHistorySync,
+  'purge-keeps-snapshots': keepPurgedSnapshots,
   'older-term-committed': commitOlderTerms,
   'watch-event-dropped': dropWatchEvents,
   'write-applied-twice': applyDuplicates,

@@ -1,6 +1,8 @@
 import { ReadBarrier } from '@grove/engine/dist/reads/read-barrier';
 import { SessionExpiry } from '@grove/engine/dist/clients/session-expiry';
+import { HistoryRecorder } from '@grove/engine/dist/history/history-recorder';
 import { VoterClocks } from '@grove/engine/dist/log/voter-clocks';
+import { SnapshotStore } from '@grove/storage';
 import { Tree, WatchTable } from '@grove/tree';
 import type { EntryView, Outcome } from '@grove/tree';
 import { ChangeHistory } from '@grove/tree/dist/state/change-history';
@@ -41,6 +43,15 @@ export function applyDuplicates(): void {
     }
     applyWrite.call(this, zxid, entry, outcome);
   };
+}
+
+/** Deliberate bug: a snapshot does not wait for the history, so a restart from that snapshot leaves a gap. */
+export function skipHistorySync(): void {
+  HistoryRecorder.prototype.sync = (proceed) => proceed();
+}
+
+export function keepPurgedSnapshots(): void {
+  SnapshotStore.prototype.eraseBefore = (_index, done) => done(null, true);
 }
 
 export function forgetRequestIds(): void {
