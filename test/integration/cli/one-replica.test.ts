@@ -85,7 +85,8 @@ describe('a cluster whose advertised addresses lead to another cluster', () => {
   let ownId = '';
 
   beforeAll(async () => {
-    other = await GroveCluster.start({ name: 'reach-other', flags: superuser.flags });
+    // Each scan for expired znodes appends a log entry, which would look like a write by one of the commands.
+    other = await GroveCluster.start({ name: 'reach-other', flags: { ...superuser.flags, 'reap-interval-ms': 30 * MINUTES } });
     own = await startMisaddressed({ name: 'reach-own', flags: superuser.flags }, (id) => other.endpoint(id));
     await clusterIdOf(other);
     for (const id of own.ids) ownId = await clusterIdOf(own, id);
