@@ -8,6 +8,7 @@ usage() {
 Usage: recover.sh --from-pod POD [options]        recover from the volume of a surviving pod
        recover.sh --from-backup NAME [options]    restore a backup from the backup volume; "latest" selects the newest
        recover.sh --from-file FILE [options]      restore a backup file from this machine
+       recover.sh --from-url URL [options]        recover from a continuous backup, with the StatefulSet's S3 settings
 
 Stops all replicas, creates a new cluster on one volume, DELETES THE OTHER DATA VOLUMES, and starts the replicas again.
 No other volume is deleted unless the recovery has succeeded.
@@ -15,6 +16,8 @@ No other volume is deleted unless the recovery has succeeded.
 Options:
   -n, --namespace NAME   namespace (default: that of the current kubectl context)
   --name NAME            name of the StatefulSet (default: derived from --from-pod, or grove)
+  --at TIME|ZXID         with --from-url: the moment to recover (default: the latest)
+  --identity FILE        with --from-url: the age identity file on this machine, if the backup is encrypted
   --new-volume           restore to a new volume, because the first pod's volume is lost or its node is gone
   --new-cluster-id       give the restored cluster its own ID, because it is a copy of a cluster that still runs
   --replicas N           number of replicas to start (default: the current number)
@@ -33,7 +36,7 @@ field() { k get "$1" --output "jsonpath=$2"; }
 VOLUME=/var/lib/grove
 UUID='[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}'
 
-namespace='' name='' replicas='' source='' value='' new_volume='' new_id='' confirmed=''
+namespace='' name='' replicas='' source='' value='' new_volume='' new_id='' confirmed='' at='' identity=''
 # Changes that `on_exit` must undo or report.
 helper_pods='' stage=planning
 
@@ -45,13 +48,15 @@ parse_arguments() {
       --new-cluster-id) new_id=1 ;;
       --yes) confirmed=1 ;;
       --*=*) set -- "$1" "${1%%=*}" "${1#*=}" "${@:2}" ;;
-      -n | --namespace | --name | --replicas | --from-pod | --from-backup | --from-file)
+      -n | --namespace | --name | --replicas | --at | --identity | --from-pod | --from-backup | --from-file | --from-url)
         [ -n "${2:-}" ] || fail "$1 requires a value (see --help)" 2
         case $1 in
           -n | --namespace) namespace=$2 ;;
           --name) name=$2 ;;
           --replicas) replicas=$2 ;;
-          *) [ -z "$source" ] || fail 'give only one of --from-pod, --from-backup and --from-file' 2; source=${1#--from-} value=$2 ;;
+          --at) at=$2 ;;
+          --identity) identity=$2 ;;
+          *) [ -z "$source" ] || fail 'give only one of --from-pod, --from-backup, --from-file and --from-url' 2; source=${1#--from-} value=$2 ;;
         esac
         shift
         ;;
@@ -59,7 +64,10 @@ parse_arguments() {
     esac
     shift
   done
-  [ -n "$source" ] || fail 'give one of --from-pod, --from-backup and --from-file (see --help)' 2
+  [ -n "$source" ] || fail 'give one of --from-pod, --from-backup, --from-file and --from-url (see --help)' 2
+  [ "$source" = url ] || [ -z "$at$identity" ] || fail '--at and --identity require --from-url' 2
+  # Read the file once, because it may be a pipe. Dropping zero bytes decodes the keys in a UTF-16 file.
+  keys=$(LC_ALL=C tr -d '\0' <"${identity:-/dev/null}") || fail 'cannot read the file given with --identity' 2
   [[ $replicas =~ ^[1-9]?$ ]] || fail '--replicas must be a number from 1 to 9' 2
   ordinal=0
   if [ "$source" = pod ]; then
@@ -104,6 +112,10 @@ start_pod() {
 
 claim_source() { printf '"persistentVolumeClaim": {"claimName": "%s"}' "$1"; }
 
+# Runs a shell command in `pod` with the age identity on standard input, so that the key is in no command line and on no volume.
+# Usage: with_keys COMMAND ARGUMENT...
+with_keys() { printf '%s\n' "$keys" | k exec --stdin "$pod" -- sh -c "cat | $1" sh "${@:2}"; }
+
 # Makes the backup available as `backup` in the pod `reader`, and verifies it while the replicas still run. The backup has a pod of its
 # own, because the backup volume may be on a different node from the data volume.
 open_backup() {
@@ -114,6 +126,14 @@ open_backup() {
     start_pod "$labels" '"emptyDir": {}' "$anywhere" 'Nothing was changed.' "$small"
     backup=$VOLUME/upload.backup
     k exec --stdin "$pod" -- sh -c "cat >$backup" <"$value"
+  elif [ "$source" = url ]; then
+    start_pod "$labels" '"emptyDir": {}' "$anywhere" 'Nothing was changed.' "$small"
+    backup=$VOLUME/moment.backup
+    local exported
+    exported=$(with_keys '"$@"' grove backup export --json ${at:+--at "$at"} ${identity:+--identity /dev/stdin} "$value" "$backup") ||
+      fail "cannot recover from $value; nothing was changed"
+    # Recover exactly the moment that the plan shows, even if --at is relative to now.
+    [ -z "$at" ] || at=$(grep -oE '"zxid": *[0-9]+' <<<"$exported" | grep -oE '[0-9]+')
   else
     k get "persistentvolumeclaim/$name-backup" >/dev/null || fail 'there is no backup volume; use --from-file'
     start_pod "$labels" "$(claim_source "$name-backup")" "$anywhere" 'If the backup volume is lost, use --from-file.' "$small"
@@ -159,7 +179,7 @@ plan() {
 
 Context:    $(kubectl config current-context 2>/dev/null || true)
 Cluster:    $(field "$set_name" '{.metadata.namespace}')/$name, $replicas replicas
-Source:     $source $value
+Source:     $source $value${at:+ at zxid $at}
 Deletes:    $([ -n "${deleted// /}" ] && echo "$deleted" || echo 'no volumes')
 All sessions end, and writes that are missing from the source are lost.
 
@@ -204,10 +224,14 @@ recover() {
   labels=$(field "$set_name" '{.spec.template.metadata.labels}')
   # The replica derives its number from the host name.
   start_pod "$labels" "$(claim_source "$claim")" "\"hostname\": \"$name-$ordinal\"" "$remedy"
-  if [ "$source" = pod ]; then copy=''; else k exec "$reader" -- cat "$backup" | k exec --stdin "$pod" -- sh -c "cat >$copy"; fi
+  if [ "$source" = pod ] || [ "$source" = url ]; then copy=''; else k exec "$reader" -- cat "$backup" | k exec --stdin "$pod" -- sh -c "cat >$copy"; fi
   stage=recovering
   # Exit code 9 tells a failed recovery, which changes nothing, from a lost connection, after which the outcome is unknown.
-  k exec "$pod" -- sh -c "trap 'rm -f $copy' EXIT; grove-replica recover ${copy:+--from $copy} ${new_id:+--new-cluster-id} || exit 9" || status=$?
+  if [ "$source" = url ]; then
+    with_keys '"$@" || exit 9' grove-replica recover --from "$value" ${at:+--at "$at"} ${identity:+--identity /dev/stdin} ${new_id:+--new-cluster-id} || status=$?
+  else
+    k exec "$pod" -- sh -c "trap 'rm -f $copy' EXIT; grove-replica recover ${copy:+--from $copy} ${new_id:+--new-cluster-id} || exit 9" || status=$?
+  fi
   [ "$status" != 9 ] || stage=stopped
   [ "$status" = 0 ] || fail 'the recovery did not complete, and no other volume was deleted'
   stage=recovered

@@ -340,3 +340,48 @@ tests:
             exp_annotations:
               summary: The peer certificate of grove-0 has expired or is about to expire.
               description: After expiry, existing connections keep working but new ones fail. Renew the certificate files, which needs no restart. Do not restart a replica first, or it will be unable to reach the leader.
+  - name: a storage outage during which the leader changes
+    interval: 1m
+    input_series:
+      - series: grove_backup_age_seconds{job="grove", instance="grove-0"}
+        values: 1x9 60+60x4 stale
+      - series: grove_backup_age_seconds{job="grove", instance="grove-1"}
+        values: _x15 Inf Inf Inf Inf Inf Inf 1x9
+    alert_rule_test:
+      - eval_time: 17m
+        alertname: GroveBackupStale
+      - eval_time: 20m
+        alertname: GroveBackupStale
+        exp_alerts:
+          - exp_labels: { severity: critical, job: grove }
+            exp_annotations:
+              summary: The continuous backup is out of date.
+              description: If all data directories are lost now, the recent writes cannot be recovered. The leader's log names the cause. Shipping resumes automatically once the storage works.
+      - eval_time: 22m
+        alertname: GroveBackupStale
+  - name: a continuous backup that has never succeeded
+    interval: 1m
+    input_series:
+      - series: grove_backup_age_seconds{job="grove", instance="grove-0"}
+        values: Inf Inf Inf Inf Inf Inf Inf
+      - series: grove_backup_failures_total{job="grove", instance="grove-0"}
+        values: 0+30x40
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: GroveBackupStale
+      - eval_time: 6m
+        alertname: GroveBackupStale
+        exp_alerts:
+          - exp_labels: { severity: critical, job: grove }
+            exp_annotations:
+              summary: The continuous backup is out of date.
+              description: If all data directories are lost now, the recent writes cannot be recovered. The leader's log names the cause. Shipping resumes automatically once the storage works.
+      - eval_time: 25m
+        alertname: GroveBackupFailing
+      - eval_time: 35m
+        alertname: GroveBackupFailing
+        exp_alerts:
+          - exp_labels: { severity: warning, job: grove }
+            exp_annotations:
+              summary: Requests of the continuous backup keep failing.
+              description: The leader's log names the cause. If only deletions fail, the backup stays current but grows without limit.

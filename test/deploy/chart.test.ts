@@ -104,6 +104,25 @@ function brokenReferences(objects: readonly KubernetesObject[], existingSecrets:
     60_000,
   );
 
+  it('configures continuous backup, with credentials only from a Secret', () => {
+    const key = `age1${'q'.repeat(58)}`;
+    const values = ['url=s3://backups/prod', 'endpoint=https://s3.example.com', 'credentialsSecret=s3', `recipients={${key},${key}}`];
+    const objects = renderChart([...values, 'retentionDays=30'].map((value) => `continuousBackup.${value}`));
+    expect(replicaEnv(objects)).toMatchObject({
+      GROVE_BACKUP_URL: 's3://backups/prod',
+      GROVE_BACKUP_S3_ENDPOINT: 'https://s3.example.com',
+      GROVE_BACKUP_RECIPIENTS: `${key},${key}`,
+      GROVE_BACKUP_RETENTION_MS: '2592000000',
+    });
+    expect(podSpecs(objects)[0]?.containers[0]?.env).toContainEqual({
+      name: 'AWS_SECRET_ACCESS_KEY',
+      valueFrom: { secretKeyRef: { name: 's3', key: 'AWS_SECRET_ACCESS_KEY' } },
+    });
+    expect(() => renderChart(['continuousBackup.credentialsSecret=s3'])).toThrow('Set continuousBackup.url');
+    expect(() => renderChart(['continuousBackup.url=/var/lib/grove/backup'])).toThrow('is on the data volume');
+    expect(() => renderChart(['continuousBackup.url=backups/prod'])).toThrow('schema');
+  });
+
   it("exposes ZooKeeper's additional ports, and sets only settings that exist", () => {
     const objects = renderChart([...everything, ...replacement]);
     expect(objects.filter(isBuiltIn).flatMap((object) => schemaViolation({ file: 'chart', object }) ?? [])).toEqual([]);

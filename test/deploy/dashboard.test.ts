@@ -1,10 +1,10 @@
 import { spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect } from '@grove/client';
 import { createMetrics } from '@grove/telemetry';
 import { WriteLoad } from '../cluster/acknowledged-writes';
-import { repositoryRoot } from '../cluster/repository';
+import { newDataDirectory, repositoryRoot } from '../cluster/repository';
 import { UnaryClient } from '../cluster/unary-client';
 import { until } from '../cluster/until';
 import { withCluster } from '../cluster/with-cluster';
@@ -55,7 +55,8 @@ test('the dashboard uses only exported metrics and the selected data source', ()
 withPrometheus(
   'every dashboard query returns data for a cluster under load (needs prometheus)',
   async () => {
-    await withCluster({ name: 'dashboard' }, async (cluster) => {
+    const backup = newDataDirectory('dashboard-backup');
+    await withCluster({ name: 'dashboard', flags: { 'backup-url': backup } }, async (cluster) => {
       const targets = cluster.ids.map((id) => new URL(cluster.httpUrl(id, '/')).host);
       const prometheus = await PrometheusServer.start(join(cluster.directory, 'prometheus'), targets);
       try {
@@ -92,6 +93,7 @@ withPrometheus(
         await prometheus.stop();
       }
     });
+    rmSync(backup, { recursive: true, force: true, maxRetries: 3 });
   },
   90_000,
 );

@@ -84,6 +84,19 @@ backup:
     requests: { cpu: 100m, memory: 128Mi }
     limits: { memory: 512Mi }
 
+# Continuous backup for point-in-time recovery (docs/operations/continuous-backup.md).
+continuousBackup:
+  # s3://BUCKET/PREFIX, or the path of a volume that all pods share (see extraVolumes). Empty disables continuous backup.
+  url: ""
+  # URL of an S3-compatible server. Default: Amazon S3.
+  endpoint: ""
+  region: ""
+  # A Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Default: the AWS identity of the pod.
+  credentialsSecret: ""
+  # age public keys to encrypt the backup to. Keep the secret keys outside the cluster.
+  recipients: []
+  retentionDays: 7
+
 monitoring:
   # Create a ServiceMonitor and alert rules for the Prometheus operator.
   enabled: false
@@ -106,6 +119,7 @@ networkPolicy:
 
 # Each replica's data volume. Kubernetes does not allow changes to these values after installation.
 persistence:
+  # The history uses up to 2 GiB of it by default (settings.history-disk-max-bytes).
   size: 20Gi
   # Default: the cluster's default class.
   storageClass: ""

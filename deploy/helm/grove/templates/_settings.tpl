@@ -43,6 +43,15 @@
 {{- if .Values.serviceAccountTokens.enabled -}}
 {{- $_ := merge $fixed (dict "token-kubernetes" true "token-audience" .Values.serviceAccountTokens.audience) -}}
 {{- end -}}
+{{- $backup := .Values.continuousBackup | default dict -}}
+{{- if $backup.url -}}
+{{- $retentionMs := mul ($backup.retentionDays | default 7) 86400000 -}}
+{{- range $setting, $value := dict "url" $backup.url "s3-endpoint" $backup.endpoint "s3-region" $backup.region "recipients" (join "," $backup.recipients) "retention-ms" $retentionMs -}}
+{{- if $value -}}
+{{- $_ := set $fixed (printf "backup-%s" $setting) $value -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
 {{- $settings := dict "cluster" $name "listen-host" "::" "log-level" "info" -}}
 {{- $known := .Files.Lines "files/settings.txt" -}}
 {{- range $setting, $value := .Values.settings -}}
@@ -61,6 +70,15 @@
 {{- range $setting, $value := $settings }}
 - name: GROVE_{{ $setting | upper | replace "-" "_" }}
   value: {{ $value | toString | replace "$" "$$" | quote }}
+{{- end }}
+{{- if $backup.credentialsSecret }}
+{{- range list "AWS_ACCESS_KEY_ID" "AWS_SECRET_ACCESS_KEY" }}
+- name: {{ . }}
+  valueFrom:
+    secretKeyRef:
+      name: {{ $backup.credentialsSecret | quote }}
+      key: {{ . }}
+{{- end }}
 {{- end }}
 {{- with include "grove.superuserSecret" . }}
 - name: GROVE_SUPERUSER_DIGEST

@@ -9,6 +9,13 @@
 {{- if and $zookeeper.tlsPort (eq .Values.tls.mode "disabled") -}}
 {{- fail "zookeeper.tlsPort needs a certificate. Set tls.mode to cert-manager or secrets." -}}
 {{- end -}}
+{{- $backup := .Values.continuousBackup | default dict -}}
+{{- if and (not $backup.url) (or $backup.endpoint $backup.credentialsSecret $backup.recipients) -}}
+{{- fail "Continuous backup needs a destination. Set continuousBackup.url to s3://BUCKET/PREFIX." -}}
+{{- end -}}
+{{- if hasPrefix "/var/lib/grove/" (printf "%s/" ($backup.url | default "")) -}}
+{{- fail "continuousBackup.url is on the data volume, so both would be lost together. Use S3, or a shared volume from extraVolumes." -}}
+{{- end -}}
 {{- if .Values.migration.enabled -}}
 {{- if not (include "grove.superuserSecret" .) -}}
 {{- fail "A migration needs a superuser. Set superuser.enabled=true or superuser.existingSecret." -}}

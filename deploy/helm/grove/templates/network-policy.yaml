@@ -1,6 +1,6 @@
 {{- if .Values.networkPolicy.enabled -}}
 {{- $name := include "grove.name" . -}}
-# Egress is unrestricted: replicas need DNS, each other and the Kubernetes API, whose address varies by cluster.
+# Egress is unrestricted: replicas need DNS, each other, the Kubernetes API and the backup storage, whose addresses vary by cluster.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

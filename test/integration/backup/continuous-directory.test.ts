@@ -1,0 +1,118 @@
+import { execFileSync } from 'node:child_process';
+import { readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { connect } from '@grove/client';
+import { GroveCluster } from '../../cluster/grove-cluster';
+import { grove } from '../../cluster/grove-command';
+import { recover } from '../../cluster/recover-command';
+import { newDataDirectory, repositoryRoot } from '../../cluster/repository';
+import { until } from '../../cluster/until';
+import { untilBackedUp } from './backup-age';
+
+jest.setTimeout(120_000);
+
+/** Generates a key in another process, because age-encryption is published only as ES modules. */
+function newKey(): { readonly identity: string; readonly recipient: string } {
+  const script = `import * as age from 'age-encryption';
+    const identity = await age.generateIdentity();
+    console.log(JSON.stringify({ identity, recipient: await age.identityToRecipient(identity) }));`;
+  const cwd = join(repositoryRoot, 'packages', 'continuous-backup');
+  const out = execFileSync(process.execPath, ['--no-warnings', '--input-type=module', '--eval', script], { cwd, encoding: 'utf8' });
+  return JSON.parse(out) as ReturnType<typeof newKey>;
+}
+
+describe('encrypted continuous backup to a directory', () => {
+  let directory: string;
+  let url: string;
+  let identityFile: string;
+  let recipient: string;
+  let cluster: GroveCluster;
+  let createdZxid: number;
+  let lastZxid: number;
+
+  beforeAll(async () => {
+    directory = newDataDirectory('continuous');
+    url = join(directory, 'backup');
+    identityFile = join(directory, 'key.txt');
+    const key = newKey();
+    recipient = key.recipient;
+    // The encoding of a file that Windows PowerShell has written.
+    writeFileSync(identityFile, `\ufeff# public key: ${recipient}\r\n ${key.identity} \r\n`, 'utf16le');
+    const flags = { 'backup-url': url, 'backup-recipients': recipient, 'backup-interval-ms': 1_000 };
+    cluster = await GroveCluster.start({ name: 'continuous-directory', replicas: 1, flags });
+    await untilBackedUp(cluster);
+  });
+
+  afterAll(async () => {
+    await cluster.close();
+    rmSync(directory, { recursive: true, force: true });
+  });
+
+  test('a subtree is restored from an exported moment within a block', async () => {
+    const client = await connect({ endpoints: cluster.endpoints() });
+    await client.create('/app', Buffer.from('confidential'));
+    const created = await Promise.all(Array.from({ length: 50 }, (_, n) => client.create(`/app/${n}`, Buffer.from(`value ${n}`))));
+    createdZxid = created[19]?.stat.czxid ?? 0;
+    await Promise.all(created.map((_, n) => client.delete(`/app/${n}`)));
+    await client.delete('/app');
+    await untilBackedUp(cluster);
+
+    const file = join(directory, 'moment.backup');
+    const exported = await grove(
+      cluster.endpoints(),
+      'backup',
+      'export',
+      url,
+      file,
+      '--at',
+      String(createdZxid),
+      '--identity',
+      identityFile,
+    );
+    expect(exported).toMatchObject({ code: 0, err: '' });
+    expect(await grove(cluster.endpoints(), 'snapshot', 'restore', file, '/app')).toMatchObject({ code: 0 });
+    expect((await grove(cluster.endpoints(), 'ls', '/app')).out.trim().split(/\s+/)).toHaveLength(20);
+    await client.close();
+  });
+
+  test('a graceful shutdown stores the last writes', async () => {
+    const client = await connect({ endpoints: cluster.endpoints() });
+    await untilBackedUp(cluster);
+    lastZxid = (await client.create('/last', Buffer.from('x'))).stat.czxid;
+    await client.close();
+    expect(await cluster.stopReplica(1)).toMatchObject({ code: 0 });
+    const { out } = await grove(cluster.endpoints(), 'backup', 'list', url);
+    expect(Number(/zxid \d+ to (\d+)/.exec(out)?.[1])).toBeGreaterThanOrEqual(lastZxid);
+  });
+
+  test('the objects can be read only with the right identity', async () => {
+    const keys = readdirSync(url, { recursive: true, encoding: 'utf8' }).filter((key) => /\/(full|logs)\//.test(key));
+    expect(new Set(keys.map((key) => readFileSync(join(url, key), 'latin1').split('\n')[0]))).toEqual(new Set(['age-encryption.org/v1']));
+    expect(await recover(cluster, 1, '--from', url)).toMatchObject({ code: 1, output: expect.stringContaining('--identity') as string });
+    const other = join(directory, 'other.txt');
+    writeFileSync(other, newKey().identity);
+    const verified = await grove(cluster.endpoints(), 'backup', 'verify', url, '--identity', other);
+    expect(verified).toMatchObject({ code: 1, out: expect.stringContaining('is not encrypted to any of the given identities') as string });
+  });
+
+  test('a cluster is recovered to an earlier moment, with zxids above the old ones', async () => {
+    expect(await recover(cluster, 1, '--from', url, '--at', String(createdZxid), '--identity', identityFile)).toMatchObject({ code: 0 });
+    cluster.startAll();
+    await cluster.waitReady();
+    const client = await connect({ endpoints: cluster.endpoints() });
+    expect(Buffer.from((await client.getData('/app/19')).data).toString()).toBe('value 19');
+    await expect(client.getData('/app/20')).rejects.toThrow();
+    expect((await client.create('/last', Buffer.from('x'))).stat.czxid).toBeGreaterThan(lastZxid);
+    await client.close();
+  });
+
+  test('a mistyped public key fails at startup', async () => {
+    const mistyped = recipient.slice(0, -1) + (recipient.endsWith('q') ? 'p' : 'q');
+    const flags = { 'backup-url': url, 'backup-recipients': mistyped };
+    const refusing = await GroveCluster.make({ name: 'continuous-key', replicas: 1, flags });
+    refusing.startAll();
+    await until('the replica exits', 30_000, () => !refusing.isRunning(1));
+    expect(refusing.readLog(1)).toContain('key 1 of --backup-recipients is not a valid age public key');
+    await refusing.close();
+  });
+});
