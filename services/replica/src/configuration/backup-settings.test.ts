@@ -1,0 +1,42 @@
+import { readConfiguration, type ConfigurationResult } from './configuration';
+
+const required = ['--replica', '1', '--members', '1=127.0.0.1:7420', '--data-dir', '/var/lib/grove'];
+
+function read(args: readonly string[], environment: Readonly<Record<string, string>> = {}): ConfigurationResult {
+  return readConfiguration([...required, ...args], environment, 'host', '0.0.0');
+}
+
+test.each([
+  ['s3://backups', { type: 's3', bucket: 'backups', prefix: '' }],
+  ['s3://backups//prod/grove/', { type: 's3', bucket: 'backups', prefix: 'prod/grove' }],
+  ['/var/lib/grove-backup', { type: 'directory', path: '/var/lib/grove-backup' }],
+  ['file:///mnt/my%20backup/', { type: 'directory', path: '/mnt/my backup' }],
+])('accepts --backup-url %s', (url, location) => {
+  expect(read(['--backup-url', url])).toMatchObject({ configuration: { backup: { location } } });
+});
+
+test('the S3 endpoint and region default to the AWS variables', () => {
+  const environment = { AWS_ENDPOINT_URL: 'http://127.0.0.1:9000', AWS_REGION: 'eu-west-1' };
+  expect(read(['--backup-url', 's3://backups'], environment)).toMatchObject({
+    configuration: { backup: { s3: { endpoint: 'http://127.0.0.1:9000', region: 'eu-west-1' } } },
+  });
+});
+
+test.each([
+  [['--backup-url', 's3://key:SECRET@backups/a'], 'without credentials'],
+  [['--backup-url', 's3:/backups'], 'must be s3://BUCKET/PREFIX'],
+  [['--backup-url', 's3://backups/../a'], 'must be s3://BUCKET/PREFIX'],
+  [['--backup-url', 'https://key:SECRET@example.com/backups'], 'must be a directory or s3://'],
+  [['--backup-url', 'gs://backups'], 'must be a directory or s3://'],
+  [['--backup-url', '/var/lib/grove/backup'], 'is inside --data-dir'],
+  [['--backup-url', 'backups/prod', '--backup-s3-endpoint', 'http://127.0.0.1:9000'], 'is a directory'],
+  [['--backup-url', 's3://backups', '--backup-s3-endpoint', '127.0.0.1:9000'], 'must be a URL such as'],
+  [['--backup-url', 's3://backups', '--backup-s3-endpoint', 'http://key:SECRET@127.0.0.1'], 'without credentials'],
+  [['--backup-url', 's3://backups', '--backup-s3-region', 'EU (Ireland)'], 'must be a region name'],
+  [['--backup-url', 's3://backups', '--backup-recipients', 'AGE-SECRET-KEY-1ABC'], 'age public keys'],
+  [['--backup-recipients', `age1${'q'.repeat(58)}`], 'requires --backup-url'],
+])('refuses %j without echoing a secret', (args, message) => {
+  const result = read(args);
+  expect(result).toEqual({ type: 'mistake', message: expect.stringContaining(message) as string });
+  expect(JSON.stringify(result)).not.toMatch(/:SECRET|KEY-1/);
+});
