@@ -106,6 +106,12 @@ describe('encrypted continuous backup to a directory', () => {
     await client.close();
   });
 
+  test('the recovered cluster has a timeline of its own', async () => {
+    await untilBackedUp(cluster);
+    const { out } = await grove(cluster.endpoints(), 'backup', 'list', url, '--json');
+    expect(JSON.parse(out)).toMatchObject({ timelines: [{ faults: [] }, { faults: [] }] });
+  });
+
   test('a mistyped public key fails at startup', async () => {
     const mistyped = recipient.slice(0, -1) + (recipient.endsWith('q') ? 'p' : 'q');
     const flags = { 'backup-url': url, 'backup-recipients': mistyped };

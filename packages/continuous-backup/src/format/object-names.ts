@@ -8,7 +8,7 @@ export const ENCRYPTED_SUFFIX = '.age';
 const DIGITS = 16;
 const TIME = String.raw`(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d\.\d{3})Z`;
 const NAME = new RegExp(String.raw`^(\d{16})-(\d{16})-(?<time>${TIME})-(?<chain>[0-9a-f]{8})\.(?<kind>backup|log\.gz)(\.age)?$`);
-const TIMELINE = /^(?<clusterId>[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12})\.\w+$/;
+const TIMELINE = /^(?<clusterId>[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12})\.[\w-]+$/;
 
 interface StoredObject {
   /** The key within the timeline. */

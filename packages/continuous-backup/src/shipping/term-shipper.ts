@@ -223,7 +223,7 @@ export class TermShipper {
     const snapshot = this.run?.snapshot ?? null;
     if (snapshot === null || this.snapshotRecipients.join() !== this.deps.recipients.join()) return true;
     if (appliedIndex <= snapshot.index) return false;
-    if (Math.abs(lastTimeMs - snapshot.timeMs) >= snapshotIntervalMs(this.deps.retentionMs)) return true;
+    if (lastTimeMs !== 0 && Math.abs(lastTimeMs - snapshot.timeMs) >= snapshotIntervalMs(this.deps.retentionMs)) return true;
     return this.logBytes >= Math.max(LOG_BYTES_PER_SNAPSHOT, LOG_TO_SNAPSHOT_RATIO * this.snapshotBytes);
   }
 
@@ -232,7 +232,7 @@ export class TermShipper {
     const { retry, deps } = this;
     if (this.snapshotTask !== null || deps.nowMs() < (retry?.dueMs ?? 0) || !this.isSnapshotDue(status)) return;
     const index = retry?.index ?? status.appliedIndex;
-    this.snapshotTask = this.storeSnapshot(index)
+    this.snapshotTask = this.storeSnapshot(index, status.clusterTimeMs)
       .then(
         () => {
           this.retry = null;
@@ -246,11 +246,12 @@ export class TermShipper {
       .finally(() => (this.snapshotTask = null));
   }
 
-  private async storeSnapshot(indexMin: number): Promise<void> {
+  private async storeSnapshot(indexMin: number, requestedMs: number): Promise<void> {
     const { source, events, version, recipients } = this.deps;
     try {
       const { position, chunks, header } = await source.openSnapshot(indexMin);
-      const { timeMs } = header;
+      // A cluster has no time until its first write. With 0, a mistyped year would select the empty tree instead of failing.
+      const timeMs = header.timeMs === 0 ? requestedMs : header.timeMs;
       const run = (this.run ??= { end: position, timeMs, snapshot: null });
       // Store the log up to the snapshot first. The next leader continues from the newest snapshot, and would otherwise leave a hole.
       while (run.end.index < position.index) {

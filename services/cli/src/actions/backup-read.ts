@@ -149,7 +149,7 @@ function printReports({ terminal, output }: Context, reports: readonly TimelineR
         ['objects', `${snapshots} full, ${logObjects} log, ${encrypted ? 'encrypted' : 'not encrypted'}`],
         ...periods.flatMap(({ from, to }, index) => [
           ...(index === 0 ? [] : [['gap', 'no moment between these periods can be recovered']]),
-          ['recoverable', `${Date.parse(from.time) > 0 ? from.time : 'the start'} to ${to.time}, zxid ${from.zxid} to ${to.zxid}`],
+          ['recoverable', `${from.time} to ${to.time}, zxid ${from.zxid} to ${to.zxid}`],
         ]),
         ...faults.map((fault) => ['error', fault]),
       ];

@@ -1,5 +1,4 @@
 import { fork, type ChildProcess } from 'node:child_process';
-import { setPriority } from 'node:os';
 import { locationText } from '@grove/continuous-backup/dist/storage/location';
 import type { BackupFeedApi } from '@grove/engine';
 import type { BackupMetrics, Logger } from '@grove/telemetry';
@@ -17,8 +16,6 @@ const POLL_MS = 1_000;
 const RETAINED_POLLS = 15;
 /** While failures continue, one is logged per this interval. */
 const FAILURE_LOG_MS = 60_000;
-/** The shipper yields to the replica, but must not starve: its delay is the data that a disaster loses. */
-const NICE = 5;
 const HEAP_MEGABYTES = 256;
 
 /** Runs the shipper of the continuous backup in a child process, and restarts it if it exits. No failure of it affects the replica. */
@@ -122,7 +119,6 @@ export class BackupSupervisor {
       this.child = child;
       child.on('message', (event: ShipperEvent) => !isEnded && this.onEvent(child, source, event));
       send(child, { type: 'start', settings: this.settings });
-      lowerPriority(child.pid);
     } catch (error) {
       onEnded(String(error));
     }
@@ -170,12 +166,4 @@ export class BackupSupervisor {
 
 function send(child: ChildProcess, command: ShipperCommand): void {
   child.send(command, () => undefined);
-}
-
-function lowerPriority(pid: number): void {
-  try {
-    setPriority(pid, NICE);
-  } catch {
-    // The replica already runs at a lower priority, which the child has inherited.
-  }
 }

@@ -1,7 +1,7 @@
 import { cpSync, mkdtempSync, readFileSync, readdirSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { setImmediate as tick } from 'node:timers/promises';
+import { setTimeout as pause } from 'node:timers/promises';
 import { BackupReader, Shipper, messageOf, readState, verifyTimeline } from '@grove/continuous-backup';
 import type { Catalog, Moment, PastState } from '@grove/continuous-backup';
 import { DirectoryStorage } from '@grove/continuous-backup/dist/storage/directory-storage';
@@ -68,8 +68,8 @@ class BackedUpCluster {
       .ship()
       .finally(() => (run.isDone = true));
     while (!run.isDone) {
-      this.cluster.clock.run(0.1);
-      await tick();
+      this.cluster.clock.run(1);
+      await pause(1);
     }
   }
 
@@ -106,7 +106,11 @@ class BackedUpCluster {
 }
 
 async function catalog(): Promise<Catalog> {
-  const reader = await BackupReader.open({ location: { type: 'directory', path: root }, s3: { endpoint: null, region: '' }, identityFiles: [] });
+  const reader = await BackupReader.open({
+    location: { type: 'directory', path: root },
+    s3: { endpoint: null, region: '' },
+    identityFiles: [],
+  });
   return reader.onlyCatalog();
 }
 
@@ -143,6 +147,7 @@ test('every zxid is recoverable, also within a block, and so is every time', asy
   expect((await stateAt({ type: 'time', timeMs: firstMs + 1_900 })).header.zxid).toBe(writes.at(-1)?.zxid);
   await expect(stateAt({ type: 'time', timeMs: firstMs + DAY })).rejects.toThrow('the backup ends before that moment');
   await expect(stateAt(1_000_000)).rejects.toThrow(`pass --at ${String(writes.at(-1)?.zxid)}`);
+  await expect(stateAt({ type: 'time', timeMs: firstMs - DAY })).rejects.toThrow('does not reach back that far');
   await expect(stateAt(0)).rejects.toThrow('The earliest recoverable moment is zxid');
   expect(setup.failures).toEqual([]);
 });
@@ -247,19 +252,24 @@ describe('damage to an object', () => {
     ['swapped', (file, other) => cpSync(other, file)],
   ];
 
-  /** Builds a timeline with two snapshots, and three log objects after the second. */
-  async function timeline(): Promise<BackedUpCluster> {
-    const setup = new BackedUpCluster({}, 40_000);
+  let intact: string;
+  let setup: BackedUpCluster;
+
+  // Builds a timeline with two snapshots, and three log objects after the second.
+  beforeAll(async () => {
+    root = intact = mkdtempSync(join(tmpdir(), 'grove-shipping-'));
+    setup = new BackedUpCluster({}, 40_000);
     await setup.backUp();
-    setup.cluster.clock.run(10_000);
+    setup.cluster.clock.run(11_000);
     setup.write();
     await setup.backUpWithSnapshot();
     for (let n = 0; n < 3; n += 1) {
       setup.write();
       await setup.backUp();
     }
-    return setup;
-  }
+  });
+  beforeEach(() => cpSync(intact, root, { recursive: true }));
+  afterAll(() => rmSync(intact, { recursive: true }));
 
   const cases = damages.flatMap(([name, damage]) => [
     [`a log object that is ${name}`, -2, damage] as const,
@@ -267,7 +277,6 @@ describe('damage to an object', () => {
   ]);
 
   test.each(cases)('%s is named, together with the latest recoverable moment', async (_, position, damage) => {
-    await timeline();
     const file = filesIn('logs').at(position) ?? '';
     const [last = '', first = ''] = basename(file).split('-');
     damage(file, filesIn('logs')[0] ?? '');
@@ -278,7 +287,6 @@ describe('damage to an object', () => {
   });
 
   test.each(damages)('a newest snapshot that is %s is named, and the previous one takes its place', async (_, damage) => {
-    const setup = await timeline();
     const [previous = '', newest = ''] = filesIn('full');
     damage(newest, previous);
     expect((await verifyTimeline(await catalog(), quiet)).faults).toEqual([expect.stringContaining(newest)]);
@@ -286,7 +294,6 @@ describe('damage to an object', () => {
   });
 
   test.each(damages)('if the head is %s, the end is unknown, so recovery needs an explicit moment', async (_, damage) => {
-    await timeline();
     damage(filesIn('heads')[0] ?? '', filesIn('logs')[0] ?? '');
     await expect(stateAt()).rejects.toThrow(/heads\/.*pass --at \d+$/);
   });
