@@ -1,4 +1,4 @@
-import { create, TestClient } from '@grove/engine/dist/testing/test-cluster';
+import { TestClient } from '@grove/engine/dist/testing/test-cluster';
 import { decodeUtf8, ErrorCode, type Operation } from '@grove/wire';
 import type { ChangeBatch, ChangeSource } from '../history-source';
 import type { RecordedCluster } from './recorded-cluster.testkit';
@@ -50,7 +50,8 @@ export function writer(
 }
 
 /** Creates each znode in its own block, and returns the last zxid. */
-export function createAll(recorded: RecordedCluster, paths: readonly string[], data = ''): number {
+export function createAll(recorded: RecordedCluster, paths: readonly string[], dataBytes = 0): number {
   const session = writer(recorded);
-  return paths.reduce((_, path) => session.write(create(path, data)), 0);
+  const data = new Uint8Array(dataBytes);
+  return paths.reduce((_, path) => session.write({ type: 'create', path, data, kind: 'persistent', sequential: false }), 0);
 }

@@ -228,7 +228,7 @@ describe('after a restart', () => {
     recorded.cluster.untilConverged();
     await source(id);
     await recorded.stop(id);
-    const missed = createAll(recorded, numbered('/missed', 2), 'x'.repeat(530_000));
+    const missed = createAll(recorded, numbered('/missed', 2), 530_000);
     createAll(recorded, numbered('/more', 40));
     await recorded.settle();
     await resume(id);

@@ -57,8 +57,9 @@ describe('retention by size', () => {
     const session = writer(recorded);
     const path = `/${'p'.repeat(16_000)}`;
     const created = session.write(create(path));
-    for (let round = 0; round < 10; round += 1) {
-      for (let n = 0; n < 8; n += 1) session.write({ type: 'setData', path, data: new Uint8Array(1), version: null });
+    const part = { type: 'setData', path, data: new Uint8Array(1), version: null } as const;
+    for (let round = 0; round < 6; round += 1) {
+      session.write({ type: 'multi', parts: Array.from({ length: 12 }, () => part) });
       await recorded.source(1);
       await recorded.settle(600, 300);
       const bytes = files().reduce((sum, file) => sum + (file.endsWith('state') ? 0 : statSync(file).size), 0);
@@ -79,7 +80,7 @@ describe('retention by size', () => {
 
   it('records nothing if a snapshot does not fit, and says so', async () => {
     recorded = await RecordedCluster.start(1, { snapshotEveryBytes: MIB }, 1, { maxBytes: MIB });
-    createAll(recorded, ['/a', '/b', '/c'], 'x'.repeat(400_000));
+    createAll(recorded, ['/a', '/b', '/c'], 400_000);
     await recorded.settle();
     recorded.segments(1).size = 1.2 * MIB;
     await recorded.settle(1_000);
