@@ -23,8 +23,8 @@ export function CloseSessionDialog({ session, onClose }: { readonly session: Kno
       onClose={onClose}
     >
       <p>
-        This ends the session of <UserText text={address || 'a client whose address is unknown'} />, deletes its ephemeral znodes (
-        currently {formatCount(ephemerals)}) and releases any locks that it holds. The client can open a new session.
+        This ends the session of <UserText text={address || 'a client whose address is unknown'} />, deletes its ephemeral znodes{' '}
+        {`(currently ${formatCount(ephemerals)})`} and releases any locks that it holds. The client can open a new session.
       </p>
       <FencingWarning />
     </ConfirmDialog>

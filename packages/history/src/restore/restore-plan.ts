@@ -43,7 +43,7 @@ export function planStep(difference: Difference, request: RestoreRequest, isChan
   if (before?.stat?.kind === 'ephemeral' || (before === null && after?.stat?.kind === 'ephemeral')) return report('skipEphemeral');
   if (before === null && !request.deleteNewer) return report('keepNewer');
   if ((before !== null && !isReadable(before)) || (after !== null && !isReadable(after))) {
-    return report('failed', 'the caller has no READ permission');
+    return report('failed', 'the caller has no READ permission for it; its descendants may be affected too');
   }
   if (isChangedSincePreview) return report('conflict', 'it was changed after the preview');
   if (before === null) return after === null ? null : { type: 'delete', path, reason: '', mzxid: after.stat.mzxid };

@@ -146,7 +146,7 @@ function printReports({ terminal, output }: Context, reports: readonly TimelineR
       const facts = [
         ['timeline', url],
         ['cluster', cluster ?? 'unknown'],
-        ['objects', `${snapshots} full, ${logObjects} log, ${encrypted ? 'encrypted' : 'not encrypted'}`],
+        ['objects', `snapshots ${snapshots}, log ${logObjects}, ${encrypted ? 'encrypted' : 'not encrypted'}`],
         ...periods.flatMap(({ from, to }, index) => [
           ...(index === 0 ? [] : [['gap', 'no moment between these periods can be recovered']]),
           ['recoverable', `${from.time} to ${to.time}, zxid ${from.zxid} to ${to.zxid}`],

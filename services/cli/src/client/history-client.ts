@@ -6,7 +6,7 @@ import type { Context } from './context';
 
 /** Hints that replace the general ones, which describe the current state. */
 const hints: ReadonlyMap<number, string> = new Map([
-  [ErrorCode.NONODE, 'the znode did not exist at that moment; `grove log PATH` shows when it was created and deleted'],
+  [ErrorCode.NONODE, '`grove log PATH` shows when it was created and deleted'],
   [ErrorCode.COMPACTED, '`grove history status` shows what each replica retains; for older states, use a backup'],
   [ErrorCode.UNIMPLEMENTED, 'history requires feature level 4 and a replica that records it; see `grove history status`'],
   [ErrorCode.LISTTOOLONG, "query a smaller subtree, or raise the replicas' --history-query-memory-bytes"],

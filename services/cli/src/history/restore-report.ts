@@ -5,7 +5,10 @@ import { plural } from '../output/plural';
 /** The maximum number of paths that are listed for one action. */
 const LISTED_MAX = 20;
 
-/** For each action, its line in a preview and in a result, and whether the paths are listed. `#` stands for the number of znodes. */
+/**
+ * For each action, its line in a preview and in a result, and whether all paths are listed or only those with a
+ * reason. `#` stands for the number of znodes.
+ */
 const LINES: readonly (readonly [RestoreAction, string, string, boolean])[] = [
   ['create', 'recreate #', 'recreated #', false],
   ['overwrite', 'overwrite # changed since then', 'overwrote #', true],
@@ -30,8 +33,8 @@ function linesOf({ steps, counts }: RestoreResult, action: RestoreAction, text: 
   const count = counts[action];
   if (count === 0) return [];
   const head = text.replace('#', plural(count, 'znode'));
-  if (!isListed) return [head];
-  const listed = steps.filter((step) => step.action === action).slice(0, LISTED_MAX);
+  const listed = steps.filter((step) => step.action === action && (isListed || step.reason !== '')).slice(0, LISTED_MAX);
+  if (listed.length === 0) return [head];
   return [
     `${head}:`,
     ...listed.map(({ path, reason }) => `  ${escapeControlsInLine(reason === '' ? path : `${path} (${reason})`)}`),

@@ -92,6 +92,7 @@ export function znodeJson(znode: Side, withData: boolean): object | null {
 }
 
 function aclText(znode: Side): string {
+  if (znode?.stat === null) return '(permission denied)';
   return escapeControlsInLine(znode?.acl.map(formatAcl).join(',') ?? '');
 }
 
