@@ -145,14 +145,17 @@ describe('restore', () => {
     serve(['create', 'overwrite'], ['create', 'conflict']);
     expect(await cli.run(['restore', '/a', '--at', '3', '--overwrite'])).toMatchObject({
       code: 1,
-      out: expect.stringContaining('  /a/1\n'),
+      out: expect.stringContaining('  /a/1\n') as string,
     });
   });
 
   test('fails if the path did not exist at the moment', async () => {
     serve([]);
     history.readAt = () => [ErrorCode.NONODE];
-    expect(await cli.run(['restore', '/a', '--at', '3'])).toMatchObject({ code: 1, err: expect.stringContaining('did not exist') });
+    expect(await cli.run(['restore', '/a', '--at', '3'])).toMatchObject({
+      code: 1,
+      err: expect.stringContaining('did not exist') as string,
+    });
   });
 
   test.each<[string | null, string[], number, number]>([
@@ -201,7 +204,9 @@ describe('a recursive delete', () => {
     await fill(100);
     const { out } = await cli.run(['rm', '-r', '/a', '--json']);
     // Before the first deletion, the command opens a session and tries to delete the whole subtree. Then come 101 deletions and a close.
-    expect(JSON.parse(out)).toMatchObject([{ deleted: 101, undo: expect.stringContaining(`--at ${cli.server.tree.zxid - 102} `) }]);
+    expect(JSON.parse(out)).toMatchObject([
+      { deleted: 101, undo: expect.stringContaining(`--at ${cli.server.tree.zxid - 102} `) as string },
+    ]);
   });
 
   test.each([

@@ -127,6 +127,22 @@ spec:
           annotations:
             summary: More than ten sessions expired within 5 minutes.
             description: Their ephemeral znodes were deleted and their locks released. The clients crashed or could not reach any replica.
+        - alert: GroveBackupStale
+          expr: min by (job) (min_over_time(grove_backup_age_seconds{job="grove"}[2m])) > 120
+          for: 5m
+          labels:
+            severity: critical
+          annotations:
+            summary: The continuous backup is out of date.
+            description: If all data directories are lost now, the recent writes cannot be recovered. The leader's log names the cause. Shipping resumes automatically once the storage works.
+        - alert: GroveBackupFailing
+          expr: sum by (job) (increase(grove_backup_failures_total{job="grove"}[10m])) > 0
+          for: 30m
+          labels:
+            severity: warning
+          annotations:
+            summary: Requests of the continuous backup keep failing.
+            description: The leader's log names the cause. If only deletions fail, the backup stays current but grows without limit.
         - alert: GroveCertificateExpires
           expr: grove_certificate_expiry_timestamp_seconds{job="grove"} - time() < 21 * 86400 unless grove_certificate_expiry_timestamp_seconds{job="grove"} - time() >= grove_certificate_lifetime_seconds{job="grove"} / 4
           for: 10m

@@ -25,7 +25,8 @@ export async function* readLogs(
     // Avoid an unhandled rejection if the caller stops before this object.
     result.catch(() => undefined);
     reading.push(result);
-    if (reading.length === OBJECTS_AHEAD) yield* reading.splice(0, 1);
+    const oldest = reading.length === OBJECTS_AHEAD ? reading.shift() : undefined;
+    if (oldest !== undefined) yield await oldest;
   }
   yield* reading;
 }

@@ -52,7 +52,7 @@ export class RecordedCluster {
 
   constructor(readonly cluster: TestCluster) {
     const { blocks } = this;
-    // eslint-disable-next-line @typescript-eslint/unbound-method
+
     const original = ApplyLoop.prototype.onBlocksAppended;
     this.spy = jest.spyOn(ApplyLoop.prototype, 'onBlocksAppended').mockImplementation(function (this: ApplyLoop, from, appended) {
       for (const { firstIndex, chain, bytes } of appended) blocks.set(`${firstIndex}/${chain}`, bytes);

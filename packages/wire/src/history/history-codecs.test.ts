@@ -30,7 +30,9 @@ const call = { sessionId: 7, sessionSecret: Uint8Array.of(1), linearizable: fals
 const callFields = { call: { sessionId: 7, allowReadOnly: true } };
 const range = { first: { zxid: 0, timeMs: 5 }, last: { zxid: 2 ** 40, timeMs: Date.UTC(2026, 1) } };
 const rangeFields = { first: { timeMs: 5 }, last: range.last };
-const stat = wire.readStat(new wire.ByteReader(Uint8Array.from(v1.Stat.encode({ czxid: 3, version: 2, kind: 1 }).finish()))) satisfies Stat;
+const stat = wire.readStat(
+  new wire.ByteReader(Uint8Array.from(v1.Stat.encode({ czxid: 3, version: 2, kind: v1.NodeKind.NODE_KIND_PERSISTENT }).finish())),
+) satisfies Stat;
 const acl = [{ rights: 1, identity: { scheme: 'digest', id: 'ada:x' } }];
 const znode: PastZnode = { path: '/a', data: Uint8Array.of(1, 2), noData: false, stat, acl };
 const znodeFields = { path: '/a', data: [1, 2], stat: { czxid: 3, version: 2 }, acl };
