@@ -213,7 +213,7 @@ describeInBrowser('the Locks, Sessions, Services and Cluster views in a browser'
       await goTo('#/services/fleet');
       await page.getByText('1 service, 1,000 instances').waitFor();
       expect(await page.getByRole('row').count()).toBe(21);
-      await page.getByRole('button', { name: 'Show 200 more of 980' }).click();
+      await page.getByRole('button', { name: 'Show 200 more' }).click();
       await rows('host-219:80').waitFor();
       await page.getByRole('searchbox').fill('host-999:');
       await rows('host-999:80').waitFor();

@@ -12,7 +12,7 @@ export function useShowMore<T>(items: readonly T[], initial: number): { readonly
   const step = Math.min(hidden, GROWTH * initial);
   const more = (
     <button type="button" class="show-more" onClick={() => setLimit(limit + GROWTH * initial)}>
-      {`Show ${formatCount(step)} more${step < hidden ? ` of ${formatCount(hidden)}` : ''}`}
+      {`Show ${formatCount(step)} more`}
     </button>
   );
   return { shown: items.slice(0, limit), more: hidden > 0 ? more : null };

@@ -40,22 +40,9 @@ export function EntryView({ entry, onRestore }: Props): JSX.Element {
   return (
     <li class={`history-entry is-${tone}`}>
       <div class="entry-head">
-        <div>
-          <p class="entry-summary">
-            {summary[0]} <PathLink path={root} /> {summary[1]}
-          </p>
-          <p class="entry-facts">
-            <span>
-              <LocalTime ms={timeMs} /> (<Ago ms={timeMs ?? 0} />)
-            </span>
-            <span>{writes === 1 ? `zxid ${newest.zxid}` : `${countText(writes, 'write')}, zxid ${oldest.zxid} to ${newest.zxid}`}</span>
-            <span>{causes[cause]}</span>
-            {sessionId !== '0' && <a href={hashOf('sessions', `/${sessionId}`)}>session {sessionId}</a>}
-            {identities.map(({ scheme = '', id = '' }, at) => (
-              <UserText key={at} text={`${scheme}:${scheme === 'digest' ? id.replace(/:x$/, '') : id}`} />
-            ))}
-          </p>
-        </div>
+        <p class="entry-summary">
+          {summary[0]} <PathLink path={root} /> {summary[1]}
+        </p>
         {mayRestore && (
           <div class="actions" role="group" aria-label="Restore">
             <button
@@ -73,6 +60,17 @@ export function EntryView({ entry, onRestore }: Props): JSX.Element {
           </div>
         )}
       </div>
+      <p class="entry-facts">
+        <span>
+          <LocalTime ms={timeMs} /> (<Ago ms={timeMs ?? 0} />)
+        </span>
+        <span>{writes === 1 ? `zxid ${newest.zxid}` : `${countText(writes, 'write')}, zxid ${oldest.zxid} to ${newest.zxid}`}</span>
+        <span>{causes[cause]}</span>
+        {sessionId !== '0' && <a href={hashOf('sessions', `/${sessionId}`)}>session {sessionId}</a>}
+        {identities.map(({ scheme = '', id = '' }, at) => (
+          <UserText key={at} text={`${scheme}:${scheme === 'digest' ? id.replace(/:x$/, '') : id}`} />
+        ))}
+      </p>
       {count === 1 ? (
         <SingleChange change={newest} />
       ) : (

@@ -112,10 +112,10 @@ function Preview({ run }: { readonly run: RestoreRun | null }): JSX.Element {
   }
   return (
     <>
-      <RestoreSteps report={run.report} isPreview />
       <p class={run.report.written === 0 ? '' : 'faint'} role="status">
         {previewText(run.report)}
       </p>
+      <RestoreSteps report={run.report} isPreview />
     </>
   );
 }

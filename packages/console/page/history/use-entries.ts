@@ -1,6 +1,9 @@
 import { useEffect, useState } from 'preact/hooks';
 import { readEntries, type EntriesPage, type Selection } from './read-entries';
 
+/** If large writes leave the first page with fewer entries than this, the second page is read without a request from the user. */
+const ENTRIES_MIN = 5;
+
 export interface LoadedEntries {
   /** All pages that were read, or null before the first one. */
   readonly page: EntriesPage | null;
@@ -21,7 +24,10 @@ export function useEntries(selection: Selection): LoadedEntries {
     const onProgress = (progress: number): void => setState({ page, progress, error: null });
     onProgress(0);
     readEntries(selection, page?.next ?? '', ending.signal, onProgress).then(
-      (older) => setState({ page: { ...older, entries: [...(page?.entries ?? []), ...older.entries] }, progress: null, error: null }),
+      (older) => {
+        setState({ page: { ...older, entries: [...(page?.entries ?? []), ...older.entries] }, progress: null, error: null });
+        if (page === null && older.next !== null && older.entries.length < ENTRIES_MIN) setRequests(requests + 1);
+      },
       (error: unknown) => {
         if (!ending.signal.aborted) setState({ page, progress: null, error });
       },
