@@ -220,7 +220,7 @@ test.each(['with', 'without'])(
       fs.readdirSync(fixture.dataDir, { recursive: true, encoding: 'utf8' }).filter((name) => {
         const path = join(fixture.dataDir, name);
         const content = fs.statSync(path).isFile() ? fs.readFileSync(path) : Buffer.alloc(0);
-        return blocks.some(({ bytes }) => content.includes(bytes.subarray(-100)));
+        return blocks.some(({ bytes }) => content.includes(Buffer.from(bytes.subarray(-100))));
       });
     await fixture.retained.enable();
     for (const round of ['in the first segment', 'in a later segment']) {
