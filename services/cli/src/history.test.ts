@@ -154,7 +154,7 @@ describe('restore', () => {
     history.readAt = () => [ErrorCode.NONODE];
     expect(await cli.run(['restore', '/a', '--at', '3'])).toMatchObject({
       code: 1,
-      err: expect.stringContaining('did not exist') as string,
+      err: expect.stringMatching(/NONODE: \/a.*`grove log PATH` shows when it was created/) as string,
     });
   });
 
