@@ -56,7 +56,7 @@ export const historySuite: Suite = {
           await command('log, newest changes', 'log', path);
           await command('log, all of the last writes', 'log', path, '--limit', '0', '--since', String((await client.sync()).zxid - writes));
           const { zxid } = await client.sync();
-          await grove(['deleteall', '/queues', '--yes'], endpoints);
+          await grove(['deleteall', '/queues'], endpoints);
           await command('restore', 'restore', '/queues', '--at', String(zxid), '--yes');
           deepStrictEqual(await contentOf(client), expected);
         }
