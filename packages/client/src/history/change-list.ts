@@ -21,7 +21,7 @@ export class FailoverChangeList implements ChangeList {
   range: HistoryRange | null = null;
   hasMore = false;
   private delivered = 0;
-  /** Where the rest of the list starts. */
+  /** The position at which the rest of the list starts. */
   private position: Pick<ListChangesRequest, 'until' | 'beforeCursor'>;
   private readonly asked = new Set<string>();
   private readonly iterator = this.list();

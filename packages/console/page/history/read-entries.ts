@@ -17,7 +17,7 @@ export interface Selection {
 
 export interface EntriesPage {
   readonly entries: readonly HistoryEntry[];
-  /** Where the searched history begins. */
+  /** The beginning of the searched history. */
   readonly first: HistoryPoint;
   /** The cursor of the next page, or null if there are no older changes. */
   readonly next: string | null;

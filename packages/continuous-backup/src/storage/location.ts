@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-/** Where a continuous backup is stored. `prefix` has no leading or trailing slash, and may be empty. */
+/** The location of a continuous backup. `prefix` has no leading or trailing slash, and may be empty. */
 export type Location =
   { readonly type: 'directory'; readonly path: string } | { readonly type: 's3'; readonly bucket: string; readonly prefix: string };
 

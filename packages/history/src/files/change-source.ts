@@ -16,7 +16,7 @@ interface ReadableRun extends Run {
   readonly range: HistoryRange;
 }
 
-/** Where a batch is in its file. */
+/** The position of a batch in its file. */
 interface BatchLocation {
   readonly span: Span;
   readonly offset: number;

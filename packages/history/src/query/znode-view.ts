@@ -7,7 +7,7 @@ import { Flag, Word } from './znode-states';
 const NO_BYTES = new Uint8Array(0);
 const NO_ACL: readonly Acl[] = [];
 
-/** Who receives a result. A restore runs inside the replica, and needs credential hashes and true sequence counters. */
+/** The recipient of a result. A restore runs inside the replica, and needs credential hashes and true sequence counters. */
 export type Audience = 'client' | 'restore';
 
 /** Returns true if the policy and the znode's ACL both grant a permission. Returns false for the state 0. */

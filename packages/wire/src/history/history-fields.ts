@@ -90,7 +90,7 @@ export function readRange(reader: ByteReader): HistoryRange {
   return { first, last };
 }
 
-/** Writes nothing for null. Of a znode without a Stat, only the path is written. */
+/** Writes nothing for null. For a znode without a Stat, writes only the path. */
 export function writePastZnode(writer: ByteWriter, field: number, znode: PastZnode | null): void {
   if (znode === null) return;
   const begin = writer.beginMessage(field);
