@@ -2,13 +2,13 @@ import { deepStrictEqual } from 'node:assert';
 import { connect, digestIdentity, Right } from '@grove/client';
 import type { GroveClient } from '@grove/client';
 import { pause } from '../cluster/until';
+import { withBackgroundLoad } from './background-load';
 import { BACKGROUND_LOAD } from './client-impact';
 import { withClusters } from './clusters';
 import { PASSWORD, SUPERUSER, grove } from './grove-command';
-import { resultOf, runJob, type GeneratorOptions } from './load/start-generator';
-import { measure, prepare } from './measure';
+import { resultOf } from './load/start-generator';
+import { prepare } from './measure';
 import { Figures, type Suite } from './suite';
-import type { RunningTarget } from './targets/target';
 import { znodePaths } from './workloads';
 
 const SIZES = { znodes: 1_000_000, writes: 1_000_000, queues: 100 };
@@ -16,9 +16,8 @@ const QUICK_SIZES = { znodes: 50_000, writes: 100_000, queues: 10 };
 const JOBS_PER_QUEUE = 99;
 const ROUNDS = 5;
 const DATA_BYTES = BACKGROUND_LOAD.dataBytes;
-const WARM_UP_MS = 1_000;
-/** The latency is measured in short windows, so that the time after a command does not dilute it. The worst window counts. */
-const WINDOW_MS = 1_500;
+/** Before each command, the clients' latency is measured for this long without one. */
+const ALONE_MS = 5_000;
 
 /** Measures `grove log` and `grove restore` on a large tree, and their impact on clients that keep writing. */
 export const historySuite: Suite = {
@@ -36,30 +35,30 @@ export const historySuite: Suite = {
       await resultOf('filled', { type: 'fill', ...fill, from: 0, to: znodes }, generator);
       const client = await connect({ endpoints: [...endpoints], auth: [{ scheme: 'digest', credential: PASSWORD }] });
       try {
+        context.log(`created ${znodes} znodes`);
         await createQueues(client, queues);
         const expected = await contentOf(client);
-        for (let done = 0; done < writes;) {
-          done += (await measure(BACKGROUND_LOAD, target, { warmUpMs: 0, measureMs: WINDOW_MS }, generator)).load.operations;
-        }
-        const note = async (name: string, work: () => Promise<unknown>): Promise<number> => {
-          const { seconds, p99Ms } = await underLoad(target, generator, work);
-          figures.note(name, 'grove', 'time', 's', seconds);
-          figures.note(name, 'grove', 'p99 of the clients meanwhile', 'ms', p99Ms);
-          return p99Ms;
-        };
-        for (let round = 0; round < (context.rounds ?? ROUNDS); round += 1) {
-          const aloneMs = await note('nothing else', () => pause(WINDOW_MS));
+        await withBackgroundLoad(target, BACKGROUND_LOAD, generator, async (during) => {
+          for (let done = 0; done < writes;) done += (await during(() => pause(ALONE_MS))).operations;
           const command = async (name: string, ...args: readonly string[]): Promise<void> => {
-            figures.note(name, 'grove', 'p99 over p99 alone', 'x', (await note(name, () => grove(args, endpoints))) / aloneMs);
+            const alone = await during(() => pause(ALONE_MS));
+            const { durationMs, p99Ms } = await during(() => grove(args, endpoints));
+            figures.record(name, 'grove', 'time', 's', durationMs / 1_000);
+            figures.note(name, 'grove', 'writes before', 'op/s', (1_000 * alone.operations) / alone.durationMs);
+            figures.note(name, 'grove', 'p99 before', 'ms', alone.p99Ms);
+            figures.record(name, 'grove', 'p99 over p99 before', 'x', p99Ms / alone.p99Ms);
           };
-          const path = znodePaths(DATA_BYTES).paths[round] ?? '';
-          await command('log, newest changes', 'log', path);
-          await command('log, all of the last writes', 'log', path, '--limit', '0', '--since', String((await client.sync()).zxid - writes));
-          const { zxid } = await client.sync();
-          await grove(['deleteall', '/queues'], endpoints);
-          await command('restore', 'restore', '/queues', '--at', String(zxid), '--yes');
-          deepStrictEqual(await contentOf(client), expected);
-        }
+          for (let round = 0; round < (context.rounds ?? ROUNDS); round += 1) {
+            const path = znodePaths(DATA_BYTES).paths[round] ?? '';
+            await command('log, newest changes', 'log', path);
+            const since = String((await client.sync()).zxid - writes);
+            await command('log, all of the last writes', 'log', path, '--limit', '0', '--since', since);
+            const { zxid } = await client.sync();
+            await grove(['deleteall', '/queues'], endpoints);
+            await command('restore', 'restore', '/queues', '--at', String(zxid), '--yes');
+            deepStrictEqual(await contentOf(client), expected);
+          }
+        });
       } finally {
         await client.close();
       }
@@ -88,30 +87,4 @@ async function contentOf(client: GroveClient, path = '/queues'): Promise<unknown
   const names = stat.numChildren === 0 ? [] : [...(await client.getChildren(path)).children].sort();
   const children = await Promise.all(names.map((name) => contentOf(client, `${path}/${name}`)));
   return { path, data: Buffer.from(data).toString(), acl, cversion: stat.cversion, children };
-}
-
-/** Starts `work` at the moment at which the measurement of a running load starts, and keeps the load up until it has finished. */
-async function underLoad(
-  target: RunningTarget,
-  generator: GeneratorOptions,
-  work: () => Promise<unknown>,
-): Promise<{ readonly seconds: number; readonly p99Ms: number }> {
-  const state = { seconds: -1, p99Ms: 0, working: Promise.resolve() };
-  const job = { type: 'run', protocol: 'grove', endpoints: target.endpoints, workload: BACKGROUND_LOAD } as const;
-  await runJob({ ...job, warmUpMs: WARM_UP_MS, measureMs: WINDOW_MS }, generator, (report) => {
-    if (report.type === 'measured') state.p99Ms = report.result.p99Ms;
-    if (report.type !== 'measuring') return;
-    const startMs = performance.now();
-    state.working = work()
-      .finally(() => (state.seconds = (performance.now() - startMs) / 1_000))
-      .then(() => undefined);
-    // The error is thrown below, after the load has stopped.
-    state.working.catch(() => undefined);
-  });
-  while (state.seconds < 0) {
-    const { load } = await measure(BACKGROUND_LOAD, target, { warmUpMs: 0, measureMs: WINDOW_MS }, generator);
-    state.p99Ms = Math.max(state.p99Ms, load.p99Ms);
-  }
-  await state.working;
-  return state;
 }

@@ -46,7 +46,10 @@ export interface ChangeSource {
   readonly ranges: readonly HistoryRange[];
   /** Returns the newest base snapshot at or before a retained zxid. */
   baseAt(zxid: number): BaseSnapshot;
-  /** Yields the batches that contain the changes in (after, upTo]. The first and last batch may also contain other changes. */
+  /**
+   * Yields the batches that contain the changes in (after, upTo]. The first and last batch may also contain other changes. A batch is valid
+   * until the next is requested.
+   */
   batches(after: number, upTo: number, order: 'oldestFirst' | 'newestFirst'): AsyncIterable<ChangeBatch>;
   /** Returns the last zxid whose timestamp is at most `timeMs`, or null if that state is not retained. */
   zxidAt(timeMs: number): Promise<number | null>;

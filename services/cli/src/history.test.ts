@@ -123,7 +123,7 @@ describe('restore', () => {
     serve(['create', 'keepNewer']);
     const { code, out, err } = await cli.run(['restore', '/a', '--at', '10m ago']);
     expect([code, out]).toEqual([0, 'recreated 1 znode\nkept 1 znode created since then\n']);
-    expect(err).toContain('(zxid 3):\n  recreate 1 znode\n  keep 1 znode created since then (see --delete-newer):\n    /a/1\n');
+    expect(err).toContain('(zxid 3):\n  recreate 1 znode:\n    /a/0\n  keep 1 znode created since then (see --delete-newer):\n    /a/1\n');
     expect(writes()).toMatchObject([{ at: { zxid: 3 }, previewedZxid: 8, overwrite: false, deleteNewer: false }]);
   });
 

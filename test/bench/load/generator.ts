@@ -4,6 +4,7 @@
  */
 import { alternate } from './alternate';
 import { fill } from './fill';
+import { intervals } from './intervals';
 import type { Job, JobReport, GeneratorCommand } from './job';
 import { list } from './list';
 import { probe } from './probe';
@@ -31,6 +32,8 @@ function work(job: Job): Promise<JobReport> {
       return fill(job);
     case 'run':
       return run(job, report);
+    case 'intervals':
+      return intervals(job, report, nextCommand);
     case 'alternate':
       return alternate(job, report);
     case 'probe':
@@ -42,12 +45,12 @@ function work(job: Job): Promise<JobReport> {
   }
 }
 
+function nextCommand(): Promise<GeneratorCommand> {
+  return new Promise((resolve) => process.once('message', resolve));
+}
+
 /** Waits for the parent's next command, which must be `word`. */
-function waitForCommand(word: GeneratorCommand): Promise<void> {
-  return new Promise((resolve, reject) => {
-    process.once('message', (command: GeneratorCommand) => {
-      if (command === word) resolve();
-      else reject(new Error(`received command ${command}, expected ${word}`));
-    });
-  });
+async function waitForCommand(word: GeneratorCommand): Promise<void> {
+  const command = await nextCommand();
+  if (command !== word) throw new Error(`received command ${command}, expected ${word}`);
 }

@@ -44,6 +44,12 @@ export interface RunJob extends Destination {
   readonly measureMs: number;
 }
 
+/** Runs a closed-loop workload, and measures it in intervals that the parent ends with `next`. */
+export interface IntervalsJob extends Destination {
+  readonly type: 'intervals';
+  readonly workload: Workload;
+}
+
 /** Runs the same workload against several destinations in alternating time slices. */
 export interface AlternateJob extends Destination {
   readonly type: 'alternate';
@@ -78,7 +84,7 @@ export interface ListJob extends Destination {
   readonly calls: number;
 }
 
-export type Job = FillJob | RunJob | AlternateJob | ProbeJob | WatchersJob | ListJob;
+export type Job = FillJob | RunJob | IntervalsJob | AlternateJob | ProbeJob | WatchersJob | ListJob;
 
 export interface LoadResult {
   readonly operations: number;

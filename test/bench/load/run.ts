@@ -1,6 +1,6 @@
 import { ZNODES, znodePaths, type Workload } from '../workloads';
 import type { LoadConnection } from './connection';
-import type { JobReport, Destination, RunJob } from './job';
+import type { JobReport, Destination, LoadResult, RunJob } from './job';
 import { LoadCounters } from './load-counters';
 import { LoadSession } from './load-session';
 import { connectTo, lanesOf } from './protocols';
@@ -45,33 +45,37 @@ export async function run(job: RunJob, report: (message: JobReport) => void): Pr
     const { counters, start, drain, close } = await openLoad(job, job.workload, fail);
     start();
     await passed(job.warmUpMs);
-    const startMs = performance.now();
-    counters.begin(startMs);
-    const cpuBefore = process.cpuUsage();
+    const endMeasurement = beginMeasurement(counters);
     report({ type: 'measuring' });
     await passed(job.measureMs);
-    const durationMs = performance.now() - startMs;
-    const cpu = process.cpuUsage(cpuBefore);
-    const { latency } = counters;
-    report({
-      type: 'measured',
-      result: {
-        operations: counters.answered,
-        failures: counters.failed,
-        durationMs,
-        p50Ms: latency.quantileMs(0.5),
-        p99Ms: latency.quantileMs(0.99),
-        p999Ms: latency.quantileMs(0.999),
-        longestGapMs: counters.longestGapMs,
-        steps: [...counters.steps],
-        cpuMs: (cpu.user + cpu.system) / 1000,
-      },
-    });
+    report({ type: 'measured', result: endMeasurement() });
     await drain();
     await close();
     return { type: 'done' };
   };
   return Promise.race([work(), broken]);
+}
+
+/** Resets the counters. Returns a function that returns the result since then. */
+export function beginMeasurement(counters: LoadCounters): () => LoadResult {
+  const startMs = performance.now();
+  counters.begin(startMs);
+  const cpuBefore = process.cpuUsage();
+  return () => {
+    const cpu = process.cpuUsage(cpuBefore);
+    const { latency } = counters;
+    return {
+      operations: counters.answered,
+      failures: counters.failed,
+      durationMs: performance.now() - startMs,
+      p50Ms: latency.quantileMs(0.5),
+      p99Ms: latency.quantileMs(0.99),
+      p999Ms: latency.quantileMs(0.999),
+      longestGapMs: counters.longestGapMs,
+      steps: [...counters.steps],
+      cpuMs: (cpu.user + cpu.system) / 1000,
+    };
+  };
 }
 
 function passed(ms: number): Promise<void> {

@@ -30,7 +30,7 @@ export async function runJob(
     let failure: string | null = null;
     const onAnyReport = (report: JobReport, child: ChildProcess): void => {
       if (report.type === 'failed') failure = report.reason;
-      else onReport(report, (word) => child.send(word));
+      else onReport(report, (word) => child.send(word, () => undefined));
     };
     const child =
       job.type === 'run' && job.protocol === 'zookeeper-java'

@@ -153,7 +153,7 @@ test('a backup bootstraps a new cluster without affecting the old cluster, which
     expect(ended).toMatchObject({ code: 0 });
     expect(beginningOf(ended)).toBeGreaterThan(beginningOf(first));
     expect(ended.out).toContain('znodes of cluster grove, up to zxid');
-    expect(ended.out).toContain('Closed 1 sessions and deleted their 1 ephemeral znodes.');
+    expect(ended.out).toContain('Sessions closed: 1. Ephemeral znodes deleted: 1.');
     fresh.startAll();
     await fresh.waitReady();
     const reader = await connect({ endpoints: fresh.endpoints([2]) });

@@ -91,7 +91,10 @@ test('restore keeps a znode that changes while it waits for confirmation', async
   await Promise.all([client.put('/race/a', 'new'), client.put('/race/b', 'new')]);
   expect(await grove(['restore', '/race', '--at', zxid])).toMatchObject({ code: 1, out: 'nothing was changed\n' });
   const result = await grove(['restore', '/race', '--at', zxid, '--overwrite'], () => client.put('/race/b', 'newer').then(() => 'y'));
-  expect(result).toMatchObject({ code: 1, out: expect.stringMatching(/^overwrote 1 znode\n.*conflict:\n {2}\/race\/b/) as string });
+  expect(result).toMatchObject({
+    code: 1,
+    out: expect.stringMatching(/^overwrote 1 znode:\n {2}\/race\/a \(data differs\)\n.*conflict:\n {2}\/race\/b/) as string,
+  });
   await client.sync();
   expect([(await client.getData('/race/a')).text, (await client.getData('/race/b')).text]).toEqual(['old', 'newer']);
 });

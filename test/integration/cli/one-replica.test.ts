@@ -184,6 +184,9 @@ describe('a cluster whose advertised addresses lead to another cluster', () => {
       'complete',
       'snapshot inspect',
       'snapshot verify',
+      'backup list',
+      'backup verify',
+      'backup export',
       'migrate check',
       'migrate serve',
     ];

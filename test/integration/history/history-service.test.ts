@@ -195,7 +195,7 @@ describe('the query process', () => {
       abort.abort();
     }
     expect(await readRoot(id)).toBe('OK');
-    expect([...pids].map((pid) => getPriority(pid))).toEqual([Math.min(19, getPriority(cluster.pid(id)) + 5)]);
+    expect([...pids].map((pid) => getPriority(pid))).toEqual([Math.min(19, getPriority(cluster.pid(id)) + 2)]);
     expect(await (await fetch(cluster.httpUrl(id, '/metrics'))).text()).not.toMatch(/method="ReadAt".*code="-127"/);
   });
 

@@ -137,7 +137,7 @@ function unreachable({ snapshots }: Catalog, reached: Point, causes: readonly st
   const later =
     next !== undefined && causes.length === 0 ? ` The backup continues at ${pointText({ zxid: next.index, timeMs: next.timeMs })}.` : '';
   return new UnrecoverableError(
-    `${causes.length === 0 ? end : listed(causes)}.${later} The latest recoverable moment before that is ${pointText(reached)}; to use it, pass --at ${reached.zxid}`,
+    `${causes.length === 0 ? end : listed(causes)}.${later} The nearest earlier moment that can be recovered is ${pointText(reached)}; to use it, pass --at ${reached.zxid}`,
   );
 }
 

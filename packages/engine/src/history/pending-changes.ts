@@ -192,7 +192,8 @@ export class PendingChanges implements ChangeReader {
     this.sessions = [];
     this.knownIdentities.clear();
     this.blocks = { lastIndexes: [], chains: [], timesMs: [] };
-    if (columns.paths.length + columns.zxids.length * RECORD_BYTES > FULL_BYTES) this.columns = allocate(INITIAL_RECORDS, INITIAL_PATH_BYTES);
+    if (columns.paths.length + columns.zxids.length * RECORD_BYTES > FULL_BYTES)
+      this.columns = allocate(INITIAL_RECORDS, INITIAL_PATH_BYTES);
     return isComplete ? { after, count, columns, acls, literals, sessions, blocks, logBytes } : null;
   }
 

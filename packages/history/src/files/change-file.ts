@@ -127,8 +127,20 @@ function zeros(count: number): Int32Array {
   return sharedZeros.subarray(0, count);
 }
 
+/** The last zxid, the time and the chain value of each block of a batch. */
+export interface BlockTable {
+  readonly blockEnds: Float64Array;
+  readonly blockTimesMs: Float64Array;
+  readonly blockChains: Uint32Array;
+}
+
+/** Returns the position of the block that contains a zxid. */
+export function blockAt({ blockEnds }: BlockTable, zxid: number): number {
+  return firstAtLeast(blockEnds.length, (index) => blockEnds[index] ?? 0, zxid);
+}
+
 /** A verified batch frame. The columns are views of the frame. */
-export class StoredBatch implements ChangeBatch {
+export class StoredBatch implements ChangeBatch, BlockTable {
   readonly span: Span;
   readonly bytes: number;
   readonly count: number;
@@ -153,7 +165,8 @@ export class StoredBatch implements ChangeBatch {
     const { buffer, byteOffset } = frame.bytes;
     let offset = byteOffset + frameBytes(BATCH_FIELDS.length);
     const skip = (bytes: number): number => (offset += bytes) - bytes;
-    const sparse = (n: number): Int32Array => ((sparseMask & (1 << n)) === 0 ? zeros(count) : new Int32Array(buffer, skip(4 * count), count));
+    const sparse = (n: number): Int32Array =>
+      (sparseMask & (1 << n)) === 0 ? zeros(count) : new Int32Array(buffer, skip(4 * count), count);
     this.span = fields;
     this.bytes = frame.bytes.length;
     this.count = count;
@@ -175,11 +188,6 @@ export class StoredBatch implements ChangeBatch {
     return (this.parsedTables ??= JSON.parse(this.tableText.toString()) as Tables);
   }
 
-  /** Returns the position, in the block table, of the block that contains a zxid. */
-  blockAt(zxid: number): number {
-    return firstAtLeast(this.blockEnds.length, (index) => this.blockEnds[index] ?? 0, zxid);
-  }
-
   aclOf(id: number): Uint8Array {
     let acl = this.decodedAcls.get(id);
     if (acl === undefined) {
@@ -190,7 +198,7 @@ export class StoredBatch implements ChangeBatch {
   }
 
   timeOf(zxid: number): number {
-    return this.blockTimesMs[this.blockAt(zxid)] ?? 0;
+    return this.blockTimesMs[blockAt(this, zxid)] ?? 0;
   }
 
   literalData(i: number): Uint8Array | null {
@@ -209,10 +217,10 @@ export class StoredBatch implements ChangeBatch {
 }
 
 /** Returns the batches of a change file that follow `after` without a gap, up to the first frame that is not an intact batch. */
-export function decodeBatches(file: Uint8Array, after: number): StoredBatch[] {
+export function decodeBatches(file: Uint8Array, after: number, isVerified = false): StoredBatch[] {
   const batches: StoredBatch[] = [];
   let offset = 0;
-  for (let frame = frameAt(file, 0); frame?.type === FrameType.batch; frame = frameAt(file, offset)) {
+  for (let frame = frameAt(file, 0, isVerified); frame?.type === FrameType.batch; frame = frameAt(file, offset, isVerified)) {
     const batch = new StoredBatch(frame);
     if (batch.span.after !== (batches.at(-1)?.span.last ?? after)) break;
     batches.push(batch);

@@ -6,11 +6,12 @@ import { HistoryError } from '../history-error';
 import type { BaseSnapshot, BlockReference, ChangeBatch, ChangeSource } from '../history-source';
 import { BASE_HEADER_BYTES, CHUNK_PREFIX_BYTES, decodeChunkPrefix } from './base-file';
 import { rangeOf, readCatalog, type BaseFile, type ChangeFile, type Run } from './catalog';
-import { decodeBatches, firstAtLeast, type Span, type StoredBatch } from './change-file';
+import { blockAt, decodeBatches, firstAtLeast, type BlockTable, type Span, type StoredBatch } from './change-file';
 import { nullIfMissing, readRange, withFile } from './file-access';
 
-/** Size of the batches that are kept for lookups of single zxids. */
+/** Size of the block tables that are kept for lookups of single zxids. */
 const CACHE_BYTES = 8 * 1024 * 1024;
+const TABLE_OVERHEAD_BYTES = 768;
 
 interface ReadableRun extends Run {
   readonly range: HistoryRange;
@@ -44,6 +45,10 @@ function notRetained(zxid: number): HistoryError {
   return new HistoryError(ErrorCode.COMPACTED, `this replica does not retain zxid ${zxid}; query another replica`);
 }
 
+function tableBytes({ blockEnds, blockTimesMs, blockChains }: BlockTable): number {
+  return TABLE_OVERHEAD_BYTES + blockEnds.byteLength + blockTimesMs.byteLength + blockChains.byteLength;
+}
+
 function containing<Item extends { readonly span: Span }>(items: readonly Item[], zxid: number): Item {
   const item = items[firstAtLeast(items.length, (index) => items[index]?.span.last ?? 0, zxid)];
   if (item === undefined || item.span.after >= zxid) throw notRetained(zxid);
@@ -54,7 +59,7 @@ class FileChangeSource implements ChangeSource {
   readonly ranges: readonly HistoryRange[];
   private readonly locations = new Map<ChangeFile, readonly BatchLocation[]>();
   /** Oldest first. */
-  private readonly cache = new Map<BatchLocation, StoredBatch>();
+  private readonly cache = new Map<BatchLocation, BlockTable>();
   private cachedBytes = 0;
 
   constructor(
@@ -80,7 +85,9 @@ class FileChangeSource implements ChangeSource {
       const selected = items.filter(({ span }) => span.last > after && span.after < upTo && span.count > 0);
       return order === 'oldestFirst' ? selected : selected.reverse();
     };
-    for (const file of select(run.files)) yield* select(await this.readBatches(file));
+    const files = select(run.files);
+    const { buffer } = Buffer.allocUnsafeSlow(files.reduce((max, { bytes }) => Math.max(max, bytes), 0));
+    for (const file of files) yield* select(await this.readBatches(file, buffer));
   }
 
   async zxidAt(timeMs: number): Promise<number | null> {
@@ -99,7 +106,7 @@ class FileChangeSource implements ChangeSource {
     const file = run.files.filter(({ span }) => span.minTimeMs <= timeMs).at(-1);
     const location = file && (await this.locationsOf(file)).filter(({ span }) => span.minTimeMs <= timeMs).at(-1);
     if (file === undefined || location === undefined) return null;
-    const { blockEnds, blockTimesMs } = await this.readBatch(file, location);
+    const { blockEnds, blockTimesMs } = await this.blocksOf(file, location);
     let at = blockEnds.length - 1;
     while (at > 0 && (blockTimesMs[at] ?? 0) > timeMs) at -= 1;
     const zxid = blockEnds[at] ?? 0;
@@ -108,14 +115,16 @@ class FileChangeSource implements ChangeSource {
 
   async timeAt(zxid: number): Promise<number> {
     const { first } = this.runOf(zxid).range;
-    const timeMs = zxid === first.zxid ? 0 : (await this.batchOf(zxid)).timeOf(zxid);
+    if (zxid === first.zxid) return first.timeMs;
+    const { blocks } = await this.batchOf(zxid);
+    const timeMs = blocks.blockTimesMs[blockAt(blocks, zxid)] ?? 0;
     return timeMs === 0 ? first.timeMs : timeMs;
   }
 
   async blockOf(zxid: number): Promise<BlockReference> {
-    const batch = await this.batchOf(zxid);
-    const at = batch.blockAt(zxid);
-    return { firstIndex: (at === 0 ? batch.span.after : (batch.blockEnds[at - 1] ?? 0)) + 1, chain: batch.blockChains[at] ?? 0 };
+    const { span, blocks } = await this.batchOf(zxid);
+    const at = blockAt(blocks, zxid);
+    return { firstIndex: (at === 0 ? span.after : (blocks.blockEnds[at - 1] ?? 0)) + 1, chain: blocks.blockChains[at] ?? 0 };
   }
 
   close(): Promise<void> {
@@ -129,9 +138,10 @@ class FileChangeSource implements ChangeSource {
     return run;
   }
 
-  private async batchOf(zxid: number): Promise<StoredBatch> {
+  private async batchOf(zxid: number): Promise<{ readonly span: Span; readonly blocks: BlockTable }> {
     const file = containing(this.runOf(zxid).files, zxid);
-    return this.readBatch(file, containing(await this.locationsOf(file), zxid));
+    const location = containing(await this.locationsOf(file), zxid);
+    return { span: location.span, blocks: await this.blocksOf(file, location) };
   }
 
   private async locationsOf(file: ChangeFile): Promise<readonly BatchLocation[]> {
@@ -139,37 +149,47 @@ class FileChangeSource implements ChangeSource {
     return this.locations.get(file) ?? [];
   }
 
-  private async readBatches(file: ChangeFile): Promise<StoredBatch[]> {
+  /** Verifies a file only the first time, because a query may scan it repeatedly and its frames never change. */
+  private async readBatches(file: ChangeFile, buffer?: ArrayBufferLike): Promise<StoredBatch[]> {
     const { after, last } = file.span;
-    const batches = decodeBatches(await this.read(file.name, 0, file.bytes), after).filter(({ span }) => span.after < last);
+    const bytes = await this.read(file.name, 0, file.bytes, buffer);
+    const batches = decodeBatches(bytes, after, this.locations.has(file)).filter(({ span }) => span.after < last);
     if (batches.at(-1)?.span.last !== last) throw corrupted(file.name);
     if (!this.locations.has(file)) {
       let end = 0;
-      this.locations.set(
-        file,
-        batches.map(({ span, bytes }) => ({ span, bytes, offset: (end += bytes) - bytes })),
-      );
+      const locations = batches.map((batch) => {
+        const location = { span: batch.span, bytes: batch.bytes, offset: (end += batch.bytes) - batch.bytes };
+        this.keepBlocks(location, batch);
+        return location;
+      });
+      this.locations.set(file, locations);
     }
     return batches;
   }
 
-  private async readBatch(file: ChangeFile, location: BatchLocation): Promise<StoredBatch> {
+  private async blocksOf(file: ChangeFile, location: BatchLocation): Promise<BlockTable> {
     const cached = this.cache.get(location);
     if (cached !== undefined) return cached;
     const [batch] = decodeBatches(await this.read(file.name, location.offset, location.bytes), location.span.after);
     if (batch?.span.last !== location.span.last) throw corrupted(file.name);
-    for (const [oldest] of this.cache) {
-      if (this.cachedBytes + location.bytes <= CACHE_BYTES) break;
-      this.cache.delete(oldest);
-      this.cachedBytes -= oldest.bytes;
-    }
-    if (!this.cache.has(location)) this.cachedBytes += location.bytes;
-    this.cache.set(location, batch);
+    this.keepBlocks(location, batch);
     return batch;
   }
 
-  private async read(name: string, offset: number, length: number): Promise<Uint8Array> {
-    const bytes = await withFile(join(this.directory, name), (file) => readRange(file, offset, length));
+  private keepBlocks(location: BatchLocation, batch: BlockTable): void {
+    if (this.cache.has(location)) return;
+    const { blockEnds, blockTimesMs, blockChains } = batch;
+    this.cache.set(location, { blockEnds: blockEnds.slice(), blockTimesMs: blockTimesMs.slice(), blockChains: blockChains.slice() });
+    this.cachedBytes += tableBytes(batch);
+    for (const [oldest, table] of this.cache) {
+      if (this.cachedBytes <= CACHE_BYTES) break;
+      this.cache.delete(oldest);
+      this.cachedBytes -= tableBytes(table);
+    }
+  }
+
+  private async read(name: string, offset: number, length: number, buffer?: ArrayBufferLike): Promise<Uint8Array> {
+    const bytes = await withFile(join(this.directory, name), (file) => readRange(file, offset, length, buffer));
     if (bytes === null) throw deleted(name);
     return bytes;
   }

@@ -16,9 +16,13 @@ export function nullIfMissing(error: unknown): null {
   throw error;
 }
 
-/** Reads into a new buffer, which is aligned for any typed array. The result is shorter than `length` if the file ends earlier. */
-export async function readRange(file: FileHandle, position: number, length: number): Promise<Uint8Array> {
-  const { buffer } = Buffer.allocUnsafeSlow(length);
+/** Reads into the start of a buffer, which is aligned for any typed array. The result is shorter than `length` if the file ends earlier. */
+export async function readRange(
+  file: FileHandle,
+  position: number,
+  length: number,
+  buffer: ArrayBufferLike = Buffer.allocUnsafeSlow(length).buffer,
+): Promise<Uint8Array> {
   const bytes = new Uint8Array(buffer, 0, length);
   let filled = 0;
   while (filled < length) {
@@ -30,5 +34,5 @@ export async function readRange(file: FileHandle, position: number, length: numb
 }
 
 export async function writeAll(file: FileHandle, bytes: Uint8Array): Promise<void> {
-  for (let written = 0; written < bytes.length; ) written += (await file.write(bytes, written)).bytesWritten;
+  for (let written = 0; written < bytes.length;) written += (await file.write(bytes, written)).bytesWritten;
 }

@@ -244,7 +244,7 @@ export class FileHistoryStore implements HistoryStore {
       if (run.bases.length > 1) return;
       files.queue.run(() => {
         this.interruption = null;
-        this.options.log('info', 'the history began a new range', { zxid });
+        this.options.log('info', 'started recording history', { zxid });
       });
     });
   }

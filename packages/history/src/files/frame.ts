@@ -1,8 +1,9 @@
-import { crc32c } from '@grove/storage';
+import { crc32 } from 'node:zlib';
 
 /**
- * The unit of all history files: CRC32C of the rest (4 bytes), total length (4), format version (4), type (4), numeric fields (8 each) and a
+ * The unit of all history files: CRC-32 of the rest (4 bytes), total length (4), format version (4), type (4), numeric fields (8 each) and a
  * payload. A frame's length is a multiple of 8, so that columns can be read in place. Numbers are in the machine's byte order.
+ * The checksum is zlib's, because queries verify many megabytes and Node.js has no native CRC32C.
  */
 
 const FORMAT_VERSION = 1;
@@ -31,17 +32,17 @@ export function encodeFrame(
   head.set([0, frame.length, FORMAT_VERSION, type]);
   new Float64Array(frame.buffer, FRAME_HEAD_BYTES, fields.length).set(fields);
   fill?.(frame, frameBytes(fields.length));
-  head[0] = crc32c(frame, 4);
+  head[0] = crc32(frame.subarray(4));
   return frame;
 }
 
-/** Returns the frame at `offset`, or null if it is incomplete, corrupted or in another format. */
-export function frameAt(bytes: Uint8Array, offset: number): Frame | null {
+/** Returns the frame at `offset`, or null if it is incomplete, corrupted or in another format. `isVerified` skips the checksum. */
+export function frameAt(bytes: Uint8Array, offset: number, isVerified = false): Frame | null {
   if (offset + FRAME_HEAD_BYTES > bytes.length) return null;
   const head = new Uint32Array(bytes.buffer, bytes.byteOffset + offset, 4);
   const length = head[1] ?? 0;
   if (head[2] !== FORMAT_VERSION || length < FRAME_HEAD_BYTES || length % 8 !== 0 || offset + length > bytes.length) return null;
-  if (head[0] !== crc32c(bytes, offset + 4, offset + length)) return null;
+  if (!isVerified && head[0] !== crc32(bytes.subarray(offset + 4, offset + length))) return null;
   return { type: head[3] ?? 0, bytes: bytes.subarray(offset, offset + length) };
 }
 

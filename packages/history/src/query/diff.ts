@@ -57,7 +57,7 @@ async function listChangedPaths(query: QueryState, scope: PathScope, { first, la
   const EXISTED = 1;
   const NEW = 2;
   for await (const { batch, start, end } of query.changes(endOfZxid(first.zxid), endOfZxid(last.zxid), 'oldestFirst')) {
-    for (let index = start; index < end; index += 1) {
+    for (let index = scope.nextInSubtree(batch, start, end); index < end; index = scope.nextInSubtree(batch, index + 1, end)) {
       const pathStart = pathStartOf(batch, index);
       const pathEnd = pathEndOf(batch, index);
       if (!scope.includes(batch.paths, pathStart, pathEnd) || !access.maySee(batch.paths, pathStart, pathEnd)) continue;

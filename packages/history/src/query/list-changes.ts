@@ -5,7 +5,7 @@ import type { QueryContext } from '../history-queries';
 import type { ChangeBatch, HistorySource } from '../history-source';
 import { kindOf, pathEndOf, pathStartOf, type Position } from './batch-columns';
 import { ChangeAuthors, type ChangeAuthor } from './change-author';
-import { ChangeWindow, FIRST_WINDOW_CHANGES, WINDOW_GROWTH } from './change-window';
+import { ChangeWindow, WINDOW_GROWTH } from './change-window';
 import { Moments } from './moments';
 import { PathScope } from './path-scope';
 import { badArguments } from './query-errors';
@@ -13,6 +13,9 @@ import { endOfZxid, QueryState } from './query-state';
 import { FIXED_BYTES, identityBytes, ResponsePages, znodeBytes } from './response-pages';
 import { Numeric } from './znode-states';
 import { ifReadable, isGranted, ZnodeView } from './znode-view';
+
+/** The size of the first window of a list without a limit. */
+const FIRST_LISTED_CHANGES = 8192;
 
 interface Details {
   readonly type: ChangeType;
@@ -38,7 +41,7 @@ export async function* listChanges(
   const pages = new ResponsePages<Change>();
   let left = limit === 0 ? Infinity : limit;
   // One more change than the limit shows whether there are more.
-  for (let size = limit === 0 ? FIRST_WINDOW_CHANGES : limit + 1; ; size *= WINDOW_GROWTH) {
+  for (let size = limit === 0 ? FIRST_LISTED_CHANGES : limit + 1; ; size *= WINDOW_GROWTH) {
     const window = new ChangeWindow<Details>(query, scope, size);
     const isLast = await fill(window, scope, endOfZxid(range.first.zxid), upTo);
     const oldest = window.changes.at(-1);
@@ -90,10 +93,12 @@ async function fill(window: Window, scope: PathScope, after: Position, upTo: Pos
   const { query } = window;
   const authors = new ChangeAuthors(query);
   for await (const { batch, start, end } of query.changes(after, upTo, 'newestFirst')) {
-    for (let index = end - 1; index >= start; index -= 1) {
+    const previous = (index: number): number => scope.nextInSubtree(batch, index - 1, start - 1);
+    for (let index = previous(end); index >= start; index = previous(index)) {
       if (!isCandidate(query, scope, batch, index)) continue;
       const zxid = batch.zxids[index] ?? 0;
       if (!query.log.has(zxid)) await query.log.load(zxid);
+      query.log.keep(zxid);
       window.add(batch, index, { type: kindOf(batch, index), timeMs: batch.timeOf(zxid), author: authors.authorAt(batch, zxid) });
       if (window.isFull) return false;
     }

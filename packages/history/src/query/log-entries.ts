@@ -5,6 +5,10 @@ import type { HistorySource } from '../history-source';
 import type { QueryBudget } from './query-budget';
 import { inconsistentHistory } from './query-errors';
 
+/** The share of a query's memory for kept entries, and the memory that one takes besides its operation. */
+const KEPT_SHARE = 1 / 32;
+const KEPT_ENTRY_BYTES = 512;
+
 /** Reads log entries by zxid. It holds one block at a time, so callers should read in zxid order, in either direction. */
 export class LogEntries {
   private firstIndex = 0;
@@ -15,6 +19,8 @@ export class LogEntries {
   private entries: EntryView[] = [];
   private readonly decoder = new OperationDecoder();
   private decodedEntry: EntryView | null = null;
+  private readonly kept = new Map<number, EntryView>();
+  private keptBytes = 0;
 
   constructor(
     private readonly source: HistorySource,
@@ -23,7 +29,21 @@ export class LogEntries {
 
   /** Returns true if `entryAt` can return the entry without a call to `load`. */
   has(zxid: number): boolean {
-    return zxid >= this.firstIndex && zxid <= this.lastIndex;
+    return (zxid >= this.firstIndex && zxid <= this.lastIndex) || this.kept.has(zxid);
+  }
+
+  /** Keeps a copy of a loaded entry if there is memory for it, so that reading it again does not load its block. */
+  keep(zxid: number): void {
+    const entry = this.kept.has(zxid) ? null : this.entryAt(zxid);
+    if (entry === null) return;
+    const { buffer, operationStart, operationEnd, caller } = entry;
+    const bytes = caller.reduce((sum, identity) => sum + identity.length, KEPT_ENTRY_BYTES + operationEnd - operationStart);
+    if (this.keptBytes + bytes > this.budget.maxBytes * KEPT_SHARE) return;
+    this.keptBytes += bytes;
+    this.budget.charge(bytes);
+    const operation = new Uint8Array(buffer.subarray(operationStart, operationEnd));
+    const requestId = new Uint8Array(entry.requestId);
+    this.kept.set(zxid, { ...entry, requestId, buffer: operation, operationStart: 0, operationEnd: operation.length });
   }
 
   /** Loads the block that contains a zxid. This invalidates the bytes of earlier entries. */
@@ -41,6 +61,8 @@ export class LogEntries {
 
   /** Returns an entry of the loaded block, or null if the block has no entries, as for a membership change. */
   entryAt(zxid: number): EntryView | null {
+    const kept = this.kept.get(zxid);
+    if (kept !== undefined) return kept;
     const { reader, entries } = this;
     const index = zxid - this.firstIndex;
     while (entries.length <= index && reader?.next() === true) entries.push({ ...reader.entry });

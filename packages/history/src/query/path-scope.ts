@@ -1,4 +1,5 @@
 import { PathScan, utf8Bytes } from '@grove/tree';
+import type { ChangeBatch } from '../history-source';
 import { badArguments } from './query-errors';
 
 const SLASH = 0x2f;
@@ -36,6 +37,14 @@ export class PathScope {
     // Paths usually differ near their end.
     for (let at = length - 1; at > 0; at -= 1) if (bytes[start + at] !== root[at]) return false;
     return true;
+  }
+
+  /** Returns the index of the first change in the subtree, searching from `from` towards `end` in either direction, or `end`. */
+  nextInSubtree({ paths, pathEnds }: ChangeBatch, from: number, end: number): number {
+    const step = from < end ? 1 : -1;
+    let index = from;
+    while (index !== end && !this.isInSubtree(paths, index === 0 ? 0 : (pathEnds[index - 1] ?? 0), pathEnds[index] ?? 0)) index += step;
+    return index;
   }
 
   includes(bytes: Uint8Array, start: number, end: number): boolean {

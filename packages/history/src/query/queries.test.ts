@@ -299,7 +299,7 @@ describe('resources', () => {
       bases: 0,
       blocks: 0,
     });
-    expect((await readsOf(queries.listChanges(list('/small'), context))).bases).toBe(2);
+    expect((await readsOf(queries.listChanges(list('/small'), context))).bases).toBe(1);
   });
 
   test('the two events of a change are in the same response', async () => {

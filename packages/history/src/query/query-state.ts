@@ -63,7 +63,8 @@ export class QueryState {
     if (afterZxid >= upTo.zxid) return;
     for await (const batch of this.source.changes.batches(afterZxid, upTo.zxid, order)) {
       this.batchAcls.clear();
-      yield { batch, start: countUpTo(batch, after), end: countUpTo(batch, upTo) };
+      const start = countUpTo(batch, after);
+      yield { batch, start, end: Math.max(start, countUpTo(batch, upTo)) };
       await this.budget.pause();
     }
   }

@@ -49,8 +49,7 @@ export class Replay {
     const { paths, states } = query;
     let captured = 0;
     for await (const { batch, start, end } of query.changes(endOfZxid(this.zxid), endOfZxid(zxid), 'oldestFirst')) {
-      for (let index = start; index < end; index += 1) {
-        if (!scope.isInSubtree(batch.paths, pathStartOf(batch, index), pathEndOf(batch, index))) continue;
+      for (let index = scope.nextInSubtree(batch, start, end); index < end; index = scope.nextInSubtree(batch, index + 1, end)) {
         const changeZxid = batch.zxids[index] ?? 0;
         const next = captures[captured];
         const capture = next?.zxid === changeZxid && next.ordinal === batch.ordinals[index] ? next : undefined;

@@ -58,7 +58,7 @@ export async function log(context: Context, path: string, options: LogOptions): 
     const { range, hasMore } = list;
     if (isJson) terminal.out(`${count === 0 ? head : '\n'}],${JSON.stringify({ range, hasMore, truncated: isTruncated }).slice(1)}\n`);
     const period = [since !== undefined && ` after ${momentText(since)}`, until !== undefined && ` up to ${momentText(until)}`];
-    const found = `${hasMore ? 'the newest ' : ''}${plural(count, 'change')}${period.filter((part) => part !== false).join('')}`;
+    const found = `${hasMore ? 'the newest ' : ''}${hasMore && count === 1 ? 'change' : plural(count, 'change')}${period.filter((part) => part !== false).join('')}`;
     if (hasMore) terminal.note(`${found}; there are more: raise -n, or use -n 0 for all`);
     else if (range === null || (since !== undefined && !isTruncated)) terminal.note(found);
     else terminal.note(`${found}; the history begins at ${pointText(range.first)}${isTruncated ? ', so older changes are missing' : ''}`);

@@ -10,7 +10,7 @@ const LISTED_MAX = 20;
  * reason. `#` stands for the number of znodes.
  */
 const LINES: readonly (readonly [RestoreAction, string, string, boolean])[] = [
-  ['create', 'recreate #', 'recreated #', false],
+  ['create', 'recreate #', 'recreated #', true],
   ['overwrite', 'overwrite # changed since then', 'overwrote #', true],
   ['delete', 'delete # created since then', 'deleted #', true],
   ['keepChanged', 'keep # changed since then (see --overwrite)', 'kept # changed since then', true],

@@ -1,8 +1,8 @@
 import { readdirSync, writeFileSync } from 'node:fs';
 import { getPriority, setPriority } from 'node:os';
 
-/** Added to the replica's nice value. If all cores are busy, a query gets about a third of the CPU time of a normal process. */
-const NICE = 5;
+/** Added to the replica's nice value. If all cores are busy, a query gets about two thirds of the CPU time of a normal process. */
+const NICE = 2;
 const NICE_MAX = 19;
 
 /**

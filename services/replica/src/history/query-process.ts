@@ -1,4 +1,5 @@
 import { fork, type ChildProcess } from 'node:child_process';
+import { env } from 'node:process';
 import type { QueryView } from '@grove/engine';
 import { HistoryError } from '@grove/history';
 import type { Logger } from '@grove/telemetry';
@@ -103,6 +104,8 @@ export class QueryProcess implements QueryRunner {
     const { settings } = this;
     const process = fork(this.program, [QUERY_ARGUMENT], {
       execArgv: ['--expose-gc', `--max-old-space-size=${heapMegabytesMax(settings.memoryMaxBytes)}`],
+      // The process opens no connection, and loading extra certificates would delay its start.
+      env: { ...env, NODE_EXTRA_CA_CERTS: undefined },
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
       serialization: 'advanced',
     });

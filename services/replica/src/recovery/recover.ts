@@ -85,8 +85,7 @@ export async function recoverCluster(
   const others = initialMembers.filter(({ id }) => id !== replica).map(({ id, peerAddress }) => `${id} (${peerAddress})`);
   output.out(`The new cluster has ${state.tree.znodeCount} znodes and starts at zxid ${zxid}.`);
   output.out(describeClusterId(sourceClusterId, state.tree.clusterId));
-  if (sessionCount > 0)
-    output.out(`Closed ${sessionCount} sessions and deleted their ${znodeCount - state.tree.znodeCount} ephemeral znodes.`);
+  if (sessionCount > 0) output.out(`Sessions closed: ${sessionCount}. Ephemeral znodes deleted: ${znodeCount - state.tree.znodeCount}.`);
   if (kept !== null) output.out(`The previous data was moved to ${kept}. Delete it after you have verified the new cluster.`);
   output.out(
     others.length === 0
