@@ -1,3 +1,4 @@
+import type { Block } from '@grove/raft';
 import type { HistoryRange } from '@grove/wire';
 
 /** The interfaces through which queries read what a replica has recorded. */
@@ -62,8 +63,8 @@ export interface ChangeSource {
 
 /** Reads log blocks from the live log and from retained log segments. Reading in index order, in either direction, is fastest. */
 export interface BlockSource {
-  /** Returns the verified bytes of a block, including its header. Throws a `HistoryError` if the block is missing or corrupted. */
-  block(reference: BlockReference): Promise<Uint8Array>;
+  /** Returns a verified block, whose bytes may be part of a larger buffer. Throws a `HistoryError` if the block is missing or corrupted. */
+  block(reference: BlockReference): Promise<Block>;
   close(): Promise<void>;
 }
 

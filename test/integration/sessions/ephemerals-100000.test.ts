@@ -1,7 +1,8 @@
-import { execFileSync } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
+import { promisify } from 'node:util';
 import { connect, type GroveClient, type SessionWatchEvent } from '@grove/client';
 import type { GroveCluster } from '../../cluster/grove-cluster';
 import { repositoryRoot } from '../../cluster/repository';
@@ -26,11 +27,12 @@ interface Stall {
 
 /**
  * Returns the stall limit for this machine. The deletion is atomic, so its duration depends on the CPU. On a slow CPU, a replica may stall
- * for twice as long as the tree alone needs for the deletion.
+ * for twice as long as the tree alone needs for the deletion. Like the replicas, three processes delete at once, and the slowest counts.
  */
-function stallLimitMs(): number {
-  const deletionMs = Number(execFileSync(process.execPath, [join(__dirname, 'ephemeral-deletion-time.cjs'), String(EPHEMERALS)]));
-  return Math.max(STALL_MS_MAX, 2 * deletionMs);
+async function stallLimitMs(): Promise<number> {
+  const args = [join(__dirname, 'ephemeral-deletion-time.cjs'), String(EPHEMERALS)];
+  const results = await Promise.all([1, 2, 3].map(() => promisify(execFile)(process.execPath, args)));
+  return Math.max(STALL_MS_MAX, ...results.map(({ stdout }) => 2 * Number(stdout)));
 }
 
 const stallFile = (dataDir: string): string => `${dataDir}.stalls`;
@@ -65,9 +67,15 @@ function probe(client: GroveClient, path: string): () => Promise<number> {
   };
 }
 
+/** Clients that a failed test leaves open would keep jest from exiting. */
+const cleanups: (() => unknown)[] = [];
+afterEach(() => Promise.allSettled(cleanups.splice(0).map((cleanup) => Promise.resolve(cleanup()))), 30_000);
+
 describe(`${EPHEMERALS} ephemeral znodes in one session`, () => {
   test('S36 closing or expiring a session deletes all its ephemeral znodes in one log entry without a long stall; watchers get each event once, and no other session expires', async () => {
-    const limitMs = stallLimitMs();
+    // The speed of a shared machine drifts, so it is measured before and after the test.
+    const limitBeforeMs = await stallLimitMs();
+    const allStalls: number[] = [];
     await withCluster(
       {
         name: 'ephemerals',
@@ -78,6 +86,7 @@ describe(`${EPHEMERALS} ephemeral znodes in one session`, () => {
         const lost: string[] = [];
         const joined = async (ids: readonly number[]): Promise<GroveClient> => {
           const client = await connect({ endpoints: cluster.endpoints(ids), sessionTimeoutMs: SESSION_TIMEOUT_MS });
+          cleanups.push(() => client.close(0));
           client.onState((state) => {
             if (state === 'EXPIRED') lost.push('a session that was heard expired');
           });
@@ -98,6 +107,7 @@ describe(`${EPHEMERALS} ephemeral znodes in one session`, () => {
           parentEvents.length = 0;
           const since = Date.now();
           const stopProbe = probe(bystander, '/bystander');
+          cleanups.push(stopProbe);
           const startedAt = performance.now();
           const count = await body();
           await until('the watcher receives all events', 60_000, () => received.length >= count);
@@ -110,12 +120,12 @@ describe(`${EPHEMERALS} ephemeral znodes in one session`, () => {
           await until('the parent’s watcher receives as many events', 10_000, () => parentEvents.length >= count);
           const stalls = longestStalls(cluster, since);
           console.log(
-            `${name}: ${tookMs.toFixed(0)} ms until the last event; longest event loop stalls ${stalls.map((ms) => ms.toFixed(0)).join(', ')} ms (limit ${limitMs.toFixed(0)}); a bystander’s write waited ${waitMs.toFixed(0)} ms at most`,
+            `${name}: ${tookMs.toFixed(0)} ms until the last event; longest event loop stalls ${stalls.map((ms) => ms.toFixed(0)).join(', ')} ms; a bystander’s write waited ${waitMs.toFixed(0)} ms at most`,
           );
-          expect(Math.max(...stalls)).toBeLessThan(limitMs);
+          allStalls.push(...stalls);
         };
 
-        const owner = await connect({ endpoints: cluster.endpoints([1]), sessionTimeoutMs: SESSION_TIMEOUT_MS });
+        const owner = await joined([1]);
         await phase('created one by one', 'created', async () => {
           const creates: Promise<unknown>[] = [];
           for (let n = 0; n < EPHEMERALS; n += 1) {
@@ -132,6 +142,7 @@ describe(`${EPHEMERALS} ephemeral znodes in one session`, () => {
         });
 
         const unary = new UnaryClient(cluster.endpoint(1));
+        cleanups.push(() => unary.close());
         const session = await unary.openSession(SESSION_TIMEOUT_MS);
         const call = { session_id: session.session_id, session_secret: session.session_secret };
         // Send keep-alives, because on a busy machine one transaction may take longer than the session timeout.
@@ -152,5 +163,6 @@ describe(`${EPHEMERALS} ephemeral znodes in one session`, () => {
         for (const { znodes } of await cluster.statuses()) expect(znodes).toBeLessThan(10);
       },
     );
+    expect(Math.max(...allStalls)).toBeLessThan(Math.max(limitBeforeMs, await stallLimitMs()));
   }, 120_000);
 });

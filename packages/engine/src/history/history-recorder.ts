@@ -117,7 +117,10 @@ export class HistoryRecorder implements ApplyObserver, HistorySupplier {
     if (pending !== null) {
       pending.onBlockApplied(block);
       if (pending.isBroken || !this.deps.store.isRecording) this.detach();
-      else if (pending.isFull || this.waiters.length > 0) this.appendBatch();
+      else if (this.waiters.length > 0) this.appendBatch();
+      // Applying a large block has already stalled the event loop, so the next poll or block copies its records.
+      else if (pending.isAfterLargeBlock) this.batchDueMs = 0;
+      else if (pending.isFull) this.appendBatch();
     }
     if (this.pending === null) this.attach();
     if (this.waiters.length > 0) this.releaseWaiters();

@@ -8,6 +8,8 @@ import type { RecordedChanges, SessionIdentities } from '../ports';
 const FULL_CHANGES = 4096;
 const FULL_BLOCKS = 4096;
 const FULL_BYTES = 4 * 1024 * 1024;
+/** Copying the records of a block with this many changes takes milliseconds. */
+const LARGE_BLOCK_CHANGES = 8 * FULL_CHANGES;
 /** A batch is abandoned at this size, which only a block that deletes millions of znodes reaches. */
 const BYTES_MAX = 256 * 1024 * 1024;
 /** Bytes of a record's columns, without its path. */
@@ -46,6 +48,8 @@ function copyPlainColumns(from: ChangeColumns, start: number, end: number, to: C
 export class PendingChanges implements ChangeReader {
   /** True if the current block made changes that the batch cannot describe. Only the blocks before it can be taken. */
   isBroken = false;
+  /** True if the last completed block filled the batch with very many changes. */
+  isAfterLargeBlock = false;
 
   private columns = allocate(INITIAL_RECORDS, INITIAL_PATH_BYTES);
   private count = 0;
@@ -113,7 +117,9 @@ export class PendingChanges implements ChangeReader {
     blocks.chains.push(block.chain);
     blocks.timesMs.push(tree.lastTimeMs);
     this.logBytes += block.bytes.length;
-    this.completeCount = tree.history.nextPosition - this.firstPosition;
+    const count = tree.history.nextPosition - this.firstPosition;
+    this.isAfterLargeBlock = this.completeCount < FULL_CHANGES && count - this.completeCount >= LARGE_BLOCK_CHANGES;
+    this.completeCount = count;
   }
 
   onSystemData(position: number, path: string): void {

@@ -5,6 +5,7 @@ import { setImmediate } from 'node:timers/promises';
 import type { EngineOptions } from '@grove/engine';
 import { ApplyLoop } from '@grove/engine/dist/log/apply-loop';
 import { TestCluster } from '@grove/engine/dist/testing/test-cluster';
+import type { Block } from '@grove/raft';
 import { ErrorCode } from '@grove/wire';
 import { HistoryError } from '../history-error';
 import type { HistorySource } from '../history-source';
@@ -47,7 +48,7 @@ export class RecordedCluster {
   private readonly stores = new Map<number, FileHistoryStore>();
   private readonly retained = new Map<number, FakeSegments>();
   /** Every block that any replica has appended, by first index and chain value. */
-  private readonly blocks = new Map<string, Uint8Array>();
+  private readonly blocks = new Map<string, Block>();
   private readonly spy: jest.SpyInstance;
 
   constructor(readonly cluster: TestCluster) {
@@ -55,7 +56,7 @@ export class RecordedCluster {
 
     const original = ApplyLoop.prototype.onBlocksAppended;
     this.spy = jest.spyOn(ApplyLoop.prototype, 'onBlocksAppended').mockImplementation(function (this: ApplyLoop, from, appended) {
-      for (const { firstIndex, chain, bytes } of appended) blocks.set(`${firstIndex}/${chain}`, bytes);
+      for (const block of appended) blocks.set(`${block.firstIndex}/${block.chain}`, block);
       original.call(this, from, appended);
     });
   }
@@ -135,9 +136,9 @@ export class RecordedCluster {
     return {
       changes: await openChangeSource(this.directory(id)),
       blocks: {
-        block: ({ firstIndex, chain }): Promise<Uint8Array> => {
-          const bytes = this.blocks.get(`${firstIndex}/${chain}`);
-          return bytes === undefined ? Promise.reject(new HistoryError(ErrorCode.COMPACTED, 'unknown block')) : Promise.resolve(bytes);
+        block: ({ firstIndex, chain }): Promise<Block> => {
+          const block = this.blocks.get(`${firstIndex}/${chain}`);
+          return block === undefined ? Promise.reject(new HistoryError(ErrorCode.COMPACTED, 'unknown block')) : Promise.resolve(block);
         },
         close: () => Promise.resolve(),
       },

@@ -69,7 +69,7 @@ describe('recording', () => {
       expect(timeMs - beginMs).toBeLessThan(1_000);
       expect(await changes.timeAt(zxid)).toBe(timeMs);
       expect(await Promise.all([beginMs - 1, timeMs + 4_000, Infinity].map((at) => changes.zxidAt(at)))).toEqual([null, zxid, later]);
-      expect(Buffer.from(await blocks.block(await changes.blockOf(zxid))).includes('/first')).toBe(true);
+      expect(Buffer.from((await blocks.block(await changes.blockOf(zxid))).bytes).includes('/first')).toBe(true);
     }
     for (const path of files('')) expect(statSync(path).mode & 0o777).toBe(0o600);
   });

@@ -1,4 +1,5 @@
 import { closeSync, openSync } from 'node:fs';
+import type { Block } from '@grove/raft';
 import { openBlock, peekBlock } from '@grove/storage';
 import type { BlockReference } from '../history-source';
 import type { IndexRange } from './log-files';
@@ -46,7 +47,7 @@ export class BlockFile {
   }
 
   /** Returns a verified block by binary search, which can miss it if the log was truncated while the file was written. */
-  search(reference: BlockReference): Uint8Array | null {
+  search(reference: BlockReference): Block | null {
     const { firstIndex } = reference;
     if (contains(this.ranges.get(this.current.page) ?? null, firstIndex)) return this.blockIn(this.current.page, reference);
     let low = 0;
@@ -62,7 +63,7 @@ export class BlockFile {
   }
 
   /** Returns a verified block by examining every page. */
-  scan(reference: BlockReference): Uint8Array | null {
+  scan(reference: BlockReference): Block | null {
     for (let page = 0; page < this.file.pages; page++) {
       const block = contains(this.rangeOf(page), reference.firstIndex) ? this.blockIn(page, reference) : null;
       if (block !== null) return block;
@@ -74,10 +75,12 @@ export class BlockFile {
     closeSync(this.fd);
   }
 
-  private blockIn(page: number, { firstIndex, chain }: BlockReference): Uint8Array | null {
-    const block = this.load(page).find((one) => one.firstIndex === firstIndex && one.chain === chain && openBlock(one.bytes, null).ok);
-    // Copy the block, so that a caller who keeps it does not keep the whole page.
-    return block === undefined ? null : new Uint8Array(block.bytes);
+  private blockIn(page: number, { firstIndex, chain }: BlockReference): Block | null {
+    for (const stored of this.load(page)) {
+      const opened = stored.firstIndex === firstIndex && stored.chain === chain ? openBlock(stored.bytes, null) : null;
+      if (opened?.ok === true) return opened.block;
+    }
+    return null;
   }
 
   private nextWithBlocks(from: number, to: number): { page: number; range: IndexRange } | null {

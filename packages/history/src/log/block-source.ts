@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import type { Block } from '@grove/raft';
 import { ErrorCode } from '@grove/wire';
 import { HistoryError } from '../history-error';
 import type { BlockReference, BlockSource } from '../history-source';
@@ -35,7 +36,7 @@ class FileBlockSource implements BlockSource {
 
   constructor(private readonly dataDir: string) {}
 
-  async block(reference: BlockReference): Promise<Uint8Array> {
+  async block(reference: BlockReference): Promise<Block> {
     let block = this.search(reference) ?? this.scan(reference, 1);
     for (const delayMs of RETRY_DELAYS_MS) {
       if (block !== null) break;
@@ -55,22 +56,22 @@ class FileBlockSource implements BlockSource {
     return Promise.resolve();
   }
 
-  private search(reference: BlockReference): Uint8Array | null {
-    const searchIn = (file: ListedFile): Uint8Array | null =>
+  private search(reference: BlockReference): Block | null {
+    const searchIn = (file: ListedFile): Block | null =>
       contains(this.rangeOf(file), reference.firstIndex) ? (this.open(file)?.search(reference) ?? null) : null;
     const nearby = this.lastFound === null ? null : searchIn(this.lastFound);
     return nearby ?? this.firstResult(this.listed, searchIn);
   }
 
   /** Scans the files whose ranges end closest above the block. Only a truncation or corruption makes this necessary. */
-  private scan(reference: BlockReference, filesMax: number): Uint8Array | null {
+  private scan(reference: BlockReference, filesMax: number): Block | null {
     const lastOf = (file: ListedFile): number => this.rangeOf(file)?.last ?? 0;
     const candidates = this.listed.filter((file) => lastOf(file) >= reference.firstIndex).sort((a, b) => lastOf(a) - lastOf(b));
     const files = [...(this.lastFound === null ? [] : [this.lastFound]), ...candidates.slice(0, filesMax)];
     return this.firstResult(files, (file) => this.open(file)?.scan(reference) ?? null);
   }
 
-  private firstResult(files: readonly ListedFile[], find: (file: ListedFile) => Uint8Array | null): Uint8Array | null {
+  private firstResult(files: readonly ListedFile[], find: (file: ListedFile) => Block | null): Block | null {
     for (const file of files) {
       const block = find(file);
       if (block === null) continue;

@@ -1,4 +1,5 @@
-import { bodyOf, openBlock } from '@grove/storage';
+import type { Block } from '@grove/raft';
+import { bodyOf } from '@grove/storage';
 import { OperationDecoder, type DecodedOperation } from '@grove/tree';
 import { BlockBodyReader, EntryKind, ErrorCode, OperationField, type EntryView } from '@grove/wire';
 import type { HistorySource } from '../history-source';
@@ -11,12 +12,14 @@ const KEPT_ENTRY_BYTES = 512;
 
 /** Reads log entries by zxid. It holds one block at a time, so callers should read in zxid order, in either direction. */
 export class LogEntries {
-  private firstIndex = 0;
-  private lastIndex = -1;
+  private block: Block | null = null;
   /** Null if the block is not a block of entries. */
   private reader: BlockBodyReader | null = null;
-  /** The entries of the block that have been decoded so far. */
-  private entries: EntryView[] = [];
+  /** The number of entries that the reader has decoded. */
+  private decoded = 0;
+  /** Decoded entries by position. Most blocks are read for one entry, so only the requested ones are stored until a caller goes back. */
+  private readonly entries = new Map<number, EntryView>();
+  private storesAll = false;
   private readonly decoder = new OperationDecoder();
   private decodedEntry: EntryView | null = null;
   private readonly kept = new Map<number, EntryView>();
@@ -29,7 +32,8 @@ export class LogEntries {
 
   /** Returns true if `entryAt` can return the entry without a call to `load`. */
   has(zxid: number): boolean {
-    return (zxid >= this.firstIndex && zxid <= this.lastIndex) || this.kept.has(zxid);
+    const { block } = this;
+    return (block !== null && zxid >= block.firstIndex && zxid <= block.lastIndex) || this.kept.has(zxid);
   }
 
   /** Keeps a copy of a loaded entry if there is memory for it, so that reading it again does not load its block. */
@@ -49,13 +53,9 @@ export class LogEntries {
   /** Loads the block that contains a zxid. This invalidates the bytes of earlier entries. */
   async load(zxid: number): Promise<void> {
     await this.budget.pause();
-    const opened = openBlock(await this.source.blocks.block(await this.source.changes.blockOf(zxid)), null);
-    if (!opened.ok) throw inconsistentHistory(`the log block of zxid ${zxid} is unreadable (${opened.reason})`);
-    const { block } = opened;
-    this.firstIndex = block.firstIndex;
-    this.lastIndex = block.lastIndex;
-    this.reader = block.type === 'entries' ? new BlockBodyReader(bodyOf(block), block.lastIndex - block.firstIndex + 1) : null;
-    this.entries = [];
+    this.block = await this.source.blocks.block(await this.source.changes.blockOf(zxid));
+    this.entries.clear();
+    this.rewind(this.block, false);
     if (!this.has(zxid)) throw inconsistentHistory(`the log block recorded for zxid ${zxid} does not contain it`);
   }
 
@@ -63,10 +63,20 @@ export class LogEntries {
   entryAt(zxid: number): EntryView | null {
     const kept = this.kept.get(zxid);
     if (kept !== undefined) return kept;
-    const { reader, entries } = this;
-    const index = zxid - this.firstIndex;
-    while (entries.length <= index && reader?.next() === true) entries.push({ ...reader.entry });
-    return entries[index] ?? null;
+    const { block, entries } = this;
+    if (block === null) return null;
+    const index = zxid - block.firstIndex;
+    if (index < this.decoded && !entries.has(index)) this.rewind(block, true);
+    for (const { reader } = this; this.decoded <= index && reader?.next() === true; this.decoded += 1) {
+      if (this.storesAll || this.decoded === index) entries.set(this.decoded, { ...reader.entry });
+    }
+    return entries.get(index) ?? null;
+  }
+
+  private rewind(block: Block, storesAll: boolean): void {
+    this.reader = block.type === 'entries' ? new BlockBodyReader(bodyOf(block), block.lastIndex - block.firstIndex + 1) : null;
+    this.decoded = 0;
+    this.storesAll = storesAll;
   }
 
   /** Returns the write at a zxid of the loaded block, and its operation or one part of its multi. Valid until the next call. */

@@ -154,7 +154,7 @@ export class MemoryHistory {
       blocks: {
         block: ({ firstIndex }) => {
           reads.blocks += 1;
-          return Promise.resolve(found(blocks[this.blockIndexOf(firstIndex)]).bytes);
+          return Promise.resolve(found(blocks[this.blockIndexOf(firstIndex)]));
         },
         close: () => Promise.resolve(),
       },

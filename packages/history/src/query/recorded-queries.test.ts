@@ -1,6 +1,5 @@
 import { TestClient, type TestCluster } from '@grove/engine/dist/testing/test-cluster';
 import type { Block } from '@grove/raft';
-import { openBlock } from '@grove/storage';
 import { previousChainOf } from '@grove/storage/dist/block-codec';
 import { SeededRandom } from '@grove/test-kit';
 import { RecordedCluster } from '../files/recorded-cluster.testkit';
@@ -18,9 +17,7 @@ const ROUNDS = 12;
 
 /** Returns the committed log, by following the checksum chain back from a replica's last block. */
 async function committedLog(recorded: RecordedCluster, source: HistorySource): Promise<Block[]> {
-  const known = [...recorded['blocks'].values()]
-    .map((bytes) => openBlock(bytes, null))
-    .flatMap((opened) => (opened.ok ? opened.block : []));
+  const known = [...recorded['blocks'].values()];
   const last = await source.changes.blockOf(source.changes.ranges.at(-1)?.last.zxid ?? 0);
   const log = known.filter(({ firstIndex, chain }) => firstIndex === last.firstIndex && chain === last.chain);
   for (const next of log)

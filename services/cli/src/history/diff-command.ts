@@ -1,4 +1,5 @@
-import type { HistoryMoment, ZnodeDifference } from '@grove/client';
+import { ErrorCode, GroveError } from '@grove/client';
+import type { GroveClient, HistoryMoment, ZnodeDifference } from '@grove/client';
 import { checkPath } from '../client/context';
 import type { Context } from '../client/context';
 import { withHistory } from '../client/history-client';
@@ -42,7 +43,18 @@ export async function diff(context: Context, path: string, options: DiffCommandO
     if (isJson) terminal.out(']}\n');
     const end = to === undefined ? `now (zxid ${range.last.zxid})` : resolvedText(to, range.last);
     terminal.note(`${plural(differences.length, 'znode differs', 'znodes differ')} between ${resolvedText(from, range.first)} and ${end}`);
+    if (differences.length === 0 && (await isMissing(client, path, range.last.zxid))) {
+      terminal.note(`${escapeControlsInLine(path)} exists at neither moment; check the path`);
+    }
   });
+}
+
+/** The result is only a hint, so a failure to read the znode counts as false. */
+function isMissing({ history }: GroveClient, path: string, zxid: number): Promise<boolean> {
+  return history.getData(path, zxid).then(
+    () => false,
+    (error: unknown) => error instanceof GroveError && error.code === ErrorCode.NONODE,
+  );
 }
 
 function typeOf({ before, after }: ZnodeDifference): 'created' | 'deleted' | 'recreated' | 'changed' {

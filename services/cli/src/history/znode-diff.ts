@@ -32,6 +32,8 @@ export class ZnodeDiffer {
     if (from === to) return before.noData === after.noData ? ['(same data)'] : summary();
     // Most values have no final newline. It is worth a remark only if it was added or removed.
     const ended = (text: string): string => (text === '' || from.endsWith('\n') || to.endsWith('\n') ? text : `${text}\n`);
+    const isOneLine = (text: string): boolean => text !== '' && !text.includes('\n');
+    if (isOneLine(from) && isOneLine(to)) return [`-${from}`, `+${to}`];
     const startMs = performance.now();
     const timeout = this.spentMs < BUDGET_MS ? TIMEOUT_MS : TIMEOUT_MS_MIN;
     const patch = structuredPatch('', '', ended(from), ended(to), '', '', { context: CONTEXT_LINES, timeout });

@@ -97,7 +97,7 @@ class Fixture {
   async expectReadable(blocks: readonly Block[]): Promise<void> {
     await run((done) => this.log.flush(done));
     const source = await openBlockSource(this.dataDir);
-    for (const block of blocks) expect(Buffer.compare(await source.block(block), block.bytes)).toBe(0);
+    for (const block of blocks) expect(Buffer.compare((await source.block(block)).bytes, block.bytes)).toBe(0);
     await source.close();
   }
 
@@ -138,7 +138,7 @@ test.each(['with', 'without'])(
       // One reader stays open while files are renamed and deleted.
       await run((done) => fixture.log.flush(done));
       for (const block of [kept.at(-1), kept[below(kept.length)]])
-        if (block !== undefined) expect(Buffer.compare(await source.block(block), block.bytes)).toBe(0);
+        if (block !== undefined) expect(Buffer.compare((await source.block(block)).bytes, block.bytes)).toBe(0);
     }
     await source.close();
     await fixture.compactAll();
@@ -259,7 +259,7 @@ test('never returns a corrupted block, or another block at the same index', asyn
   fs.writeFileSync(path, content);
   await fixture.expectMissing(first);
   const source = await openBlockSource(fixture.dataDir);
-  expect(Buffer.compare(await source.block(second), second.bytes)).toBe(0);
+  expect(Buffer.compare((await source.block(second)).bytes, second.bytes)).toBe(0);
   await source.close();
 });
 

@@ -46,10 +46,10 @@ test('a query computes one part per request, and ends once after a cancellation'
 });
 
 test('a scan that never yields and never waits for I/O can be cancelled', async () => {
-  const source = { changes: { ranges: [] }, blocks: { block: () => Promise.resolve(new Uint8Array(0)) } } as unknown as HistorySource;
+  const source = { changes: { ranges: [] }, blocks: { block: () => Promise.resolve({ firstIndex: 1 }) } } as unknown as HistorySource;
   const { server, start, taken } = serving(async function* (_query, _context, signal) {
     const { blocks } = interruptible(source, signal);
-    while ((await blocks.block({ firstIndex: 1, chain: 0 })).length === 0);
+    while ((await blocks.block({ firstIndex: 1, chain: 0 })).firstIndex === 1);
     yield new Uint8Array(0);
   });
   start(1);
