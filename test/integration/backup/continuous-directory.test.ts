@@ -75,6 +75,15 @@ describe('encrypted continuous backup to a directory', () => {
     await client.close();
   });
 
+  test('a leader deletes the heads of earlier terms, which would hide the loss of its own head and log', async () => {
+    const heads = (): string[] => readdirSync(url, { recursive: true, encoding: 'utf8' }).filter((key) => /\/heads\/\d+\.json$/.test(key));
+    const [before] = heads();
+    await cluster.kill(1);
+    cluster.startReplica(1);
+    await cluster.waitReady();
+    await until('only the new head remains', 10_000, () => heads().length === 1 && heads()[0] !== before);
+  });
+
   test('a graceful shutdown stores the last writes', async () => {
     const client = await connect({ endpoints: cluster.endpoints() });
     await untilBackedUp(cluster);
@@ -92,7 +101,10 @@ describe('encrypted continuous backup to a directory', () => {
     const other = join(directory, 'other.txt');
     writeFileSync(other, newKey().identity);
     const verified = await grove(cluster.endpoints(), 'backup', 'verify', url, '--identity', other);
-    expect(verified).toMatchObject({ code: 1, out: expect.stringContaining('is not encrypted to any of the given identities') as string });
+    expect(verified).toMatchObject({ code: 1, out: expect.stringContaining('none of the given identities decrypts') as string });
+    expect(verified.out.match(/^error/gm)).toHaveLength(1);
+    const recovered = await recover(cluster, 1, '--from', url, '--identity', other);
+    expect(recovered).toMatchObject({ code: 1, output: expect.stringContaining('none of the given identities decrypts') as string });
   });
 
   test('a cluster is recovered to an earlier moment, with zxids above the old ones', async () => {

@@ -1,10 +1,12 @@
-import { execFile } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
+import { once } from 'node:events';
 import { readdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect } from '@grove/client';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { recover, type RecoverResult } from '../../cluster/recover-command';
+import { REPLICA_PROGRAM } from '../../cluster/replica-program';
 import { repositoryRoot } from '../../cluster/repository';
 import { until } from '../../cluster/until';
 
@@ -80,6 +82,19 @@ describe('permanent loss of two of three replicas', () => {
     expect(Buffer.from((await client.getData('/acknowledged-7')).data).toString()).toBe('data 7');
     await client.close();
     await cluster.kill(2);
+  });
+
+  test('Ctrl-C leaves the existing data in place, and says so', async () => {
+    const before = readdirSync(cluster.dataDirectory(2));
+    const child = spawn(process.execPath, [REPLICA_PROGRAM, 'recover', ...cluster.settings(2)]);
+    let output = '';
+    child.stderr.setEncoding('utf8').on('data', (text: string) => {
+      if (output === '') child.kill('SIGINT');
+      output += text;
+    });
+    expect(await once(child, 'close')).toEqual([null, 'SIGINT']);
+    expect(output).toContain('interrupted; the existing data was not replaced');
+    expect(readdirSync(cluster.dataDirectory(2))).toEqual(before);
   });
 
   test('the survivor bootstraps a new cluster with all its writes, and the others join with empty data directories', async () => {

@@ -4,7 +4,7 @@ import type { BackupHeader } from '@grove/backup';
 import type { Block } from '@grove/raft';
 import type { SnapshotLoader, TreeApi } from '@grove/tree';
 import { SettingError } from '../storage/location';
-import { MissingObjectError, ObjectError, StorageError, collect, messageOf } from '../storage/object-storage';
+import { MissingObjectError, ObjectError, StorageError, WrongIdentityError, collect, messageOf } from '../storage/object-storage';
 import type { ObjectStorage } from '../storage/object-storage';
 import type { Cipher } from './encryption';
 import { decodeHead, encodeHead } from './head-codec';
@@ -155,8 +155,7 @@ export class Timeline {
       yield* this.cipher(stored);
     } catch (error) {
       if (error instanceof ObjectError || error instanceof StorageError) throw error;
-      if (messageOf(error).includes('no identity matched'))
-        throw new ObjectError(url, 'is not encrypted to any of the given identities, or its header is corrupted');
+      if (messageOf(error).includes('no identity matched')) throw new WrongIdentityError(url);
       throw new ObjectError(url, 'is truncated or corrupted: it cannot be decrypted');
     }
   }

@@ -6,7 +6,7 @@ import type { SnapshotLoader, TreeApi } from '@grove/tree';
 import { logPath } from '../format/log-path';
 import type { LogObject, SnapshotObject } from '../format/object-names';
 import type { LoadedSnapshot } from '../format/timeline';
-import { ObjectError } from '../storage/object-storage';
+import { ObjectError, WrongIdentityError } from '../storage/object-storage';
 import type { Catalog } from './catalog';
 import { pointText } from './moment';
 import type { Moment, Point } from './moment';
@@ -31,6 +31,10 @@ export interface PastState {
   readonly header: Omit<BackupHeader, 'savedMs'>;
   /** Describes the damaged objects that other objects made up for. */
   readonly warnings: readonly string[];
+}
+
+export function wrongIdentity(url: string): string {
+  return `none of the given identities decrypts a snapshot of ${url}; pass the identity that matches --backup-recipients with --identity`;
 }
 
 export function newLoader({ engine }: ReadOptions): SnapshotLoader {
@@ -83,6 +87,7 @@ async function loadBase(
   faults: string[],
   options: ReadOptions,
 ): Promise<LoadedSnapshot & { readonly snapshot: SnapshotObject }> {
+  let undecrypted = 0;
   for (const snapshot of snapshots.filter(({ index, timeMs }) => index <= limit.zxid && timeMs <= limit.timeMs).reverse()) {
     let bytes = 0;
     try {
@@ -94,8 +99,10 @@ async function loadBase(
     } catch (error) {
       if (!(error instanceof ObjectError)) throw error;
       faults.push(error.message);
+      if (error instanceof WrongIdentityError) undecrypted += 1;
     }
   }
+  if (undecrypted > 0 && undecrypted === faults.length) throw new UnrecoverableError(wrongIdentity(timeline.url));
   const [first] = snapshots;
   if (first !== undefined && faults.length === 0) {
     const earliest = pointText({ zxid: first.index, timeMs: first.timeMs });

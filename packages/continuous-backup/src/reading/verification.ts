@@ -1,8 +1,8 @@
 import type { Timeline } from '../format/timeline';
-import { MissingObjectError, ObjectError } from '../storage/object-storage';
+import { MissingObjectError, ObjectError, WrongIdentityError } from '../storage/object-storage';
 import { periodsOf } from './catalog';
 import type { Catalog, Period } from './catalog';
-import { UnrecoverableError, newLoader, readState } from './past-state';
+import { UnrecoverableError, newLoader, readState, wrongIdentity } from './past-state';
 import type { ReadOptions } from './past-state';
 import { readLogs } from './read-ahead';
 
@@ -21,16 +21,19 @@ export async function verifyTimeline(catalog: Catalog, options: ReadOptions): Pr
   const faults = [...catalog.headFaults, ...catalog.missing.map(({ message }) => message)];
   const unusable = new Set<string>();
   let done = 0;
+  let undecrypted = 0;
   const progress = (): void => options.onProgress(`verifying ${timeline.name}: ${done} of ${objects} objects`);
   const reject = async ({ key, index }: { readonly key: string; readonly index: number }, error: unknown): Promise<void> => {
     if (!(error instanceof ObjectError)) throw error;
     unusable.add(key);
+    if (error instanceof WrongIdentityError) undecrypted += 1;
     if (!(error instanceof MissingObjectError && (await hasExpired(timeline, index)))) faults.push(error.message);
   };
   for (const snapshot of snapshots) {
     await timeline.loadSnapshot(snapshot, newLoader(options), progress).catch((error: unknown) => reject(snapshot, error));
     done += 1;
   }
+  if (undecrypted > 0 && undecrypted === snapshots.length) return { objects, faults: [wrongIdentity(timeline.url)], periods: [] };
   for await (const [log, blocks] of readLogs(timeline, logs)) {
     if (blocks instanceof ObjectError) await reject(log, blocks);
     done += 1;

@@ -65,7 +65,8 @@ export class TermShipper {
   private retry: { readonly index: number; readonly delayMs: number; readonly dueMs: number } | null = null;
   /** Tells a snapshot that is waiting for the log whether the log was stored. */
   private onLogShipped: (isStored: boolean) => void = () => undefined;
-  private pruning: 'due' | 'running' | 'done' = 'done';
+  private isPruningDue = false;
+  private isPruning = false;
   private surveyDueMs = -Infinity;
   private head: (Head & { readonly writtenMs: number }) | null = null;
   private isForked = false;
@@ -133,8 +134,8 @@ export class TermShipper {
     const status = await deps.source.status();
     const expectedIndex = Math.max(this.loggedIndex, head?.index ?? 0);
     const foundIndex = end?.index ?? 0;
-    if (foundIndex < expectedIndex)
-      deps.events.onFailure(new Error(`objects after zxid ${foundIndex} are missing from ${timeline.url}; storing the data again`));
+    const lost = end === undefined ? 'the snapshots' : `objects after zxid ${foundIndex}`;
+    if (foundIndex < expectedIndex) deps.events.onFailure(new Error(`${lost} are missing from ${timeline.url}; storing the data again`));
     else if (head !== null && status !== null && head.completeMs <= status.clusterTimeMs)
       deps.events.onComplete(status.clusterTimeMs - head.completeMs);
     this.run = snapshot && end ? { end: { index: end.index, chain: end.chain }, timeMs: end.timeMs, snapshot } : null;
@@ -142,7 +143,7 @@ export class TermShipper {
     this.cluster = head?.cluster ?? this.cluster;
     this.snapshotRecipients = head?.recipients ?? this.snapshotRecipients;
     this.surveyDueMs = deps.nowMs() + SURVEY_MS;
-    if (this.pruning === 'done') this.pruning = 'due';
+    this.isPruningDue = true;
   }
 
   private forked(): Error {
@@ -203,16 +204,19 @@ export class TermShipper {
     if (head?.index === run.end.index && head.snapshot === snapshot && writtenMs - head.writtenMs < IDLE_HEAD_MS) return true;
     const next = { cluster, index: run.end.index, completeMs: completeMs ?? head?.completeMs ?? run.timeMs, snapshot, recipients };
     await this.timeline.writeHead(this.term, next);
+    // Pruning deletes the heads of earlier terms. If this head were lost, they would make the backup look complete.
+    if (head === null) this.isPruningDue = true;
     this.head = { ...next, writtenMs };
     return true;
   }
 
   private pruneIfDue(): void {
-    if (this.pruning !== 'due') return;
-    this.pruning = 'running';
+    if (!this.isPruningDue || this.isPruning) return;
+    this.isPruningDue = false;
+    this.isPruning = true;
     void prune(this.timeline, this.deps.retentionMs)
       .catch((error: unknown) => this.deps.events.onFailure(error))
-      .finally(() => (this.pruning = 'done'));
+      .finally(() => (this.isPruning = false));
   }
 
   private get isEncrypted(): boolean {
@@ -265,7 +269,7 @@ export class TermShipper {
       this.logBytes = 0;
       this.cluster = header.cluster;
       this.snapshotRecipients = recipients;
-      if (this.pruning === 'done') this.pruning = 'due';
+      this.isPruningDue = true;
       events.log('info', 'stored a snapshot in the continuous backup', { url: this.timeline.urlOf(object.key), bytes: this.snapshotBytes });
     } finally {
       await source.closeSnapshot();

@@ -91,6 +91,7 @@ async function* reporting(body: AsyncIterable<Uint8Array>, onProgress: () => voi
 function explain(action: string, error: unknown): StorageError {
   const { name, message, code = '' } = error as NodeJS.ErrnoException;
   const remedy = REMEDIES[code] ?? REMEDIES[name];
-  const [cause = ''] = (message === '' ? code : message).split('\n');
+  const text = name === 'TimeoutError' && code === '' ? 'the S3 server did not respond' : message;
+  const [cause = ''] = (text === '' ? code : text).split('\n');
   return new StorageError(`cannot ${action}: ${cause.replace(/\.$/, '')}${remedy === undefined ? '' : `; ${remedy}`}`);
 }

@@ -37,6 +37,12 @@ export class MissingObjectError extends ObjectError {
   }
 }
 
+export class WrongIdentityError extends ObjectError {
+  constructor(url: string) {
+    super(url, 'is not encrypted to any of the given identities, or its header is corrupted');
+  }
+}
+
 export async function collect<T>(items: AsyncIterable<T>): Promise<T[]> {
   const all: T[] = [];
   for await (const item of items) all.push(item);

@@ -5,6 +5,7 @@ import { Interrupted, unlessInterrupted } from '../client/context';
 import type { Context } from '../client/context';
 import { CliError, usageError } from '../errors/cli-error';
 import { json, table } from '../output/format';
+import { plural } from '../output/plural';
 
 /** Implements `grove backup list`, `verify` and `export`, which need no cluster. */
 
@@ -25,6 +26,7 @@ interface TimelineReport {
 }
 
 const PROGRESS_MS = 200;
+const SLOW_STORAGE_MS = 5_000;
 
 /** Imports the package on demand, so that other subcommands start faster. */
 const backupPackage = (): Promise<typeof ContinuousBackup> => import('@grove/continuous-backup');
@@ -102,7 +104,10 @@ async function withReader<T>(
       region: options.s3Region ?? environment['GROVE_BACKUP_S3_REGION'],
     };
     const s3 = location.type === 's3' ? backups.s3Options(given, environment, '--s3') : { endpoint: null, region: '' };
-    const reader = await backups.BackupReader.open({ location, s3, identityFiles: options.identity ?? [] });
+    const notice = `${url} has not responded yet; waiting for up to a minute`;
+    const timer = setTimeout(() => terminal.note(notice), SLOW_STORAGE_MS).unref();
+    const address = { location, s3, identityFiles: options.identity ?? [] };
+    const reader = await backups.BackupReader.open(address).finally(() => clearTimeout(timer));
     try {
       return await work(reader);
     } finally {
@@ -146,7 +151,7 @@ function printReports({ terminal, output }: Context, reports: readonly TimelineR
       const facts = [
         ['timeline', url],
         ['cluster', cluster ?? 'unknown'],
-        ['objects', `snapshots ${snapshots}, log ${logObjects}, ${encrypted ? 'encrypted' : 'not encrypted'}`],
+        ['objects', `${plural(snapshots, 'snapshot')}, ${plural(logObjects, 'log object')}, ${encrypted ? 'encrypted' : 'not encrypted'}`],
         ...periods.flatMap(({ from, to }, index) => [
           ...(index === 0 ? [] : [['gap', 'no moment between these periods can be recovered']]),
           ['recoverable', `${from.time} to ${to.time}, zxid ${from.zxid} to ${to.zxid}`],

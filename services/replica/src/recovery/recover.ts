@@ -43,6 +43,8 @@ export async function recoverCluster(
   configuration: Configuration,
   { from, at, identityFiles, isForced, needsNewClusterId }: Omit<RecoveryArguments, 'wantsHelp' | 'settings'>,
   output: RecoveryOutput,
+  /** Called before the existing data is replaced. Until then, the process may exit without changing that data. */
+  onInstall: () => void = () => undefined,
 ): Promise<void> {
   const target = resolve(configuration.dataDir);
   const source = from === null ? target : locationText(from);
@@ -79,6 +81,7 @@ export async function recoverCluster(
     volume.discard();
     throw error;
   }
+  onInstall();
   const kept = await volume.install();
 
   const { replica, initialMembers } = configuration.engine;

@@ -3,6 +3,7 @@ import { readConfiguration } from '../configuration/configuration';
 import { version } from '../version';
 import { readRecoveryArguments, recoveryHelp } from './arguments';
 import { recoverCluster } from './recover';
+import { discardStagedData } from './staging-directory';
 
 /** Entry point of `grove-replica recover`. */
 export function runRecovery(args: readonly string[]): void {
@@ -29,7 +30,17 @@ export function runRecovery(args: readonly string[]): void {
     out: (line: string) => void process.stdout.write(`${line}\n`),
     progress: (line: string) => void process.stderr.write(`${line}\n`),
   };
-  recoverCluster(result.configuration, read, output).then(
+  let isInstalling = false;
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
+    process.once(signal, () => {
+      // Replacing the data takes only a few renames, so it is completed.
+      if (isInstalling) return;
+      discardStagedData(result.configuration.dataDir);
+      output.progress('grove-replica recover: interrupted; the existing data was not replaced');
+      process.kill(process.pid, signal);
+    });
+  }
+  recoverCluster(result.configuration, read, output, () => (isInstalling = true)).then(
     () => process.exit(0),
     (error: unknown) => {
       process.stderr.write(`grove-replica recover: ${error instanceof Error ? error.message : String(error)}\n`);

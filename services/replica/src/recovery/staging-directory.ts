@@ -8,12 +8,18 @@ import { syncDirectory } from '../disk/sync-directory';
  * replica from bootstrapping a new cluster.
  */
 const STORE_NAMES = ['log', 'snapshots', 'journal', 'witness'] as const;
+const STAGING_NAME = 'recovering';
 
 /** Lists the stores in a data directory, including those set aside as corrupted. The tail marker file (`witness`) is listed last. */
 export function listStores(directory: string): readonly string[] {
   if (!existsSync(directory)) return [];
   const names = readdirSync(directory).filter((name) => STORE_NAMES.some((part) => name === part || name.startsWith(`${part}.`)));
   return names.sort((a, b) => Number(a === 'witness') - Number(b === 'witness'));
+}
+
+export function discardStagedData(dataDir: string): void {
+  // RocksDB's threads may still be creating files.
+  rmSync(join(dataDir, STAGING_NAME), { recursive: true, force: true, maxRetries: 3 });
 }
 
 /**
@@ -24,13 +30,13 @@ export class StagingDirectory {
   readonly directory: string;
 
   constructor(private readonly dataDir: string) {
-    this.directory = join(dataDir, 'recovering');
+    this.directory = join(dataDir, STAGING_NAME);
     mkdirSync(dataDir, { recursive: true, mode: 0o700 });
     this.discard();
   }
 
   discard(): void {
-    rmSync(this.directory, { recursive: true, force: true });
+    discardStagedData(this.dataDir);
   }
 
   /** Moves the staged stores into place. Returns the directory that now holds the previous stores, or null if there were none. */
