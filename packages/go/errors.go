@@ -56,7 +56,8 @@ const (
 	ErrQuotaExceeded = Code(pb.ErrorCode_ERROR_CODE_QUOTAEXCEEDED)
 	// ErrThrottled means that the cluster is overloaded, or low on memory or disk space.
 	ErrThrottled = Code(pb.ErrorCode_ERROR_CODE_THROTTLEDOP)
-	// ErrCompacted means that the history no longer reaches back to a watch's cursor.
+	// ErrCompacted means that the history no longer reaches back to a watch's cursor, or to the moment of a
+	// [History] call.
 	ErrCompacted = Code(pb.ErrorCode_ERROR_CODE_COMPACTED)
 	// ErrOutcomeUnknown means that a write may or may not have been applied. The error also matches the reason why the
 	// client stopped retrying, such as [context.Canceled].

@@ -25,6 +25,7 @@ import (
 
 type scripted struct {
 	pb.UnimplementedCoordinationServiceServer
+	history   pb.HistoryServiceServer
 	retention time.Duration
 	// loginDelay makes the server slow but responsive. Otherwise it never answers a probe.
 	loginDelay time.Duration
@@ -98,6 +99,9 @@ func (s *scripted) connect(t *testing.T, config grove.Config) *grove.Client {
 	listener := must(net.Listen("tcp", "127.0.0.1:0"))
 	server := grpc.NewServer()
 	pb.RegisterCoordinationServiceServer(server, s)
+	if s.history != nil {
+		pb.RegisterHistoryServiceServer(server, s.history)
+	}
 	go server.Serve(scriptedListener{listener, t, s})
 	t.Cleanup(server.Stop)
 	config.Endpoints = []string{listener.Addr().String()}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"math"
+	"time"
 
 	pb "grovekeeper.example/grove/grovev1"
 )
@@ -14,6 +15,9 @@ const defaultChangesLimit = 100
 //
 // A call sees every write that completed before it. It fails with [ErrCompacted] if no replica retains the moment, and
 // with [ErrUnimplemented] if the history is disabled.
+//
+// Restore and Purge fail with [ErrOutcomeUnknown] if they are interrupted after they were sent. The error also matches
+// the reason, such as the context's error. Both calls can be repeated.
 type History struct{ client *Client }
 
 // History returns the client's access to the history.
@@ -38,27 +42,34 @@ type ChangesOptions struct {
 	Recursive bool
 	// Since and Until limit the list to the changes after and up to a moment. The zero value sets no limit.
 	Since, Until Moment
-	// Limit is the maximum number of changes. Default: 100.
+	// Limit is the maximum number of changes, or -1 for all. Default: 100.
 	Limit int
 	// Before is the Cursor of a change. Only older changes are listed.
 	Before []byte
 }
 
 // Changes returns the newest changes to a znode, which need not exist.
+//
+// If no replica's history reaches back to Since, it fails with [ErrCompacted], and the message has the time and zxid at
+// which the history begins. Omit Since to list the retained changes.
 func (h History) Changes(ctx context.Context, path string, o ChangesOptions) (ChangePage, error) {
+	if o.Limit < -1 {
+		return ChangePage{}, newError(ErrBadArguments, path, "Limit is %d; use a positive number, or -1 for all changes", o.Limit)
+	}
 	var page ChangePage
 	err := h.invoke(ctx, path, func(ctx context.Context, service pb.HistoryServiceClient, call *pb.CallOptions) error {
 		page = ChangePage{}
 		rpc, err := service.ListChanges(ctx, &pb.ListChangesRequest{
 			Path: path, Recursive: o.Recursive, Since: o.Since.moment, Until: o.Until.moment, BeforeCursor: o.Before, Call: call,
-			Limit: int32(min(max(cmp.Or(o.Limit, defaultChangesLimit), -1), math.MaxInt32)),
+			Limit: int32(min(max(cmp.Or(o.Limit, defaultChangesLimit), 0), math.MaxInt32)),
 		})
 		if err != nil {
 			return err
 		}
 		return receiveAll(rpc, func(r *pb.ListChangesResponse) error {
 			if first := r.Range.GetFirst(); o.Since.isBefore(first) {
-				return newError(ErrCompacted, path, "the history begins at zxid %d; omit Since to list the retained changes", first.Zxid)
+				return newError(ErrCompacted, path, "the history begins at %s (zxid %d); omit Since to list the retained changes",
+					time.UnixMilli(first.TimeMs).UTC().Format("2006-01-02T15:04:05.000Z"), first.Zxid)
 			}
 			page.Range, page.HasMore = decodeRange(r.Range), r.HasMore
 			for _, change := range r.Changes {
@@ -167,12 +178,13 @@ type RestoreOptions struct {
 // Restore recreates the znodes of a subtree that were deleted since a moment, with their ACLs and sequence counters.
 //
 // A znode that cannot be restored is not an error, so check [RestoreResult.Unrestored]. A restore is not atomic. After
-// an error, the result has the steps that were reported, and repeating the call continues the work.
+// an error, the result has the steps that were reported, and repeating the call continues the work. It fails with
+// [ErrNoNode] if the path exists neither at the moment nor now.
 func (h History) Restore(ctx context.Context, path string, at Moment, o RestoreOptions) (result RestoreResult, err error) {
 	// The responses have no zxid, so the next read must be linearizable in order to see the writes.
 	defer h.client.grants.Add(1)
 	var indexes map[string]int
-	err = h.invoke(ctx, path, func(ctx context.Context, service pb.HistoryServiceClient, call *pb.CallOptions) error {
+	send := func(ctx context.Context, service pb.HistoryServiceClient, call *pb.CallOptions) error {
 		if o.DryRun {
 			result, indexes = RestoreResult{}, nil
 		} else if indexes != nil {
@@ -198,13 +210,18 @@ func (h History) Restore(ctx context.Context, path string, at Moment, o RestoreO
 			}
 			return nil
 		})
-	})
+	}
+	if o.DryRun {
+		err = h.invoke(ctx, path, send)
+	} else {
+		err = h.write(ctx, path, func() bool { return indexes != nil }, send)
+	}
 	return result, err
 }
 
 // Purge irreversibly deletes the history on every replica, and returns the zxid of the purge.
 func (h History) Purge(ctx context.Context) (zxid int64, err error) {
-	err = h.invoke(ctx, "", func(ctx context.Context, service pb.HistoryServiceClient, call *pb.CallOptions) error {
+	err = h.write(ctx, "", func() bool { return false }, func(ctx context.Context, service pb.HistoryServiceClient, call *pb.CallOptions) error {
 		r, err := service.PurgeHistory(ctx, &pb.PurgeHistoryRequest{Call: call})
 		zxid = r.GetZxid()
 		return err

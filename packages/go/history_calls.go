@@ -48,12 +48,34 @@ func (h History) invoke(ctx context.Context, path string, send historyAttempt) e
 				best = failure
 			}
 		}
+		if best.Code == ErrCompacted {
+			best.Message = "every reachable replica was asked, and one reported: " + best.Message
+		}
 		pause := max(historyRetryPause, best.RetryAfter)
 		if !best.Code.isTransient() || time.Until(deadline) < pause {
 			return best
 		}
 		sleep(ctx, pause)
 	}
+}
+
+// write is like invoke, for a call that changes the tree or the history and is safe to repeat. It fails with
+// ErrOutcomeUnknown unless every attempt that was sent was refused before its first response.
+func (h History) write(ctx context.Context, path string, hasResponded func() bool, send historyAttempt) error {
+	mayHaveApplied := false
+	err := h.invoke(ctx, path, func(ctx context.Context, service pb.HistoryServiceClient, call *pb.CallOptions) error {
+		err := send(ctx, service, call)
+		if err != nil {
+			code := decodeError(err, "", path).Code
+			mayHaveApplied = mayHaveApplied || hasResponded() || code == ErrTLS || (code.isTransient() && code != ErrThrottled)
+		}
+		return err
+	})
+	if err != nil && mayHaveApplied {
+		return newError(ErrOutcomeUnknown, path, "the call was interrupted after it was sent, so it may have taken effect in part; repeat it").
+			causedBy(err)
+	}
+	return err
 }
 
 func (h History) try(ctx context.Context, endpoint, path string, send historyAttempt) *Error {

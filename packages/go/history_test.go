@@ -1,12 +1,18 @@
 package grove_test
 
 import (
+	"context"
+	"errors"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
+	"google.golang.org/grpc"
+
 	"grovekeeper.example/grove"
 	"grovekeeper.example/grove/grovetest"
+	pb "grovekeeper.example/grove/grovev1"
 )
 
 func TestHistoryListsChangesAndReadsThePast(t *testing.T) {
@@ -23,6 +29,9 @@ func TestHistoryListsChangesAndReadsThePast(t *testing.T) {
 	rest := must(history.Changes(ctx, path, grove.ChangesOptions{Before: page.Changes[1].Cursor}))
 	if rest.HasMore || len(rest.Changes) != 1 || rest.Changes[0].Zxid != first.Stat.Czxid {
 		t.Fatalf("got %+v", rest)
+	}
+	if all := must(history.Changes(ctx, path, grove.ChangesOptions{Limit: -1})); all.HasMore || len(all.Changes) != 3 {
+		t.Fatalf("got %+v", all)
 	}
 	then := grove.AtZxid(first.Stat.Czxid)
 	if node := must(history.Get(ctx, path, then)); node.Stat != first.Stat || len(node.ACL) != 1 {
@@ -69,4 +78,72 @@ func TestPurgeDeletesTheHistory(t *testing.T) {
 		t.Fatalf("got %+v", info)
 	}
 	expect(t, errorOf(client.History().Get(ctx, "/secret", grove.AtZxid(created))), grove.ErrCompacted)
+	_, err := client.History().Changes(ctx, "/secret", grove.ChangesOptions{Since: grove.AtZxid(created)})
+	if expect(t, err, grove.ErrCompacted); !strings.Contains(err.Error(), "every reachable replica") || !strings.Contains(err.Error(), "Z (zxid ") {
+		t.Fatalf("got %v", err)
+	}
+}
+
+type scriptedHistory struct {
+	pb.UnimplementedHistoryServiceServer
+	onWrite func(context.Context) error
+}
+
+func (s *scriptedHistory) Restore(_ *pb.RestoreRequest, stream grpc.ServerStreamingServer[pb.RestoreResponse]) error {
+	return s.onWrite(stream.Context())
+}
+
+func (s *scriptedHistory) PurgeHistory(ctx context.Context, _ *pb.PurgeHistoryRequest) (*pb.PurgeHistoryResponse, error) {
+	return nil, s.onWrite(ctx)
+}
+
+func TestHistoryWriteOutcomes(t *testing.T) {
+	for name, test := range map[string]struct {
+		// event is what happens after the replica has received the call.
+		event   string
+		want    error
+		unknown bool
+	}{
+		"canceled":          {"cancel", context.Canceled, true},
+		"deadline exceeded": {"hang", context.DeadlineExceeded, true},
+		"closed":            {"close", grove.ErrClosed, true},
+		"retries exhausted": {"CONNECTIONLOSS", grove.ErrConnectionLoss, true},
+		"only throttled":    {"THROTTLEDOP", grove.ErrThrottled, false},
+		"refused":           {"COMPACTED", grove.ErrCompacted, false},
+	} {
+		for _, method := range []string{"Restore", "Purge"} {
+			t.Run(method+" "+name, func(t *testing.T) {
+				history := &scriptedHistory{}
+				client := (&scripted{history: history}).connect(t, grove.Config{RetryTimeout: 500 * time.Millisecond})
+				ctx, cancel := context.WithTimeout(t.Context(), 1500*time.Millisecond)
+				defer cancel()
+				history.onWrite = func(call context.Context) error {
+					switch test.event {
+					case "cancel":
+						cancel()
+					case "close":
+						client.Close()
+					case "hang":
+					default:
+						return failure(test.event, 0)
+					}
+					return hang(call, nil)
+				}
+				write := func() error {
+					if method == "Purge" {
+						return errorOf(client.History().Purge(ctx))
+					}
+					return errorOf(client.History().Restore(ctx, "/a", grove.AtZxid(1), grove.RestoreOptions{}))
+				}
+				err := write()
+				if expect(t, err, test.want); errors.Is(err, grove.ErrOutcomeUnknown) != test.unknown {
+					t.Fatalf("got %v", err)
+				}
+				cancel()
+				if err := write(); errors.Is(err, grove.ErrOutcomeUnknown) {
+					t.Fatalf("a call that was never sent returned %v", err)
+				}
+			})
+		}
+	}
 }

@@ -41,13 +41,23 @@ export function checkFunction(value: unknown, name: string): void {
   if (typeof value !== 'function') throw new TypeError(`${name} must be a function, not ${typeof value}; check the order of the arguments`);
 }
 
+/** Does not use `instanceof`, which fails for a Date from another realm, as in a test runner. */
+export function isDate(value: unknown): value is Date {
+  return Object.prototype.toString.call(value) === '[object Date]';
+}
+
+/** Returns true for an array, a promise, an AbortSignal or a Date. */
+function isOtherArgument(value: object): boolean {
+  return Array.isArray(value) || 'then' in value || 'aborted' in value || ('getTime' in value && isDate(value));
+}
+
 /**
  * Validates an options object. Null and undefined values count as absent. Unknown keys are allowed, because callers share options objects
  * between different calls. However, an unknown key is rejected if it looks like a misspelling of an option that is absent.
  * @internal
  */
 export function checkOptions(options: unknown, types: OptionTypes): void {
-  if (typeof options !== 'object' || options === null || Array.isArray(options) || 'then' in options || 'aborted' in options) {
+  if (typeof options !== 'object' || options === null || isOtherArgument(options)) {
     throw new TypeError(`options must be an object with keys such as ${Object.keys(types).join(', ')}; check the order of the arguments`);
   }
   for (const key in options) {

@@ -119,7 +119,9 @@ const (
 	// The server is overloaded, has reached a limit, or is low on memory or disk space. Retry after
 	// the delay in `RetryInfo` or `retry_after_ms`.
 	ErrorCode_ERROR_CODE_THROTTLEDOP ErrorCode = -127
-	// The watch cursor is older than the retained history. Read the current state, and start a new watch from that state.
+	// A watch cursor, or the moment of a history call, is older than the retained history. For a watch, read the current
+	// state, and start a new watch from that state. For a history call, try the other replicas, as Grove's clients do,
+	// and then choose a later moment or use a backup.
 	ErrorCode_ERROR_CODE_COMPACTED ErrorCode = -1001
 	// The write may or may not have been applied. Resend it with the same `request_id`, or read the znode to check
 	// whether the write was applied.

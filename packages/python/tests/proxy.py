@@ -17,6 +17,8 @@ class Proxy:
         self._muted: set[int] = set()
         self.down = False
         """While True, no data is forwarded in either direction."""
+        self.down_after: bytes | None = None
+        """Sets `down` when a request contains these bytes."""
         threading.Thread(target=self._accept, daemon=True).start()
 
     def drop_responses(self) -> None:
@@ -43,6 +45,8 @@ class Proxy:
         with contextlib.suppress(OSError):
             target.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
             while data := source.recv(1 << 16):
+                if self.down_after is not None and self.down_after in data:
+                    self.down = True
                 if not self.down and number not in self._muted:
                     target.sendall(data)
             target.shutdown(socket.SHUT_WR)

@@ -1,11 +1,13 @@
 from __future__ import annotations
 
+import time
+from concurrent.futures import ThreadPoolExecutor
 from datetime import datetime, timedelta, timezone
 
 import pytest
 
 import grovekeeper
-from grovekeeper import Client, connect
+from grovekeeper import Acl, Client, Permission, connect
 from grovekeeper.testing import Replica
 
 from proxy import Proxy
@@ -26,13 +28,27 @@ def test_changes_are_listed_in_pages_and_past_states_can_be_read(client: Client)
     assert client.history.get("/past/a", first.zxid).stat == first.stat
     assert client.history.children("/past", first.zxid) == ["a"]
     assert list(client.history.get_subtree("/past", page.changes[0].time)) == ["/past"]
-    assert [(d.path, d.after) for d in client.history.diff("/past", first.zxid, recursive=True)] == [("/past/a", None)]
+    assert [(d.path, d.after) for d in client.history.diff("/past", first.zxid)] == [("/past/a", None)]
     with pytest.raises(grovekeeper.NoNodeError):
         client.history.get("/past/a", first.zxid - 1)
-    with pytest.raises(grovekeeper.CompactedError):
+    with pytest.raises(grovekeeper.CompactedError, match="every reachable replica was asked"):
         client.history.get("/past", datetime.now(timezone.utc) - timedelta(days=30))
     with pytest.raises(TypeError, match="datetime"):
         client.history.get("/past", 1.5e9)  # type: ignore[arg-type]
+    with pytest.raises(TypeError, match="before must"):
+        client.history.changes("/past", before=5)  # type: ignore[arg-type]
+    with pytest.raises(TypeError, match="limit must"):
+        client.history.changes("/past", limit="5")  # type: ignore[arg-type]
+    with pytest.raises(grovekeeper.NoNodeError, match="does not exist now"):
+        client.history.restore("/mistyped", first.zxid)
+
+
+def test_an_unreadable_znode_cannot_be_decoded(client: Client) -> None:
+    zxid = client.create("/hidden", "secret", acl=[Acl("world", "anyone", Permission.WRITE)]).zxid
+    znodes = client.history.get_subtree("/", zxid)
+    assert (znodes["/"].unreadable, znodes["/hidden"].unreadable) == (False, True)
+    with pytest.raises(grovekeeper.NoAuthError):
+        znodes["/hidden"].json()
 
 
 def test_restore_brings_back_sequence_counters_and_reports_changed_znodes(client: Client) -> None:
@@ -54,8 +70,27 @@ def test_calls_fail_over_and_honour_their_timeout(client: Client, grove_replica:
         assert both.history.get("/failover", zxid).text == "1"
         with pytest.raises((grovekeeper.OperationTimeoutError, grovekeeper.ConnectionLossError)):
             one.history.get("/failover", zxid)
-        with pytest.raises(grovekeeper.OutcomeUnknownError):
+        connections = proxy.connections
+        assert both.history.get("/failover", zxid).text == "1"
+        assert proxy.connections == connections
+        with pytest.raises((grovekeeper.OperationTimeoutError, grovekeeper.ConnectionLossError)):
             one.history.restore("/failover", zxid)
+        proxy.close()
+        with pytest.raises(grovekeeper.ConnectionLossError):
+            one.history.purge()
+
+
+@pytest.mark.parametrize("closes", [False, True])
+def test_an_interrupted_restore_has_an_unknown_outcome(client: Client, proxy: Proxy, closes: bool) -> None:
+    zxid = client.put("/interrupted", "1").zxid
+    proxy.down_after = b"/interrupted"
+    with connect(proxy.endpoint) as other, ThreadPoolExecutor() as pool:
+        restoring = pool.submit(other.history.restore, "/interrupted", zxid, timeout=30 if closes else 1)
+        while not proxy.down and not restoring.done():
+            time.sleep(0.01)
+        if closes:
+            other.close()
+        assert isinstance(restoring.exception(), grovekeeper.OutcomeUnknownError)
 
 
 def test_purge_deletes_the_history(client: Client) -> None:
@@ -65,3 +100,5 @@ def test_purge_deletes_the_history(client: Client) -> None:
     assert client.history.info().inactive_reason == ""
     with pytest.raises(grovekeeper.CompactedError):
         client.history.get("/purged", zxid)
+    with pytest.raises(grovekeeper.CompactedError, match=r"begins at 2\d+-.* \(zxid \d+\)"):
+        client.history.changes("/purged", since=zxid)

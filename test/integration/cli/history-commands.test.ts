@@ -154,3 +154,11 @@ test('status lists every replica, and purge names a replica that is down', async
   });
   expect(await grove(['get', '/purged', '--at', zxid])).toMatchObject({ code: 1, err: expect.stringContaining('COMPACTED') as string });
 });
+
+test('restore fails for a path that exists neither at the moment nor now', async () => {
+  const zxid = (await grove(['sync'])).out.trim();
+  expect(await grove(['restore', '/mistyped', '--at', zxid, '--delete-newer'])).toMatchObject({
+    code: 1,
+    err: expect.stringMatching(/NONODE: \/mistyped: .*does not exist now/) as string,
+  });
+});

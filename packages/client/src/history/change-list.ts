@@ -24,7 +24,7 @@ export class FailoverChangeList implements ChangeList {
   /** The position at which the rest of the list starts. */
   private position: Pick<ListChangesRequest, 'until' | 'beforeCursor'>;
   private readonly asked = new Set<string>();
-  private readonly iterator = this.list();
+  private isIterated = false;
 
   constructor(
     private readonly calls: HistoryCalls,
@@ -35,7 +35,9 @@ export class FailoverChangeList implements ChangeList {
   }
 
   [Symbol.asyncIterator](): AsyncIterator<ZnodeChange> {
-    return this.iterator;
+    if (this.isIterated) throw new TypeError('a list of changes can be iterated only once; call changes() again');
+    this.isIterated = true;
+    return this.list();
   }
 
   private async *list(): AsyncGenerator<ZnodeChange, void, undefined> {
@@ -57,7 +59,8 @@ export class FailoverChangeList implements ChangeList {
     }
     if (since === null || this.hasMore || reachesBack(first, since)) return;
     const beginning = `${new Date(first.timeMs).toISOString()} (zxid ${first.zxid})`;
-    throw new GroveError(ErrorCode.COMPACTED, path, `the history begins at ${beginning}, so older changes are not listed`, first.zxid);
+    const detail = `every reachable replica was asked, and the history begins at ${beginning}, so older changes are not listed`;
+    throw new GroveError(ErrorCode.COMPACTED, path, detail, first.zxid);
   }
 
   /** Yields the changes from `position` on that one replica retains, and returns the beginning of the period that it searched. */

@@ -1,5 +1,6 @@
 import { ErrorCode } from '@grove/wire';
 import type { ListChangesRequest, ListChangesResponse, RestoreStep } from '@grove/wire';
+import { pause } from '../abort-listeners';
 import type { GroveClient } from '../client';
 import { connect } from '../connect';
 import { fakeChange, fakePastZnode, fakePoint, fakeRange } from '../testing/fake-history';
@@ -66,7 +67,7 @@ test('does not fail over after an error that every replica would return', async 
 test('reports COMPACTED without waiting for a replica that is down', async () => {
   one.readAt = () => [ErrorCode.COMPACTED];
   servers[1].stop();
-  await expect(client.history.subtree('/a', 1)).rejects.toMatchObject({ name: 'COMPACTED' });
+  await expect(client.history.subtree('/a', 1)).rejects.toThrow(/^COMPACTED: \/a: every reachable replica was asked.*: refused$/);
   expect(one.calls).toHaveLength(1);
 });
 
@@ -140,12 +141,81 @@ test('ends a stalled call on abort and on close', async () => {
   await expect(client.history.diff('/a', 1)).rejects.toThrow('the client was closed');
 });
 
+const progress = { range: fakeRange(1, 2), steps: [{ path: '/a', action: 'create', reason: '' }] } as const;
+
+test.each([
+  ['a lost connection', [ErrorCode.CONNECTIONLOSS], 'OUTCOMEUNKNOWN'],
+  ['the end of the session', [ErrorCode.SESSIONEXPIRED], 'OUTCOMEUNKNOWN'],
+  ['a refusal after progress', [progress, ErrorCode.COMPACTED], 'OUTCOMEUNKNOWN'],
+  ['a refusal', [ErrorCode.COMPACTED], 'COMPACTED'],
+  ['a missing path', [ErrorCode.NONODE], 'NONODE'],
+])('reports the outcome of a restore after %s', async (_name, reply, name) => {
+  one.restore = () => reply;
+  await expect(client.history.restore('/a', 1)).rejects.toMatchObject({ name });
+  await expect(client.history.restore('/a', 1, { dryRun: true })).rejects.not.toMatchObject({ name: 'OUTCOMEUNKNOWN' });
+});
+
+test('reports an unknown outcome if the client is closed during a purge, but not afterwards', async () => {
+  one.purge = () => {
+    void client.close();
+    return ['stall'];
+  };
+  await expect(client.history.purge()).rejects.toMatchObject({ name: 'OUTCOMEUNKNOWN' });
+  await expect(client.history.purge()).rejects.not.toMatchObject({ name: 'OUTCOMEUNKNOWN' });
+});
+
+test('does not report an unknown outcome for a write that was never sent', async () => {
+  for (const server of servers) server.stop();
+  await expect(client.history.purge()).rejects.toMatchObject({ name: 'CONNECTIONLOSS' });
+});
+
+test('stops a restore if an async onProgress rejects', async () => {
+  one.restore = () => [progress, 'stall'];
+  const error = new Error('enough');
+  await expect(client.history.restore('/a', 1, { onProgress: () => Promise.reject(error) })).rejects.toBe(error);
+});
+
+test('leaves a frozen replica, but neither a slow query nor a slow consumer', async () => {
+  servers[0].answersServerInfo = false;
+  one.purge = () => ['stall'];
+  two.purge = () => [{ zxid: 4 }];
+  one.restore = () => [progress, progress];
+  one.diff = () => [ErrorCode.COMPACTED];
+  two.diff = () => ['stall'];
+  const signal = AbortSignal.timeout(5_500);
+  await Promise.all([
+    expect(client.history.purge()).resolves.toEqual({ zxid: 4 }),
+    client.history.restore('/a', 1, { onProgress: () => pause(5_000, undefined) }),
+    expect(client.history.diff('/a', 1, { signal })).rejects.toMatchObject({ name: 'TimeoutError' }),
+  ]);
+  expect(two.calls.map(({ method }) => method).sort()).toEqual(['Diff', 'PurgeHistory']);
+}, 20_000);
+
+test('compares descendants by default, and refuses to decode an unreadable znode', async () => {
+  const difference = { path: '/a', before: fakePastZnode('/a', '', { stat: null }), after: null, dataDiffers: false, aclDiffers: false };
+  one.diff = () => [{ range: fakeRange(1, 2), differences: [difference] }];
+  const { differences } = await client.history.diff('/a', 1);
+  expect(one.calls[0]?.request).toMatchObject({ recursive: true });
+  expect(() => differences[0]?.before?.text).toThrow('READ permission');
+});
+
+test('rejects a second iteration of a list of changes', async () => {
+  one.changes = historyFrom(0);
+  const list = client.history.changes('/a');
+  await zxidsOf(list);
+  await expect(zxidsOf(list)).rejects.toThrow(TypeError);
+});
+
 test.each([
   ['a string as a moment', () => client.history.getData('/a', '5' as never)],
   ['an invalid Date', () => client.history.diff('/a', new Date(NaN))],
   ['a missing moment', () => client.history.restore('/a', undefined as never)],
   ['a misspelled option', () => client.history.restore('/a', 1, { dry: true } as never)],
   ['a string as a flag', () => client.history.restore('/a', 1, { dryRun: 'true' } as never)],
+  ['a Date as the options of diff', () => client.history.diff('/a', 1, new Date() as never)],
+  ['a Date as the options of changes', async () => zxidsOf(client.history.changes('/a', new Date() as never))],
+  ['null as dryRun', () => client.history.restore('/a', 1, { dryRun: null } as never)],
+  ['null as previewedZxid', () => client.history.restore('/a', 1, { previewedZxid: null } as never)],
   ['a limit of 0', async () => zxidsOf(client.history.changes('/a', { limit: 0 }))],
 ])('rejects %s before sending anything', async (_name, call) => {
   await expect(call()).rejects.toThrow(TypeError);

@@ -21,7 +21,7 @@ import { FailoverChangeList } from './change-list';
 import { HISTORY_SERVICE } from './history-calls';
 import type { HistoryCalls } from './history-calls';
 import { abortTypes, changesTypes, checkPathType, diffTypes, momentOf, optionalMomentOf } from './history-options';
-import { pastChildrenTypes, pastSubtreeTypes, restoreTypes } from './history-options';
+import { checkRestoreOptions, pastChildrenTypes, pastSubtreeTypes } from './history-options';
 import type { ChangesOptions, DiffOptions, HistoryMoment, PastChildrenOptions } from './history-options';
 import type { PastSubtreeOptions, RestoreOptions } from './history-options';
 import { historicalZnode, withHistoricalZnodes } from './history-results';
@@ -105,13 +105,13 @@ export class GroveHistory {
     return this.readAt(path, at, depth === 0 ? -1 : depth, options);
   }
 
-  /** Returns the znodes that differ between the moment `from` and now, or the moment `to`. The path need not exist at either. */
+  /** Returns the znodes of a subtree that differ between the moment `from` and now, or `to`. The path need not exist at either. */
   async diff(path: string, from: HistoryMoment, options: DiffOptions = {}): Promise<DiffResult> {
     checkPathType(path);
     checkKnownOptions(options, diffTypes);
     const withData = options.withData ?? true;
     const to = optionalMomentOf(options.to);
-    const request = { path, recursive: options.recursive ?? false, from: momentOf(from), to, withoutData: !withData };
+    const request = { path, recursive: options.recursive ?? true, from: momentOf(from), to, withoutData: !withData };
     const responses = await this.calls.all({
       method: 'Diff',
       path,
@@ -130,11 +130,12 @@ export class GroveHistory {
    *
    * A restore is not atomic. If the call rejects, the completed writes remain, and repeating the call continues the work. If a replica
    * fails, another continues, and the last steps of the failed replica may be missing from the result.
-   * @throws {@link GroveError} NOAUTH, or OUTCOMEUNKNOWN if the call is aborted after it was sent.
+   * @throws {@link GroveError} NOAUTH, NONODE if the path exists neither at the moment nor now, or OUTCOMEUNKNOWN if the call is
+   * interrupted after it was sent. The `cause` of OUTCOMEUNKNOWN is the reason for the interruption.
    */
   async restore(path: string, at: HistoryMoment, options: RestoreOptions = {}): Promise<RestoreResult> {
     checkPathType(path);
-    checkKnownOptions(options, restoreTypes);
+    checkRestoreOptions(options);
     let request = {
       path,
       at: momentOf(at),
@@ -169,7 +170,7 @@ export class GroveHistory {
         steps.set(step.path, step);
         reported.add(step.path);
       }
-      if (unreported.length > 0) options.onProgress?.(unreported);
+      if (unreported.length > 0) await options.onProgress?.(unreported);
     }
     if (range === undefined) throw new GroveError(ErrorCode.MARSHALLINGERROR, path, 'the replica sent no response');
     const counts = { create: 0, overwrite: 0, delete: 0, keepChanged: 0, keepNewer: 0, skipEphemeral: 0, conflict: 0, failed: 0 };
@@ -180,7 +181,8 @@ export class GroveHistory {
   /**
    * Irreversibly deletes the history on every replica, and returns the zxid of the purge after one replica has done so. Another replica has
    * completed the purge once its `purgedZxid` is at least that zxid. Backups are not affected.
-   * @throws {@link GroveError} NOAUTH if the cluster has a superuser or an access policy, and the caller is not a superuser.
+   * @throws {@link GroveError} NOAUTH if the cluster has a superuser or an access policy, and the caller is not a superuser, or
+   * OUTCOMEUNKNOWN if the call is interrupted after it was sent.
    */
   async purge(options: AbortOptions = {}): Promise<{ readonly zxid: number }> {
     checkKnownOptions(options, abortTypes);

@@ -10,6 +10,7 @@ import type { Endpoints } from '../endpoints';
 import { asBuffer, connected, identity, metadataFor, openChannel, toGroveError } from '../grpc-channel';
 import { GroveError } from '../session';
 import type { SessionCore } from '../session';
+import { unlessSilent } from './silence-probe';
 
 export const HISTORY_SERVICE = '/grove.v1.HistoryService';
 
@@ -21,16 +22,36 @@ const PAUSE_MS_MAX = 1_000;
 
 /** Errors that one replica will keep returning, although another may succeed. The most informative comes first. */
 const REFUSALS: readonly number[] = [ErrorCode.COMPACTED, ErrorCode.UNIMPLEMENTED, ErrorCode.WRONGCLUSTER];
-const TRANSIENT: readonly number[] = [
-  ErrorCode.THROTTLEDOP,
+const UNAVAILABLE: readonly number[] = [
   ErrorCode.CONNECTIONLOSS,
   ErrorCode.OPERATIONTIMEOUT,
   ErrorCode.OUTCOMEUNKNOWN,
   ErrorCode.NOTREADONLY,
 ];
+const TRANSIENT: readonly number[] = [ErrorCode.THROTTLEDOP, ...UNAVAILABLE];
+/** Errors that can follow a write even if no response preceded them. */
+const INTERRUPTIONS: readonly number[] = [...UNAVAILABLE, ErrorCode.SESSIONEXPIRED, ErrorCode.MARSHALLINGERROR];
 
 export function isReplicaFailure(error: unknown): error is GroveError {
   return error instanceof GroveError && (REFUSALS.includes(error.code) || TRANSIENT.includes(error.code));
+}
+
+function interruptedWriteError(path: string, cause: unknown): GroveError {
+  const reason = cause instanceof Error ? cause.message : String(cause);
+  const detail = `the call was interrupted after it was sent (${reason}), so it may have taken effect in part; repeat it`;
+  return Object.assign(new GroveError(ErrorCode.OUTCOMEUNKNOWN, path, detail), { cause });
+}
+
+/** Restates one replica's COMPACTED error as the result of asking all replicas. */
+function compactedEverywhere({ code, path, message, zxid }: GroveError): GroveError {
+  const detail = message.slice(`${new GroveError(code, path).message}: `.length);
+  return new GroveError(code, path, `every reachable replica was asked, and one reported: ${detail}`, zxid);
+}
+
+/** The state that the attempts of one call share. */
+interface Delivery {
+  /** The number of attempts that were sent, and that the replica did not refuse before its first response. */
+  unrefused: number;
 }
 
 /** What the history calls use of a client. */
@@ -49,7 +70,7 @@ export interface HistoryCall<Response> {
   readonly encode: (call: CallOptions) => Uint8Array;
   readonly decode: (bytes: Uint8Array) => Response | null;
   readonly signal: AbortSignal | undefined;
-  /** True if the call may take effect although it is aborted. */
+  /** True if the call may take effect although it is interrupted. */
   readonly isWrite?: boolean;
 }
 
@@ -76,7 +97,7 @@ export class HistoryCalls {
     const { path, signal } = call;
     signal?.throwIfAborted();
     const stop = new AbortController();
-    let wasSent = false;
+    const delivery: Delivery = { unrefused: 0 };
     const checkOpen = (): void => {
       if (core.ending !== null) stop.abort(new GroveError(core.ending.code, path, core.ending.message));
       else if (closing.aborted) stop.abort(new GroveError(ErrorCode.CONNECTIONLOSS, path, 'the client was closed'));
@@ -84,13 +105,15 @@ export class HistoryCalls {
     const subscriptions = [
       core.onState(checkOpen),
       onAbort(closing, checkOpen),
-      signal && onAbort(signal, () => stop.abort(wasSent && call.isWrite === true ? abortedWriteError(path, signal) : signal.reason)),
+      signal && onAbort(signal, () => stop.abort(signal.reason)),
     ];
     checkOpen();
-    const attempt = (endpoint: string): AsyncIterable<Received<Response>> =>
-      this.attempt(call, endpoint, stop.signal, () => (wasSent = true));
+    const attempt = (endpoint: string): AsyncIterable<Received<Response>> => this.attempt(call, endpoint, stop.signal, delivery);
     try {
       yield* only === undefined ? this.withFailover(attempt, stop.signal) : attempt(only);
+    } catch (error) {
+      if (call.isWrite !== true || delivery.unrefused === 0) throw error;
+      throw signal?.aborted === true && error === signal.reason ? abortedWriteError(path, signal) : interruptedWriteError(path, error);
     } finally {
       for (const unsubscribe of subscriptions) unsubscribe?.();
     }
@@ -137,6 +160,7 @@ export class HistoryCalls {
       const [error] = [ErrorCode.THROTTLEDOP, ErrorCode.COMPACTED, ErrorCode.UNIMPLEMENTED, ...TRANSIENT, ...REFUSALS].flatMap(having) as [
         GroveError,
       ];
+      if (error.code === ErrorCode.COMPACTED) throw compactedEverywhere(error);
       // A busy replica is worth waiting for. A replica that is down is not, if another one has refused the call.
       const waitMs = Math.max(pauseMs, error.retryAfterMs);
       if (REFUSALS.includes(error.code) || performance.now() + waitMs >= deadlineMs) throw error;
@@ -148,7 +172,7 @@ export class HistoryCalls {
     { method, path, encode, decode }: HistoryCall<Response>,
     endpoint: string,
     signal: AbortSignal,
-    onSent: () => void,
+    delivery: Delivery,
   ): AsyncGenerator<Received<Response>, void, undefined> {
     const { core, credentials } = this.connection;
     const request = asBuffer(encode(await this.callOptions(signal)));
@@ -160,18 +184,22 @@ export class HistoryCalls {
       channel.close();
     };
     const unsubscribe = onAbort(signal, release);
+    let isFirst = true;
     try {
       await unlessAborted(signal, () => connected(channel, endpoint, Date.now() + Math.min(CONNECT_TIMEOUT_MS, this.unavailableMsMax)));
       signal.throwIfAborted();
-      onSent();
       // On the wire, a unary call is a stream with one response.
       stream = channel.makeServerStreamRequest(`${HISTORY_SERVICE}/${method}`, identity, identity, request, metadataFor(target), {});
+      delivery.unrefused += 1;
       // The iteration reports errors. This listener ignores the one that a later cancellation produces.
       stream.on('error', () => undefined);
-      let isFirst = true;
-      for await (const bytes of stream as AsyncIterable<Buffer>) {
+      const messages = (stream as AsyncIterable<Buffer>)[Symbol.asyncIterator]();
+      for (;;) {
+        // The probe runs only during this wait, so a slow consumer does not count as silence.
+        const next = await unlessSilent(messages.next(), { ...target, channel }, path);
+        if (next.done === true) break;
         signal.throwIfAborted();
-        const response = decode(bytes);
+        const response = decode(next.value);
         if (response === null) throw new GroveError(ErrorCode.MARSHALLINGERROR, path, `${endpoint} sent a malformed response`);
         yield { response, endpoint, isFirst };
         isFirst = false;
@@ -179,7 +207,9 @@ export class HistoryCalls {
       if (isFirst) throw new GroveError(ErrorCode.CONNECTIONLOSS, path, `${endpoint} closed the stream without a response`);
     } catch (error) {
       signal.throwIfAborted();
-      throw error instanceof GroveError ? error : toGroveError(error as ServiceError, path, target);
+      const failure = error instanceof GroveError ? error : toGroveError(error as ServiceError, path, target);
+      if (stream !== undefined && isFirst && !INTERRUPTIONS.includes(failure.code)) delivery.unrefused -= 1;
+      throw failure;
     } finally {
       unsubscribe();
       release();

@@ -1,5 +1,5 @@
 import type { Moment, RestoreStep } from '@grove/wire';
-import { optionTypes } from '../argument-checks';
+import { checkKnownOptions, isDate, optionTypes } from '../argument-checks';
 import type { OptionType } from '../argument-checks';
 import type { AbortOptions } from '../client-options';
 
@@ -40,7 +40,7 @@ export interface PastSubtreeOptions extends AbortOptions {
 export interface DiffOptions extends AbortOptions {
   /** The later moment. Default: now. */
   readonly to?: HistoryMoment;
-  /** Also compare all descendants. Default: false. */
+  /** Also compare all descendants. Default: true. */
   readonly recursive?: boolean;
   /** Include the znodes' data. Default: true. */
   readonly withData?: boolean;
@@ -58,8 +58,11 @@ export interface RestoreOptions extends AbortOptions {
   readonly previewedZxid?: number;
   /** Also restore the descendants. Default: true. */
   readonly recursive?: boolean;
-  /** Called with each batch of completed steps. Each znode is reported once. If the function throws, the restore stops. */
-  readonly onProgress?: (steps: readonly RestoreStep[]) => void;
+  /**
+   * Called with each batch of completed steps. Each znode is reported once. A returned promise is awaited. If the function throws or the
+   * promise rejects, the restore stops with that error.
+   */
+  readonly onProgress?: (steps: readonly RestoreStep[]) => unknown;
 }
 
 type TypesOf<Options> = Record<keyof Options, OptionType>;
@@ -74,8 +77,7 @@ const integerFrom = (least: number): OptionType => ({
 });
 const moment: OptionType = {
   expected: 'a valid Date from 1970 on, or a zxid',
-  // Not `instanceof`, which fails for a Date from another realm, as in a test runner.
-  accepts: (value) => zxid.accepts(value) || (Object.prototype.toString.call(value) === '[object Date]' && Number(value) >= 0),
+  accepts: (value) => zxid.accepts(value) || (isDate(value) && Number(value) >= 0),
 };
 
 export const abortTypes: TypesOf<AbortOptions> = { signal };
@@ -91,7 +93,7 @@ export const changesTypes: TypesOf<ChangesOptions> = {
 export const pastChildrenTypes: TypesOf<PastChildrenOptions> = { withData: flag, signal };
 export const pastSubtreeTypes: TypesOf<PastSubtreeOptions> = { maxDepth: integerFrom(0), withData: flag, signal };
 export const diffTypes: TypesOf<DiffOptions> = { to: moment, recursive: flag, withData: flag, signal };
-export const restoreTypes: TypesOf<RestoreOptions> = {
+const restoreTypes: TypesOf<RestoreOptions> = {
   dryRun: flag,
   overwrite: flag,
   deleteNewer: flag,
@@ -100,6 +102,14 @@ export const restoreTypes: TypesOf<RestoreOptions> = {
   onProgress: callback,
   signal,
 };
+
+/** Elsewhere, null counts as absent. Here, that would turn a dry run into a write, or drop the protection of a preview. */
+export function checkRestoreOptions(options: RestoreOptions): void {
+  checkKnownOptions(options, restoreTypes);
+  for (const key of ['dryRun', 'previewedZxid'] as const) {
+    if ((options[key] as unknown) === null) throw new TypeError(`${key} must be ${restoreTypes[key].expected}, not null`);
+  }
+}
 
 export function momentOf(value: HistoryMoment): Moment {
   if (!moment.accepts(value)) throw new TypeError(`the moment must be ${moment.expected}`);

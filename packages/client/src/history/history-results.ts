@@ -53,7 +53,7 @@ export interface ZnodeChange extends Change {
   readonly after: HistoricalZnode | null;
 }
 
-/** The result of {@link GroveHistory.changes}. It can be iterated once. */
+/** The result of {@link GroveHistory.changes}. A second iteration throws a TypeError. */
 export interface ChangeList extends AsyncIterable<ZnodeChange> {
   /** The period that has been searched. It is final after the iteration, and null before the first response. */
   readonly range: HistoryRange | null;

@@ -109,6 +109,8 @@ export class FakeServer {
   snapshot: FakeSnapshot | null = null;
   /** The credentials of each SaveSnapshot call. */
   readonly snapshotUsers: string[] = [];
+  /** If false, GetServerInfo never responds, as on a frozen replica. */
+  answersServerInfo = true;
   role: 'leader' | 'follower' = 'leader';
   maxDataBytes = 1024 * 1024 - 1;
   /** Drops the connection after this many writes have been applied, before their responses are sent. */
@@ -130,7 +132,9 @@ export class FakeServer {
     this.server.addService(service, {
       session: (stream: ServerDuplexStream<Buffer, Buffer>) => this.onSession(stream),
       watch: (stream: ServerWritableStream<Buffer, Buffer>) => this.onWatch(stream),
-      serverInfo: (_call: unknown, done: (error: null, response: Buffer) => void) => done(null, asBuffer(this.info())),
+      serverInfo: (_call: unknown, done: (error: null, response: Buffer) => void) => {
+        if (this.answersServerInfo) done(null, asBuffer(this.info()));
+      },
       status: (_call: unknown, done: (error: null, response: Buffer) => void) => done(null, asBuffer(this.status())),
       listMembers: (_call: unknown, done: (error: object | null, response?: Buffer) => void) => {
         if (this.listCode === 0) done(null, asBuffer(encodeMembership(this.membership)));

@@ -87,7 +87,7 @@ class World {
         this.executed.push(operation);
         this.beforeWrite(operation);
         const answer =
-          operation.type === 'whoAmI'
+          operation.type === 'whoAmI' || operation.type === 'exists'
             ? this.driver.read(operation, { sessionId: 0, identities: this.caller })
             : this.driver.write(operation, { caller: this.caller }).answer;
         return Promise.resolve({ retryAfterMs: 0, ...answer } as Awaited<ReturnType<RestoreDeps['execute']>>);
@@ -237,4 +237,21 @@ test('a znode that cannot be created fails with its descendants, and the others 
 
 test.each([[{ path: '/zookeeper/access' }], [{ at: null }]])('%j is refused', async (options) => {
   await expect(new World().restore(1, options)).rejects.toMatchObject({ code: ErrorCode.BADARGUMENTS });
+});
+
+test('fails before any response if the path exists neither at the moment nor now', async () => {
+  const world = new World();
+  const zxid = world.mark();
+  for (const dryRun of [true, false]) await expect(world.start(zxid, { dryRun }).next()).rejects.toMatchObject({ code: ErrorCode.NONODE });
+  world.create('/app');
+  expect(await world.restore(world.mark())).toEqual([]);
+});
+
+test('succeeds if it is repeated after it has deleted its root', async () => {
+  const world = new World();
+  const zxid = world.mark();
+  world.create('/app');
+  const options = { deleteNewer: true, previewedZxid: world.mark() };
+  expect(await world.restore(zxid, options)).toEqual(['delete /app']);
+  expect(await world.restore(zxid, options)).toEqual([]);
 });

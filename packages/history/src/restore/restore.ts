@@ -30,9 +30,12 @@ export async function* restore(request: RestoreRequest, deps: RestoreDeps): Asyn
   const run = request.dryRun ? null : new RestoreRun(writer, await accessOf(writer));
   const newer = new NewerZnodes();
   let range: HistoryRange | null = null;
+  let differs = false;
   try {
     for await (const page of deps.diff(comparison)) {
       range = page.range;
+      if (page.differences.length === 0) continue;
+      differs = true;
       const plan = page.differences.flatMap((difference) => planStep(difference, request, changed.has(difference.path)) ?? []);
       const steps: RestoreStep[] = [];
       for (const planned of plan) {
@@ -47,6 +50,11 @@ export async function* restore(request: RestoreRequest, deps: RestoreDeps): Asyn
       yield { range, steps };
     }
     if (range === null) return;
+    if (!differs) {
+      // If the path was deleted since the preview, an earlier attempt of this restore may have done that.
+      if (!changed.has(request.path)) await requireExists(request.path, range, deps);
+      yield { range, steps: [] };
+    }
     for await (const steps of newer.delete(run === null ? null : writer)) yield { range, steps };
     while (run?.hasUnfinished === true) yield { range, steps: await run.finishSome() };
   } finally {
@@ -63,6 +71,20 @@ async function changedSincePreview(request: RestoreRequest, comparison: DiffRequ
     for (const { path } of differences) paths.add(path);
   }
   return paths;
+}
+
+/**
+ * Throws NONODE if a path without differences does not exist, because a mistyped path must not look like success. The check runs as the
+ * caller, after the comparison has authorized the path, so it reveals nothing that the caller may not see.
+ */
+async function requireExists(path: string, { first }: HistoryRange, deps: RestoreDeps): Promise<void> {
+  const { code, result } = await deps.execute({ type: 'exists', path, watch: false });
+  if (code === ErrorCode.NONODE || (result?.type === 'exists' && result.stat === null)) {
+    throw new HistoryError(
+      ErrorCode.NONODE,
+      `the znode did not exist at zxid ${first.zxid} and does not exist now; check the path and the moment`,
+    );
+  }
 }
 
 async function accessOf(writer: RestoreWriter): Promise<CallerAccess> {

@@ -31,6 +31,12 @@ def checked_flag(name: str, value: bool) -> bool:
     return value
 
 
+def checked_int(name: str, value: int) -> int:
+    if isinstance(value, bool) or not isinstance(value, int):
+        raise TypeError(f"{name} must be an int, not {type(value).__name__}")
+    return value
+
+
 def checked_condition(name: str, value: int | None) -> int | None:
     """Checks an expected version or mzxid. None means no condition."""
     if value is not None and (isinstance(value, bool) or not isinstance(value, int)):

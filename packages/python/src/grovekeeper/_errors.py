@@ -117,7 +117,7 @@ class QuotaExceededError(GroveError):
 
 
 class CompactedError(GroveError):
-    """The cursor is older than the retained history. Read the current state and watch from there."""
+    """The cursor or moment is older than the retained history. Read the current state, or use a later moment."""
 
     code = "COMPACTED"
 

@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Literal
 
+from ._errors import NoAuthError
 from ._types import Acl, Identity, Stat, _Decodable
 
 Moment = int | datetime
@@ -48,7 +49,7 @@ class HistoryInfo:
 
 @dataclass(frozen=True)
 class PastZnode(_Decodable):
-    """A znode as it was at some moment."""
+    """A znode as it was at some moment. If it is `unreadable`, `text` and `json()` raise NoAuthError."""
 
     path: str
     data: bytes
@@ -57,7 +58,14 @@ class PastZnode(_Decodable):
     acl: list[Acl]
     """The ACL, without credential hashes."""
 
+    @property
+    def unreadable(self) -> bool:
+        """True if the client may not read the znode. Then `data` and `acl` are empty, and `stat` is None."""
+        return self.stat is None
+
     def _bytes(self) -> bytes:
+        if self.unreadable:
+            raise NoAuthError("the client may not read this state of the znode; check `unreadable` first", self.path)
         return self.data
 
 

@@ -102,6 +102,8 @@ class Connection:
         self.resources: set[Stoppable] = set()
         self.zxid = 0
         """The highest zxid that the client has seen. No read is served from an older state."""
+        self.history_failures: dict[str, float] = {}
+        """The endpoints that did not answer their last history call, with the time of that failure."""
         self._grants = 0
         self._grants_synced = 0
         self._index = 0

@@ -4,13 +4,15 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Callable
+from dataclasses import dataclass
 from typing import Any, TypeVar
 
 from google.protobuf.message import Message
 
 from .. import _errors as errors
+from .._history_conversion import range_of
 from .._proto import history_pb2 as pb
-from .connection import SILENCE, TRANSIENT, Connection
+from .connection import SILENCE, TRANSIENT, UNAVAILABLE, Connection
 from .link import Link, StreamEndedError
 from .runtime import now
 
@@ -23,6 +25,14 @@ _PAUSE = 0.25
 _PING_TIMEOUT = 3.0
 
 
+@dataclass
+class _Delivery:
+    """The state that the attempts of one write share."""
+
+    unrefused: int = 0
+    """The number of attempts that were sent, and that the replica did not refuse before its first response."""
+
+
 async def collect(
     connection: Connection,
     method: str,
@@ -30,31 +40,44 @@ async def collect(
     response_type: type[R],
     timeout: float,
     on_response: Callable[[R], None] = lambda _: None,
+    delivery: _Delivery | None = None,
 ) -> list[R]:
     """Returns the responses of the first attempt that completes. `timeout` also limits the wait for each response."""
     deadline = now() + timeout
-    endpoints = connection.settings.endpoints
     while True:
         failures: list[errors.GroveError] = []
-        for endpoint in dict.fromkeys([connection.endpoint, *endpoints]):
+        endpoints = _endpoints(connection)
+        for endpoint in endpoints:
             token, link = connection.credentials.token, Link(endpoint, connection.settings.tls)
+            connection.history_failures.pop(endpoint, None)
             try:
-                return await _attempt(connection, link, method, request, response_type, timeout, on_response)
+                return await _attempt(connection, link, method, request, response_type, timeout, on_response, delivery)
             except errors.AuthFailedError as error:
                 if not await connection.credentials.renew(token, deadline):
                     raise
                 failures.append(errors.ConnectionLossError(str(error), error.path))
             except _PRECEDENCE as error:
                 failures.append(error)
+                if isinstance(error, UNAVAILABLE):
+                    connection.history_failures[endpoint] = now()
             finally:
                 link.retire()
             if now() >= deadline:
                 break
         failure = next(each for kind in _PRECEDENCE for each in failures if isinstance(each, kind))
+        if isinstance(failure, errors.CompactedError) and len(failures) == len(endpoints):
+            detail = f"every reachable replica was asked, and one reported: {failure.detail}"
+            raise errors.CompactedError(detail, failure.path)
         pause = max(_PAUSE, failure.retry_after)
         if isinstance(failure, _REFUSALS) or now() + pause >= deadline:
             raise failure
         await asyncio.sleep(pause)
+
+
+def _endpoints(connection: Connection) -> list[str]:
+    """Returns the endpoints, starting with the one in use. Those that did not answer their last call come last."""
+    endpoints = dict.fromkeys([connection.endpoint, *connection.settings.endpoints])
+    return sorted(endpoints, key=lambda endpoint: connection.history_failures.get(endpoint, 0))
 
 
 async def _attempt(
@@ -65,18 +88,26 @@ async def _attempt(
     response_type: type[R],
     timeout: float,
     on_response: Callable[[R], None],
+    delivery: _Delivery | None,
 ) -> list[R]:
     path = getattr(request, "path", "")
     responses: list[R] = []
-    with link.stream(method, connection.encode(request), connection.metadata(), path) as stream:
+    encoded = connection.encode(request)
+    if delivery is not None:
+        # Connect first, so that an unreachable replica cannot make the outcome of the write unknown.
+        await link.unary("GetServerInfo", b"", (), min(_PING_TIMEOUT, timeout), path)
+        delivery.unrefused += 1
+    with link.stream(method, encoded, connection.metadata(), path) as stream:
         deadline = now() + timeout
         while now() < deadline:
             try:
                 message = await stream.read(min(SILENCE, deadline - now()))
-            except StreamEndedError:
-                if not responses:
-                    raise
-                return responses
+            except errors.GroveError as error:
+                if responses and isinstance(error, StreamEndedError):
+                    return responses
+                if delivery is not None and not responses and not isinstance(error, UNAVAILABLE):
+                    delivery.unrefused -= 1
+                raise
             if message is not None:
                 responses.append(response_type.FromString(message))
                 on_response(responses[-1])
@@ -96,7 +127,8 @@ async def list_changes(
         first, since = response.range.first, request.since
         field = since.WhichOneof("moment")
         if field is not None and first.zxid > 0 and getattr(first, field) > getattr(since, field):
-            detail = f"the history begins at zxid {first.zxid}; omit `since` to list the retained changes"
+            time = range_of(response.range).first.time.isoformat(timespec="milliseconds")
+            detail = f"the history begins at {time} (zxid {first.zxid}); omit `since` to list the retained changes"
             raise errors.CompactedError(detail, request.path)
 
     return await collect(connection, "ListChanges", request, pb.ListChangesResponse, timeout, check_range)
@@ -130,11 +162,22 @@ async def write(
     on_response: Callable[[R], None] = lambda _: None,
 ) -> list[R]:
     """Like `collect`, for a call that changes the tree or the history and is safe to repeat."""
+    delivery = _Delivery()
+
+    def unknown(cause: object) -> errors.OutcomeUnknownError:
+        detail = f"the call was interrupted after it was sent ({cause}), so it may have taken effect in part; repeat it"
+        return errors.OutcomeUnknownError(detail, getattr(request, "path", ""))
+
     try:
-        return await collect(connection, method, request, response_type, timeout, on_response)
-    except TRANSIENT as error:
-        detail = f"the call may have taken effect in part; repeat it (last error: {error})"
-        raise errors.OutcomeUnknownError(detail, error.path) from None
+        return await collect(connection, method, request, response_type, timeout, on_response, delivery)
+    except errors.GroveError as error:
+        if delivery.unrefused:
+            raise unknown(error) from error
+        raise
+    except asyncio.CancelledError:
+        if connection.scope.closed and delivery.unrefused:
+            raise unknown("the client was closed") from None
+        raise
     finally:
         # The responses have no zxid, so the next read must be linearizable in order to see the writes.
         connection.saw_grant()

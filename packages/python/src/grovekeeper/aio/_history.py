@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from .._arguments import checked_duration, checked_flag, checked_path
+from .._arguments import checked_duration, checked_flag, checked_int, checked_path
 from .._core import history
 from .._core.connection import Connection
 from .._history_conversion import (
@@ -24,6 +24,10 @@ class History:
 
     A call sees every write that completed before it. It raises CompactedError if no replica retains the moment, and
     UnimplementedError if the history is disabled. `timeout` limits the retries and the wait for each part of a result.
+
+    A moment is a zxid or a datetime. A naive datetime is local time.
+
+    `restore` and `purge` raise OutcomeUnknownError if they are interrupted after they were sent. Both can be repeated.
     """
 
     def __init__(self, connection: Connection) -> None:
@@ -31,7 +35,7 @@ class History:
         self._scope = connection.scope
 
     async def info(self, *, timeout: float | None = None) -> HistoryInfo:
-        """Returns what the replica in use retains."""
+        """Returns what the first available replica retains."""
         request, limit = pb.GetHistoryInfoRequest(), self._limit(timeout)
         call = history.collect(self._connection, "GetHistoryInfo", request, pb.GetHistoryInfoResponse, limit)
         (info,) = await wait(self._scope.submit(call))
@@ -50,6 +54,9 @@ class History:
     ) -> ChangePage:
         """Returns the newest changes to a znode, which need not exist.
 
+        Raises CompactedError, with the time and zxid at which the history begins, if no replica's history reaches back
+        to `since`. Omit `since` to list the retained changes.
+
         Args:
             recursive: Also list changes to descendants.
             since: List only changes after this moment.
@@ -57,12 +64,16 @@ class History:
             limit: The maximum number of changes; 0 for all.
             before: The cursor of a change. Only older changes are listed.
         """
+        if before is not None and not isinstance(before, bytes):
+            raise TypeError(
+                f"before must be the cursor of a change (bytes), not {type(before).__name__}; for a moment, use until"
+            )
         request = pb.ListChangesRequest(
             path=checked_path(path),
             recursive=checked_flag("recursive", recursive),
             since=encode_optional_moment(since),
             until=encode_optional_moment(until),
-            limit=limit,
+            limit=checked_int("limit", limit),
             before_cursor=before,
         )
         parts = await wait(self._scope.submit(history.list_changes(self._connection, request, self._limit(timeout))))
@@ -88,10 +99,10 @@ class History:
         since: Moment,
         until: Moment | None = None,
         *,
-        recursive: bool = False,
+        recursive: bool = True,
         timeout: float | None = None,
     ) -> list[Difference]:
-        """Returns the znodes that differ between two moments. By default, the later moment is now."""
+        """Returns the znodes of a subtree that differ between two moments. By default, the later moment is now."""
         request = pb.DiffRequest(
             path=checked_path(path), recursive=checked_flag("recursive", recursive), to=encode_optional_moment(until)
         )
@@ -113,7 +124,8 @@ class History:
         """Recreates the znodes of a subtree that were deleted since a moment, with their ACLs and sequence counters.
 
         A znode that cannot be restored raises no error, so check the result's `unrestored`. A restore is not atomic:
-        after an error, repeat the call to continue.
+        after an error, repeat the call to continue. Raises NoNodeError if the path exists neither at the moment
+        nor now.
 
         Args:
             dry_run: Only report what would be done.
@@ -127,7 +139,7 @@ class History:
             dry_run=checked_flag("dry_run", dry_run),
             overwrite=checked_flag("overwrite", overwrite),
             delete_newer=checked_flag("delete_newer", delete_newer),
-            previewed_zxid=previewed_zxid,
+            previewed_zxid=checked_int("previewed_zxid", previewed_zxid),
         )
         steps, period = await wait(self._scope.submit(history.restore(self._connection, request, self._limit(timeout))))
         return RestoreResult([step_of(step) for step in steps], range_of(period))
