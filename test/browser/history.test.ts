@@ -57,7 +57,7 @@ describeInBrowser('the History tab in a browser', () => {
     for (const fact of [`zxid ${zxid}`, 'client write', `session ${client.sessionId}`, 'digest:<u>ann']) {
       expect(await change.textContent()).toContain(fact);
     }
-    expect(await entry('Set ACL').locator('ins').allTextContents()).toEqual([expect.stringContaining('read, change ACL')]);
+    expect(await entry('Set ACL').locator('ins').allTextContents()).toEqual([expect.stringContaining('read, admin')]);
   });
 
   test('reads older pages without a gap or a repetition', async () => {
@@ -103,6 +103,38 @@ describeInBrowser('the History tab in a browser', () => {
     await dialog().getByText('The restore is incomplete: 2 restored, 1 not restored.').waitFor();
     await dialog().getByText('/edited/b').waitFor();
     expect([await textOf('/edited/a'), await textOf('/edited/b'), await client.exists('/edited/c')]).toEqual(['old', 'newest', null]);
+  });
+
+  test('undoes a move without reverting unrelated later changes', async () => {
+    await client.put('/top/x', 'moved', { parents: true });
+    await client.create('/bystander', 'old');
+    await client.multi([
+      { type: 'create', path: '/top2', data: '' },
+      { type: 'create', path: '/top2/x', data: 'moved' },
+      { type: 'delete', path: '/top/x' },
+      { type: 'delete', path: '/top' },
+    ]);
+    await Promise.all([client.setData('/bystander', 'new'), client.create('/later', 'kept')]);
+    await openHistory('/');
+    await entry('Deleted /top, created /top2').getByRole('button', { name: 'Restore to before' }).click();
+    await dialog().getByText('select Delete to remove the other copy').waitFor();
+    await dialog().getByLabel('Overwrite').check();
+    await dialog().getByLabel('Delete znodes').check();
+    await press('Restore 4 znodes');
+    await dialog().getByText('Restored 4 znodes.').waitFor();
+    expect(await Promise.all(['/top/x', '/bystander', '/later'].map(textOf))).toEqual(['moved', 'new', 'kept']);
+    expect(await client.exists('/top2')).toBeNull();
+  });
+
+  test('recreates the shared parent of several paths once', async () => {
+    await client.multi(['/shared', '/shared/a', '/shared/b'].map((path) => ({ type: 'create', path, data: '' })));
+    await client.multi(['/shared/a', '/shared/b'].map((path) => ({ type: 'delete', path })));
+    await client.setData('/shared', 'separates the deletions');
+    await client.delete('/shared');
+    await openHistory('/shared');
+    await entry('Deleted /shared/a, deleted /shared/b').getByRole('button', { name: 'Restore to before' }).click();
+    await press('Restore 3 znodes');
+    await dialog().getByText('Restored 3 znodes.').waitFor();
   });
 
   test('reports what cannot be restored, and stops a restore on request', async () => {

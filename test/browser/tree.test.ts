@@ -133,6 +133,7 @@ describeInBrowser('the console in a browser', () => {
       await other.create('/remade', Buffer.from('theirs'));
       await page.getByRole('button', { name: 'Save' }).click();
       await page.getByRole('region', { name: 'Their version' }).getByText('theirs', { exact: true }).waitFor();
+      await page.getByText('Another client deleted and recreated this znode').waitFor();
       expect((await other.getData('/remade')).data.toString()).toBe('theirs');
       // After the znode is deleted, the unsaved edit can still be viewed and discarded.
       await other.delete('/remade');

@@ -197,6 +197,7 @@ describeInBrowser('the Locks, Sessions, Services and Cluster views in a browser'
       expect(await rows('c:81').getByRole('link').allTextContents()).toEqual(['1']);
       await web.remove();
       await page.getByText('2 services, 2 instances').waitFor();
+      await page.getByText('Only ephemeral znodes count as instances').waitFor();
       await page.getByRole('navigation', { name: 'Other services' }).getByRole('link', { name: '/elsewhere/db' }).click();
       await rows('db:5432').waitFor();
     },

@@ -35,7 +35,7 @@ export function Bytes({ count }: { readonly count: Figure }) {
 /** Explanations of common errors. */
 const errorExplanations: Readonly<Record<string, string>> = {
   NONODE: 'This znode does not exist.',
-  NOAUTH: 'Permission denied. Restart the console with --auth and credentials that have access.',
+  NOAUTH: 'Permission denied.',
   BADVERSION: 'Another client modified this znode in the meantime.',
   NODEEXISTS: 'A znode with this name already exists.',
   NOTEMPTY: 'This znode has children.',
@@ -47,16 +47,24 @@ const errorExplanations: Readonly<Record<string, string>> = {
   THROTTLEDOP: 'The cluster is overloaded. Try again shortly.',
 };
 
+/** Remedies, which follow the error's own message because that names the cause. */
+const errorRemedies: Readonly<Record<string, string>> = {
+  NOAUTH: 'Restart the console with --auth and credentials that have access.',
+};
+
 /** Renders an error with its explanation, or nothing if there is no error. */
 export function ErrorNote({ error }: { readonly error: unknown }) {
   if (error === null || error === undefined) return null;
   const meaning = error instanceof CallError ? errorExplanations[error.reason] : undefined;
+  const remedy = error instanceof CallError ? errorRemedies[error.reason] : undefined;
+  const message = error instanceof Error ? error.message : 'unknown error';
   return (
     <p class="error" role="alert">
       {meaning !== undefined && <strong>{meaning} </strong>}
-      <span class={meaning === undefined ? '' : 'faint'}>
-        <UserText text={error instanceof Error ? error.message : 'unknown error'} />
+      <span class={meaning === undefined || remedy !== undefined ? '' : 'faint'}>
+        <UserText text={message} />
       </span>
+      {remedy !== undefined && `${message.endsWith('.') ? '' : '.'} ${remedy}`}
     </p>
   );
 }

@@ -30,7 +30,7 @@ export function aclCases(fixture: TreeFixture): void {
       await entry(2).getByLabel('Password').fill('secret');
       await add(3, 'ip', '10.0.0.300');
       await button(dialog(), 'Save').click();
-      await entry(3).getByRole('alert').getByText('invalid for its scheme').waitFor();
+      await entry(3).getByRole('alert').getByText('10.0.0.300 is not an IP address or CIDR range').waitFor();
       expect(await dialog().getByRole('alert').count()).toBe(1);
       expect(await aclOf('/acl')).toEqual([anyone(31)]);
       await button(entry(3), 'Remove').click();
@@ -50,7 +50,7 @@ export function aclCases(fixture: TreeFixture): void {
       await button(dialog(), 'Save').click();
       await dialog().getByText('This ACL may lock you out.').waitFor();
       await button(dialog(), 'Save anyway').click();
-      await dialog().getByRole('table', { name: 'Current ACL' }).getByText('read, change ACL').waitFor();
+      await dialog().getByRole('table', { name: 'Current ACL' }).getByText('read, admin').waitFor();
       expect(await aclOf('/lockout')).toEqual([anyone(17)]);
       await button(dialog(), 'Overwrite with yours').click();
       await button(dialog(), 'Save anyway').click();

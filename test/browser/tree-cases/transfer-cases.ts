@@ -98,6 +98,10 @@ export function transferCases(fixture: TreeFixture): void {
       await start('Move', '/copies/sample');
       await preview('/moved');
       await shows('in one atomic write');
+      for (const root of ['/sample', '/copies/sample']) await client.create(`${root}/late`, empty);
+      await confirm();
+      await shows('changed after the preview');
+      expect(await client.exists('/moved')).toBeNull();
       await confirm();
       await button(dialog(), 'Open destination').click();
       await fixture.page.getByRole('heading', { name: 'moved' }).waitFor();
@@ -216,7 +220,7 @@ export function transferCases(fixture: TreeFixture): void {
       await grove('access', 'init', 'alice');
       await grove('access', 'deny', '/guarded/child', 'world:anyone', 'read');
       for (const [action, path, message] of [
-        ['Move', '/unreadable', '/unreadable/child cannot be read'],
+        ['Move', '/unreadable', 'Permission denied. /unreadable/child cannot be read. Restart the console'],
         ['Move', '/hashes', 'are masked'],
         ['Move', '/guarded', 'the access policy hides or protects'],
         ['Copy', '/guarded', 'The result may be incomplete'],

@@ -4,13 +4,14 @@ import { countText } from '../count-text';
 import { formatCount } from '../human';
 import { hashOf } from '../route';
 import { useShowMore } from '../show-more';
+import { isReserved } from '../tree/paths';
 import { isEphemeral } from '../tree/znode';
 import { UserText } from '../user-text';
 import { Disclosure } from './disclosure';
 import type { Change } from './history-calls';
 import { verbOf, type HistoryEntry, type ListedChange } from './history-entry';
 import { LocalTime } from './local-time';
-import type { RestoreTarget } from './restore-run';
+import { restoreTargetOf, type RestoreTarget } from './restore-target';
 import { ZnodeDifference } from './znode-difference';
 
 const CHANGES_SHOWN = 20;
@@ -31,29 +32,36 @@ interface Props {
 
 /** One entry of the history: what changed, when and by whom, with the differences and the restore buttons. */
 export function EntryView({ entry, onRestore }: Props): JSX.Element {
-  const { newest, oldest, root, count, writes, type, summary } = entry;
+  const { newest, oldest, roots, count, writes, type, summary } = entry;
   const { timeMs, cause, sessionId = '0', identities = [] } = newest;
   const tone = type === 'CHANGE_TYPE_DELETED' ? 'deleted' : type === 'CHANGE_TYPE_CREATED' ? 'created' : 'changed';
-  const isValueChange = count === 1 && tone === 'changed';
-  const mayRestore = !isOnlyEphemeral(entry) && !/^\/zookeeper(\/|$)/.test(root);
-  const restore = (zxid: number): void => onRestore({ path: root, zxid, withDescendants: !isValueChange });
+  const mayRestore = !isOnlyEphemeral(entry) && roots.some(({ path }) => !isReserved(path));
   return (
     <li class={`history-entry is-${tone}`}>
       <div class="entry-head">
         <p class="entry-summary">
-          {summary[0]} <PathLink path={root} /> {summary[1]}
+          {summary.map(([before, path, after], at) => [
+            at > 0 && ', ',
+            `${before} `,
+            <PathLink path={path} />,
+            after !== '' && ` ${after}`,
+          ])}
         </p>
         {mayRestore && (
           <div class="actions" role="group" aria-label="Restore">
             <button
               type="button"
               title="Preview a restore of the state before this change"
-              onClick={() => restore(Number(oldest.zxid) - 1)}
+              onClick={() => onRestore(restoreTargetOf(entry, 'before'))}
             >
               Restore to before
             </button>
             {tone !== 'deleted' && (
-              <button type="button" title="Preview a restore of the state after this change" onClick={() => restore(Number(newest.zxid))}>
+              <button
+                type="button"
+                title="Preview a restore of the state after this change"
+                onClick={() => onRestore(restoreTargetOf(entry, 'after'))}
+              >
                 Restore this version
               </button>
             )}

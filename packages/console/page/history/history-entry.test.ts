@@ -1,5 +1,6 @@
 import type { ChangeType } from './history-calls';
 import { CHANGES_KEPT, HistoryEntry, type ListedChange } from './history-entry';
+import { restoreTargetOf, ROOTS_MAX } from './restore-target';
 
 const types: Readonly<Record<string, ChangeType>> = { '+': 'CHANGE_TYPE_CREATED', '-': 'CHANGE_TYPE_DELETED' };
 
@@ -20,13 +21,30 @@ test.each([
   ['separate writes', ['3 = /a', '2 + /a'], ['Set data of /a', 'Created /a']],
   ['a subtree deletion', ['3 - /a', '3 - /a/b', '3 - /a/b/c'], ['Deleted /a and 2 descendants']],
   ['a creation with parents', ['3 + /a/b', '3 + /a'], ['Created /a and 1 descendant']],
-  ['the deletion of siblings', ['3 - /a/b', '3 - /a/bc'], ['Deleted 2 znodes below /a']],
-  ['a mixed write', ['3 - /a/b', '3 = /c'], ['2 changes in /']],
+  ['the deletion of siblings', ['3 - /a/b', '3 - /a/bc'], ['Deleted /a/b, deleted /a/bc']],
+  ['the deletion of many siblings', ['3 - /a/b', '3 - /a/c', '3 - /a/d', '3 - /a/e'], ['Deleted 4 znodes below /a']],
+  ['a move', ['3 - /r/b', '3 - /r/b/x', '3 + /r/a/x', '3 + /r/a'], ['Deleted /r/b, created /r/a']],
+  ['a mixed write', ['3 - /a/b', '3 = /c'], ['Deleted /a/b, set data of /c']],
+  ['a large mixed write', ['3 - /a', '3 = /b', '3 = /c', '3 = /d'], ['4 changes in /']],
   ['a deletion in several writes', ['5 - /a', '4 - /a/b', '3 - /a/c', '2 - /d'], ['Deleted /a and 2 descendants', 'Deleted /d']],
   ['deletions by two sessions', ['5 - /a', '4 - /a/b 2'], ['Deleted /a', 'Deleted /a/b']],
   ['deletions with a pause', ['50 - /a', '4 - /a/b'], ['Deleted /a', 'Deleted /a/b']],
 ])('summarizes %s', (_, changes, summaries) => {
-  expect(entriesOf(changes).map(({ summary: [before, after], root }) => `${before} ${root} ${after}`.trim())).toEqual(summaries);
+  expect(entriesOf(changes).map(({ summary }) => summary.map((phrase) => phrase.join(' ').trim()).join(', '))).toEqual(summaries);
+});
+
+const many = Array.from({ length: ROOTS_MAX + 1 }, (_, at) => `3 + /r/b/${at}`);
+
+test.each([
+  ['a move', ['3 - /top', '3 - /top/x', '3 + /new/x', '3 + /new'], ['/top/**', '/new/**'], null],
+  ['a move with many children', ['3 - /r/a', ...many, '3 + /r/b'], ['/r/a/**', '/r/b/**'], null],
+  ['a changed parent with a new child', ['3 + /a/b', '3 = /a'], ['/a', '/a/b/**'], null],
+  ['a creation followed by a change', ['3 = /a', '3 + /a'], ['/a/**'], null],
+  ['too many roots', many, ['/r/b/**'], ROOTS_MAX + 1],
+])('chooses the paths to restore for %s', (_, changes, paths, widenedFrom) => {
+  const [target] = entriesOf(changes).map((entry) => restoreTargetOf(entry, 'before'));
+  expect(target?.roots.map(({ path, isSubtree }) => (isSubtree ? `${path}/**` : path))).toEqual(paths);
+  expect(target).toMatchObject({ zxid: 2, widenedFrom });
 });
 
 test('counts all changes of a large deletion, but keeps only the first', () => {

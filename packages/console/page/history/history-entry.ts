@@ -2,9 +2,12 @@ import { countText } from '../count-text';
 import { formatCount } from '../human';
 import { commonRootOf, isWithin } from '../tree-relations';
 import type { Change, ChangeType } from './history-calls';
+import { TouchedRoots, type TouchedRoot } from './touched-roots';
 
 /** An entry keeps this many of its changes for display, and counts the others. */
 export const CHANGES_KEPT = 200;
+/** The summary of an entry names at most this many roots. */
+const ROOTS_NAMED = 3;
 /** The longest pause between two writes of one recursive deletion. */
 const DELETION_PAUSE_MS_MAX = 2_000;
 
@@ -12,6 +15,9 @@ const DELETION_PAUSE_MS_MAX = 2_000;
 export interface ListedChange extends Change {
   readonly hasData: boolean;
 }
+
+/** A path in a summary, with the words before and after it. */
+export type Phrase = readonly [before: string, path: string, after: string];
 
 const verbs: Readonly<Record<ChangeType, string>> = {
   CHANGE_TYPE_CREATED: 'Created',
@@ -40,12 +46,14 @@ export class HistoryEntry {
   type: ChangeType | null;
   /** True if `root` itself is one of the changed znodes. */
   private includesRoot = true;
+  private readonly touched = new TouchedRoots();
 
   constructor(readonly newest: ListedChange) {
     this.kept = [newest];
     this.oldest = newest;
     this.root = newest.path;
     this.type = newest.type;
+    this.touched.add(newest);
   }
 
   /** Adds the next older change and returns true if it belongs to this entry. Otherwise returns false. */
@@ -59,20 +67,29 @@ export class HistoryEntry {
     this.root = root;
     if (change.type !== this.type) this.type = null;
     if (this.kept.length < CHANGES_KEPT) this.kept.push(change);
+    this.touched.add(change);
     this.oldest = change;
     this.count += 1;
     return true;
   }
 
-  /** The words before and after `root` that describe the entry. */
-  get summary(): readonly [string, string] {
-    const { type, count } = this;
-    if (type !== null && count === 1) return [verbOf(type), ''];
-    if (type === 'CHANGE_TYPE_CREATED' || type === 'CHANGE_TYPE_DELETED') {
-      if (this.includesRoot) return [verbOf(type), `and ${countText(count - 1, 'descendant')}`];
-      return [`${verbOf(type)} ${countText(count, 'znode')} below`, ''];
-    }
-    return [`${formatCount(count)} changes in`, ''];
+  /** The topmost paths that the entry changed. */
+  get roots(): readonly TouchedRoot[] {
+    return this.touched.list();
+  }
+
+  /** The phrases that describe the entry, to be joined with commas. */
+  get summary(): readonly Phrase[] {
+    const { type, count, root, roots } = this;
+    const isStructural = type === 'CHANGE_TYPE_CREATED' || type === 'CHANGE_TYPE_DELETED';
+    if (isStructural && this.includesRoot && count > 1) return [[verbOf(type), root, `and ${countText(count - 1, 'descendant')}`]];
+    if (roots.length > ROOTS_NAMED)
+      return [[isStructural ? `${verbOf(type)} ${countText(count, 'znode')} below` : `${formatCount(count)} changes in`, root, '']];
+    // Deletions come first, so that a move reads from its source to its destination.
+    const rankOf = (each: TouchedRoot): number => Number(each.type !== 'CHANGE_TYPE_DELETED');
+    return [...roots]
+      .sort((one, other) => rankOf(one) - rankOf(other))
+      .map((each, at) => [verbOf(each.type).replace(/^./, (first) => (at === 0 ? first : first.toLowerCase())), each.path, '']);
   }
 
   private continuesDeletion(change: Change): boolean {

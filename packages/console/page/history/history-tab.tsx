@@ -6,7 +6,7 @@ import { HistoryError } from './history-error';
 import { LocalTime } from './local-time';
 import type { Selection } from './read-entries';
 import { RestoreDialog } from './restore-dialog';
-import type { RestoreTarget } from './restore-run';
+import type { RestoreTarget } from './restore-target';
 import { useEntries } from './use-entries';
 
 /** The History tab of the znode view. The znode at `path` need not exist. */

@@ -3,10 +3,12 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 import { countText } from '../count-text';
 import { Dialog } from '../dialog';
 import { formatCount } from '../human';
+import { PathText } from '../user-text';
 import { HistoryError } from './history-error';
 import { LocalTime } from './local-time';
-import { startRestore, type RestoreChoices, type RestoreReport, type RestoreRun, type RestoreTarget } from './restore-run';
+import { startRestore, type RestoreChoices, type RestoreReport, type RestoreRun } from './restore-run';
 import { RestoreSteps } from './restore-steps';
+import type { RestoreTarget } from './restore-target';
 
 interface Props {
   readonly target: RestoreTarget;
@@ -21,7 +23,9 @@ const choiceLabels: readonly (readonly [keyof RestoreChoices, string])[] = [
 
 /** Previews a restore, and performs it after the user has confirmed that preview. */
 export function RestoreDialog({ target, onClose }: Props): JSX.Element {
-  const [choices, setChoices] = useState<RestoreChoices>({ withDescendants: target.withDescendants, overwrite: false, deleteNewer: false });
+  const { roots } = target;
+  const hasSubtrees = roots.some(({ isSubtree }) => isSubtree);
+  const [choices, setChoices] = useState<RestoreChoices>({ withDescendants: hasSubtrees, overwrite: false, deleteNewer: false });
   /** The latest preview and the choices that it was made with. Only a preview of the current choices can be confirmed. */
   const [previewed, setPreviewed] = useState<{ readonly choices: RestoreChoices; readonly run: RestoreRun } | null>(null);
   const [run, setRun] = useState<RestoreRun | null>(null);
@@ -51,17 +55,20 @@ export function RestoreDialog({ target, onClose }: Props): JSX.Element {
   const hasEndedBadly =
     run === null ? preview?.state === 'failed' : !isRunning && (run.state !== 'done' || run.report.count('FAILED', 'CONFLICT') > 0);
   const timeMs = previewed?.run.report.range.first?.timeMs;
+  const offered = choiceLabels.filter(([name]) => name !== 'withDescendants' || hasSubtrees || roots.length === 1);
+  const leavesCopy = target.mayBeMove && !choices.deleteNewer && preview?.state === 'done' && preview.report.count('KEEP_NEWER') > 0;
   return (
-    <Dialog title={`Restore ${target.path}`} onClose={close}>
+    <Dialog title={`Restore ${roots.length === 1 ? (roots[0]?.path ?? '') : countText(roots.length, 'path')}`} onClose={close}>
       <div class="restore">
         <p>
-          To its state at zxid {target.zxid}
+          To {roots.length === 1 ? 'its' : 'their'} state at zxid {target.zxid}
           {timeMs !== undefined && [' (', <LocalTime ms={timeMs} />, ')']}.
         </p>
         {run === null ? (
           <>
+            <Scope target={target} />
             <div role="group" aria-label="Options">
-              {choiceLabels.map(([name, label]) => (
+              {offered.map(([name, label]) => (
                 <label key={name} class="choice">
                   <input
                     type="checkbox"
@@ -72,6 +79,9 @@ export function RestoreDialog({ target, onClose }: Props): JSX.Element {
                 </label>
               ))}
             </div>
+            {leavesCopy && (
+              <p class="warning">If this change was a move, select Delete to remove the other copy. Otherwise, both copies will exist.</p>
+            )}
             <Preview run={preview} />
           </>
         ) : (
@@ -99,6 +109,24 @@ export function RestoreDialog({ target, onClose }: Props): JSX.Element {
         )}
       </div>
     </Dialog>
+  );
+}
+
+/** Names the paths that the restore covers, unless the title says it all. */
+function Scope({ target: { roots, widenedFrom } }: { readonly target: RestoreTarget }): JSX.Element | null {
+  const paths = roots.map(({ path }, at) => [
+    at > 0 && ', ',
+    <span class="path">
+      <PathText path={path} />
+    </span>,
+  ]);
+  if (widenedFrom === null) return roots.length === 1 ? null : <p>Limited to the paths of this change: {paths}</p>;
+  return (
+    <p class="warning" role="alert">
+      This change has {countText(widenedFrom, 'separate path')}, too many to restore individually.{' '}
+      <strong>The restore covers every later change below {paths}, including unrelated changes.</strong> Check the preview, or restore a
+      single path from its own History tab.
+    </p>
   );
 }
 

@@ -1,14 +1,9 @@
+import { ancestorsOf } from '../tree/paths';
 import { readHistory, type HistoryRange } from './history-calls';
+import type { RestoreTarget } from './restore-target';
 
 /** A report keeps this many steps of each action for display, and counts the others. */
 const STEPS_KEPT = 500;
-
-/** The znode or subtree to restore, and the zxid of the state to return to. */
-export interface RestoreTarget {
-  readonly path: string;
-  readonly zxid: number;
-  readonly withDescendants: boolean;
-}
 
 export interface RestoreChoices {
   readonly withDescendants: boolean;
@@ -30,6 +25,8 @@ export interface RestoreStep {
 export class RestoreReport {
   /** `first` is the state to restore, and `last` is the state with which it was compared. */
   range: HistoryRange = {};
+  /** The zxid of the state with which each root was compared, by path. */
+  readonly comparedZxids = new Map<string, string | undefined>();
   total = 0;
   private readonly groups = new Map<string, { count: number; readonly kept: RestoreStep[] }>();
 
@@ -55,34 +52,56 @@ export class RestoreReport {
   }
 }
 
-/** The state of one call of Restore. */
+/** The state of a restore or of its preview. */
 export interface RestoreRun {
   readonly state: 'running' | 'done' | 'failed' | 'canceled';
   readonly report: RestoreReport;
   readonly error?: unknown;
 }
 
+interface RestoreResponse {
+  readonly range?: HistoryRange;
+  readonly steps?: readonly RestoreStep[];
+}
+
 /**
- * Calls Restore, and calls `onChange` at once and after each response. Without `preview`, the call is a dry run. With it, znodes that have
- * changed since that preview are left alone. Returns a function that cancels the call.
+ * Calls Restore for one root after another, and calls `onChange` at once and after each response. Without `preview`, the calls are dry
+ * runs. With it, znodes that have changed since that preview are left alone. Returns a function that cancels the calls.
  */
 export function startRestore(
-  { path, zxid }: RestoreTarget,
+  { roots, zxid }: RestoreTarget,
   { withDescendants, overwrite, deleteNewer }: RestoreChoices,
   preview: RestoreReport | null,
   onChange: (run: RestoreRun) => void,
 ): () => void {
   const report = new RestoreReport();
   const ending = new AbortController();
-  const mode = preview === null ? { dryRun: true } : { previewedZxid: preview.range.last?.zxid };
-  const request = { path, at: { zxid: String(zxid) }, overwrite, deleteNewer, withoutDescendants: !withDescendants, ...mode };
+  // Each call reports the missing ancestors of its root, but a shared ancestor is recreated only once.
+  const ancestors = new Set(roots.flatMap(({ path }) => ancestorsOf(path)));
+  const reportedAncestors = new Set<string>();
+  const restoreAll = async (): Promise<void> => {
+    for (const { path, isSubtree } of roots) {
+      ending.signal.throwIfAborted();
+      const mode = preview === null ? { dryRun: true } : { previewedZxid: preview.comparedZxids.get(path) };
+      // A single znode is extended to its descendants only if it is the only root, because roots must not overlap.
+      const withoutDescendants = !withDescendants || (!isSubtree && roots.length > 1);
+      const request = { path, at: { zxid: String(zxid) }, overwrite, deleteNewer, withoutDescendants, ...mode };
+      await readHistory<RestoreResponse>('Restore', request, ending.signal, ({ range, steps = [] }) => {
+        if (range !== undefined) {
+          report.range = range;
+          report.comparedZxids.set(path, range.last?.zxid);
+        }
+        for (const step of steps) {
+          if (!reportedAncestors.has(step.path)) report.add(step);
+          if (ancestors.has(step.path)) reportedAncestors.add(step.path);
+        }
+        onChange({ state: 'running', report });
+        return 'more';
+      });
+    }
+  };
   onChange({ state: 'running', report });
-  readHistory<{ readonly range?: HistoryRange; readonly steps?: readonly RestoreStep[] }>('Restore', request, ending.signal, (response) => {
-    report.range = response.range ?? report.range;
-    for (const step of response.steps ?? []) report.add(step);
-    onChange({ state: 'running', report });
-    return 'more';
-  }).then(
+  restoreAll().then(
     () => onChange({ state: 'done', report }),
     (error: unknown) => onChange(ending.signal.aborted ? { state: 'canceled', report } : { state: 'failed', report, error }),
   );

@@ -16,7 +16,7 @@ import { useHolders } from './use-holders';
 /** Live table of a lock's holders and waiters, in queue order. */
 export function LockQueue({ path, onCounts }: { readonly path: string; readonly onCounts: (lock: BusyLock) => void }): JSX.Element {
   const { queue, error } = useHolders(path);
-  const addresses = useAddresses(path, queue);
+  const addressOf = useAddresses(path, queue);
   const known = useRef<ReadonlySet<string> | null>(null);
   const states = new Set((queue?.holders ?? []).map(stateOf));
   const before = known.current;
@@ -63,7 +63,7 @@ export function LockQueue({ path, onCounts }: { readonly path: string; readonly 
                 key={stateOf(holder)}
                 holder={holder}
                 position={at + 1}
-                address={addresses.get(holder.sessionId) ?? ''}
+                address={addressOf(holder.sessionId)}
                 isNew={before !== null && !before.has(stateOf(holder))}
                 onRelease={() => setReleasing(holder)}
               />
@@ -85,7 +85,8 @@ function stateOf({ znode, holds }: Holder): string {
 interface RowProps {
   readonly holder: Holder;
   readonly position: number;
-  readonly address: string;
+  /** Null while it is loading, and empty if it is unknown. */
+  readonly address: string | null;
   readonly isNew: boolean;
   readonly onRelease: () => void;
 }
@@ -100,7 +101,7 @@ function HolderRow({ holder, position, address, isNew, onRelease }: RowProps): J
         </span>
       </td>
       <td data-label="Name">{name === '' ? <span class="faint">unnamed</span> : <UserText text={name} />}</td>
-      <td data-label="Address">{address || <span class="faint">unknown</span>}</td>
+      <td data-label="Address">{address === null ? <span class="faint">loading…</span> : address || <span class="faint">unknown</span>}</td>
       <td data-label="Since">{sinceMs === 0 ? '–' : <Ago ms={sinceMs} />}</td>
       <td data-label="Session">{sessionId === 0 ? '–' : <a href={hashOf('sessions', `/${sessionId}`)}>{sessionId}</a>}</td>
       <td data-label="Znode">

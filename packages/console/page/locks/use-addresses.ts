@@ -8,9 +8,10 @@ const POLL_INTERVAL_MS = 500;
 /** How often to refresh known addresses. A session can reconnect from another address. */
 const REFRESH_INTERVAL_MS = 10_000;
 
-/** Returns the client addresses of a lock's holders and waiters, by session ID. */
-export function useAddresses(path: string, queue: Queue | null): ReadonlyMap<number, string> {
+/** Returns a lookup of the client address of a holder or waiter by session ID. It returns null while loading, and '' if unknown. */
+export function useAddresses(path: string, queue: Queue | null): (sessionId: number) => string | null {
   const [addresses, setAddresses] = useState<ReadonlyMap<number, string>>(new Map());
+  const [queried, setQueried] = useState<ReadonlySet<number>>(new Set());
   const holders = useRef(queue?.holders ?? []);
   holders.current = queue?.holders ?? [];
   const lastQuery = useRef({ ids: new Set<number>(), atMs: -Infinity });
@@ -29,9 +30,10 @@ export function useAddresses(path: string, queue: Queue | null): ReadonlyMap<num
       } catch {
         // Ignore the error. The client addresses are optional, and the page still shows the lock holders without them.
       }
+      setQueried(new Set(ids));
     },
     [path],
     LOW_DUTY_CYCLE,
   );
-  return addresses;
+  return (sessionId) => addresses.get(sessionId) ?? (sessionId === 0 || queried.has(sessionId) ? '' : null);
 }

@@ -1,6 +1,7 @@
 import { countText } from '../count-text';
 import { fromBase64 } from '../tree/bytes';
 import { textOf } from '../tree/data-display';
+import { isJson, jsonToken } from '../tree/format-json';
 
 /** What the data of an instance's znode says. Grove's recipe does not prescribe a format, so any data is accepted. */
 export interface Registration {
@@ -33,43 +34,48 @@ export function registrationOf(data: string, length: number): Registration {
   const isCurator = CURATOR_FIELDS.every((name) => fields.has(name));
   if (isCurator) for (const name of CURATOR_FIELDS) fields.delete(name);
   const address = takeAddress(fields);
-  const rest = [...fields].filter(([, value]) => value !== null);
+  const rest = [...fields].filter(([, value]) => value !== 'null');
   const metadata = rest.slice(0, FIELDS_MAX).map(([name, value]) => [cut(name), cut(valueText(value))] as const);
   if (rest.length > FIELDS_MAX) metadata.push(['', `and ${countText(rest.length - FIELDS_MAX, 'more field')}`]);
   return { address, metadata, isCurator };
 }
 
-function fieldsIn(text: string): Map<string, unknown> | null {
-  try {
-    return text.startsWith('{') ? new Map(Object.entries(JSON.parse(text) as Record<string, unknown>)) : null;
-  } catch {
-    return null;
+/** Returns the fields of a JSON object, each value as compact JSON. Numbers are not parsed, because that would round large integers. */
+function fieldsIn(text: string): Map<string, string> | null {
+  if (!text.startsWith('{') || !isJson(text)) return null;
+  const fields = new Map<string, string>();
+  let depth = 0;
+  let field: string[] = [];
+  for (const [token] of text.slice(1).matchAll(jsonToken)) {
+    if (depth === 0 && (token === ',' || token === '}')) {
+      const [name, , ...value] = field;
+      if (name !== undefined) fields.set(valueText(name), value.join(''));
+      field = [];
+      continue;
+    }
+    if (token === '{' || token === '[') depth += 1;
+    if (token === '}' || token === ']') depth -= 1;
+    field.push(token.startsWith('"') ? JSON.stringify(valueText(token)) : token);
   }
+  return fields;
 }
 
 /** Removes the host and port from `fields`, and returns them as an address. */
-function takeAddress(fields: Map<string, unknown>): string {
-  const hostField = HOST_FIELDS.find((name) => typeof fields.get(name) === 'string' && fields.get(name) !== '');
+function takeAddress(fields: Map<string, string>): string {
+  const hostField = HOST_FIELDS.find((name) => /^"[^"]/.test(fields.get(name) ?? ''));
   if (hostField === undefined) return '';
-  const host = cut(fields.get(hostField) as string);
+  const host = cut(valueText(fields.get(hostField)));
   fields.delete(hostField);
-  const portField = ['port', 'sslPort'].find((name) => /^\d{1,5}$/.test(valueText(fields.get(name) ?? null)));
+  const portField = ['port', 'sslPort'].find((name) => /^\d{1,5}$/.test(valueText(fields.get(name))));
   if (portField === undefined || ADDRESS.test(host)) return host;
   const port = valueText(fields.get(portField));
   fields.delete(portField);
   return `${host.includes(':') && !host.startsWith('[') ? `[${host}]` : host}:${port}`;
 }
 
-function valueText(value: unknown): string {
-  // JSON.parse rounds large integers, and a wrong number must not look exact.
-  const exact = (_: string, each: unknown): unknown =>
-    typeof each === 'number' && Math.abs(each) > Number.MAX_SAFE_INTEGER ? `about ${each.toExponential(5)}` : each;
-  try {
-    const shown = exact('', value);
-    return typeof shown === 'string' ? shown : JSON.stringify(shown, exact);
-  } catch {
-    return '(nested too deeply)';
-  }
+/** Returns the content of a JSON string, and any other JSON value unchanged. */
+function valueText(json = ''): string {
+  return json.startsWith('"') ? (JSON.parse(json) as string) : json;
 }
 
 function cut(text: string): string {

@@ -72,6 +72,11 @@ function ServicesBelow({ root }: { readonly root: string }): JSX.Element {
         <ServiceSection key={service.path} service={service} />
       ))}
       {more}
+      {read !== null && (
+        <p class="faint">
+          Only ephemeral znodes count as instances. Persistent znodes are not listed, unless they are in Curator's format.
+        </p>
+      )}
     </div>
   );
 }

@@ -5,7 +5,7 @@ const words: readonly (readonly [number, string])[] = [
   [2, 'write data'],
   [4, 'create children'],
   [8, 'delete children'],
-  [16, 'change ACL'],
+  [16, 'admin'],
 ];
 
 /** Describes the permissions of an ACL entry. */

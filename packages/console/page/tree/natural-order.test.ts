@@ -1,6 +1,6 @@
 import { compareNames } from './natural-order';
 
-test('orders numbers by value, and never treats different names as equal', () => {
+test('orders numbers by value, ignores case, and never treats different names as equal', () => {
   const ordered = [
     '',
     '-',
@@ -13,7 +13,7 @@ test('orders numbers by value, and never treats different names as equal', () =>
     '10',
     '99999999999999999998',
     '99999999999999999999',
-    'B',
+    'A',
     'a',
     'a-2',
     'a-02x',
@@ -22,6 +22,12 @@ test('orders numbers by value, and never treats different names as equal', () =>
     'a1.9',
     'a1.10',
     'aa',
+    'B',
+    'b',
+    'b2',
+    'B10',
+    'éa',
+    'Éb',
   ];
   for (const [left, one] of ordered.entries()) {
     for (const [right, other] of ordered.entries())

@@ -1,8 +1,9 @@
 const ZERO = 48;
+const UPPER_A = 65;
 
 /**
- * Compares names so that runs of digits are ordered by their value: `item-2` precedes `item-10`. Only identical names compare as equal,
- * which `Intl.Collator` does not guarantee and a binary search requires.
+ * Compares names so that runs of digits are ordered by their value: `item-2` precedes `item-10`. Case and leading zeros only break ties.
+ * Only identical names compare as equal, which `Intl.Collator` does not guarantee and a binary search requires.
  */
 export function compareNames(one: string, other: string): number {
   let left = 0;
@@ -21,13 +22,19 @@ export function compareNames(one: string, other: string): number {
       difference = Number(isDigit(one, left)) - Number(isDigit(other, right)) || difference;
       if (difference !== 0) return difference;
     } else {
-      const difference = one.charCodeAt(left) - other.charCodeAt(right);
+      const difference = lowerCaseAt(one, left) - lowerCaseAt(other, right);
       if (difference !== 0) return difference;
       left += 1;
       right += 1;
     }
   }
   return one.length - left - (other.length - right) || (one < other ? -1 : Number(one > other));
+}
+
+function lowerCaseAt(text: string, index: number): number {
+  const code = text.charCodeAt(index);
+  if (code > 127) return text.charAt(index).toLowerCase().charCodeAt(0);
+  return code >= UPPER_A && code < UPPER_A + 26 ? code + 32 : code;
 }
 
 function isDigit(text: string, index: number): boolean {

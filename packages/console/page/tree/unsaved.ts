@@ -8,6 +8,7 @@ import type { Znode } from './znode';
 export interface EditBase {
   readonly version: number;
   readonly mzxid: string;
+  readonly czxid: string;
 }
 
 /** An edit in progress. */
@@ -17,7 +18,7 @@ export interface Edited extends Draft, EditBase {
 }
 
 export function editBaseOf({ stat = {} }: Znode): EditBase {
-  return { version: stat.version ?? 0, mzxid: stat.mzxid ?? '0' };
+  return { version: stat.version ?? 0, mzxid: stat.mzxid ?? '0', czxid: stat.czxid ?? '0' };
 }
 
 /** Unsaved edits by znode path. An edit is kept when the user navigates to another znode. */

@@ -42,7 +42,10 @@ async function rejectionOf(path: string, entry: Acl, aversion: number): Promise<
   const error = await callInOrder('SetAcl', { path, acl: [entry], aversion: (aversion ^ 0x40000000) & 0x7fffffff }).catch(
     (why: unknown) => why,
   );
-  return error instanceof CallError && error.reason === 'INVALIDACL' ? `The server rejected this entry. ${error.message}` : null;
+  if (!(error instanceof CallError && error.reason === 'INVALIDACL')) return null;
+  const { scheme, id = '' } = entry.identity ?? {};
+  if (scheme === 'ip') return `${id} is not an IP address or CIDR range. Enter an ID such as 10.0.0.7 or 10.0.0.0/8.`;
+  return `The server rejected this entry. ${error.message}`;
 }
 
 export interface Lockout {

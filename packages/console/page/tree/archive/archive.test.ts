@@ -83,7 +83,9 @@ test.each([
   ['unknown field "acls"', withMetadata('{"acls": []}')],
   ['"ttlMs" must be an integer', withMetadata('{"kind": "ttl", "ttlMs": "5"}')],
   ['SCHEME:ID:PERMISSIONS', withMetadata('{"acl": ["world:anyone"]}')],
-  ['must be next to the directory app', zipOf({ 'renamed/a': '1', 'app.grove.json': '{}' })],
+  ['has README.txt outside the exported directory app/. Remove it', zipOf({ 'app/a': '1', 'app.grove.json': '{}', 'README.txt': '' })],
+  ['has nothing next to it. Add that directory', zipOf({ 'app.grove.json': '{}' })],
+  ['has renamed/ next to it. Rename app.grove.json to renamed.grove.json', zipOf({ 'renamed/a': '1', 'app.grove.json': '{}' })],
 ])('refuses a file with the cause: %s', async (cause, zip) => {
   await expect(read(zip)).rejects.toThrow(cause);
 });

@@ -20,6 +20,8 @@ type Files = ReadonlyMap<string, Uint8Array | null>;
 /** Files that macOS and Windows add to directories and zip files. */
 const systemFile = /^\/__MACOSX(\/|$)|\/(\.DS_Store|Thumbs\.db|desktop\.ini|\._[^/]*)$/;
 const pathLengthMax = 16_384;
+/** The number of unexpected files that an error names. */
+const namesListed = 3;
 
 /**
  * Reads a zip file of a directory, by the rules of `grove import`, and applies the metadata if it is an export of the console. If `unwraps`
@@ -98,6 +100,10 @@ function findContent(files: Files): { readonly directory: string; readonly metad
     ),
   ];
   const isDirectory = (location: string): boolean => (files.get(location) ?? null) === null;
+  const listOf = (found: readonly string[]): string => {
+    const names = found.slice(0, namesListed).map((each) => each.slice(1) + (isDirectory(each) ? '/' : ''));
+    return (names.join(', ') || 'nothing') + (found.length > namesListed ? ` and ${found.length - namesListed} more` : '');
+  };
   const [only, second] = childrenOf('');
   const wrapper = only !== undefined && second === undefined && isDirectory(only) && !isAlias(only.slice(1)) ? only : '';
   const siblings = childrenOf(wrapper);
@@ -105,9 +111,22 @@ function findContent(files: Files): { readonly directory: string; readonly metad
   if (location === undefined) return { directory: wrapper, metadata: null };
   const directory = location.slice(0, -metadataSuffix.length);
   const name = location.slice(1);
+  const others = siblings.filter((each) => each !== location && each !== directory);
   // Ignoring the metadata would drop the ACLs and import the password hashes in it as data.
-  if (siblings.length !== 2 || !siblings.includes(directory) || !isDirectory(directory))
-    throw new Error(`${name} must be next to the directory ${directory.slice(1)} and nothing else. Rename or remove the other files.`);
+  if (!siblings.includes(directory) || !isDirectory(directory)) {
+    const found = siblings.filter((each) => each !== location);
+    const [renamed, another] = found.filter(isDirectory);
+    const remedy =
+      renamed !== undefined && another === undefined
+        ? `Rename ${name} to ${renamed.slice(1)}${metadataSuffix}, or rename the directory back.`
+        : 'Add that directory, or give the metadata file the name of the exported directory.';
+    throw new Error(`${name} describes the directory ${directory.slice(1)}/, but the zip file has ${listOf(found)} next to it. ${remedy}`);
+  }
+  if (others.length > 0) {
+    throw new Error(
+      `The zip file has ${listOf(others)} outside the exported directory ${directory.slice(1)}/. Remove ${others.length === 1 ? 'it, or move it' : 'them, or move them'} into that directory.`,
+    );
+  }
   return { directory, metadata: parseMetadata(textOfFile(files.get(location) ?? new Uint8Array(), name), name) };
 }
 

@@ -69,10 +69,12 @@ export function Editor({ path, current, onClose }: { readonly path: string; read
 
   if (other !== null) {
     const { version = 0 } = other.stat ?? {};
+    const isRecreated = editBaseOf(other).czxid !== edited.czxid;
     return (
       <div class="editor">
         <p class="warning" role="alert">
-          Another client modified this znode <Ago ms={other.stat?.mtimeMs ?? 0} />, while you were editing. Your changes have not been
+          Another client {isRecreated ? 'deleted and recreated' : 'modified'} this znode{' '}
+          <Ago ms={(isRecreated ? other.stat?.ctimeMs : other.stat?.mtimeMs) ?? 0} />, while you were editing. Your changes have not been
           saved.
         </p>
         <div class="versions">

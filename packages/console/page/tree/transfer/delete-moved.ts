@@ -11,6 +11,15 @@ export interface MoveSource {
   readonly records: readonly SourceRecord[];
 }
 
+/** Returns true if both reads of a source found the same znodes, with the same data and ACLs. Null stands for a copy or an import. */
+export function isSameSource(one: MoveSource | null, other: MoveSource | null): boolean {
+  const statesOf = (source: MoveSource | null): string[] =>
+    (source?.records ?? []).map(({ path, stat }) => `${stat.mzxid ?? 0} ${stat.aversion ?? 0} ${path}`);
+  const seen = new Set(statesOf(one));
+  const states = statesOf(other);
+  return states.length === seen.size && states.every((state) => seen.has(state));
+}
+
 /** The feature level from which a delete can be conditional on the mzxid. */
 const mzxidCheckLevel = 4;
 

@@ -6,6 +6,7 @@ import { bytes } from '../../human';
 import { go } from '../../route';
 import { PathText, UserText } from '../../user-text';
 import { applyPlan, atomicWritesOf, type Notice, type Report } from './apply-plan';
+import { isSameSource } from './delete-moved';
 import type { Preview } from './previews';
 import { AclReader } from './read-subtree';
 import type { Task } from './task';
@@ -39,10 +40,10 @@ export function WriteDialog({ title, verb, makePreview, inputs, onClose, childre
   }, inputs);
 
   const advance = async (task: Task): Promise<void> => {
-    // The preview is made again on confirmation, so that current data is written and nothing is overwritten that the user has not seen.
+    // The preview is made again on confirmation, so that current data is written and nothing is overwritten or moved that the user has not seen.
     const preview = await makePreview(acls, task);
     task.signal.throwIfAborted();
-    if (shown !== null && isCoveredBy(preview.plan, shown.preview.plan)) {
+    if (shown !== null && isCoveredBy(preview.plan, shown.preview.plan) && isSameSource(preview.source, shown.preview.source)) {
       const result = await applyPlan(participles[verb], preview.plan, preview.source, task);
       setReport({ ...result, notices: [...result.notices, ...preview.notices] });
     } else {
