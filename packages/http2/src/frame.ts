@@ -104,25 +104,25 @@ export class FrameReader {
     let at = 0;
     while (at < chunk.length && shouldContinue()) {
       if (this.dataLeft >= 0) {
-        at += this.passData(at === 0 ? chunk : chunk.subarray(at));
+        at += this.passData(chunk, at);
       } else if (this.held !== null) {
         const { held } = this;
         at += this.hold(held, chunk.subarray(at, at + held.length - this.heldBytes));
-        if (this.heldBytes === held.length) this.parseFrame(held);
+        if (this.heldBytes === held.length) this.parseFrame(held, 0);
       } else {
-        at += this.parseFrame(at === 0 ? chunk : chunk.subarray(at));
+        at += this.parseFrame(chunk, at);
       }
     }
     return at;
   }
 
-  /** Parses the frame at the start of `bytes`, or buffers it if it is incomplete. Returns the number of bytes consumed. */
-  private parseFrame(bytes: Buffer): number {
-    if (bytes.length < FRAME_HEAD_BYTES) return this.hold(Buffer.allocUnsafe(FRAME_HEAD_BYTES), bytes);
-    const length = lengthOf(bytes);
-    const type = bytes[3] ?? 0;
-    const flags = bytes[4] ?? 0;
-    const stream = bytes.readUInt32BE(5) & 0x7fffffff;
+  /** Parses the frame at offset `at`, or buffers it if it is incomplete. Returns the number of bytes consumed. */
+  private parseFrame(bytes: Buffer, at: number): number {
+    if (bytes.length - at < FRAME_HEAD_BYTES) return this.hold(Buffer.allocUnsafe(FRAME_HEAD_BYTES), bytes.subarray(at));
+    const length = lengthOf(bytes, at);
+    const type = bytes[at + 3] ?? 0;
+    const flags = bytes[at + 4] ?? 0;
+    const stream = bytes.readUInt32BE(at + 5) & 0x7fffffff;
     if (length > this.frameBytesMax) throw new ProtocolError(errorCode.frameSizeError, `frame is too large: ${length} bytes`);
     if (type === frameType.data && (flags & flag.padded) === 0) {
       this.release();
@@ -130,27 +130,27 @@ export class FrameReader {
       this.dataLeft = length;
       this.dataStream = stream;
       this.dataEnds = (flags & flag.endStream) !== 0;
-      if (length === 0) this.passData(noBytes);
+      if (length === 0) this.passData(noBytes, 0);
       return FRAME_HEAD_BYTES;
     }
     if (type !== frameType.data && length > CONTROL_FRAME_BYTES_MAX)
       throw new ProtocolError(errorCode.enhanceYourCalm, `frame of type ${type} is too large: ${length} bytes`);
     const end = FRAME_HEAD_BYTES + length;
     if (type === frameType.data && !this.isHeadReported) this.events.onDataHead(stream, length);
-    if (bytes.length < end) {
+    if (bytes.length - at < end) {
       this.isHeadReported = true;
       this.heldBytes = 0;
-      return this.hold(Buffer.allocUnsafeSlow(end), bytes);
+      return this.hold(Buffer.allocUnsafeSlow(end), bytes.subarray(at));
     }
     this.release();
-    const payload = bytes.subarray(FRAME_HEAD_BYTES, end);
+    const payload = bytes.subarray(at + FRAME_HEAD_BYTES, at + end);
     if (type === frameType.data) this.events.onData(stream, withoutPadding(payload), (flags & flag.endStream) !== 0);
     else this.events.onFrame(type, flags, stream, payload);
     return end;
   }
 
-  private passData(bytes: Buffer): number {
-    const part = bytes.length > this.dataLeft ? bytes.subarray(0, this.dataLeft) : bytes;
+  private passData(bytes: Buffer, at: number): number {
+    const part = at > 0 || bytes.length > this.dataLeft ? bytes.subarray(at, at + this.dataLeft) : bytes;
     this.dataLeft -= part.length;
     const isLast = this.dataLeft === 0;
     if (isLast) this.dataLeft = -1;
@@ -172,8 +172,8 @@ export class FrameReader {
   }
 }
 
-function lengthOf(head: Buffer): number {
-  return ((head[0] ?? 0) << 16) | ((head[1] ?? 0) << 8) | (head[2] ?? 0);
+function lengthOf(bytes: Buffer, at: number): number {
+  return ((bytes[at] ?? 0) << 16) | ((bytes[at + 1] ?? 0) << 8) | (bytes[at + 2] ?? 0);
 }
 
 /**

@@ -22,11 +22,21 @@ export const LIST_BYTES_MAX = 65_536;
  */
 const NO_TABLE = Buffer.of(0x20);
 
+const constantBlocks = new WeakMap<readonly HeaderField[], Buffer>();
+
+/** Returns `fields`, which must not change, after encoding them once for all the calls that send them. */
+export function constantHeaders(fields: readonly HeaderField[]): readonly HeaderField[] {
+  constantBlocks.set(fields, encodeHeaders(fields));
+  return fields;
+}
+
 /**
  * Encodes a header block as literals without indexing (RFC 7541, section 6.2.2) and without Huffman coding. Compression is not needed
  * because a call has only a few headers. A field that matches a static table entry takes one byte.
  */
 export function encodeHeaders(fields: readonly HeaderField[]): Buffer {
+  const constant = constantBlocks.get(fields);
+  if (constant !== undefined) return constant;
   const parts: Buffer[] = [NO_TABLE];
   for (const field of fields) {
     const fieldIndex = indexOfField(field);
@@ -115,7 +125,8 @@ export class HeaderDecoder {
     const name = index === 0 ? this.newName(reader) : this.entry(index).name;
     const value = reader.string();
     if (!isKept) return { name, value };
-    const field = intern(name, value);
+    // A timeout differs in every call.
+    const field = name === 'grpc-timeout' ? { name, value } : intern(name, value);
     this.keep(field);
     return field;
   }
@@ -202,9 +213,9 @@ class BlockReader {
     const length = this.integer(7);
     const end = this.at + length;
     if (end > this.bytes.length) throw truncated();
-    const bytes = this.bytes.subarray(this.at, end);
+    const start = this.at;
     this.at = end;
-    return isCoded ? decodeHuffman(bytes) : bytes.toString('latin1');
+    return isCoded ? decodeHuffman(this.bytes, start, end) : this.bytes.toString('latin1', start, end);
   }
 
   private next(): number {

@@ -15,6 +15,8 @@ const codeBits: readonly number[] = [
   24, 20, 21, 22, 21, 21, 23, 22, 22, 25, 25, 24, 24, 26, 23, 26, 27, 26, 26, 27, 27, 27, 27, 27, 28, 27, 27, 27, 27, 27, 26,
 ];
 const CODE_BITS_MAX = 30;
+/** Up to this length, a string is built faster without a Buffer. */
+const SHORT_TEXT_MAX = 64;
 /**
  * Maximum number of padding bits in a Huffman-coded string. The last byte is padded with the first bits of the end-of-string (EOS) code,
  * which consists of 30 bits that are all 1. The complete EOS code must not appear in a string.
@@ -44,12 +46,13 @@ for (let bits = 0, code = 0; bits <= CODE_BITS_MAX; bits += 1) {
  * Decodes a Huffman-coded string as Latin-1.
  * @throws ProtocolError
  */
-export function decodeHuffman(coded: Uint8Array): string {
+export function decodeHuffman(coded: Uint8Array, start = 0, end = coded.length): string {
   const text: number[] = [];
   let code = 0;
   let bits = 0;
   let isOnes = true;
-  for (const byte of coded) {
+  for (let at = start; at < end; at += 1) {
+    const byte = coded[at] ?? 0;
     for (let bit = 7; bit >= 0; bit -= 1) {
       const one = (byte >>> bit) & 1;
       code = (code << 1) | one;
@@ -67,5 +70,5 @@ export function decodeHuffman(coded: Uint8Array): string {
     }
   }
   if (bits > PADDING_BITS_MAX || !isOnes) throw new ProtocolError(errorCode.compressionError, 'invalid Huffman padding');
-  return Buffer.from(text).toString('latin1');
+  return text.length <= SHORT_TEXT_MAX ? String.fromCharCode(...text) : Buffer.from(text).toString('latin1');
 }

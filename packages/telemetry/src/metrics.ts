@@ -4,6 +4,7 @@ import { EventLoopLagMonitor } from './event-loop-lag';
 import { plaintextMetrics } from './plaintext-metrics';
 import { SlicedRegistry } from './sliced-registry';
 import { SumCounter } from './sum-counter';
+import { CallCounter } from './call-counter';
 import { TallyCounter } from './tally-counter';
 import { WeightedHistogram } from './weighted-histogram';
 
@@ -153,10 +154,9 @@ export function createMetrics(gauges: () => ReplicaGauges | null) {
     ),
     frameSentBytesTotal: counter('grove_frame_sent_bytes_total', 'Total size of the frames sent on Session RPC streams, in bytes.'),
 
-    unaryCallsTotal: new Counter({
+    unaryCallsTotal: new CallCounter({
       name: 'grove_unary_calls_total',
       help: 'Number of completed unary RPCs, by `method` and status `code` (0 means success).',
-      labelNames: ['method', 'code'] as const,
       registers,
     }),
     unaryCallSeconds: histogram('grove_unary_call_seconds', 'Time from receiving a unary RPC to responding, in seconds.', requestSeconds),

@@ -55,6 +55,7 @@ export {
 export type { CallOptions, UnaryKind, SplitUnaryRequest } from './client/unary';
 export { decodeUnaryAnswer } from './client/unary-answer';
 export type { UnaryAnswer } from './client/unary-answer';
+export { pooledCopy } from './encoding/pooled-copy';
 export { decodeUtf8, encodeUtf8 } from './encoding/utf8';
 export { WatchEventTypeNumber, decodeWatchResponse, encodeWatchResponse, eventTypeName, writeWatchEvent } from './client/watch';
 export type { EncodedEventDetails, EventDetails, WatchEvent, WatchEventType, WatchRequest, WatchResponse } from './client/watch';

@@ -1,6 +1,15 @@
 import { openerMarkers, zxidOfPreviousPage } from '@grove/tree';
 import type { Outcome, ReadCaller, ReadOutcome, TreeApi } from '@grove/tree';
-import { ByteWriter, EntryKind, ErrorCode, OperationField, closeOperation, decodeUnaryAnswer, encodeSessionOpened } from '@grove/wire';
+import {
+  ByteWriter,
+  EntryKind,
+  ErrorCode,
+  OperationField,
+  closeOperation,
+  decodeUnaryAnswer,
+  encodeSessionOpened,
+  pooledCopy,
+} from '@grove/wire';
 import { isWrite } from '../admission/admission';
 import type { TrafficSampler } from '../traffic/traffic-sampler';
 import type { Admission } from '../admission/admission';
@@ -218,7 +227,7 @@ export class UnaryCalls implements EntryOwner {
           host.tree().read(call.operation, 0, call.operation.length, readOutcome, caller);
           host.readTurn.spend(readWork(readOutcome.rows, readOutcome.answer.length));
           host.countReads(1);
-          done(readOutcome.answer.slice());
+          done(pooledCopy(readOutcome.answer));
         });
       });
       return;

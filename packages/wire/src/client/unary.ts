@@ -3,6 +3,7 @@ import type { Credential } from './acl';
 import { OperationField } from './operation-field';
 import { ByteReader } from '../encoding/byte-reader';
 import { ByteWriter } from '../encoding/byte-writer';
+import { pooledCopy } from '../encoding/pooled-copy';
 import { encodeOperation } from './operation';
 import type { Operation, OperationType } from './operation';
 import { newAnswerView, readAnswer, readResult } from './result';
@@ -71,6 +72,20 @@ const NO_CREDENTIALS: readonly Credential[] = [];
  */
 const CREDENTIALS_READ_MAX = 1_000;
 
+const NO_OPTIONS: Required<CallOptions> = readCallOptions(new ByteReader(new Uint8Array(0)));
+/** Messages up to this size are assembled in one reused writer. */
+const SCRATCH_BYTES = 4_096;
+const scratch = new ByteWriter(SCRATCH_BYTES);
+
+function writerFor(bytesMax: number): ByteWriter {
+  scratch.reset();
+  return bytesMax <= SCRATCH_BYTES ? scratch : new ByteWriter(bytesMax);
+}
+
+function bytesOf(writer: ByteWriter): Uint8Array {
+  return writer === scratch ? pooledCopy(writer.view()) : writer.view();
+}
+
 /** Reads all fields of a CallOptions message. */
 export function readCallOptions(reader: ByteReader): Required<CallOptions> {
   let sessionId = 0;
@@ -119,17 +134,8 @@ export function writeCallOptions(writer: ByteWriter, field: number, call: CallOp
 /** Splits a unary request into its operation and call options, without decoding the operation. Returns null if the request is malformed. */
 export function splitUnary(kind: UnaryKind, bytes: Uint8Array): SplitUnaryRequest | null {
   const reader = new ByteReader(bytes);
-  const writer = new ByteWriter(bytes.length + 16);
-  const empty = bytes.subarray(0, 0);
-  let call: Required<CallOptions> = {
-    sessionId: 0,
-    sessionSecret: empty,
-    linearizable: false,
-    minZxid: 0,
-    requestId: empty,
-    credentials: NO_CREDENTIALS,
-    allowReadOnly: false,
-  };
+  const writer = writerFor(bytes.length + 16);
+  let call = NO_OPTIONS;
   const begin = writer.beginMessage(OperationField[kind]);
   while (reader.next()) {
     if (reader.key === ((CALL_FIELD << 3) | 2)) {
@@ -144,7 +150,8 @@ export function splitUnary(kind: UnaryKind, bytes: Uint8Array): SplitUnaryReques
   }
   if (reader.failed) return null;
   writer.endMessage(begin);
-  return { operation: writer.take(), ...call };
+  const { sessionId, sessionSecret, linearizable, minZxid, requestId, credentials, allowReadOnly } = call;
+  return { operation: bytesOf(writer), sessionId, sessionSecret, linearizable, minZxid, requestId, credentials, allowReadOnly };
 }
 
 /**
@@ -165,10 +172,10 @@ export function answerToUnaryResponse(
   const answer = newAnswerView();
   readAnswer(reader, answer);
   if (reader.failed || (answer.resultField !== 0 && answer.resultField !== OperationField[kind])) return null;
-  const writer = new ByteWriter(answer.resultEnd - answer.resultStart + 32);
+  const writer = writerFor(answer.resultEnd - answer.resultStart + 32);
   writer.append(answerBytes, answer.resultStart, answer.resultEnd);
   writer.integerField(ZXID_FIELD, answer.zxid);
-  return { code: answer.code, message: answer.message, retryAfterMs: answer.retryAfterMs, zxid: answer.zxid, response: writer.take() };
+  return { code: answer.code, message: answer.message, retryAfterMs: answer.retryAfterMs, zxid: answer.zxid, response: bytesOf(writer) };
 }
 
 /**

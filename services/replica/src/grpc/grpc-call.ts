@@ -1,5 +1,13 @@
 import type { Caller } from '@grove/engine';
-import { errorCode, type ByteCall, type CallEvents, type HeaderField, type Headers, type MessageFault } from '@grove/http2';
+import {
+  constantHeaders,
+  errorCode,
+  type ByteCall,
+  type CallEvents,
+  type HeaderField,
+  type Headers,
+  type MessageFault,
+} from '@grove/http2';
 import { GrpcStatus } from '@grove/wire';
 import { encodeStatusMessage } from '../connections/status-message';
 import { parseGrpcTimeout, type Deadlines, type Expiring } from './deadlines';
@@ -46,11 +54,11 @@ export interface CallFailure {
   readonly status?: Uint8Array;
 }
 
-const responseHeaders: readonly HeaderField[] = [
+const responseHeaders = constantHeaders([
   { name: ':status', value: '200' },
   { name: 'content-type', value: 'application/grpc' },
-];
-const okFields: readonly HeaderField[] = [{ name: 'grpc-status', value: String(GrpcStatus.OK) }];
+]);
+const okFields = constantHeaders([{ name: 'grpc-status', value: String(GrpcStatus.OK) }]);
 
 const acceptedEncodings: HeaderField = { name: 'grpc-accept-encoding', value: [...encodings.keys()].join(',') };
 

@@ -167,10 +167,11 @@ export class GrpcServer {
 
   private takeHttp2(socket: Socket): void {
     const caller = callerOf(socket);
+    const callerWith = headerCallers(caller);
     const connection: Connection = new Connection(socket, 'server', this.options, {
       onCall: (byteCall, headers, isCut) => {
         if (!isGrpcCall(headers)) return this.other({ call: byteCall, headers, isCut, isHttp1: false, caller });
-        const call = new GrpcCall(byteCall, withHeaders(caller, headers), this.callDeps);
+        const call = new GrpcCall(byteCall, callerWith(headers), this.callDeps);
         const path = headers.get(':path') ?? '';
         if (isCut) call.fail({ code: GrpcStatus.RESOURCE_EXHAUSTED, details: 'the request metadata is too large' });
         else call.begin(this.methods.get(path), path, headers);
@@ -192,6 +193,21 @@ function isGrpcCall(headers: Headers): boolean {
 /** Adds what a call's headers state about its caller. */
 function withHeaders(caller: Caller, headers: Headers): Caller {
   return withExpectedCluster(withAuthorization(caller, headers.get('authorization')), headers.get(CLUSTER_ID_METADATA));
+}
+
+/** Like `withHeaders`, but reuses the previous result, because the calls of a connection usually carry the same headers. */
+function headerCallers(caller: Caller): (headers: Headers) => Caller {
+  let authorization: string | undefined;
+  let clusterId: string | undefined;
+  let last = caller;
+  return (headers) => {
+    if (headers.get('authorization') !== authorization || headers.get(CLUSTER_ID_METADATA) !== clusterId) {
+      authorization = headers.get('authorization');
+      clusterId = headers.get(CLUSTER_ID_METADATA);
+      last = withHeaders(caller, headers);
+    }
+    return last;
+  };
 }
 
 /** Rejects a non-gRPC request with an HTTP status. */

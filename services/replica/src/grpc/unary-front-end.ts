@@ -39,7 +39,10 @@ export function operationCalls(engine: EngineApi): Readonly<Record<string, Unary
         reply.malformed();
         return;
       }
-      engine.call({ ...call, caller }, (responseBytes) => {
+      // A spread that adds a property is many times slower than this literal, and so is every later access to its result.
+      const { operation, sessionId, sessionSecret, linearizable, minZxid, requestId, credentials, allowReadOnly } = call;
+      const options = { operation, sessionId, sessionSecret, linearizable, minZxid, requestId, credentials, allowReadOnly, caller };
+      engine.call(options, (responseBytes) => {
         const response = answerToUnaryResponse(kind, responseBytes);
         if (response === null) {
           reply.failed({

@@ -23,7 +23,7 @@ export function unaryMethod(name: string, handler: UnaryHandler, messageBytesMax
   return singleRequest((request, call) => {
     const startMs = clock.nowMs();
     let stream: PartStream | null = null;
-    const countCall = (code: number): void => metrics.unaryCallsTotal.inc({ method: name, code: String(code) });
+    const countCall = (code: number): void => metrics.unaryCallsTotal.add(name, code);
     const count = (code: number): void => {
       countCall(code);
       metrics.unaryCallSeconds.observeMany((clock.nowMs() - startMs) / 1_000, 1);

@@ -30,7 +30,7 @@ function holdMethod(holding: RecipeService, metrics: Metrics): Method {
         fail(call, metrics, 'Hold', result.code, result.message, path, result.retryAfterMs);
         return;
       }
-      metrics.unaryCallsTotal.inc({ method: 'Hold', code: String(ErrorCode.OK) });
+      metrics.unaryCallsTotal.add('Hold', ErrorCode.OK);
       call.write(encodeHoldResponse(result.value));
       call.end();
     });
@@ -49,7 +49,7 @@ function followMethod(holding: RecipeService, limit: StreamLimit, metrics: Metri
       fail(call, metrics, 'FollowHolders', ErrorCode.THROTTLEDOP, 'too many streams on this replica', request.path);
       return null;
     }
-    const count = (code: number): void => metrics.unaryCallsTotal.inc({ method: 'FollowHolders', code: String(code) });
+    const count = (code: number): void => metrics.unaryCallsTotal.add('FollowHolders', code);
     const stream = new PartStream(call, count, (sink) =>
       holding.follow(request, { caller: call.caller, credentials: request.credentials }, sink),
     );
@@ -63,7 +63,7 @@ function followMethod(holding: RecipeService, limit: StreamLimit, metrics: Metri
 }
 
 function fail(call: Call, metrics: Metrics, method: string, code: number, message: string, path = '', waitMs = 0): void {
-  metrics.unaryCallsTotal.inc({ method, code: String(code) });
+  metrics.unaryCallsTotal.add(method, code);
   const isThrottled = code === ErrorCode.THROTTLEDOP && waitMs === 0;
   call.fail(callFailure({ code, message, path, zxid: 0, retryAfterMs: isThrottled ? retryAfterMs : waitMs }));
 }
