@@ -99,6 +99,8 @@ export interface ReadOptions extends FreshnessOptions {
 export interface ChildrenOptions extends ReadOptions {
   /** The maximum number of children per page. A page may contain fewer. Default: 1,000. */
   readonly pageSize?: number;
+  /** List only the children whose `czxid` is at most this zxid. It cannot be combined with `watch`. Default: all children. */
+  readonly createdUpTo?: number;
   /** Include each child's data and Stat. The Stat is null if the caller lacks READ permission on the child. Default: false. */
   readonly withData?: boolean;
   /** Include each child's Stat. The Stat is null if the caller lacks READ permission on the child. Default: false. */

@@ -213,7 +213,7 @@ export class GroveClient implements AsyncDisposable {
   }
 
   /**
-   * Iterates over a znode's children in pages. Children that exist throughout the iteration are returned exactly once, even if the session
+   * Iterates over a znode's children in pages, newest first. Children that exist throughout the iteration are returned exactly once, even if the session
    * moves to another replica. Children created during the iteration may be missing. A watch is set with the first page.
    * @throws {@link GroveError} NONODE or NOAUTH.
    */

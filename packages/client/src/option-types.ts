@@ -87,6 +87,7 @@ export const unaryTypes = { timeoutMs: number, auth: list, clusterId, signal };
 const deleteTypes: TypesOf<DeleteOptions> = { version: int32, subtree: flag, expectedMzxid: mzxid, signal };
 const versionedTypes = { ...deleteTypes, expectedMzxid: noMzxid };
 const readTypes: TypesOf<ChildrenOptions> = {
+  createdUpTo: { expected: 'a zxid', accepts: (value) => typeof value === 'number' && Number.isSafeInteger(value + 1) && value >= 0 },
   watch: callback,
   consistency,
   minZxid: number,

@@ -1,3 +1,4 @@
+import { childrenTokenUpTo } from '@grove/wire';
 import type { GetChildrenOperation, ResultOf } from '@grove/wire';
 import { checkKnownOptions, numberOf } from './argument-checks';
 import type { ChildrenOptions, SubtreeOptions } from './client-options';
@@ -30,10 +31,11 @@ export async function* childrenPages(
   options: ChildrenOptions,
 ): AsyncGenerator<ChildrenPage, void, undefined> {
   checkReadOptions(options);
-  const { watch, withData = false, ...rest } = options;
-  let pageToken: Uint8Array | undefined;
+  const { watch, withData = false, createdUpTo, ...rest } = options;
+  let pageToken = typeof createdUpTo === 'number' ? childrenTokenUpTo(createdUpTo) : undefined;
+  if (pageToken !== undefined && typeof watch === 'function') throw new TypeError('createdUpTo cannot be combined with watch');
+  let isFirst = true;
   do {
-    const isFirst: boolean = pageToken === undefined;
     const operation: GetChildrenOperation = {
       type: 'getChildren',
       path,
@@ -48,6 +50,7 @@ export async function* childrenPages(
     const callOptions = isFirst && watch !== undefined ? { ...rest, watch } : rest;
     const { result, zxid } = await sender.call<'getChildren', Page<'getChildren'>>(operation, path, callOptions, page, 'generator');
     pageToken = keptToken(result.nextPageToken);
+    isFirst = false;
     yield childrenPageOf(path, result, zxid, withData);
   } while (pageToken !== undefined);
 }

@@ -40,6 +40,9 @@ export async function acquire(sessions: Sessions, path: string, rule: LockType, 
   }
 }
 
+/** The number of lock nodes that a waiter reads first, starting with its own. */
+const NEARBY_NODES = 8;
+
 interface QueuePosition {
   readonly queue: LockQueue;
   readonly index: number;
@@ -67,7 +70,7 @@ class AcquireAttempt {
     try {
       const { path: znode, stat } = await this.guarded(created);
       for (;;) {
-        const position = await this.positionOf(znode);
+        const position = (await this.guarded(this.nearbyPosition(znode, stat.czxid))) ?? (await this.positionOf(znode));
         if (position === null) return null;
         if (position.queue.ahead(position.index) > 0) {
           if (this.deadline.isImmediate) throw this.deadline.timeoutError();
@@ -83,6 +86,23 @@ class AcquireAttempt {
     } catch (error) {
       // Delete the lock node on failure, even if its create is still in flight.
       created.then(({ path: znode }) => remove(sessions, client, znode)).catch(() => undefined);
+      throw error;
+    }
+  }
+
+  /**
+   * Returns the position of `znode` among its nearest predecessors, or null if they do not decide whether it has the lock. They decide if
+   * one of them blocks it or if there are no others, so a waiter in a long queue does not read the whole queue.
+   */
+  private async nearbyPosition(znode: string, czxid: number): Promise<QueuePosition | null> {
+    const pages = this.client.getChildrenPages(this.path, { createdUpTo: czxid, pageSize: NEARBY_NODES });
+    try {
+      const { value: page } = await pages.next();
+      const queue = new LockQueue(page?.children.map(({ name }) => name) ?? []);
+      const index = queue.indexOf(nameOf(znode));
+      return index >= 0 && (queue.ahead(index) > 0 || (await pages.next()).done === true) ? { queue, index } : null;
+    } catch (error) {
+      if (hasCode(error, ErrorCode.NONODE)) return null;
       throw error;
     }
   }

@@ -4,6 +4,7 @@ export type { Acl, Credential, Identity } from './client/acl';
 export * from './client/operation-field';
 export * from './encoding/byte-reader';
 export * from './encoding/byte-writer';
+export * from './client/children-token';
 export * from './client/client-frame';
 export * from './client/cluster-id';
 export * from './client/path-characters';

@@ -1,3 +1,4 @@
+import { CHILDREN_TOKEN_VERSION } from '@grove/wire';
 import { RecordReader, RecordWriter } from '../memory/record-codec';
 import { fieldBytes } from '../memory/varint';
 import { Field, NumberField, RowKind } from '../memory/znode-columns';
@@ -13,10 +14,9 @@ import type { Operation } from './operation';
  * Siblings are ordered newest first. A page token holds the czxid and creation ordinal of the last child returned, and the next page holds
  * the children created before that child. A child that exists throughout the listing is therefore returned exactly once, on any replica.
  * The token also carries row numbers as hints, which are validated before use. If the hints are stale, the children are scanned from the
- * start.
+ * start. Clients also build tokens (`childrenTokenUpTo`), so the format must stay readable.
  */
 
-const TOKEN_VERSION = 1;
 const TAG_NAMES = 0x0a;
 const TAG_STAT = 0x12;
 const TAG_ENTRIES = 0x1a;
@@ -186,7 +186,7 @@ export class PagedChildren {
     const { token } = this;
     const { columns } = this.store;
     token.length = 0;
-    token.byte(TOKEN_VERSION);
+    token.byte(CHILDREN_TOKEN_VERSION);
     token.varint(columns.getNumber(last, NumberField.czxid));
     token.varint(columns.get(last, Field.createOrdinal));
     token.varint(last);
@@ -200,7 +200,7 @@ function readToken(bytes: Uint8Array): Token | null {
     const reader = new RecordReader(bytes);
     const version = reader.byte();
     const token = { czxid: reader.varint(), ordinal: reader.varint(), lastRow: reader.varint(), nextRow: reader.varint() };
-    return version === TOKEN_VERSION && reader.atEnd ? token : null;
+    return version === CHILDREN_TOKEN_VERSION && reader.atEnd ? token : null;
   } catch {
     return null;
   }

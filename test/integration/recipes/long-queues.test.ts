@@ -1,0 +1,75 @@
+import { startReplica, type LocalCluster } from '@grove/local-cluster';
+import { WaitTimeoutError, connectRecipes, type Recipes } from '@grove/recipes';
+import { until } from '../../cluster/until';
+
+jest.setTimeout(30_000);
+
+let replica: LocalCluster;
+let grove: Recipes;
+
+beforeAll(async () => {
+  replica = await startReplica();
+  grove = await connectRecipes({ endpoints: replica.endpoints });
+}, 60_000);
+
+afterAll(async () => {
+  await grove.close();
+  await replica.stop();
+});
+
+afterEach(() => jest.restoreAllMocks());
+
+const times = <T>(count: number, make: (n: number) => T): T[] => Array.from({ length: count }, (_, n) => make(n));
+const untilQueued = (path: string, count: number): Promise<unknown> =>
+  until(`${count} lock nodes exist`, 10_000, async () => (await grove.client.exists(path))?.numChildren === count);
+
+test('createdUpTo lists the children up to a zxid, newest first, even if the child with that zxid is gone', async () => {
+  const { client } = grove;
+  await client.create('/aged', '');
+  const created = await Promise.all(times(6, (n) => client.create(`/aged/${n}`, '')));
+  await client.delete('/aged/3');
+  const upTo = async (createdUpTo = 0): Promise<string[]> => {
+    const names: string[] = [];
+    for await (const { name } of client.children('/aged', { createdUpTo, pageSize: 2 })) names.push(name);
+    return names;
+  };
+  expect(await upTo(created[4]?.stat.czxid)).toEqual(['4', '2', '1', '0']);
+  expect(await upTo(created[3]?.stat.czxid)).toEqual(['2', '1', '0']);
+  expect(await upTo(0)).toEqual([]);
+  await expect(upTo(-1)).rejects.toThrow('createdUpTo must be a zxid');
+  await expect(client.children('/aged', { createdUpTo: 5, watch: () => undefined }).next()).rejects.toThrow('cannot be combined');
+});
+
+test('waiters get a lock in order without reading the whole queue, and one that leaves does not admit its successor', async () => {
+  const wholeLists = jest.spyOn(grove.client, 'getChildren');
+  const first = await grove.lock('/line');
+  const leaving = new AbortController();
+  const order: number[] = [];
+  const waiters = times(40, (n) => grove.lock('/line', () => order.push(n), n % 4 === 0 ? {} : { signal: leaving.signal }).catch(() => 0));
+  await untilQueued('/line', 41);
+  leaving.abort();
+  await untilQueued('/line', 11);
+  await grove.client.sync();
+  expect(order).toEqual([]);
+  await first.release();
+  await Promise.all(waiters);
+  expect(order).toEqual(times(10, (n) => 4 * n));
+  expect(wholeLists).not.toHaveBeenCalled();
+});
+
+test('a reader waits for a writer that is many readers ahead of it', async () => {
+  const writer = await grove.writeLock('/shared');
+  const readers = times(30, () => grove.readLock('/shared'));
+  await untilQueued('/shared', 31);
+  await expect(grove.readLock('/shared', { timeoutMs: 0 })).rejects.toThrow(WaitTimeoutError);
+  await writer.release();
+  expect((await Promise.all(readers)).filter(({ isHeld }) => isHeld)).toHaveLength(30);
+});
+
+test('a semaphore with many permits admits no more than that number', async () => {
+  const holds = await Promise.all(times(30, () => grove.semaphore('/permits', 30)));
+  await expect(grove.semaphore('/permits', 30, { timeoutMs: 0 })).rejects.toThrow(WaitTimeoutError);
+  const waiter = grove.semaphore('/permits', 30);
+  await holds[0]?.release();
+  expect((await waiter).isHeld).toBe(true);
+});
