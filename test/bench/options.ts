@@ -5,6 +5,7 @@ import { compareSuite } from './compare';
 import { growthSuite } from './growth';
 import { headlineSuite } from './headline';
 import { historySuite } from './history';
+import { locksSuite } from './locks';
 import { migrationSuite } from './migration';
 import { recoverySuite } from './recovery';
 import { scaleSuite } from './scale';
@@ -29,6 +30,7 @@ export const SUITES: Readonly<Record<string, Suite>> = {
   client: clientSuite,
   backup: backupSuite,
   history: historySuite,
+  locks: locksSuite,
   tree: treeSuite,
   migration: migrationSuite,
 };

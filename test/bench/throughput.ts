@@ -10,7 +10,7 @@ const SECONDS = 5;
 const QUICK_SECONDS = 1.5;
 const ROUNDS = 3;
 const WARM_UP_SHARE = 0.4;
-/** The warm-up is long because JIT compilation in three JVMs takes many seconds on two cores. */
+/** JIT compilation in three JVMs takes many seconds on two cores. A cold JVM would flatter Grove, so --quick keeps ZooKeeper's warm-up. */
 const WARM_UP_MS = 30_000;
 const QUICK_WARM_UP_MS = 4_000;
 /** Candidate baselines for the reported ratios. The first target in this list that was measured is used. */
@@ -36,14 +36,14 @@ export const throughputSuite: Suite = {
 /** Measures unary calls without a session stream, using the same generator for both targets. */
 export const unarySuite: Suite = {
   summary: 'unary calls without the session stream (not applicable to ZooKeeper)',
-  targets: ['grove', 'etcd'],
+  targets: ['grove', 'baseline', 'etcd'],
   run: (context) =>
     measureInTurn(
       'unary',
       UNARY_WORKLOADS.filter(({ name }) => name.includes(context.only)),
       { ...context, targets: context.targets.filter((name) => name !== 'zookeeper' && name !== 'grove-zookeeper') },
-      (target) => (target.name === 'grove' ? 'grove-unary' : target.protocol),
-      'etcd',
+      (target) => (target.name === 'etcd' ? target.protocol : 'grove-unary'),
+      context.targets.includes('etcd') ? 'etcd' : 'baseline',
     ),
 };
 
@@ -80,10 +80,11 @@ function measureInTurn(
     }
     for (const target of running) {
       log(`${target.name}: warming up`);
+      const isBrief = target.protocol === 'etcd' || (context.quick && !target.name.startsWith('zookeeper'));
       const options = {
         ...optionsOf(target),
         warmUpMs: 0,
-        measureMs: context.quick || target.protocol === 'etcd' ? QUICK_WARM_UP_MS : WARM_UP_MS,
+        measureMs: isBrief ? QUICK_WARM_UP_MS : WARM_UP_MS,
       };
       await measure(warmUpOf(workloads), target, options, generator);
     }
