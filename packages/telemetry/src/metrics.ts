@@ -1,4 +1,4 @@
-import { collectDefaultMetrics, Counter, Gauge, type Registry } from 'prom-client';
+import { collectDefaultMetrics, Gauge, type Registry } from 'prom-client';
 import { declareBackupMetrics } from './backup-metrics';
 import { EventLoopLagMonitor } from './event-loop-lag';
 import { plaintextMetrics } from './plaintext-metrics';
