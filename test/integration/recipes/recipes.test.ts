@@ -115,7 +115,7 @@ test('a release wakes one waiter, not all', async () => {
   const waiting = Array.from({ length: 20 }, () => other.lock('/locks/herd'));
   await until('all waiters are queued', 5_000, async () => (await one.client.getChildren('/locks/herd')).children.length === 21);
   await sleep(100);
-  const list = jest.spyOn(other.client, 'getChildren');
+  const list = jest.spyOn(other.client, 'getChildrenPages');
   await hold.release();
   await Promise.race(waiting);
   await sleep(100);
