@@ -31,7 +31,7 @@ export function runRecovery(args: readonly string[]): void {
     progress: (line: string) => void process.stderr.write(`${line}\n`),
   };
   let isInstalling = false;
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
+  for (const signal of ['SIGINT', 'SIGTERM'] as const) {
     process.once(signal, () => {
       // Replacing the data takes only a few renames, so it is completed.
       if (isInstalling) return;
