@@ -103,6 +103,18 @@ describe('recording', () => {
     expect(acls.map((acl) => acl.split('ip:')[1])).toEqual(addresses);
   });
 
+  it('keeps the records of a block that is too large to copy at once, and those of the next write', async () => {
+    await start();
+    const session = writer(recorded);
+    const paths = numbered('/n', 33_000);
+    session.write({
+      type: 'multi',
+      parts: paths.map((path) => ({ type: 'create', path, data: encodeUtf8(''), kind: 'persistent', sequential: false })),
+    });
+    session.write(create('/next'));
+    expect(await pathsOf(await source())).toEqual([...paths, '/next']);
+  });
+
   it('records the identities that a session had at each write, and the data that the tree wrote itself', async () => {
     await start();
     const session = writer(recorded);

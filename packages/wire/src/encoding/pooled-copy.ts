@@ -7,8 +7,8 @@ let slab = new ArrayBuffer(0);
 let usedBytes = 0;
 
 /**
- * Copies bytes that are needed only briefly. Small copies share a slab, because an ArrayBuffer of their own costs more than the rest of a
- * read. A copy that is kept keeps its whole slab alive.
+ * Copies bytes that are needed only briefly. Small copies share a slab, because allocating an ArrayBuffer is
+ * slow. A copy that is kept keeps its whole slab alive.
  */
 export function pooledCopy(bytes: Uint8Array): Uint8Array {
   const { length } = bytes;

@@ -93,6 +93,24 @@ describe('a gRPC server', () => {
     expect(gone).toEqual(['Echo']);
   });
 
+  test("a call never inherits the credentials or the cluster ID of its connection's previous call", async () => {
+    server.add(
+      '/x.Y/Who',
+      singleRequest((_request, each) => {
+        const { authorization, expectedClusterId = '' } = each.caller;
+        each.write(Buffer.from(`${Buffer.from(authorization?.credential ?? []).toString()}/${expectedClusterId}`));
+        each.end();
+        return null;
+      }),
+    );
+    const ann = { authorization: 'Bearer ann' };
+    const seen: string[] = [];
+    for (const fields of [ann, ann, { authorization: 'Bearer bob' }, {}, { 'grove-cluster-id': 'one' }, ann]) {
+      seen.push((await call('/x.Y/Who', framed(Buffer.of(1)), fields)).bytes.subarray(5).toString());
+    }
+    expect(seen).toEqual(['ann/', 'ann/', 'bob/', '/', '/one', 'ann/']);
+  });
+
   test.each([
     ['to an unknown method', '/x.Y/Nothing', framed(Buffer.of(1)), {}, GrpcStatus.UNIMPLEMENTED, '/x.Y/Nothing'],
     ['without its request', '/x.Y/Echo', Buffer.alloc(0), {}, GrpcStatus.UNIMPLEMENTED, 'sent none'],

@@ -39,7 +39,7 @@ export function operationCalls(engine: EngineApi): Readonly<Record<string, Unary
         reply.malformed();
         return;
       }
-      // A spread that adds a property is many times slower than this literal, and so is every later access to its result.
+      // A spread that adds a property is slower than this literal, and makes later accesses to its result slower too.
       const { operation, sessionId, sessionSecret, linearizable, minZxid, requestId, credentials, allowReadOnly } = call;
       const options = { operation, sessionId, sessionSecret, linearizable, minZxid, requestId, credentials, allowReadOnly, caller };
       engine.call(options, (responseBytes) => {
