@@ -82,15 +82,14 @@ function copyPrograms() {
  */
 function copyBinding() {
   const require = createRequire(import.meta.url);
-  const native = (name) => require(join(root, 'services', 'replica', 'native', name));
+  const { unpackBinary } = require(join(root, 'services', 'replica', 'native', 'bundled-binary.cjs'));
   const binding = join(root, 'node_modules', 'rocksdb');
   const to = join(target, 'replica', 'rocksdb');
   cpSync(join(binding, 'prebuilds'), join(to, 'prebuilds'), { recursive: true });
   cpSync(join(binding, 'LICENSE'), join(to, 'LICENSE'));
   const { name, version, license } = JSON.parse(readFileSync(join(binding, 'package.json'), 'utf8'));
   writeJson(join(to, 'package.json'), { name, version, license });
-  native('bundled-binary.cjs').unpackBinary(to, 'linux-arm64');
-  native('own-symbols.cjs').bindOwnSymbols(to);
+  for (const platform of ['linux-x64', 'linux-arm64']) unpackBinary(to, platform);
 }
 
 /** Copies the compiled type declarations, and rewrites imports of workspace packages as relative paths. */

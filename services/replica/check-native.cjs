@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /*
- * Checks that the `rocksdb` native binding works on this Node.js version, and repairs it if not. The repairs, in order: unpack Grove's
- * prebuilt binary, make the binary's symbols local, build from source.
+ * Installs Grove's prebuilt binary in the `rocksdb` package, and checks that the binding works on this Node.js version. If it does not,
+ * builds the binding from source.
  * This file is CommonJS without dependencies because it runs after `npm ci` and before any build. An incompatible binary aborts the process
  * that loads it, so the check runs in a child process, which opens a temporary database and makes one synced write.
  * Usage: `node services/replica/check-native.cjs [--force]`. `--force` always builds from source. Exits with 0 on success, or with 1 after
@@ -15,7 +15,6 @@ const fs = require('node:fs');
 const os = require('node:os');
 const path = require('node:path');
 const { unpackBinary } = require('./native/bundled-binary.cjs');
-const { bindOwnSymbols } = require('./native/own-symbols.cjs');
 const { buildFromSource, installHint, missingTools } = require('./native/source-build.cjs');
 
 const PROBE_TIMEOUT_MS = 60_000;
@@ -133,23 +132,30 @@ function remember(marker) {
   }
 }
 
-/** Repairs that need no compiler, in the order in which they are tried. Each function returns true if it changed something. */
-const quickRepairs = [unpackBinary, bindOwnSymbols];
+/** Installs Grove's binaries. Returns null, or the reason why that failed, for example because the installation is read-only. */
+function installBinaries(directory) {
+  try {
+    unpackBinary(directory);
+    return null;
+  } catch (error) {
+    return error.message;
+  }
+}
 
 async function main(force) {
-  let reason = force ? '--force was specified' : checkBinding();
-  if (reason === null) return 0;
   let directory;
   try {
     directory = moduleToLoad();
-    for (const repair of force ? [] : quickRepairs) {
-      if (repair(directory)) reason = checkBinding();
-      if (reason === null) return 0;
-    }
-  } catch (error) {
-    // The repair failed because the `rocksdb` package is not installed or the installation is read-only.
-    reason = directory === undefined ? reason : `${reason}; ${error.message}`;
+  } catch {
+    // `checkBinding` reports that the package is missing.
   }
+  const installError = directory === undefined || force ? null : installBinaries(directory);
+  let reason = force ? '--force was specified' : checkBinding();
+  if (reason === null) {
+    if (installError !== null) report(`using the existing RocksDB binding, because Grove's build could not be installed: ${installError}`);
+    return 0;
+  }
+  if (installError !== null) reason = `${reason}; ${installError}`;
   report(`the prebuilt RocksDB binding does not work on Node ${process.version}: ${reason}`);
   if (directory === undefined) return 1;
   if (!fs.existsSync(path.join(directory, 'binding.gyp'))) {

@@ -1,5 +1,5 @@
 /*
- * Unpacks the RocksDB binding on platforms for which the `rocksdb` npm package has no binary.
+ * Installs Grove's builds of the RocksDB binding in the `rocksdb` npm package.
  * This file is CommonJS without dependencies because it runs before the build.
  */
 'use strict';
@@ -15,6 +15,10 @@ function bundled(directory) {
   return Array.from(lines, ([, sum, name]) => ({ sum, name }));
 }
 
+function sumOf(bytes) {
+  return createHash('sha256').update(bytes).digest('hex');
+}
+
 function readBinary(source, sum) {
   const compressed = fs.readFileSync(source);
   let bytes;
@@ -23,7 +27,7 @@ function readBinary(source, sum) {
   } catch (error) {
     throw new Error(`${source} is corrupted: ${error.message}`, { cause: error });
   }
-  const found = createHash('sha256').update(bytes).digest('hex');
+  const found = sumOf(bytes);
   if (found !== sum) throw new Error(`${source} is corrupted: its SHA-256 checksum is ${found}, expected ${sum}`);
   return bytes;
 }
@@ -42,14 +46,16 @@ function unpack(source, sum, target) {
 }
 
 /**
- * Copies a platform's binaries (one per C library) to the location that the `rocksdb` package loads from. Returns true if it wrote a file,
- * and false if the binaries already exist or none are bundled. Throws if the directory is not writable or a bundled file is corrupted.
+ * Copies a platform's binaries (one per C library) to the location that the `rocksdb` package loads from, replacing the package's own.
+ * Returns true if it wrote a file, and false if the binaries are already installed or none are bundled. Throws if the directory is not
+ * writable or a bundled file is corrupted.
  */
 function unpackBinary(packageDirectory, platform = `${process.platform}-${process.arch}`) {
   const source = path.join(__dirname, platform);
   if (!fs.existsSync(source)) return false;
   const target = path.join(packageDirectory, 'prebuilds', platform);
-  const missing = bundled(source).filter(({ name }) => !fs.existsSync(path.join(target, name)));
+  const isInstalled = (file, sum) => fs.existsSync(file) && sumOf(fs.readFileSync(file)) === sum;
+  const missing = bundled(source).filter(({ name, sum }) => !isInstalled(path.join(target, name), sum));
   if (missing.length === 0) return false;
   fs.mkdirSync(target, { recursive: true });
   for (const { name, sum } of missing) unpack(path.join(source, `${name}.br`), sum, path.join(target, name));

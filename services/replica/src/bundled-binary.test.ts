@@ -22,21 +22,24 @@ function emptyPackage(name: string): string {
   return path;
 }
 
-test('unpacks intact ARM64 binaries, only once', () => {
-  const target = emptyPackage('rocksdb');
-  expect(unpackBinary(target, 'linux-arm64')).toBe(true);
-  const unpacked = join(target, 'prebuilds', 'linux-arm64');
+test.each([
+  ['linux-x64', 62],
+  ['linux-arm64', 183],
+])('unpacks intact binaries for %s, only once', (platform, machine) => {
+  const target = emptyPackage(platform);
+  expect(unpackBinary(target, platform)).toBe(true);
+  const unpacked = join(target, 'prebuilds', platform);
   expect(readdirSync(unpacked).sort()).toEqual(names);
-  const sums = readFileSync(join(native, 'linux-arm64', 'sha256sums'), 'utf8');
+  const sums = readFileSync(join(native, platform, 'sha256sums'), 'utf8');
   for (const name of names) {
     const bytes = readFileSync(join(unpacked, name));
     expect(sums).toContain(`${createHash('sha256').update(bytes).digest('hex')}  ${name}\n`);
     expect(bytes.toString('latin1', 0, 4)).toBe('\x7fELF');
-    // The ELF header must describe a shared object (type 3) for AArch64 (machine 183).
-    expect([bytes.readUInt16LE(16), bytes.readUInt16LE(18)]).toEqual([3, 183]);
+    // The ELF header must describe a shared object (type 3) for this processor.
+    expect([bytes.readUInt16LE(16), bytes.readUInt16LE(18)]).toEqual([3, machine]);
     expect(statSync(join(unpacked, name)).mode & 0o700).toBe(0o700);
   }
-  expect(unpackBinary(target, 'linux-arm64')).toBe(false);
+  expect(unpackBinary(target, platform)).toBe(false);
 });
 
 test.each(['glibc', 'musl'])('the package finds its binary for %s', (library) => {
@@ -48,17 +51,17 @@ test.each(['glibc', 'musl'])('the package finds its binary for %s', (library) =>
   expect(found).toBe(join(target, 'prebuilds', 'linux-arm64', `node.napi.${library}.node`));
 });
 
-test('keeps an existing binary and adds a missing one', () => {
+test('replaces the binary of the package and adds a missing one', () => {
   const target = emptyPackage('half');
   const unpacked = join(target, 'prebuilds', 'linux-arm64');
   mkdirSync(unpacked, { recursive: true });
   writeFileSync(join(unpacked, 'node.napi.musl.node'), 'of the package');
   expect(unpackBinary(target, 'linux-arm64')).toBe(true);
-  expect(readFileSync(join(unpacked, 'node.napi.musl.node'), 'utf8')).toBe('of the package');
+  expect(readFileSync(join(unpacked, 'node.napi.musl.node'), 'latin1').slice(0, 4)).toBe('\x7fELF');
   expect(readdirSync(unpacked).sort()).toEqual(names);
 });
 
-test.each(['linux-x64', 'darwin-arm64', 'win32-x64', '../linux-arm64'])('nothing is written for %s', (platform) => {
+test.each(['linux-riscv64', 'darwin-arm64', 'win32-x64', '../linux-arm64'])('nothing is written for %s', (platform) => {
   const target = join(directory, 'untouched');
   expect(unpackBinary(target, platform)).toBe(false);
   expect(existsSync(target)).toBe(false);

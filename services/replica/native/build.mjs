@@ -1,10 +1,10 @@
 #!/usr/bin/env node
 /*
- * Builds the RocksDB binding for Linux on ARM64 from the sources in the `rocksdb` npm package, and writes it to `linux-arm64/`. Run it on
- * Linux (x64 or ARM64) after `npm ci`. It requires npm and Python 3 with pip, but no compiler. Each binary takes about 10 minutes on two
- * cores.
- * Usage: `node services/replica/native/build-arm64.mjs [glibc|musl] [--work DIR] [--jobs N]`
- * By default it builds both binaries, uses .grove/build-arm64 as the work directory (0.5 GB), and runs one compiler per core.
+ * Builds the RocksDB binding for Linux from the sources in the `rocksdb` npm package, and writes it to `linux-x64/` and `linux-arm64/`. Run
+ * it on Linux (x64 or ARM64) after `npm ci`. It requires npm and Python 3 with pip, but no compiler. Each binary takes several minutes on
+ * two cores.
+ * Usage: `node services/replica/native/build.mjs [x64-glibc|x64-musl|arm64-glibc|arm64-musl]... [--work DIR] [--jobs N]`
+ * By default it builds all four binaries, uses .grove/build-rocksdb as the work directory, and runs one compiler per core.
  */
 import { spawn, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -19,22 +19,30 @@ import { brotliCompressSync, constants } from 'node:zlib';
 const ZIG = '0.17.1';
 const NODE_API_HEADERS = '1.9.0';
 
-/** Compiler targets by C library. The glibc version is 2.28, which the official Node.js binaries also require. */
-const TARGETS = { glibc: 'aarch64-linux-gnu.2.28', musl: 'aarch64-linux-musl' };
+/** Compiler targets by processor and C library. The glibc version is 2.28, which the official Node.js binaries also require. */
+const TARGETS = {
+  'x64-glibc': 'x86_64-linux-gnu.2.28',
+  'x64-musl': 'x86_64-linux-musl',
+  'arm64-glibc': 'aarch64-linux-gnu.2.28',
+  'arm64-musl': 'aarch64-linux-musl',
+};
 
 const { values: options, positionals } = parseArgs({
   allowPositionals: true,
   options: { work: { type: 'string' }, jobs: { type: 'string' } },
 });
-const libraries = positionals.length > 0 ? positionals : Object.keys(TARGETS);
-const unknown = libraries.find((name) => !Object.hasOwn(TARGETS, name));
+const builds = positionals.length > 0 ? positionals : Object.keys(TARGETS);
+const unknown = builds.find((name) => !Object.hasOwn(TARGETS, name));
 const jobs = Number(options.jobs ?? availableParallelism());
 if (unknown !== undefined || !Number.isInteger(jobs) || jobs < 1) {
-  console.error(unknown === undefined ? '--jobs must be a positive integer' : `unknown C library "${unknown}"; expected glibc or musl`);
+  console.error(
+    unknown === undefined
+      ? '--jobs must be a positive integer'
+      : `unknown target "${unknown}"; expected one of ${Object.keys(TARGETS).join(', ')}`,
+  );
   process.exit(2);
 }
-const work = resolve(options.work ?? join(import.meta.dirname, '..', '..', '..', '.grove', 'build-arm64'));
-const output = join(import.meta.dirname, 'linux-arm64');
+const work = resolve(options.work ?? join(import.meta.dirname, '..', '..', '..', '.grove', 'build-rocksdb'));
 const sources = join(work, 'source');
 const zig = join(work, 'zig', 'ziglang', 'zig');
 
@@ -94,19 +102,22 @@ const bindingFlags = ['-DNODE_GYP_MODULE_NAME=leveldown', '-DBUILDING_NODE_EXTEN
  * instructions.
  */
 const checksumFile = /\/crc32c(_arm64)?\.cc$/;
-const checksumFlags = [...rocksdbFlags, '-mcpu=generic+crc+aes+sha2'];
+const checksumFlags = {
+  x64: ['-mcpu=x86_64+sse4_2+crc32+pclmul', '-DHAVE_SSE42=1', '-DHAVE_PCLMUL=1'],
+  arm64: ['-mcpu=generic+crc+aes+sha2'],
+};
 
 /**
  * Groups RocksDB's source files into unity builds (combined translation units) of twelve files each. If each file were compiled separately,
  * parsing the headers would dominate the build time.
  */
-function compilations() {
+function compilations(processor) {
   const rocksdb = filesIn('deps/rocksdb/rocksdb.gyp');
   const alone = rocksdb.filter((file) => checksumFile.test(file));
   const together = rocksdb.filter((file) => !alone.includes(file));
   const result = [
     { file: 'binding.cc', flags: bindingFlags },
-    ...alone.map((file) => ({ file, flags: checksumFlags })),
+    ...alone.map((file) => ({ file, flags: [...rocksdbFlags, ...checksumFlags[processor]] })),
     ...filesIn('deps/snappy/snappy.gyp').map((file) => ({ file, flags: snappyFlags })),
   ];
   for (let first = 0; first < together.length; first += 12) {
@@ -136,28 +147,29 @@ function runZig(args) {
   });
 }
 
-async function compile(library) {
-  const objects = join(work, `objects-${library}`);
+async function compile(target, processor) {
+  const objects = join(work, `objects-${target}`);
   rmSync(objects, { recursive: true, force: true });
   mkdirSync(objects);
-  const all = compilations();
+  const all = compilations(processor);
   const waiting = all.map(({ file, flags }) => ({ file, flags, object: join(objects, `${file.replaceAll('/', '-')}.o`) }));
   const results = waiting.map(({ object }) => object);
   const started = performance.now();
   let done = 0;
   const worker = async () => {
     for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
-      await runZig(['-target', TARGETS[library], ...commonFlags, ...next.flags, '-c', next.file, '-o', next.object]);
+      await runZig(['-target', TARGETS[target], ...commonFlags, ...next.flags, '-c', next.file, '-o', next.object]);
       done += 1;
-      console.log(`${library}: ${done} of ${all.length} files, ${Math.round((performance.now() - started) / 1000)} s`);
+      console.log(`${target}: ${done} of ${all.length} files, ${Math.round((performance.now() - started) / 1000)} s`);
     }
   };
   await Promise.all(Array.from({ length: jobs }, worker));
   return results;
 }
 
-async function build(library) {
-  const objects = await compile(library);
+async function build(target) {
+  const [processor, library] = target.split('-');
+  const objects = await compile(target, processor);
   // Export only the entry points, to avoid conflicts with the C++ library that the Node.js executable exports.
   const symbols = join(work, 'symbols.map');
   writeFileSync(symbols, '{ global: napi_register_module_v*; node_api_module_get_api_version_v*; local: *; };\n');
@@ -167,12 +179,12 @@ async function build(library) {
     // Never unload the library: RocksDB's threads can outlive the worker thread that loaded it.
     '-z,nodelete',
   ].map((it) => `-Wl,${it}`);
-  await runZig(['-target', TARGETS[library], '-shared', '-O2', '-pthread', ...linking, '-o', file, ...objects]);
-  return file;
+  await runZig(['-target', TARGETS[target], '-shared', '-O2', '-pthread', ...linking, '-o', file, ...objects]);
+  keep(file, join(import.meta.dirname, `linux-${processor}`));
 }
 
 /** Compresses a binary and records its checksum. The checksum covers the uncompressed bytes, because compressor output can vary. */
-function keep(file) {
+function keep(file, output) {
   const name = basename(file);
   const bytes = readFileSync(file);
   const params = {
@@ -197,4 +209,4 @@ function keep(file) {
 mkdirSync(work, { recursive: true });
 fetchTools();
 copySources();
-for (const library of libraries) keep(await build(library));
+for (const target of builds) await build(target);
