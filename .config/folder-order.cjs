@@ -17,6 +17,7 @@ exports.layouts = [
       'history',
       'reads',
       'authentication',
+      'fairness',
       'admission',
       'traffic',
       'watches',

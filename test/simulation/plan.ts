@@ -35,6 +35,10 @@ export const PLANTED_FAULTS = [
   'own-clock-trusted',
   'history-not-synced',
   'purge-keeps-snapshots',
+  'unsynced-block-announced',
+  'read-index-below-announced',
+  'early-commit-without-quorum',
+  'early-commit-during-change',
 ] as const;
 export type PlantedFault = (typeof PLANTED_FAULTS)[number];
 

@@ -31,6 +31,9 @@ const FROM: Readonly<Partial<Record<PlantedFault, number>>> = {
   // Start after seed 2, in which the replica itself detects the lost writes and throws before any invariant can fail.
   'fsync-skipped': 4,
   'own-clock-trusted': 4,
+  'read-index-below-announced': 32,
+  'early-commit-without-quorum': 6,
+  'early-commit-during-change': 51,
 };
 const built = join(__dirname, '..', 'dist', 'simulation');
 const workerFile = join(built, 'worker.js');

@@ -11,6 +11,7 @@ import { ClusterId } from './invariants/cluster-id';
 import { ClusterTime } from './invariants/cluster-time';
 import { CommitRule } from './invariants/commit-rule';
 import { CommittedLog } from './invariants/committed-log';
+import { EarlyCommitRule } from './invariants/early-commit-rule';
 import { ElectionSafety } from './invariants/election-safety';
 import { checkEphemerals } from './invariants/ephemerals';
 import { checkExactlyOnce } from './invariants/exactly-once';
@@ -129,6 +130,7 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
   });
   private readonly leaderCompleteness = new LeaderCompleteness(this.report, this.committed);
   private readonly commitRule = new CommitRule(this.report);
+  private readonly earlyCommitRule = new EarlyCommitRule(this.report);
   private readonly membershipRules = new MembershipRules(this.report, this.logs);
   private readonly digests = new StateDigests(this.report);
   private readonly clusterId = new ClusterId(this.report);
@@ -402,8 +404,9 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
       this.sessionExpiry.onElected(status.term);
       if (this.plan.adminActionEveryMs !== null) this.membership.requestEarlyChanges(replica);
     }
-    const raft = status.role === 'leader' ? internalsOf(replica)?.live?.consensus.raft : undefined;
-    if (raft?.role === 'leader') this.membershipRules.onLeader(replica.id, raft);
+    const raft = internalsOf(replica)?.live?.consensus.raft;
+    if (raft !== undefined) this.earlyCommitRule.onState(replica.id, raft, log);
+    if (status.role === 'leader' && raft?.role === 'leader') this.membershipRules.onLeader(replica.id, raft);
     const engine = replica.process?.engine;
     if (engine !== null && engine !== undefined) this.bounds.onTurn(replica.id, engine);
     this.clusterId.onState(replica.id, status.featureLevel, status.clusterId);

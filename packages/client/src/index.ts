@@ -44,7 +44,7 @@ export type { WatchStreamOptions } from './watch-stream';
 export { ErrorCode, Right, errorName } from '@grove/wire';
 export type { Acl, Child, Identity, MultiPart, MultiPartResult, MultiReadPartResult, NodeKind, Quota, QuotaUse } from '@grove/wire';
 export type { ClusterMember, DryRun, MemberAddress, MemberState, Membership, MembershipChange } from '@grove/wire';
-export type { Examination, Finding, SessionDetails, Traffic, TrafficShare, Severity } from '@grove/wire';
+export type { Examination, Finding, IdentityUsage, SessionDetails, Traffic, TrafficShare, Severity } from '@grove/wire';
 export type { ReadPart, ReplicaStatus, SavedSnapshotHeader, ServerInfo, Stat, WatchEvent, WatchEventType, WatcherType } from '@grove/wire';
 export type { AccessPolicy, AccessRole, AccessRule, AccessUser, RightName } from '@grove/wire';
 export type { Change, ChangeCause, ChangeType, Difference, HistoryInfo, HistoryPoint, HistoryRange } from '@grove/wire';

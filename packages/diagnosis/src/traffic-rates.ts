@@ -27,6 +27,34 @@ export function trafficRates(reports: readonly { readonly replica: number | null
   return { total, clients: busiestFirst(clients), paths: busiestFirst(paths) };
 }
 
+/** One identity's sessions in the cluster, and its delayed and rejected requests per second on all replicas. */
+export interface IdentityRate {
+  readonly name: string;
+  readonly sessions: number;
+  readonly delayed: number;
+  readonly rejected: number;
+}
+
+/** Combines the replicas' reports. The most limited identities come first, followed by those with the most sessions. */
+export function identityRates(reports: readonly { readonly traffic: Traffic }[]): IdentityRate[] {
+  const byName = new Map<string, IdentityRate>();
+  for (const { traffic } of reports) {
+    const perSecond = 1_000 / Math.max(1, traffic.periodMs);
+    for (const usage of traffic.identities ?? []) {
+      const { sessions = 0, delayed = 0, rejected = 0 } = byName.get(usage.name) ?? {};
+      byName.set(usage.name, {
+        name: usage.name,
+        sessions: Math.max(sessions, usage.sessions),
+        delayed: delayed + usage.delayed * perSecond,
+        rejected: rejected + usage.rejected * perSecond,
+      });
+    }
+  }
+  return [...byName.values()].sort(
+    (one, other) => other.delayed + other.rejected - one.delayed - one.rejected || other.sessions - one.sessions,
+  );
+}
+
 function rateOf({ name, reads, writes, requestBytes, sessionIds }: TrafficShare, { periodMs }: Traffic, replica: number | null): Rate {
   const perSecond = 1_000 / Math.max(1, periodMs);
   return { name, replica, reads: reads * perSecond, writes: writes * perSecond, bytes: requestBytes * perSecond, sessions: sessionIds };

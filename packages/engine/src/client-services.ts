@@ -20,10 +20,13 @@ import type { SessionReports } from './clients/session-reports';
 import { StateImport } from './clients/state-import';
 import { UnaryCalls } from './clients/unary-calls';
 import type { UnaryServices } from './clients/unary-calls';
+import { leaderPriorityOf } from './consensus/leader-preference';
 import { CommitInterest } from './delivery/commit-interest';
 import { EventDispatch } from './delivery/event-dispatch';
 import { OutgoingFrames } from './delivery/outgoing-frames';
 import { ValueInterest } from './delivery/value-interest';
+import { FairScheduler, rateLimitMessage } from './fairness/fair-scheduler';
+import { SessionCounts } from './fairness/session-counts';
 import type { ApplyLoop } from './log/apply-loop';
 import type { Forwarder } from './log/forwarder';
 import type { SlowRequests } from './log/slow-requests';
@@ -60,6 +63,8 @@ export class ClientServices implements ConnectionHost, UnaryServices {
   readonly memory: MemoryLimit;
   readonly shortage: ClusterPressure;
   readonly admission: Admission;
+  readonly fairness: FairScheduler;
+  readonly sessionCounts: SessionCounts;
   readonly freshness: Freshness;
   readonly readTurn: ReadBudget;
   readonly sessions: SessionManager;
@@ -77,6 +82,8 @@ export class ClientServices implements ConnectionHost, UnaryServices {
   readonly shares: TrafficSampler;
   /** The commit index when this replica became ready to lead. */
   readyIndex = 0;
+  /** True once a graceful shutdown has begun. */
+  isRetiring = false;
   private readonly commitInterest: CommitInterest;
   private readonly startingTimer: TimerHandle;
   private importPhase: ImportPhase;
@@ -154,6 +161,13 @@ export class ClientServices implements ConnectionHost, UnaryServices {
       (path) => this.currentTree.lookup(path) !== null,
       () => this.currentTree.featureLevel,
     );
+    this.fairness = new FairScheduler(options, clock, wantFlush, (identity, outcome) => {
+      this.shares.countLimited(identity, outcome);
+      this.traffic.limited[outcome] += 1;
+      wantFlush();
+    });
+    this.sessionCounts = new SessionCounts(options, () => this.currentTree);
+    this.sessionCounts.recount();
     this.freshness = new Freshness(barrier, SILENT_ELECTION_TIMEOUTS * options.electionTimeoutMsMax);
     this.readTurn = new ReadBudget(wantFlush);
     this.sessions = new SessionManager({
@@ -236,6 +250,7 @@ export class ClientServices implements ConnectionHost, UnaryServices {
     // audit records.
     this.logins.record('snapshotInstalled', { sessionId: 0, identities: [] }, ErrorCode.OK);
     this.values.onReplaced();
+    this.sessionCounts.recount();
   }
 
   /** Handles the start and the end of an import from ZooKeeper. Called after every change of the state. */
@@ -267,6 +282,16 @@ export class ClientServices implements ConnectionHost, UnaryServices {
     const { sessionTimeoutMsMin, sessionTimeoutMsMax, sessionTimeoutMsDefault } = this.limits;
     const timeoutMs = requestedMs > 0 ? requestedMs : sessionTimeoutMsDefault;
     return Math.min(sessionTimeoutMsMax, Math.max(sessionTimeoutMsMin, timeoutMs));
+  }
+
+  openRefusal(identities: readonly string[]): string | null {
+    const overload = this.admission.startRefusal('open');
+    if (overload !== null) return overload;
+    const share = this.fairness.shareOf(identities);
+    const refusal = this.sessionCounts.refusalOf(share.name) ?? (share.tryCharge() ? null : rateLimitMessage(share));
+    if (refusal === null) return null;
+    share.count('rejected');
+    return `${refusal}; retry in ${this.admission.retryAfterMs()} ms`;
   }
 
   newSecret(): Uint8Array {
@@ -364,6 +389,7 @@ export class ClientServices implements ConnectionHost, UnaryServices {
 
   stop(): void {
     this.ports.clock.clearTimer(this.startingTimer);
+    this.fairness.stop();
     this.unary.failAll();
   }
 
@@ -372,7 +398,9 @@ export class ClientServices implements ConnectionHost, UnaryServices {
   private sendReport(report: { readonly round: number; readonly sessionIds: readonly number[] }): void {
     const { leader, limits } = this;
     if (leader.id === null) return;
-    const { term } = this.rest.raft();
+    const { term, canVote, diskWaitingMs } = this.rest.raft();
+    const isHealthy = canVote && diskWaitingMs < limits.persistStallMs && !this.disk.isReached && !this.rest.isDiverged();
+    const mayLead = isHealthy && !this.isRetiring;
     const valuesWanted = this.values.isActive;
     const areCommitsDelayable = this.commitInterest.takeIsDelayable();
     const { featureLevel } = limits;
@@ -384,6 +412,7 @@ export class ClientServices implements ConnectionHost, UnaryServices {
       commitsUnhurried: areCommitsDelayable,
       featureLevel,
       shortage: this.shortage.own,
+      leaderPriority: mayLead ? leaderPriorityOf(this.replica, limits.preferredLeaders) : 0,
     });
     this.ports.transport.send(leader.id, 'control', message);
   }

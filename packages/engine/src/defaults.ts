@@ -20,6 +20,7 @@ export const defaultEngineOptions: Omit<EngineOptions, 'replica' | 'initialMembe
   electionTimeoutMsMax: 450,
   quickElectionDelayMsMax: 20,
   persistStallMs: 400,
+  preferredLeaders: [],
   sessionTimeoutMsMin: 4_000,
   sessionTimeoutMsMax: 40_000,
   sessionTimeoutMsDefault: 10_000,
@@ -30,6 +31,9 @@ export const defaultEngineOptions: Omit<EngineOptions, 'replica' | 'initialMembe
   maxMultiParts: 100_000,
   maxOutstandingRequests: 10_000,
   maxSessions: 100_000,
+  identitySessionsMax: 0,
+  identityRateMax: 0,
+  identityWindow: 1_024,
   // Effectively unlimited: by default, watches are limited by memory instead.
   maxWatchesPerSession: 10_000_000,
   maxWatchBytes: 0,

@@ -70,7 +70,8 @@ export class Diagnosis implements DiagnosisApi {
   }
 
   traffic(limit: number): Traffic {
-    return this.live()?.clients.shares.report(limit) ?? { periodMs: 0, clients: [], paths: [], total: NO_TRAFFIC };
+    const clients = this.live()?.clients;
+    return clients?.shares.report(limit, clients.sessionCounts) ?? { periodMs: 0, clients: [], paths: [], total: NO_TRAFFIC };
   }
 
   caughtUpMembers(): readonly ReplicaId[] {

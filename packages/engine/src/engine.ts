@@ -586,6 +586,7 @@ export class Engine implements EngineApi {
       done();
       return;
     }
+    live.clients.isRetiring = true;
     const finish = (): void => {
       live.clients.endAll(SHUTTING_DOWN);
       live.savedSnapshots.endAll(SHUTTING_DOWN);

@@ -5,6 +5,7 @@ import { ClientEviction, REMOVED } from './client-eviction';
 import { ClientServices } from './client-services';
 import { KnownLeader } from './clients/known-leader';
 import type { Consensus, ConsensusEvents } from './consensus/consensus';
+import { LeaderPreference, leaderPriorityOf } from './consensus/leader-preference';
 import { PeerAddresses } from './consensus/peer-addresses';
 import type { DigestCheckpoint, DigestReport } from './consensus/peer-codec';
 import type { RollbackDetector } from './consensus/rollback-detector';
@@ -52,6 +53,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
   private readonly barrier: ReadBarrier;
   private readonly levels: FeatureLevels;
   private readonly inbox: PeerInbox;
+  private readonly preference: LeaderPreference;
   private readonly addresses: PeerAddresses;
   private readonly digests: DigestGuard;
   private readonly divergence: Divergence;
@@ -104,6 +106,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     this.recorder = this.createRecorder(options, snapshots);
     this.purge = this.createPurge(snapshots);
     this.eviction = this.createEviction();
+    this.preference = new LeaderPreference(leaderPriorityOf(options.replica, options.preferredLeaders), this.consensus.raft);
     this.inbox = this.createPeerInbox(options);
     this.periodicTasks = this.createPeriodicTasks(options);
     this.start();
@@ -324,6 +327,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
       eviction: this.eviction,
       rollbackDetector: this.rollbackDetector,
       recorder: this.recorder,
+      preference: this.preference,
       checkPeers: (nowMs) => {
         if (this.addresses.hasExpiredGrace(nowMs)) this.connectPeers();
       },
@@ -395,6 +399,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
       membership: this.membership,
       values: this.clients.values,
       levels: this.levels,
+      preference: this.preference,
       levelSupported: options.featureLevel,
       transport,
       log: (level, message, fields) => {
@@ -418,6 +423,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     const { barrier, clients, writes } = this;
     const nowMs = this.ports.clock.nowMs();
     writes.resend(nowMs);
+    clients.fairness.endTick();
     clients.readTurn.end();
     clients.forwarder.flush(nowMs);
     barrier.flush();

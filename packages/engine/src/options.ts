@@ -22,6 +22,8 @@ export interface EngineOptions {
   readonly electionTimeoutMsMax: number;
   readonly quickElectionDelayMsMax: number;
   readonly persistStallMs: number;
+  /** The replicas that should lead, most preferred first. */
+  readonly preferredLeaders: readonly ReplicaId[];
   readonly sessionTimeoutMsMin: number;
   readonly sessionTimeoutMsMax: number;
   readonly sessionTimeoutMsDefault: number;
@@ -36,6 +38,12 @@ export interface EngineOptions {
    * copy of the state.
    */
   readonly maxSessions: number;
+  /** Maximum number of sessions of one identity in the cluster. 0 disables the limit. */
+  readonly identitySessionsMax: number;
+  /** Maximum requests per second of one identity on this replica. 0 disables the limit. */
+  readonly identityRateMax: number;
+  /** Number of writes that one identity may have in flight on this replica, and of requests that it may start per tick. 0 for no limit. */
+  readonly identityWindow: number;
   /** Maximum watches per session on this replica. */
   readonly maxWatchesPerSession: number;
   /** Memory limit for all watches and Watch streams on this replica. If 0, the limit is derived from `memoryMaxBytes`. */

@@ -4,6 +4,7 @@ import type { ControlMessage } from '@grove/wire';
 import type { ClusterPressure } from './admission/cluster-pressure';
 import type { SessionManager } from './clients/session-lifecycle';
 import type { Consensus } from './consensus/consensus';
+import type { LeaderPreference } from './consensus/leader-preference';
 import { decodeAppendMessage, decodeControlMessage, decodeSnapshotMessage } from './consensus/peer-codec';
 import type { ValueInterest } from './delivery/value-interest';
 import type { Forwarder } from './log/forwarder';
@@ -25,6 +26,7 @@ export interface PeerInboxDeps {
   readonly membership: MembershipService;
   readonly values: ValueInterest;
   readonly levels: FeatureLevels;
+  readonly preference: LeaderPreference;
   /** The highest feature level that this replica supports. */
   readonly levelSupported: number;
   readonly transport: PeerTransport;
@@ -194,6 +196,7 @@ export class PeerInbox {
       case 'sessionReport': {
         if (!this.host.isReadyLeader() || !this.isMember(from, incarnation)) return;
         this.host.levels.recordReport(from, message.featureLevel);
+        this.host.preference.onReport(from, message.leaderPriority ?? 0, this.host.nowMs());
         const refusedSessionIds = this.host.sessions.takeReport(from, message.sessionIds);
         if (refusedSessionIds === null) return;
         this.host.consensus.notices.onReport(from, message.commitsUnhurried);

@@ -1,6 +1,7 @@
 import type { ClientEviction } from './client-eviction';
 import type { ClientServices } from './client-services';
 import type { KnownLeader } from './clients/known-leader';
+import type { LeaderPreference } from './consensus/leader-preference';
 import type { RollbackDetector } from './consensus/rollback-detector';
 import type { HistoryRecorder } from './history/history-recorder';
 import { PeriodicTimer } from './periodic-timer';
@@ -30,6 +31,7 @@ export interface PeriodicTasksDeps {
   readonly eviction: ClientEviction;
   readonly rollbackDetector: RollbackDetector;
   readonly recorder: HistoryRecorder | null;
+  readonly preference: LeaderPreference;
   /** Disconnects removed peers whose grace period has ended. */
   checkPeers(nowMs: number): void;
   wantFlush(): void;
@@ -86,6 +88,7 @@ export class PeriodicTasks {
   endLeading(): void {
     this.deps.clients.shortage.endLeading();
     this.reaper.endLeading();
+    this.deps.preference.endLeading();
   }
 
   private runRound(round: number, late: boolean): void {
@@ -103,6 +106,7 @@ export class PeriodicTasks {
       this.recovered.log.writeCommittedIfIdle();
       clients.barrier.dropAbandoned();
       clients.sessions.endUnread();
+      clients.fairness.dropUnused();
       if (leader.isReadyLeader) this.noteAcknowledged();
     }
     clients.barrier.retry();
@@ -133,6 +137,7 @@ export class PeriodicTasks {
     if (clients.tree().imports.phase !== 'importing') this.reaper.poll();
     this.quotas.poll(nowMs);
     this.transferIfDiskLow(nowMs);
+    this.transferIfPreferred(nowMs);
     const config = promotion(writes.consensus.raft);
     if (config !== null) writes.consensus.step({ type: 'proposeConfig', config });
   }
@@ -144,6 +149,13 @@ export class PeriodicTasks {
     const to = this.deps.clients.shortage.successor((id) => raft.matchIndexOf(id));
     if (to === null) return;
     this.handoverDueMs = nowMs + HANDOVER_EVERY_MS;
+    this.deps.writes.consensus.step({ type: 'transferLeadership', to });
+  }
+
+  private transferIfPreferred(nowMs: number): void {
+    const to = this.deps.preference.takeSuccessor(nowMs);
+    if (to === null) return;
+    this.ports.host.log('info', 'transferring leadership to a preferred replica', { to });
     this.deps.writes.consensus.step({ type: 'transferLeadership', to });
   }
 

@@ -149,6 +149,8 @@ export interface EngineObserver {
   snapshot(durationMs: number, bytes: number): void;
   watchEvents(count: number): void;
   sessionsExpired(count: number): void;
+  /** Reports the requests that had to wait for their identity's share in one tick, and the requests and sessions that were rejected. */
+  identitiesLimited?(delayed: number, rejected: number): void;
   /** Called when a peer reports a different state checksum at the same zxid. */
   digestDiffered(): void;
   /** Called when a local client's request took longer than `slowRequestMs`. These calls are rate-limited. */

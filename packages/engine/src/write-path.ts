@@ -1,5 +1,6 @@
 import { votersOf } from '@grove/raft';
 import type { Block, ClusterConfig, ReplicaId, SnapshotMeta } from '@grove/raft';
+import { Feature } from '@grove/tree';
 import type { Origin, Outcome, TreeApi } from '@grove/tree';
 import { encodeAppend } from '@grove/wire';
 import type { ClientServices } from './client-services';
@@ -104,9 +105,10 @@ export class WritePath implements LogEvents, ApplyEvents {
         unappliedBytes: () => this.apply.heldBytes,
         hasUncommitted: () => this.consensus.raft.commitIndex < this.consensus.raft.lastIndex,
         appliedNumber: (origin, epoch) => this.tree.lastOriginNumber(origin, epoch),
-        propose: (count, body) => {
+        propose: (count, body, origins) => {
           this.consensus.busy.onStep(body.length);
-          this.consensus.step({ type: 'propose', count, body });
+          const waiting = this.tree.featureLevel >= Feature.earlyCommit ? origins : [];
+          this.consensus.step({ type: 'propose', count, body, waiting });
         },
       },
       this.logClock,
@@ -240,7 +242,10 @@ export class WritePath implements LogEvents, ApplyEvents {
   /** Delivers an entry's session changes and response, after its events have been sent. */
   private respond(zxid: number, origin: Origin, outcome: Outcome): void {
     const { replica } = this.options;
-    for (const change of this.tree.takeSessionChanges()) this.clients.sessions.onChange(change, origin.replica);
+    for (const change of this.tree.takeSessionChanges()) {
+      this.clients.sessionCounts.onChange(change);
+      this.clients.sessions.onChange(change, origin.replica);
+    }
     this.clients.checkImportPhase();
     if (outcome.disposition === 'gap' && this.leader.id === replica) this.proposer.forget(origin.replica);
     if (origin.replica !== replica) return;

@@ -19,7 +19,7 @@ export function onAppend(core: Core, from: ReplicaId, append: Append): void {
   }
   const { following } = core;
   following.leaderCommit = Math.max(following.leaderCommit, append.commitIndex);
-  following.learntCommit = append.commitIndex;
+  following.learntCommit = Math.max(append.commitIndex, append.announcedIndex ?? 0);
   following.appendReceived = true;
   const blocks = skipCompacted(core, append);
   if (blocks === null) {

@@ -42,6 +42,8 @@ export interface LeaderState {
   readonly noopIndex: number;
   readonly peers: Map<ReplicaId, Progress>;
   readonly reads: LeaderReads;
+  /** Highest durable index announced to any follower. That follower may already have acknowledged writes up to this index. */
+  announcedIndex: number;
   /** Number of the latest heartbeat round. */
   round: number;
   heartbeatDueMs: number;
@@ -59,9 +61,12 @@ export interface FollowerState {
   matched: number;
   /** Highest commit index received from this leader. */
   leaderCommit: number;
+  /** Highest durable index that this leader has announced. */
+  leaderDurable: number;
   /**
-   * The leader's actual commit index, taken from its latest append, or 0 before the first append. Heartbeats cannot supply this value,
-   * because they cap the commit index at what this follower has acknowledged.
+   * The index up to which this follower may have lost committed entries, or 0 before the first append: the leader's actual commit index
+   * or, if higher, the durable index that it has announced to this follower. Only appends supply this value, because heartbeats cap the
+   * commit index at what this follower has acknowledged.
    */
   learntCommit: number;
   /** True if an append has arrived since the last heartbeat. */
@@ -176,7 +181,7 @@ export class Core {
     if (this.commitIndex > this.log.lastIndex) fail(`the commit index is ${this.commitIndex}, but the log ends at ${this.log.lastIndex}`);
     this.persists = new PersistQueue(this.log.lastIndex);
     this.followerReads = new FollowerReads(Math.floor(start.random() * 2 ** 40));
-    this.following = { matched: this.commitIndex, leaderCommit: 0, learntCommit: 0, appendReceived: false };
+    this.following = newFollowerState(this.commitIndex);
     this.electionTimeoutMs = this.drawElectionTimeout();
     this.electionDeadlineMs = nowMs + this.electionTimeoutMs;
     this.countVoters();
@@ -243,6 +248,19 @@ export class Core {
 
   isOtherVoter(id: ReplicaId): boolean {
     return id !== this.options.id && this.voterIds.includes(id);
+  }
+
+  /** Returns true if this replica and `peer` may use the early commit rule (`early-commit.ts`). Both of them check this. */
+  mayCommitEarlyWith(peer: ReplicaId): boolean {
+    return this.isQuorumOfThreeWith(peer) && !this.damaged && !this.isConfigPending;
+  }
+
+  private isQuorumOfThreeWith(peer: ReplicaId): boolean {
+    return this.voterIds.length === 3 && this.selfVotes && this.isOtherVoter(peer);
+  }
+
+  private get isConfigPending(): boolean {
+    return this.configs.currentIndex > this.commitIndex || this.config.joint !== undefined;
   }
 
   /** Updates the voter set and the role after the current configuration has changed. */
@@ -441,7 +459,7 @@ export class Core {
     this.candidacy = null;
     this.leader = leader;
     this.leaderContactMs = leader === null ? -Infinity : this.nowMs;
-    this.following = { matched: this.commitIndex, leaderCommit: 0, learntCommit: 0, appendReceived: false };
+    this.following = newFollowerState(this.commitIndex);
     if (led !== null) {
       this.restartElectionTimer();
       for (const read of led.reads.takeAll()) this.answerRead(read.origin, read.token, null);
@@ -506,6 +524,10 @@ export class Core {
     this.configs.restartAt(meta.index, meta.config);
     this.configChanged();
   }
+}
+
+function newFollowerState(matched: number): FollowerState {
+  return { matched, leaderCommit: 0, leaderDurable: 0, learntCommit: 0, appendReceived: false };
 }
 
 export function configOf(block: Block): ClusterConfig {

@@ -12,7 +12,7 @@ type HeartbeatReply = Extract<Message, { type: 'heartbeatReply' }>;
 export function beginRound(core: Core, leading: LeaderState): void {
   leading.round += 1;
   leading.heartbeatDueMs = core.nowMs + core.options.heartbeatIntervalMs;
-  if (core.ready) leading.reads.join(leading.round, core.commitIndex);
+  if (core.ready) leading.reads.join(leading.round, Math.max(core.commitIndex, leading.announcedIndex));
   for (const [id, progress] of leading.peers) {
     const commitIndex = Math.min(progress.match, core.commitIndex);
     progress.sentCommit = Math.max(progress.sentCommit, commitIndex);
@@ -22,12 +22,12 @@ export function beginRound(core: Core, leading: LeaderState): void {
 
 /**
  * Sends the new commit index to the followers immediately instead of with the next append, because the followers' clients are waiting for
- * the commit. The heartbeat has round number 0, which means that no reply is needed.
+ * the commit. The heartbeat has round number 0, which means that no reply is needed. A follower that commits early needs no notice.
  */
 export function broadcastCommit(core: Core, leading: LeaderState): void {
   for (const [id, progress] of leading.peers) {
     const commitIndex = Math.min(progress.match, core.commitIndex);
-    if (progress.state !== 'replicate' || commitIndex <= progress.sentCommit) continue;
+    if (progress.state !== 'replicate' || commitIndex <= Math.max(progress.sentCommit, progress.announcedIndex)) continue;
     progress.sentCommit = commitIndex;
     core.send(id, { type: 'heartbeat', term: core.term, commitIndex, round: 0 });
   }

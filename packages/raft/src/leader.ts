@@ -20,6 +20,7 @@ export function becomeLeader(core: Core): void {
     noopIndex: noop,
     peers: new Map(),
     reads: new LeaderReads(),
+    announcedIndex: 0,
     round: 0,
     heartbeatDueMs: core.nowMs,
     quorumCheckFromMs: core.nowMs + core.options.electionTimeoutMsMax,

@@ -56,6 +56,10 @@ export class Progress {
   ackedRound = 0;
   /** The latest commit index sent to the follower. */
   sentCommit = 0;
+  /** Last index of the newest block that contains a write from this follower's clients. */
+  awaitedIndex = 0;
+  /** The leader's durable index as last announced to this follower. The follower can commit up to that index by itself. */
+  announcedIndex = 0;
   /** True while a `loadBlocks` request for this follower is pending. */
   loading = false;
   snapshot: SnapshotSend | null = null;

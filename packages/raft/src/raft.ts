@@ -3,6 +3,7 @@ import { advanceCommit, followCommit, checkLogRepaired } from './commit';
 import { Core } from './core';
 import { checkOptions } from './defaults';
 import { detectLocalPause, onPeerReset } from './detection';
+import { announceDurable, awaitBlock, commitEarly } from './early-commit';
 import { beginRound, onHeartbeat, onHeartbeatReply, broadcastCommit } from './heartbeat';
 import { fail } from './invariant';
 import { checkQuorum } from './lease';
@@ -213,7 +214,7 @@ export class Raft {
         onPeerReset(core, input.peer);
         return;
       case 'propose':
-        if (this.canPropose) core.appendAsLeader(input.blockType ?? 'entries', input.count, input.body);
+        this.propose(input);
         return;
       case 'skip':
         if (this.canPropose && input.to > core.log.lastIndex) core.appendAsLeader('skip', input.to - core.log.lastIndex, new Uint8Array(0));
@@ -249,6 +250,13 @@ export class Raft {
     }
   }
 
+  private propose({ blockType = 'entries', count, body, waiting }: Extract<Input, { type: 'propose' }>): void {
+    const { core } = this;
+    if (core.leading === null || !this.canPropose) return;
+    const { lastIndex } = core.appendAsLeader(blockType, count, body);
+    if (waiting !== undefined) awaitBlock(core.leading, waiting, lastIndex);
+  }
+
   private dispatchMessage(from: ReplicaId, message: Message): void {
     const { core } = this;
     if (from === core.options.id) fail(`received a ${message.type} message from this replica's own ID ${from}`);
@@ -265,6 +273,9 @@ export class Raft {
         return;
       case 'heartbeat':
         if (this.acceptLeader(from, message)) onHeartbeat(core, from, message);
+        return;
+      case 'durable':
+        if (this.acceptLeader(from, message)) core.following.leaderDurable = Math.max(core.following.leaderDurable, message.index);
         return;
       case 'snapshotChunk':
         if (this.acceptLeader(from, message)) onSnapshotChunk(core, from, message);
@@ -301,7 +312,7 @@ export class Raft {
    */
   private acceptLeader(
     from: ReplicaId,
-    message: Extract<Message, { type: 'append' | 'heartbeat' | 'snapshotChunk' | 'timeoutNow' }>,
+    message: Extract<Message, { type: 'append' | 'heartbeat' | 'durable' | 'snapshotChunk' | 'timeoutNow' }>,
   ): boolean {
     const { core } = this;
     if (message.term < core.term) {
@@ -365,6 +376,7 @@ export class Raft {
       // Report no commits while the caller is replacing its state with a snapshot.
       if (core.incoming?.installing !== true) {
         followCommit(core);
+        commitEarly(core);
         core.reportCommit();
         checkLogRepaired(core);
       }
@@ -382,6 +394,7 @@ export class Raft {
       driveTransfer(core, leading);
       serveReads(core, leading);
       replicate(core, leading);
+      announceDurable(core, leading);
       broadcastCommit(core, leading);
     }
     releaseBlocks(core);

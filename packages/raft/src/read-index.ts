@@ -33,7 +33,8 @@ export function onReadIndexReply(core: Core, from: ReplicaId, reply: ReadIndexRe
 export function serveReads(core: Core, leading: LeaderState): void {
   for (;;) {
     if (leading.reads.roundInProgress) {
-      for (const read of leading.reads.confirm(confirmedRound(core, leading))) core.answerRead(read.origin, read.token, read.index);
+      const confirmed = leading.reads.confirm(confirmedRound(core, leading), core.commitIndex);
+      for (const read of confirmed) core.answerRead(read.origin, read.token, read.index);
     }
     if (!core.ready || !leading.reads.hasWaiting || leading.reads.roundInProgress) return;
     beginRound(core, leading);

@@ -8,7 +8,7 @@ export interface PendingRead {
 
 interface ReadBatch {
   readonly round: number;
-  /** The leader's commit index at the time the heartbeat round began. */
+  /** The highest index that any replica may have committed when the heartbeat round began. */
   readonly index: number;
   readonly reads: readonly PendingRead[];
 }
@@ -40,18 +40,21 @@ export class LeaderReads {
   }
 
   /** Attaches the waiting reads to a heartbeat round that starts now. */
-  join(round: number, commitIndex: number): void {
+  join(round: number, index: number): void {
     if (this.waiting.length === 0) return;
-    this.batches.push({ round, index: commitIndex, reads: this.waiting });
+    this.batches.push({ round, index, reads: this.waiting });
     this.waiting = [];
   }
 
-  /** Returns the reads that are confirmed once a quorum has acknowledged `round`. This includes the reads of all earlier rounds. */
-  confirm(round: number): ConfirmedRead[] {
+  /**
+   * Returns the reads that are confirmed once a quorum has acknowledged `round`. This includes the reads of all earlier rounds. A read also
+   * waits until its index is committed, because the log of a later leader might never reach an uncommitted index.
+   */
+  confirm(round: number, commitIndex: number): ConfirmedRead[] {
     const confirmed: ConfirmedRead[] = [];
     for (;;) {
       const batch = this.batches[0];
-      if (batch === undefined || batch.round > round) return confirmed;
+      if (batch === undefined || batch.round > round || batch.index > commitIndex) return confirmed;
       for (const read of batch.reads) confirmed.push({ ...read, index: batch.index });
       this.batches.shift();
     }

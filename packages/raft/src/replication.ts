@@ -62,7 +62,8 @@ function sendBlocks(core: Core, id: ReplicaId, progress: Progress, prev: LogPosi
   const append: Append = { type: 'append', term: core.term, prev, commitIndex: core.commitIndex, blocks };
   const problem = validateAppend(append);
   if (problem !== null) fail(`invalid append to replica ${id}: ${problem}`);
-  core.send(id, append);
+  const { announcedIndex } = progress;
+  core.send(id, announcedIndex > core.commitIndex ? { ...append, announcedIndex } : append);
   progress.sentCommit = core.commitIndex;
   if (progress.state === 'probe') {
     progress.probeSentMs = core.nowMs;

@@ -132,6 +132,8 @@ export type Message =
       readonly term: number;
       readonly prev: LogPosition;
       readonly commitIndex: number;
+      /** The durable index announced to the recipient. Present only if it is higher than `commitIndex`. */
+      readonly announcedIndex?: number;
       /** The log blocks to append after `prev`. The caller has already verified their headers and cumulative checksums. */
       readonly blocks: readonly Block[];
     }
@@ -148,6 +150,8 @@ export type Message =
       readonly hintChain: number;
       readonly refusedIndex: number;
     }
+  /** The leader's log is durable up to `index`. */
+  | { readonly type: 'durable'; readonly term: number; readonly index: number }
   | { readonly type: 'readIndex'; readonly term: number; readonly token: number }
   | { readonly type: 'readIndexReply'; readonly term: number; readonly token: number; readonly index: number }
   | { readonly type: 'timeoutNow'; readonly term: number }
@@ -178,7 +182,14 @@ export type Input =
    */
   | { readonly type: 'peerReset'; readonly peer: ReplicaId }
   /** Proposes a body of `count` entries. Ignored if this replica is not the leader. */
-  | { readonly type: 'propose'; readonly count: number; readonly body: Uint8Array; readonly blockType?: 'entries' | 'level' }
+  | {
+      readonly type: 'propose';
+      readonly count: number;
+      readonly body: Uint8Array;
+      readonly blockType?: 'entries' | 'level';
+      /** The followers whose clients wait for these entries. They must support the `durable` message, which lets them commit early. */
+      readonly waiting?: readonly ReplicaId[];
+    }
   /** Appends a `skip` block that ends at index `to`. Ignored if this replica is not the leader, or if its log already reaches that index. */
   | { readonly type: 'skip'; readonly to: number }
   /** Confirms that the write of the `persist` effect with this token is durable, along with all earlier writes. */

@@ -141,6 +141,14 @@ export function createMetrics(gauges: () => ReplicaGauges | null) {
 
     watchEventsTotal: counter('grove_watch_events_total', "Number of watch events sent to this replica's clients."),
     sessionsExpiredTotal: counter('grove_sessions_expired_total', 'Number of sessions that this replica expired as leader.'),
+    identityDelayedTotal: counter(
+      'grove_identity_requests_delayed_total',
+      'Number of requests that waited because their identity had used up its window or its rate limit. `grove top` names the identities.',
+    ),
+    identityRejectedTotal: counter(
+      'grove_identity_requests_rejected_total',
+      'Number of requests and new sessions that were rejected because of a rate limit or a session limit. `grove top` names the identities.',
+    ),
     digestDifferencesTotal: counter(
       'grove_digest_differences_total',
       "Number of checkpoints at which a peer's state digest differed from this replica's. Any value above 0 means that replicas diverged.",

@@ -44,6 +44,8 @@ export const Feature = {
   purge: 4,
   /** Replicas keep a history on disk. */
   history: 4,
+  /** The leader announces its durable index, so that a follower can commit its clients' writes a round trip earlier. */
+  earlyCommit: 4,
 } as const;
 
 /** The highest feature level that this version supports. Levels 0 and 1 both mean the first release. */

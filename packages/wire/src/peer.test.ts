@@ -36,6 +36,7 @@ const control: readonly ControlMessage[] = [
   { type: 'readIndex', term: 1, token: 2 },
   { type: 'readIndexReply', term: 1, token: 2, index: 3 },
   { type: 'timeoutNow', term: 9 },
+  { type: 'durable', term: 9, index: 2 ** 40 },
   {
     type: 'sessionReport',
     term: 1,
@@ -43,6 +44,7 @@ const control: readonly ControlMessage[] = [
     sessionIds: [1, 300, MAX],
     valuesWanted: false,
     commitsUnhurried: true,
+    leaderPriority: 9,
     featureLevel: 2,
     shortage: 0,
   },

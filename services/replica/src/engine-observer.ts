@@ -31,6 +31,10 @@ export function engineObserver(metrics: Metrics, onSlow: (request: SlowRequest) 
     },
     watchEvents: (count) => metrics.watchEventsTotal.inc(count),
     sessionsExpired: (count) => metrics.sessionsExpiredTotal.inc(count),
+    identitiesLimited: (delayed, rejected) => {
+      metrics.identityDelayedTotal.inc(delayed);
+      metrics.identityRejectedTotal.inc(rejected);
+    },
     digestDiffered: () => metrics.digestDifferencesTotal.inc(),
     slowRequest: (request) => {
       metrics.slowRequestsTotal.inc(1 + request.untold);

@@ -12,6 +12,8 @@ const SMALL_BOUNDS = {
   maxWaitingBytes: 20_000,
   historyMaxBytes: 2_500,
   maxOutstandingRequests: 100,
+  identityWindow: 4,
+  identityRateMax: 200,
 };
 
 /** Builds a replica's engine options from the seed's plan. */
@@ -20,6 +22,7 @@ export function engineOptionsOf(plan: SimulationPlan, id: number, members: Engin
     ...defaultEngineOptions,
     ...(plan.smallBounds && SMALL_BOUNDS),
     replica: id,
+    preferredLeaders: plan.seed % 4 === 1 ? [2, 3] : [],
     superuserX509: SUPERUSER.slice(5),
     initialMembers: members,
     heartbeatIntervalMs: plan.heartbeatIntervalMs,

@@ -37,6 +37,8 @@ export function readFinalState(engine: EngineApi, wait: (ms: number) => void): F
         result = response.result;
       },
     );
+    // A read beyond the caller's window is answered at the end of the tick.
+    wait(0);
     return result;
   };
   wait(0);

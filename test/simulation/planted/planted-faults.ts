@@ -16,6 +16,7 @@ import {
   skipHistorySync,
   keepPurgedSnapshots,
 } from './planted-replica-faults';
+import { announceUnsynced, commitEarlyDuringChange, commitEarlyWithAnyone, readBelowAnnounced } from './planted-early-commit-faults';
 import { wrapJournalEarly, ignoreJournal } from './planted-journal-faults';
 import { changeMembersEarly, forgetJointMajority, raftModuleExporting } from './planted-membership-faults';
 import {
@@ -70,6 +71,10 @@ const PLANTS: Readonly<Partial<Record<PlantedFault, () => void>>> = {
   'journal-not-replayed': ignoreJournal,
   'journal-begins-again-early': wrapJournalEarly,
   'own-clock-trusted': trustOwnClock,
+  'unsynced-block-announced': announceUnsynced,
+  'read-index-below-announced': readBelowAnnounced,
+  'early-commit-without-quorum': commitEarlyWithAnyone,
+  'early-commit-during-change': commitEarlyDuringChange,
 };
 
 export function engineFactory(fault: PlantedFault | null): EngineFactory {

@@ -150,10 +150,10 @@ test('applies the limits of create to a put of a new znode, and those of setData
 });
 
 test('rejects a new session but not an attach when the pending queue is full', () => {
-  expect(admission.startRefusal(0)).toBeNull();
+  expect(admission.startRefusal('open')).toBeNull();
   state.pendingBytes = 1_000_000_000;
-  expect(admission.startRefusal(0)).toContain('waiting for the leader');
-  expect(admission.startRefusal(null)).toBeNull();
+  expect(admission.startRefusal('open')).toContain('waiting for the leader');
+  expect(admission.startRefusal('attach')).toBeNull();
 });
 
 test('admits a malformed operation so that it fails when applied', () => {
@@ -177,6 +177,6 @@ test('applies the same part limit to a multiRead', () => {
 
 test('allows attaching but not opening a session at exactly the pending-bytes limit', () => {
   state.pendingBytes = limits.maxPendingBytes;
-  expect(admission.startRefusal(0)).toMatch('waiting for the leader');
-  expect(admission.startRefusal(null)).toBeNull();
+  expect(admission.startRefusal('open')).toMatch('waiting for the leader');
+  expect(admission.startRefusal('attach')).toBeNull();
 });

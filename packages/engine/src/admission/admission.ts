@@ -54,8 +54,6 @@ export function isWrite(field: number): boolean {
  */
 export class Admission {
   private readonly reader = new ByteReader();
-  /** Number of sessions that are being opened, that is, sessions whose openSession log entry has been neither applied nor abandoned. */
-  opening = 0;
 
   constructor(
     readonly limits: AdmissionLimits,
@@ -102,17 +100,15 @@ export class Admission {
    * Returns the reason why a session cannot be opened or attached now, or null if it can. The number of pending open and attach requests is
    * limited, because even a request that its client has abandoned keeps its sequence number until a leader is elected.
    *
-   * `sessions` is the current session count, or null for an attach request. Attach requests are exempt from the `maxPendingBytes` limit, so
-   * that other clients' writes cannot cause a session to expire.
+   * Attach requests are exempt from the `maxPendingBytes` limit, so that other clients' writes cannot cause a session to expire.
    */
-  startRefusal(sessions: number | null): string | null {
+  startRefusal(kind: 'open' | 'attach'): string | null {
     const { forwarder, limits } = this;
     const startsMax = Math.max(STARTS_PENDING_MIN, limits.maxSessions);
-    const isFull = sessions !== null && forwarder.pendingBytes >= limits.maxPendingBytes;
+    const isFull = kind === 'open' && forwarder.pendingBytes >= limits.maxPendingBytes;
     if (isFull || forwarder.withdrawablePending >= startsMax)
       return `too many sessions are waiting for the leader; retry in ${this.retryAfterMs()} ms`;
-    if (sessions === null || sessions + this.opening < limits.maxSessions) return null;
-    return `the limit of ${limits.maxSessions} sessions has been reached; retry in ${this.retryAfterMs()} ms`;
+    return null;
   }
 
   /** Returns an error code to reject a read, or 0 to admit it. Only multiRead is subject to a limit. */

@@ -31,6 +31,8 @@ export interface SessionWatcher extends ClientConnection {
 
 /** A connection on which reads are executed and answered. */
 export interface ReadingConnection extends SessionWatcher, BufferedConnection {
+  /** The identity to which the connection's requests are charged. */
+  readonly identity: string;
   flush(): void;
   sendBuffered(): void;
   endAfter(id: number): void;
@@ -41,5 +43,5 @@ export interface ReadingConnection extends SessionWatcher, BufferedConnection {
  * connection.
  */
 export interface AuthenticatingConnection extends ClientConnection {
-  onRequest(frame: Uint8Array, request: RequestView): void;
+  takeRequest(frame: Uint8Array, request: RequestView): void;
 }

@@ -24,6 +24,7 @@ import { decodeCredential } from './credential';
 import { zxidOf } from './empty-answer';
 import { HeldFrames } from './held-frames';
 import { FRAME_BYTES_MAX } from './read-executor';
+import { RequestGate, wasRejected } from './request-gate';
 import { QueuedKind, RequestQueue } from './request-queue';
 import { SessionLogin } from './session-login';
 import { SessionReads } from './session-reads';
@@ -75,6 +76,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   private phase: 'new' | 'starting' | 'live' | 'readOnly' | 'ended' = 'new';
   private readonly builder = new SessionResponseBuilder();
   readonly queue: RequestQueue;
+  private readonly gate: RequestGate;
   private readonly writes: SessionWrites;
   /** ID of the latest in-flight close request. The response to that request ends the stream. */
   private closeRequestId = NO_REQUEST;
@@ -121,7 +123,8 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     this.reader = this.readerOf(0, NO_IDENTITIES);
     this.login = new SessionLogin(host, this, options);
     this.start = new SessionStart(host, this);
-    this.writes = new SessionWrites(host, this, this.queue, options.quotaWarnsOnly === true);
+    this.gate = new RequestGate(host, this);
+    this.writes = new SessionWrites(host, this, this.queue, this.gate, options.quotaWarnsOnly === true);
     this.backlog = new ClientBacklog(sink, host.limits, host);
     this.reads = new SessionReads(host, this, this.queue, this.builder, this.backlog);
   }
@@ -151,6 +154,21 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
 
   get isEnded(): boolean {
     return this.phase === 'ended';
+  }
+
+  get identity(): string {
+    return this.gate.share?.name ?? '';
+  }
+
+  get outstanding(): number {
+    return this.queue.length;
+  }
+
+  /** Must be called when the session's identities may have changed. */
+  private onIdentities(): void {
+    const { sessionId, identities } = this.reader;
+    this.login.onIdentities();
+    this.gate.setShare(this.host.fairness.shareOf([...identities, ...(this.host.tree().session(sessionId)?.identities ?? [])]));
   }
 
   // Methods that handle input from the client.
@@ -253,13 +271,12 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
       this.end(ErrorCode.BADARGUMENTS, '`open` is allowed only in the first frame');
       return;
     }
-    const refusal = this.host.admission.startRefusal(this.host.tree().sessionCount);
-    if (refusal !== null) {
-      this.end(ErrorCode.THROTTLEDOP, refusal);
-      return;
-    }
     this.phase = 'starting';
-    this.logIn(allowReadOnly, (identities) => this.start.open(timeoutMs, identities));
+    this.logIn(allowReadOnly, (identities) => {
+      const refusal = this.host.openRefusal(identities);
+      if (refusal === null) this.start.open(timeoutMs, identities);
+      else this.end(ErrorCode.THROTTLEDOP, refusal);
+    });
   }
 
   onAttach(sessionId: number, secret: Uint8Array, lastZxidSeen: number, allowReadOnly: boolean): void {
@@ -267,7 +284,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
       this.end(ErrorCode.BADARGUMENTS, '`attach` is allowed only in the first frame');
       return;
     }
-    const refusal = this.host.admission.startRefusal(null);
+    const refusal = this.host.admission.startRefusal('attach');
     if (refusal !== null) {
       this.end(ErrorCode.THROTTLEDOP, refusal);
       return;
@@ -301,6 +318,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     this.generation = started.generation;
     this.timeoutMs = started.timeoutMs;
     this.reader = this.readerOf(started.sessionId, identities);
+    this.onIdentities();
     this.builder.started({ ...started, maxFrameBytes: this.host.limits.maxFrameBytes });
     if (started.readOnly) {
       this.host.hostsReadOnly(this);
@@ -338,10 +356,16 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     }
     if (!this.isServed) return;
     this.requestsInTurn += 1;
-    if (this.queue.length >= 2 * this.host.limits.maxOutstandingRequests) {
+    if (this.queue.length + this.gate.length >= 2 * this.host.limits.maxOutstandingRequests) {
       this.end(ErrorCode.THROTTLEDOP, `too many outstanding requests: the limit is ${2 * this.host.limits.maxOutstandingRequests}`);
       return;
     }
+    this.gate.take(frame, request);
+  }
+
+  /** Starts a request that has passed the gate. */
+  takeRequest(frame: Uint8Array, request: RequestView): void {
+    if (!this.isServed) return;
     if (this.login.isChecking) {
       this.login.hold(frame, request);
       return;
@@ -350,6 +374,11 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
       this.replay ??= SessionReplay.ifNeeded(this.replayDeps(), frame, request);
     if (this.replay !== null) {
       this.replay.hold(frame, request);
+      return;
+    }
+    if (wasRejected(frame)) {
+      if (this.isLive && isWrite(request.operationField)) this.forward(EntryKind.command, ErrorCode.THROTTLEDOP, request, frame, 0, 0);
+      else this.reads.fail(request.id, ErrorCode.THROTTLEDOP, this.host.admission.reason(ErrorCode.THROTTLEDOP));
       return;
     }
     this.host.shares.count(request.operationField, frame, request.operationStart, request.operationEnd, this.sessionId, this.caller);
@@ -411,7 +440,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     const identities = mergeIdentities(this.reader.identities, result.ok ? result.identities : NO_IDENTITIES);
     const fits = identities.length <= fixedLimits.maxIdentities;
     if (fits) this.reader = { ...this.reader, identities };
-    this.login.onIdentities();
+    this.onIdentities();
     this.reads.fail(request.id, !result.ok ? result.code : fits ? ErrorCode.OK : ErrorCode.BADARGUMENTS, '');
   }
 
@@ -472,7 +501,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
         `session ${this.sessionId}: expected a write at the head of the queue for the response to request ${requestId}, but found none`,
       );
     }
-    if (this.queue.headField() === OperationField.addAuth) this.login.onIdentities();
+    if (this.queue.headField() === OperationField.addAuth) this.onIdentities();
     // A write that was rejected at admission has no payload.
     const wasRefused = this.queue.headEnd() === 0;
     this.writes.popApplied();
@@ -605,6 +634,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   private release(): void {
     this.phase = 'ended';
     this.start.withdraw();
+    this.gate.setShare(null);
     this.queue.clear();
     this.early?.clear();
     this.held.clear();

@@ -56,7 +56,7 @@ export class SessionLogin {
       // Restart the grace period for anonymous sessions, because the log entry for this login has not been applied yet.
       if (result.ok && credential.scheme !== 'digest') this.anonymousSinceMs = null;
       then(result);
-      for (const { frame, request } of waiting) connection.onRequest(frame, request);
+      for (const { frame, request } of waiting) connection.takeRequest(frame, request);
     });
   }
 

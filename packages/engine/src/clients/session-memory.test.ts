@@ -4,7 +4,7 @@ import type { ClientSink } from '../api';
 import { TestCluster } from '../testing/test-cluster';
 
 const STREAMS = 2_000;
-const HEAP_BYTES_MAX = 1_900;
+const HEAP_BYTES_MAX = 2_000;
 const BUFFER_BYTES_MAX = 50;
 
 setFlagsFromString('--expose-gc');

@@ -40,6 +40,10 @@ export class SessionReads implements WaitingReader {
     this.executor = new ReadExecutor(host, connection, builder);
   }
 
+  get identity(): string {
+    return this.connection.identity;
+  }
+
   take(frame: Uint8Array, request: RequestView): void {
     const field = request.operationField;
     if (field === 0) {

@@ -126,6 +126,10 @@ export class SessionReplay implements ReplayClient, WaitingReader {
     if (nowMs > this.deadlineMs && this.phase !== 'abandoned' && this.phase !== 'finished') this.onUnavailable();
   }
 
+  get identity(): string {
+    return this.deps.connection.identity;
+  }
+
   drain(): void {
     const { host, queue, backlog, builder } = this.deps;
     if (this.phase === 'finished' || queue.length > 0) return;
@@ -196,7 +200,7 @@ export class SessionReplay implements ReplayClient, WaitingReader {
     const held = [...this.held];
     this.abort();
     this.deps.onFinished(this.requestIds, { position, own: this.own, below: this.below });
-    for (const { frame, request } of held) connection.onRequest(frame, request);
+    for (const { frame, request } of held) connection.takeRequest(frame, request);
   }
 
   /** Sends events in one frame. */

@@ -3,6 +3,8 @@ import type { Admission } from '../admission/admission';
 import type { MissedEventsPort } from '../api';
 import type { Authenticator } from '../authentication/authenticator';
 import type { RequestMemory } from '../admission/request-memory';
+import type { FairScheduler } from '../fairness/fair-scheduler';
+import type { SessionCounts } from '../fairness/session-counts';
 import type { TrafficSampler } from '../traffic/traffic-sampler';
 import type { Forwarder } from '../log/forwarder';
 import type { SlowRequests } from '../log/slow-requests';
@@ -23,6 +25,8 @@ export interface SessionServices {
     readonly maxWatchesPerSession: number;
   };
   readonly admission: Admission;
+  readonly fairness: FairScheduler;
+  readonly sessionCounts: SessionCounts;
   readonly forwarder: Forwarder;
   readonly slow: SlowRequests;
   readonly barrier: ReadBarrier;
@@ -38,6 +42,8 @@ export interface SessionServices {
   nowMs(): number;
   /** Returns the session timeout granted for a requested timeout. */
   negotiateTimeoutMs(requestedMs: number): number;
+  /** Returns the reason why a caller with these identities cannot open a session now, or null if it can. */
+  openRefusal(identities: readonly string[]): string | null;
   /** Generates a session secret. */
   newSecret(): Uint8Array;
   hashSecret(secret: Uint8Array): Uint8Array;

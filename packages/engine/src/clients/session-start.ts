@@ -1,6 +1,7 @@
 import { importedSecretHash } from '@grove/tree';
 import type { Outcome } from '@grove/tree';
 import { EntryKind, ErrorCode, encodeSessionAttached, encodeSessionOpened } from '@grove/wire';
+import { identityName } from '../fairness/identity-name';
 import type { EntryOwner } from '../log/forwarder';
 import type { BarrierWaiter } from '../reads/read-barrier';
 import type { ClientConnection } from './connection-roles';
@@ -45,7 +46,8 @@ export class SessionStart {
    * The number that the forwarder assigned to the open or attach entry, which is needed to withdraw it. 0 if there is no entry to withdraw.
    */
   private number = 0;
-  private isOpening = false;
+  /** Removes this session from the count of sessions that are being opened. Null if it is not counted. */
+  private endOpening: (() => void) | null = null;
 
   constructor(
     private readonly host: SessionServices,
@@ -60,8 +62,7 @@ export class SessionStart {
       secretHash: this.host.hashSecret(this.secret),
       identities,
     });
-    this.isOpening = true;
-    this.host.admission.opening += 1;
+    this.endOpening = this.host.sessionCounts.beginOpening(identityName(identities));
     this.forward(EntryKind.sessionOpen, OPEN_REQUEST, payload);
   }
 
@@ -152,9 +153,8 @@ export class SessionStart {
 
   /** Removes this session from the count of sessions that are being opened, whether or not the session was created. */
   private opened(): void {
-    if (!this.isOpening) return;
-    this.isOpening = false;
-    this.host.admission.opening -= 1;
+    this.endOpening?.();
+    this.endOpening = null;
   }
 
   /**

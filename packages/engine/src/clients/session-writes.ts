@@ -1,8 +1,10 @@
 import { EntryKind } from '@grove/wire';
 import type { RequestView } from '@grove/wire';
+import { slotsOf } from '../fairness/identity-share';
 import type { EntryOwner } from '../log/forwarder';
 import type { ClientConnection } from './connection-roles';
 import { hasTooManyStoredAnswers } from './stored-answers';
+import type { RequestGate } from './request-gate';
 import { QueuedKind } from './request-queue';
 import type { RequestQueue } from './request-queue';
 import type { SessionServices } from './session-services';
@@ -23,11 +25,12 @@ export class SessionWrites {
     private readonly host: SessionServices,
     private readonly owner: ClientConnection & EntryOwner,
     private readonly queue: RequestQueue,
+    private readonly gate: RequestGate,
     private readonly quotaWarnsOnly: boolean,
   ) {}
 
   get isWindowFull(): boolean {
-    return this.inFlightBytes >= WRITE_WINDOW_BYTES;
+    return this.inFlightBytes >= WRITE_WINDOW_BYTES || this.gate.isBackedUp;
   }
 
   acknowledge(sequence: number): void {
@@ -46,6 +49,7 @@ export class SessionWrites {
     // A rejected write has no payload.
     const bytes = refusal === 0 ? end - start : 0;
     this.inFlightBytes += bytes;
+    this.gate.onWriteForwarded(slotsOf(bytes));
     this.queue.push(QueuedKind.write, request.id, 0, null, request.operationField, 0, bytes);
     this.host.forwarder.add(
       owner,
@@ -67,7 +71,9 @@ export class SessionWrites {
 
   /** Removes the applied write from the head of the queue. */
   popApplied(): void {
-    this.inFlightBytes -= this.queue.headEnd();
+    const bytes = this.queue.headEnd();
+    this.inFlightBytes -= bytes;
+    this.gate.onWriteApplied(slotsOf(bytes));
     this.queue.pop();
   }
 }

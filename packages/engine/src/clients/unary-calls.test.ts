@@ -7,6 +7,8 @@ import { RequestMemory } from '../admission/request-memory';
 import { Authenticator } from '../authentication/authenticator';
 import { TrafficSampler } from '../traffic/traffic-sampler';
 import { defaultEngineOptions } from '../defaults';
+import { FairScheduler } from '../fairness/fair-scheduler';
+import { SessionCounts } from '../fairness/session-counts';
 import type { EntryOwner, Forwarder } from '../log/forwarder';
 import type { UnaryCall } from '../api';
 import type { Clock } from '../ports';
@@ -58,6 +60,14 @@ function setUp(sessions: { sessionSecretMatches?: () => boolean; session?: () =>
       () => 4,
     ),
     requestMemory: new RequestMemory(defaultEngineOptions.maxBacklogBytes),
+    fairness: new FairScheduler(
+      { identityWindow: 0, identityRateMax: 0 },
+      { nowMs: () => clock.nowMs } as Clock,
+      () => undefined,
+      () => undefined,
+    ),
+    sessionCounts: new SessionCounts(defaultEngineOptions, () => tree),
+    openRefusal: () => null,
     logins: new Authenticator(
       new CallerIdentities(defaultEngineOptions),
       { clock: {} as Clock },

@@ -16,12 +16,18 @@ import type { Admission } from '../admission/admission';
 import type { Authenticator } from '../authentication/authenticator';
 import { withoutUnsetLimits } from '../admission/quota-limits';
 import type { RequestMemory } from '../admission/request-memory';
+import type { FairScheduler } from '../fairness/fair-scheduler';
+import { identityName } from '../fairness/identity-name';
+import { slotsOf } from '../fairness/identity-share';
+import type { IdentityShare } from '../fairness/identity-share';
+import type { SessionCounts } from '../fairness/session-counts';
 import type { EntryOwner, Forwarder } from '../log/forwarder';
 import type { AnswerBytes, Caller, Credential, MembershipCall, SessionCredentials, SessionResult, UnaryCall } from '../api';
 import { FRESH_WAIT_MS, NOT_FRESH, RETRY_AFTER_MS } from '../reads/freshness';
 import type { ReadBarrier } from '../reads/read-barrier';
 import { readWork } from '../reads/read-budget';
 import type { ReadBudget } from '../reads/read-budget';
+import { DelayedCalls } from './delayed-calls';
 import { emptyAnswer } from './empty-answer';
 import type { SessionReports } from './session-reports';
 
@@ -32,6 +38,9 @@ export interface UnaryServices {
   readonly reports: SessionReports;
   readonly admission: Admission;
   readonly requestMemory: RequestMemory;
+  readonly fairness: FairScheduler;
+  readonly sessionCounts: SessionCounts;
+  openRefusal(identities: readonly string[]): string | null;
   tree(): TreeApi;
   nowMs(): number;
   negotiateTimeoutMs(requestedMs: number): number;
@@ -122,7 +131,11 @@ export class UnaryCalls implements EntryOwner {
   private waitingReads = 0;
   private readonly readOutcome: ReadOutcome = { code: 0, answer: new Uint8Array(0), rows: 0, watch: null };
 
-  constructor(private readonly host: UnaryServices) {}
+  private readonly delayed: DelayedCalls;
+
+  constructor(private readonly host: UnaryServices) {
+    this.delayed = new DelayedCalls(host);
+  }
 
   call(call: UnaryCall, done: (answer: AnswerBytes) => void): void {
     const { requestMemory, admission } = this.host;
@@ -152,7 +165,22 @@ export class UnaryCalls implements EntryOwner {
       return;
     }
     this.resolveCaller(call, fail, ({ identities }) => {
-      this.dispatch(call, field, identities, done, fail);
+      const share = this.host.fairness.shareOf(identities);
+      const writes = isWrite(field);
+      // A call does not overtake waiting calls, except that a read need not wait for the write window.
+      const mayStart = share.waitingCalls === 0 || (!writes && share.rate === Infinity);
+      if (mayStart && share.tryStart(writes)) this.dispatch(call, field, identities, share, done, fail);
+      else {
+        const start = (): void => this.dispatch(call, field, identities, share, done, fail);
+        this.delayed.add({
+          share,
+          isWrite: writes,
+          bytes: call.operation.length,
+          deadlineMs: this.host.nowMs() + CALL_TIMEOUT_MS,
+          start,
+          fail,
+        });
+      }
     });
   }
 
@@ -199,11 +227,28 @@ export class UnaryCalls implements EntryOwner {
     this.whenCaughtUp({ allowReadOnly: true, mayBeBehind: true }, then, then);
   }
 
-  private dispatch(call: UnaryCall, field: number, identities: readonly string[], done: (answer: AnswerBytes) => void, fail: Fail): void {
+  private dispatch(
+    call: UnaryCall,
+    field: number,
+    identities: readonly string[],
+    share: IdentityShare,
+    done: (answer: AnswerBytes) => void,
+    fail: Fail,
+  ): void {
     const { host } = this;
     host.shares.count(field, call.operation, 0, call.operation.length, call.sessionId, call.caller);
     if (isWrite(field) && field !== OperationField.close && field !== OperationField.addAuth) {
-      this.write(call, field, identities, done, fail);
+      const slots = slotsOf(call.operation.length);
+      share.addInFlight(slots);
+      const onAnswer = (answer: AnswerBytes): void => {
+        share.removeInFlight(slots);
+        done(answer);
+      };
+      const onFailure: Fail = (code, message, retryAfterMs) => {
+        share.removeInFlight(slots);
+        fail(code, message, retryAfterMs);
+      };
+      this.write(call, field, identities, onAnswer, onFailure);
       return;
     }
     if (readFields.has(field)) {
@@ -222,7 +267,7 @@ export class UnaryCalls implements EntryOwner {
           return;
         }
         const caller: ReadCaller = { sessionId: call.sessionId, identities };
-        this.withinReadBudget(fail, () => {
+        this.withinReadBudget(share.name, fail, () => {
           const { readOutcome } = this;
           host.tree().read(call.operation, 0, call.operation.length, readOutcome, caller);
           host.readTurn.spend(readWork(readOutcome.rows, readOutcome.answer.length));
@@ -271,14 +316,14 @@ export class UnaryCalls implements EntryOwner {
       },
       (_zxid, outcome) => {
         host.countAnswer();
-        done(outcome.answer.slice());
+        done(pooledCopy(outcome.answer));
       },
       fail,
     );
   }
 
   /** Runs `then` in this tick if the read budget allows, otherwise in a later tick. */
-  private withinReadBudget(fail: Fail, then: () => void): void {
+  private withinReadBudget(identity: string, fail: Fail, then: () => void): void {
     const { readTurn, admission } = this.host;
     if (!readTurn.isSpent) {
       then();
@@ -296,6 +341,7 @@ export class UnaryCalls implements EntryOwner {
       },
     );
     readTurn.wait({
+      identity,
       drain: () => {
         this.waitingReads -= 1;
         if (this.settle(id) !== null) then();
@@ -427,23 +473,23 @@ export class UnaryCalls implements EntryOwner {
 
   private open(requestedTimeoutMs: number, done: Opened, identities: readonly string[], secret: Uint8Array): void {
     const { admission } = this.host;
-    const message = admission.startRefusal(this.host.tree().sessionCount);
+    const message = this.host.openRefusal(identities);
     if (message !== null) {
       done({ ok: false, code: ErrorCode.THROTTLEDOP, message, retryAfterMs: admission.retryAfterMs() });
       return;
     }
     const timeoutMs = this.host.negotiateTimeoutMs(requestedTimeoutMs);
     const operation = encodeSessionOpened({ timeoutMs, secretHash: this.host.hashSecret(secret), identities });
-    admission.opening += 1;
+    const endOpening = this.host.sessionCounts.beginOpening(identityName(identities));
     this.submit(
       { kind: EntryKind.sessionOpen, sessionId: 0, operation },
       (zxid, outcome) => {
-        admission.opening -= 1;
+        endOpening();
         if (outcome.code === 0) done({ ok: true, value: { sessionId: zxid, sessionSecret: secret, timeoutMs, zxid } });
         else done({ ok: false, code: outcome.code, message: 'failed to create the session' });
       },
       (code, message) => {
-        admission.opening -= 1;
+        endOpening();
         done({ ok: false, code, message });
       },
     );
@@ -547,6 +593,7 @@ export class UnaryCalls implements EntryOwner {
    * deadline has not passed.
    */
   sweep(nowMs: number): void {
+    this.delayed.sweep(nowMs);
     const isCutOff = this.catchingUp.size > 0 && this.host.isCutOff();
     for (const [id, read] of this.catchingUp) {
       const isAllowed = read.allowReadOnly || (isCutOff && read.mayBeBehind);
@@ -564,6 +611,7 @@ export class UnaryCalls implements EntryOwner {
 
   /** Fails all pending calls when the replica stops serving. */
   failAll(): void {
+    this.delayed.failAll();
     for (const [id, read] of [...this.catchingUp]) {
       if (this.catchingUp.delete(id)) read.failed(ErrorCode.CONNECTIONLOSS, 'the replica is shutting down');
     }

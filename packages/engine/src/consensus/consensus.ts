@@ -323,6 +323,7 @@ function isSameAppend(a: Append, b: Append): boolean {
     a.term === b.term &&
     a.prev.index === b.prev.index &&
     a.commitIndex === b.commitIndex &&
+    a.announcedIndex === b.announcedIndex &&
     a.blocks.length === b.blocks.length &&
     a.blocks.every((block, n) => block === b.blocks[n])
   );

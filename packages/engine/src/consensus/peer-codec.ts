@@ -36,6 +36,7 @@ export function encodeRaftMessage(message: Message, { newest, agreed }: DigestRe
     case 'vote':
     case 'readIndex':
     case 'readIndexReply':
+    case 'durable':
     case 'timeoutNow':
       return { channel: 'control', bytes: encodeControl(message) };
     case 'heartbeat':
@@ -69,6 +70,7 @@ export function encodeRaftMessage(message: Message, { newest, agreed }: DigestRe
           prevTerm: message.prev.term,
           prevChain: message.prev.chain,
           commitIndex: message.commitIndex,
+          announcedIndex: message.announcedIndex,
           blocks: message.blocks.map((block) => block.bytes),
         }),
       };
@@ -119,6 +121,7 @@ export function decodeControlMessage(bytes: Uint8Array): DecodedControl | null {
     case 'vote':
     case 'readIndex':
     case 'readIndexReply':
+    case 'durable':
     case 'timeoutNow':
       return { kind: 'raft', message, digests: NO_DIGESTS };
     case 'heartbeat':
@@ -175,7 +178,8 @@ export function decodeAppendMessage(bytes: Uint8Array, levelMax: number): Decode
     blocks.push(opened.block);
     prev = { index: opened.block.lastIndex, term: opened.block.term, chain: opened.block.chain };
   }
-  return { kind: 'raft', message: { type: 'append', term: message.term, prev: first, commitIndex: message.commitIndex, blocks } };
+  const { term, commitIndex, announcedIndex = 0 } = message;
+  return { kind: 'raft', message: { type: 'append', term, prev: first, commitIndex, announcedIndex, blocks } };
 }
 
 export function decodeSnapshotMessage(bytes: Uint8Array): Message | null {

@@ -12,7 +12,8 @@ export interface ProposalTarget {
   unappliedBytes(): number;
   /** Returns true if the end of the log is not committed yet. */
   hasUncommitted(): boolean;
-  propose(count: number, body: Uint8Array): void;
+  /** `origins` are the replicas that forwarded the entries. */
+  propose(count: number, body: Uint8Array, origins: readonly ReplicaId[]): void;
   /** Returns the number of the last applied entry that the given replica forwarded in this epoch. */
   appliedNumber(origin: ReplicaId, epoch: number): number;
 }
@@ -20,6 +21,7 @@ export interface ProposalTarget {
 interface WaitingGroup {
   readonly bytes: Uint8Array;
   readonly count: number;
+  readonly origin: ReplicaId;
 }
 
 interface Expected {
@@ -96,7 +98,7 @@ export class Proposer {
       expected.epoch = header.originEpoch;
       expected.number = next;
     }
-    this.waiting.push({ bytes: group, count: header.count });
+    this.waiting.push({ bytes: group, count: header.count, origin: header.originReplica });
     this.waitingBytes += group.length;
     return ACCEPTED;
   }
@@ -128,9 +130,9 @@ export class Proposer {
   /** Drops a member's waiting groups after the member is removed or its data directory is replaced. */
   drop(origin: ReplicaId): void {
     this.forget(origin);
-    this.waiting = this.waiting.filter(({ bytes }) => {
-      const stays = readGroupHeader(bytes)?.originReplica !== origin;
-      if (!stays) this.waitingBytes -= bytes.length;
+    this.waiting = this.waiting.filter((group) => {
+      const stays = group.origin !== origin;
+      if (!stays) this.waitingBytes -= group.bytes.length;
       return stays;
     });
   }
@@ -151,18 +153,20 @@ export class Proposer {
       let bytes = 0;
       let count = 0;
       let groups = 0;
+      const origins: ReplicaId[] = [];
       for (const group of this.waiting) {
         if (groups > 0 && (bytes + group.bytes.length > this.blockBytesMax || count + group.count > BLOCK_ENTRIES_MAX)) break;
         bytes += group.bytes.length;
         count += group.count;
         groups += 1;
+        if (!origins.includes(group.origin)) origins.push(group.origin);
       }
       const taken = this.waiting.splice(0, groups).map((group) => group.bytes);
       this.waitingBytes -= bytes;
       const { timeMs, clockOffsetMs } = this.clock.next();
       const body = encodeBlockBody(timeMs, taken, clockOffsetMs);
       this.lastBlockEntries = count;
-      this.target.propose(count, body);
+      this.target.propose(count, body, origins);
       this.onProposed(count, body.length);
     }
   }

@@ -3,6 +3,7 @@ import type { MultiPart, Operation } from '@grove/wire';
 import { Tree } from '@grove/tree';
 import { TestClient, TestCluster, create } from '../testing/test-cluster';
 import { READ_WORK_PER_TURN, ReadBudget, readWork } from './read-budget';
+import type { WaitingReader } from './read-budget';
 
 const TIMEOUT_MS = 40_000;
 const CHILDREN = 8_000;
@@ -191,9 +192,10 @@ test('serves waiting readers round-robin and gives new readers their own budget'
   const done: string[] = [];
   let flushRequests = 0;
   const turn = new ReadBudget(() => (flushRequests += 1));
-  const reader = (name: string, reads: number): { drain(): void } => {
+  const reader = (name: string, reads: number): WaitingReader => {
     let left = reads;
     const self = {
+      identity: '',
       drain: (): void => {
         for (; left > 0; left -= 1) {
           if (turn.isSpent) {
@@ -218,4 +220,18 @@ test('serves waiting readers round-robin and gives new readers their own budget'
   turn.end();
   expect(done.slice(5)).toEqual(['b', 'b', 'a', 'a', 'b']);
   expect(flushRequests).toBeGreaterThan(3);
+});
+
+test('identities take turns, so many waiting readers of one identity do not delay another identity', () => {
+  const turn = new ReadBudget(() => undefined);
+  const served: string[] = [];
+  for (const identity of ['a', 'a', 'a', 'b']) {
+    const drain = (): void => {
+      served.push(identity);
+      turn.spend(READ_WORK_PER_TURN);
+    };
+    turn.wait({ identity, drain });
+  }
+  for (let tick = 0; tick < 4; tick++) turn.end();
+  expect(served).toEqual(['a', 'b', 'a', 'a']);
 });

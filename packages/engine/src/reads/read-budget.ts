@@ -40,17 +40,20 @@ export class BlockingReadAllowance {
 
 /** A reader that ran out of read budget and continues in a later tick. */
 export interface WaitingReader {
+  /** The identity that the reader belongs to. */
+  readonly identity: string;
   drain(): void;
 }
 
 /**
  * The per-tick budget for all reads, counted in work units instead of time. The budget is needed because one frame can hold thousands of
- * expensive reads. When the budget is spent, readers wait and are served round-robin. In each tick, the waiting readers share one full
- * budget and new readers share another, so neither group starves the other.
+ * expensive reads. When the budget is spent, readers wait. Identities take turns, and so do the readers of one identity.
+ * In each tick, the waiting readers share one full budget and new readers share another, so neither group starves the other.
  */
 export class ReadBudget {
   private work = 0;
-  private readonly waiting = new Set<WaitingReader>();
+  private readonly waiting = new Map<string, Set<WaitingReader>>();
+  private readonly identityOf = new Map<WaitingReader, string>();
 
   constructor(private readonly wantFlush: () => void) {}
 
@@ -64,23 +67,34 @@ export class ReadBudget {
   }
 
   wait(reader: WaitingReader): void {
-    this.waiting.add(reader);
     this.wantFlush();
+    if (this.identityOf.has(reader)) return;
+    const { identity } = reader;
+    this.identityOf.set(reader, identity);
+    this.waiting.set(identity, (this.waiting.get(identity) ?? new Set<WaitingReader>()).add(reader));
   }
 
   forget(reader: WaitingReader): void {
-    this.waiting.delete(reader);
+    const identity = this.identityOf.get(reader);
+    if (identity === undefined) return;
+    this.identityOf.delete(reader);
+    const readers = this.waiting.get(identity);
+    readers?.delete(reader);
+    if (readers?.size === 0) this.waiting.delete(identity);
   }
 
   /** Resumes waiting readers at the end of a tick, oldest first. */
   end(): void {
     this.work = 0;
-    let left = this.waiting.size;
+    let left = this.identityOf.size;
     if (left === 0) return;
-    for (const reader of this.waiting) {
-      if (left === 0 || this.isSpent) break;
+    for (const [identity, readers] of this.waiting) {
+      const [reader] = readers;
+      if (left === 0 || this.isSpent || reader === undefined) break;
       left -= 1;
-      this.waiting.delete(reader);
+      this.forget(reader);
+      // Move the identity to the end of the queue.
+      if (this.waiting.delete(identity)) this.waiting.set(identity, readers);
       reader.drain();
     }
     this.work = 0;

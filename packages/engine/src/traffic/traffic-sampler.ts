@@ -1,7 +1,8 @@
 import { pathOfOperation } from '@grove/wire';
-import type { Traffic, TrafficShare } from '@grove/wire';
+import type { IdentityUsage, Traffic, TrafficShare } from '@grove/wire';
 import type { Caller } from '../api';
 import { isWrite } from '../admission/admission';
+import type { SessionCounts } from '../fairness/session-counts';
 import { HeavyHitters } from './heavy-hitters';
 import { truncatePath } from '../log/truncate-path';
 
@@ -12,10 +13,13 @@ const ADJUST_INTERVAL_MS = 100;
 /** Length of one counting period. A traffic report covers the current and the previous period. */
 const PERIOD_MS = 30_000;
 export const REPORT_LIMIT_MAX = 100;
+const LIMITED_IDENTITIES_MAX = 1_000;
 
 class Period {
   readonly clients = new HeavyHitters();
   readonly paths = new HeavyHitters();
+  /** The requests of each identity that were delayed or rejected. */
+  readonly limited = new Map<string, { delayed: number; rejected: number }>();
   reads = 0;
   writes = 0;
   bytes = 0;
@@ -50,8 +54,15 @@ export class TrafficSampler {
     if (this.left <= 0) this.sample(field, buffer, start, end, sessionId, caller);
   }
 
-  /** Returns the `limit` clients and paths with the most requests. If `limit` is 0, the default of 20 is used. */
-  report(limit: number): Traffic {
+  /** Counts a request that was delayed or rejected because of its identity's limits. */
+  countLimited(identity: string, outcome: 'delayed' | 'rejected'): void {
+    const counts = this.now.limited.get(identity);
+    if (counts !== undefined) counts[outcome] += 1;
+    else if (this.now.limited.size < LIMITED_IDENTITIES_MAX) this.now.limited.set(identity, { delayed: 0, rejected: 0, [outcome]: 1 });
+  }
+
+  /** Returns the `limit` clients, paths and identities with the most requests. If `limit` is 0, the default of 20 is used. */
+  report(limit: number, sessions?: Pick<SessionCounts, 'names' | 'sessionsOf'>): Traffic {
     this.rotatePeriod();
     const { now, before } = this;
     const most = Math.min(limit > 0 ? limit : 20, REPORT_LIMIT_MAX);
@@ -62,10 +73,22 @@ export class TrafficSampler {
         most,
       );
     const sum = (kind: 'reads' | 'writes' | 'bytes'): number => periods.reduce((all, period) => all + period[kind], 0);
+    const usageOf = (name: string): IdentityUsage => {
+      const count = (outcome: 'delayed' | 'rejected'): number =>
+        periods.reduce((all, { limited }) => all + (limited.get(name)?.[outcome] ?? 0), 0);
+      return { name, sessions: sessions?.sessionsOf(name) ?? 0, delayed: count('delayed'), rejected: count('rejected') };
+    };
+    const names = new Set([...(sessions?.names() ?? []), ...periods.flatMap(({ limited }) => [...limited.keys()])]);
+    names.delete('');
+    const identities = [...names]
+      .map(usageOf)
+      .sort((one, other) => other.delayed + other.rejected - one.delayed - one.rejected || other.sessions - one.sessions)
+      .slice(0, most);
     return {
       periodMs: Math.max(1, Math.round(this.nowMs() - (before ?? now).startMs)),
       clients: top('clients'),
       paths: top('paths'),
+      identities,
       total: { name: '', reads: sum('reads'), writes: sum('writes'), requestBytes: sum('bytes'), error: 0, sessionIds: [] },
     };
   }

@@ -410,7 +410,8 @@ export class Chaos implements TestHost {
     for (const replica of [...this.replicas.values()]) {
       if (replica.raft.canPropose && replica.writes.length < 3) {
         this.body += 1;
-        this.deliver(replica, { type: 'propose', count: 1 + Math.floor(this.random() * 3), body: textBytes(`body ${this.body}`) });
+        const waiting = [...this.disks.keys()].filter(() => this.chance(0.5));
+        this.deliver(replica, { type: 'propose', count: 1 + Math.floor(this.random() * 3), body: textBytes(`body ${this.body}`), waiting });
       }
     }
   }

@@ -82,6 +82,8 @@ function messageText(message: Message): string {
       return `read index? ${term}`;
     case 'readIndexReply':
       return `read index ${message.index} ${term}`;
+    case 'durable':
+      return `durable ${message.index} term ${message.term}`;
     case 'timeoutNow':
       return `timeout now ${term}`;
     case 'snapshotChunk':

@@ -988,6 +988,48 @@ export namespace grove {
         public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.peer.v1.HeartbeatReply;
       }
 
+      /** Properties of a Durable. */
+      interface IDurable {
+        /** Durable term */
+        term?: number | Long | null;
+
+        /** Durable index */
+        index?: number | Long | null;
+      }
+
+      /** Represents a Durable. */
+      class Durable implements IDurable {
+        /**
+         * Constructs a new Durable.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: grove.peer.v1.IDurable);
+
+        /** Durable term. */
+        public term: number | Long;
+
+        /** Durable index. */
+        public index: number | Long;
+
+        /**
+         * Encodes the specified Durable message. Does not implicitly {@link grove.peer.v1.Durable.verify|verify} messages.
+         * @param message Durable message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: grove.peer.v1.IDurable, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a Durable message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns Durable
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.peer.v1.Durable;
+      }
+
       /** Properties of a ReadIndex. */
       interface IReadIndex {
         /** ReadIndex term */
@@ -1136,6 +1178,9 @@ export namespace grove {
 
         /** SessionReport shortage */
         shortage?: number | null;
+
+        /** SessionReport leaderPriority */
+        leaderPriority?: number | null;
       }
 
       /** Represents a SessionReport. */
@@ -1166,6 +1211,9 @@ export namespace grove {
 
         /** SessionReport shortage. */
         public shortage: number;
+
+        /** SessionReport leaderPriority. */
+        public leaderPriority: number;
 
         /**
          * Encodes the specified SessionReport message. Does not implicitly {@link grove.peer.v1.SessionReport.verify|verify} messages.
@@ -1565,6 +1613,9 @@ export namespace grove {
 
         /** ControlRequest membershipChangeReply */
         membershipChangeReply?: grove.peer.v1.IMembershipChangeReply | null;
+
+        /** ControlRequest durable */
+        durable?: grove.peer.v1.IDurable | null;
       }
 
       /** Represents a ControlRequest. */
@@ -1617,6 +1668,9 @@ export namespace grove {
         /** ControlRequest membershipChangeReply. */
         public membershipChangeReply?: grove.peer.v1.IMembershipChangeReply | null;
 
+        /** ControlRequest durable. */
+        public durable?: grove.peer.v1.IDurable | null;
+
         /** ControlRequest message. */
         public message?:
           | 'hello'
@@ -1632,7 +1686,8 @@ export namespace grove {
           | 'probe'
           | 'probeReply'
           | 'membershipChange'
-          | 'membershipChangeReply';
+          | 'membershipChangeReply'
+          | 'durable';
 
         /**
          * Encodes the specified ControlRequest message. Does not implicitly {@link grove.peer.v1.ControlRequest.verify|verify} messages.
@@ -1702,6 +1757,9 @@ export namespace grove {
 
         /** Append blocks */
         blocks?: Uint8Array[] | null;
+
+        /** Append announcedIndex */
+        announcedIndex?: number | Long | null;
       }
 
       /** Represents an Append. */
@@ -1729,6 +1787,9 @@ export namespace grove {
 
         /** Append blocks. */
         public blocks: Uint8Array[];
+
+        /** Append announcedIndex. */
+        public announcedIndex: number | Long;
 
         /**
          * Encodes the specified Append message. Does not implicitly {@link grove.peer.v1.Append.verify|verify} messages.
@@ -7652,6 +7713,9 @@ export namespace grove {
 
       /** ListTrafficResponse total */
       total?: grove.v1.ITrafficShare | null;
+
+      /** ListTrafficResponse identities */
+      identities?: grove.v1.IIdentityUsage[] | null;
     }
 
     /** Represents a ListTrafficResponse. */
@@ -7674,6 +7738,9 @@ export namespace grove {
       /** ListTrafficResponse total. */
       public total?: grove.v1.ITrafficShare | null;
 
+      /** ListTrafficResponse identities. */
+      public identities: grove.v1.IIdentityUsage[];
+
       /**
        * Encodes the specified ListTrafficResponse message. Does not implicitly {@link grove.v1.ListTrafficResponse.verify|verify} messages.
        * @param message ListTrafficResponse message or plain object to encode
@@ -7691,6 +7758,60 @@ export namespace grove {
        * @throws {$protobuf.util.ProtocolError} If required fields are missing
        */
       public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.ListTrafficResponse;
+    }
+
+    /** Properties of an IdentityUsage. */
+    interface IIdentityUsage {
+      /** IdentityUsage name */
+      name?: string | null;
+
+      /** IdentityUsage sessions */
+      sessions?: number | Long | null;
+
+      /** IdentityUsage delayed */
+      delayed?: number | Long | null;
+
+      /** IdentityUsage rejected */
+      rejected?: number | Long | null;
+    }
+
+    /** Represents an IdentityUsage. */
+    class IdentityUsage implements IIdentityUsage {
+      /**
+       * Constructs a new IdentityUsage.
+       * @param [properties] Properties to set
+       */
+      constructor(properties?: grove.v1.IIdentityUsage);
+
+      /** IdentityUsage name. */
+      public name: string;
+
+      /** IdentityUsage sessions. */
+      public sessions: number | Long;
+
+      /** IdentityUsage delayed. */
+      public delayed: number | Long;
+
+      /** IdentityUsage rejected. */
+      public rejected: number | Long;
+
+      /**
+       * Encodes the specified IdentityUsage message. Does not implicitly {@link grove.v1.IdentityUsage.verify|verify} messages.
+       * @param message IdentityUsage message or plain object to encode
+       * @param [writer] Writer to encode to
+       * @returns Writer
+       */
+      public static encode(message: grove.v1.IIdentityUsage, writer?: $protobuf.Writer): $protobuf.Writer;
+
+      /**
+       * Decodes an IdentityUsage message from the specified reader or buffer.
+       * @param reader Reader or buffer to decode from
+       * @param [length] Message length if known beforehand
+       * @returns IdentityUsage
+       * @throws {Error} If the payload is not a reader or valid buffer
+       * @throws {$protobuf.util.ProtocolError} If required fields are missing
+       */
+      public static decode(reader: $protobuf.Reader | Uint8Array, length?: number): grove.v1.IdentityUsage;
     }
 
     /** Properties of a TrafficShare. */

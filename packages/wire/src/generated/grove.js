@@ -1405,6 +1405,65 @@ $root.grove = (function () {
         return HeartbeatReply;
       })();
 
+      v1.Durable = (function () {
+        function Durable(properties) {
+          if (properties)
+            for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+              if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
+        }
+
+        Durable.prototype.term = $util.Long ? $util.Long.fromBits(0, 0, false) : 0;
+        Durable.prototype.index = $util.Long ? $util.Long.fromBits(0, 0, false) : 0;
+
+        Durable.encode = function encode(message, writer, q) {
+          if (!writer) writer = $Writer.create();
+          if (q === undefined) q = 0;
+          if (q > $util.recursionLimit) throw Error('max depth exceeded');
+          if (message.term != null && Object.hasOwnProperty.call(message, 'term')) writer.uint32(8).int64(message.term);
+          if (message.index != null && Object.hasOwnProperty.call(message, 'index')) writer.uint32(16).int64(message.index);
+          return writer;
+        };
+
+        Durable.decode = function decode(reader, length, error, long) {
+          if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
+          if (long === undefined) long = 0;
+          if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
+          var end, message;
+          if (length === undefined) end = reader.len;
+          else {
+            end = reader.pos + length;
+            if (end > reader.len) throw RangeError('index out of range');
+            length = reader.len;
+            reader.len = end;
+          }
+          message = new $root.grove.peer.v1.Durable();
+          while (reader.pos < end) {
+            var tag = reader.uint32();
+            if (tag === error) break;
+            switch (tag >>> 3) {
+              case 1: {
+                message.term = reader.int64();
+                break;
+              }
+              case 2: {
+                message.index = reader.int64();
+                break;
+              }
+              default:
+                reader.skipType(tag & 7, long);
+                break;
+            }
+          }
+          if (length !== undefined) {
+            if (reader.pos !== end) throw RangeError('index out of range');
+            reader.len = length;
+          }
+          return message;
+        };
+
+        return Durable;
+      })();
+
       v1.ReadIndex = (function () {
         function ReadIndex(properties) {
           if (properties)
@@ -1597,6 +1656,7 @@ $root.grove = (function () {
         SessionReport.prototype.commitsUnhurried = false;
         SessionReport.prototype.featureLevel = 0;
         SessionReport.prototype.shortage = 0;
+        SessionReport.prototype.leaderPriority = 0;
 
         SessionReport.encode = function encode(message, writer, q) {
           if (!writer) writer = $Writer.create();
@@ -1616,6 +1676,8 @@ $root.grove = (function () {
           if (message.featureLevel != null && Object.hasOwnProperty.call(message, 'featureLevel'))
             writer.uint32(56).int32(message.featureLevel);
           if (message.shortage != null && Object.hasOwnProperty.call(message, 'shortage')) writer.uint32(64).int32(message.shortage);
+          if (message.leaderPriority != null && Object.hasOwnProperty.call(message, 'leaderPriority'))
+            writer.uint32(72).int32(message.leaderPriority);
           return writer;
         };
 
@@ -1670,6 +1732,10 @@ $root.grove = (function () {
               }
               case 8: {
                 message.shortage = reader.int32();
+                break;
+              }
+              case 9: {
+                message.leaderPriority = reader.int32();
                 break;
               }
               default:
@@ -2166,6 +2232,7 @@ $root.grove = (function () {
         ControlRequest.prototype.probeReply = null;
         ControlRequest.prototype.membershipChange = null;
         ControlRequest.prototype.membershipChangeReply = null;
+        ControlRequest.prototype.durable = null;
 
         var $oneOfFields;
 
@@ -2186,6 +2253,7 @@ $root.grove = (function () {
               'probeReply',
               'membershipChange',
               'membershipChangeReply',
+              'durable',
             ]),
           ),
           set: $util.oneOfSetter($oneOfFields),
@@ -2223,6 +2291,8 @@ $root.grove = (function () {
             $root.grove.peer.v1.MembershipChange.encode(message.membershipChange, writer.uint32(106).fork(), q + 1).ldelim();
           if (message.membershipChangeReply != null && Object.hasOwnProperty.call(message, 'membershipChangeReply'))
             $root.grove.peer.v1.MembershipChangeReply.encode(message.membershipChangeReply, writer.uint32(114).fork(), q + 1).ldelim();
+          if (message.durable != null && Object.hasOwnProperty.call(message, 'durable'))
+            $root.grove.peer.v1.Durable.encode(message.durable, writer.uint32(122).fork(), q + 1).ldelim();
           return writer;
         };
 
@@ -2304,6 +2374,10 @@ $root.grove = (function () {
                 );
                 break;
               }
+              case 15: {
+                message.durable = $root.grove.peer.v1.Durable.decode(reader, reader.uint32(), undefined, long + 1);
+                break;
+              }
               default:
                 reader.skipType(tag & 7, long);
                 break;
@@ -2379,6 +2453,7 @@ $root.grove = (function () {
         Append.prototype.prevChain = 0;
         Append.prototype.commitIndex = $util.Long ? $util.Long.fromBits(0, 0, false) : 0;
         Append.prototype.blocks = $util.emptyArray;
+        Append.prototype.announcedIndex = $util.Long ? $util.Long.fromBits(0, 0, false) : 0;
 
         Append.encode = function encode(message, writer, q) {
           if (!writer) writer = $Writer.create();
@@ -2392,6 +2467,8 @@ $root.grove = (function () {
             writer.uint32(40).int64(message.commitIndex);
           if (message.blocks != null && message.blocks.length)
             for (var i = 0; i < message.blocks.length; ++i) writer.uint32(50).bytes(message.blocks[i]);
+          if (message.announcedIndex != null && Object.hasOwnProperty.call(message, 'announcedIndex'))
+            writer.uint32(56).int64(message.announcedIndex);
           return writer;
         };
 
@@ -2435,6 +2512,10 @@ $root.grove = (function () {
               case 6: {
                 if (!(message.blocks && message.blocks.length)) message.blocks = [];
                 message.blocks.push(reader.bytes());
+                break;
+              }
+              case 7: {
+                message.announcedIndex = reader.int64();
                 break;
               }
               default:
@@ -10591,6 +10672,7 @@ $root.grove = (function () {
       function ListTrafficResponse(properties) {
         this.clients = [];
         this.paths = [];
+        this.identities = [];
         if (properties)
           for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
             if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
@@ -10600,6 +10682,7 @@ $root.grove = (function () {
       ListTrafficResponse.prototype.clients = $util.emptyArray;
       ListTrafficResponse.prototype.paths = $util.emptyArray;
       ListTrafficResponse.prototype.total = null;
+      ListTrafficResponse.prototype.identities = $util.emptyArray;
 
       ListTrafficResponse.encode = function encode(message, writer, q) {
         if (!writer) writer = $Writer.create();
@@ -10614,6 +10697,9 @@ $root.grove = (function () {
             $root.grove.v1.TrafficShare.encode(message.paths[i], writer.uint32(26).fork(), q + 1).ldelim();
         if (message.total != null && Object.hasOwnProperty.call(message, 'total'))
           $root.grove.v1.TrafficShare.encode(message.total, writer.uint32(34).fork(), q + 1).ldelim();
+        if (message.identities != null && message.identities.length)
+          for (var i = 0; i < message.identities.length; ++i)
+            $root.grove.v1.IdentityUsage.encode(message.identities[i], writer.uint32(42).fork(), q + 1).ldelim();
         return writer;
       };
 
@@ -10652,6 +10738,11 @@ $root.grove = (function () {
               message.total = $root.grove.v1.TrafficShare.decode(reader, reader.uint32(), undefined, long + 1);
               break;
             }
+            case 5: {
+              if (!(message.identities && message.identities.length)) message.identities = [];
+              message.identities.push($root.grove.v1.IdentityUsage.decode(reader, reader.uint32(), undefined, long + 1));
+              break;
+            }
             default:
               reader.skipType(tag & 7, long);
               break;
@@ -10665,6 +10756,77 @@ $root.grove = (function () {
       };
 
       return ListTrafficResponse;
+    })();
+
+    v1.IdentityUsage = (function () {
+      function IdentityUsage(properties) {
+        if (properties)
+          for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+            if (properties[keys[i]] != null && keys[i] !== '__proto__') this[keys[i]] = properties[keys[i]];
+      }
+
+      IdentityUsage.prototype.name = '';
+      IdentityUsage.prototype.sessions = $util.Long ? $util.Long.fromBits(0, 0, false) : 0;
+      IdentityUsage.prototype.delayed = $util.Long ? $util.Long.fromBits(0, 0, false) : 0;
+      IdentityUsage.prototype.rejected = $util.Long ? $util.Long.fromBits(0, 0, false) : 0;
+
+      IdentityUsage.encode = function encode(message, writer, q) {
+        if (!writer) writer = $Writer.create();
+        if (q === undefined) q = 0;
+        if (q > $util.recursionLimit) throw Error('max depth exceeded');
+        if (message.name != null && Object.hasOwnProperty.call(message, 'name')) writer.uint32(10).string(message.name);
+        if (message.sessions != null && Object.hasOwnProperty.call(message, 'sessions')) writer.uint32(16).int64(message.sessions);
+        if (message.delayed != null && Object.hasOwnProperty.call(message, 'delayed')) writer.uint32(24).int64(message.delayed);
+        if (message.rejected != null && Object.hasOwnProperty.call(message, 'rejected')) writer.uint32(32).int64(message.rejected);
+        return writer;
+      };
+
+      IdentityUsage.decode = function decode(reader, length, error, long) {
+        if (!(reader instanceof $Reader)) reader = $Reader.create(reader);
+        if (long === undefined) long = 0;
+        if (long > $Reader.recursionLimit) throw Error('maximum nesting depth exceeded');
+        var end, message;
+        if (length === undefined) end = reader.len;
+        else {
+          end = reader.pos + length;
+          if (end > reader.len) throw RangeError('index out of range');
+          length = reader.len;
+          reader.len = end;
+        }
+        message = new $root.grove.v1.IdentityUsage();
+        while (reader.pos < end) {
+          var tag = reader.uint32();
+          if (tag === error) break;
+          switch (tag >>> 3) {
+            case 1: {
+              message.name = reader.string();
+              break;
+            }
+            case 2: {
+              message.sessions = reader.int64();
+              break;
+            }
+            case 3: {
+              message.delayed = reader.int64();
+              break;
+            }
+            case 4: {
+              message.rejected = reader.int64();
+              break;
+            }
+            default:
+              reader.skipType(tag & 7, long);
+              break;
+          }
+        }
+        if (length !== undefined) {
+          if (reader.pos !== end) throw RangeError('index out of range');
+          reader.len = length;
+        }
+        return message;
+      };
+
+      return IdentityUsage;
     })();
 
     v1.TrafficShare = (function () {

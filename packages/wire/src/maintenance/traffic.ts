@@ -19,6 +19,18 @@ export interface TrafficShare {
   readonly sessionIds: readonly number[];
 }
 
+/** How the per-identity limits affect one user, token subject, certificate or IP address. */
+export interface IdentityUsage {
+  /** The identity, as `scheme:id`. */
+  readonly name: string;
+  /** The number of the identity's sessions in the whole cluster. */
+  readonly sessions: number;
+  /** The number of requests that the replica delayed. */
+  readonly delayed: number;
+  /** The number of requests and new sessions that the replica rejected. */
+  readonly rejected: number;
+}
+
 /** The busiest clients and paths of a replica, returned by {@link listTraffic}. Counts are estimates. */
 export interface Traffic {
   /** The length of the measurement window, in milliseconds. */
@@ -29,9 +41,12 @@ export interface Traffic {
   readonly paths: readonly TrafficShare[];
   /** The totals over all requests in the measurement window. */
   readonly total: TrafficShare;
+  /** The identities with the most delayed and rejected requests, followed by those with the most sessions. Absent if there are none. */
+  readonly identities?: readonly IdentityUsage[];
 }
 
-const TrafficField = { periodMs: 1, clients: 2, paths: 3, total: 4 } as const;
+const TrafficField = { periodMs: 1, clients: 2, paths: 3, total: 4, identities: 5 } as const;
+const UsageField = { name: 1, sessions: 2, delayed: 3, rejected: 4 } as const;
 const ShareField = { name: 1, reads: 2, writes: 3, requestBytes: 4, error: 5, sessionIds: 6 } as const;
 const INTEGER = 0;
 const BYTES = 2;
@@ -40,12 +55,20 @@ function key(field: number, wireType: number): number {
   return (field << 3) | wireType;
 }
 
-export function encodeTraffic({ periodMs, clients, paths, total }: Traffic): Uint8Array {
+export function encodeTraffic({ periodMs, clients, paths, total, identities = [] }: Traffic): Uint8Array {
   const writer = new ByteWriter(4_096);
   writer.integerField(TrafficField.periodMs, periodMs);
   for (const share of clients) writeShare(writer, TrafficField.clients, share);
   for (const share of paths) writeShare(writer, TrafficField.paths, share);
   writeShare(writer, TrafficField.total, total);
+  for (const usage of identities) {
+    const begin = writer.beginMessage(TrafficField.identities);
+    writer.stringField(UsageField.name, usage.name);
+    writer.integerField(UsageField.sessions, usage.sessions);
+    writer.integerField(UsageField.delayed, usage.delayed);
+    writer.integerField(UsageField.rejected, usage.rejected);
+    writer.endMessage(begin);
+  }
   return writer.take();
 }
 
@@ -65,6 +88,7 @@ export function decodeTraffic(bytes: Uint8Array): Traffic | null {
   let periodMs = 0;
   const clients: TrafficShare[] = [];
   const paths: TrafficShare[] = [];
+  const identities: IdentityUsage[] = [];
   let total: TrafficShare = { name: '', reads: 0, writes: 0, requestBytes: 0, error: 0, sessionIds: [] };
   const reader = new ByteReader(bytes);
   while (reader.next()) {
@@ -72,9 +96,24 @@ export function decodeTraffic(bytes: Uint8Array): Traffic | null {
     else if (reader.key === key(TrafficField.clients, BYTES)) clients.push(readShare(reader));
     else if (reader.key === key(TrafficField.paths, BYTES)) paths.push(readShare(reader));
     else if (reader.key === key(TrafficField.total, BYTES)) total = readShare(reader);
+    else if (reader.key === key(TrafficField.identities, BYTES)) identities.push(readUsage(reader));
     else reader.skip();
   }
-  return reader.failed ? null : { periodMs, clients, paths, total };
+  return reader.failed ? null : { periodMs, clients, paths, total, ...(identities.length > 0 && { identities }) };
+}
+
+function readUsage(reader: ByteReader): IdentityUsage {
+  const usage = { name: '', sessions: 0, delayed: 0, rejected: 0 };
+  const outer = reader.enter();
+  while (reader.next()) {
+    if (reader.key === key(UsageField.name, BYTES)) usage.name = reader.string();
+    else if (reader.key === key(UsageField.sessions, INTEGER)) usage.sessions = reader.unsigned();
+    else if (reader.key === key(UsageField.delayed, INTEGER)) usage.delayed = reader.unsigned();
+    else if (reader.key === key(UsageField.rejected, INTEGER)) usage.rejected = reader.unsigned();
+    else reader.skip();
+  }
+  reader.leave(outer);
+  return usage;
 }
 
 function readShare(reader: ByteReader): TrafficShare {

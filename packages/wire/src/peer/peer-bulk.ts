@@ -48,6 +48,7 @@ export function encodeAppend(message: AppendMessage): Uint8Array {
       head.integerField(3, message.prevTerm);
       head.fixed32Field(4, message.prevChain);
       head.integerField(5, message.commitIndex);
+      head.integerField(7, message.announcedIndex ?? 0);
       let length = 0;
       for (const block of message.blocks) length += fieldLength(block);
       return wrap(2, length, (writer) => {
@@ -81,6 +82,7 @@ function readAppend(reader: ByteReader): MessageOf<AppendMessage, 'append'> {
   let prevTerm = 0;
   let prevChain = 0;
   let commitIndex = 0;
+  let announcedIndex = 0;
   const blocks: Uint8Array[] = [];
   while (reader.next()) {
     if (reader.key === ((1 << 3) | 0)) term = reader.unsigned();
@@ -89,9 +91,11 @@ function readAppend(reader: ByteReader): MessageOf<AppendMessage, 'append'> {
     else if (reader.key === ((4 << 3) | 5)) prevChain = reader.fixed32();
     else if (reader.key === ((5 << 3) | 0)) commitIndex = reader.unsigned();
     else if (reader.key === ((6 << 3) | 2)) blocks.push(reader.bytes());
+    else if (reader.key === ((7 << 3) | 0)) announcedIndex = reader.unsigned();
     else reader.skip();
   }
-  return { type: 'append', term, prevIndex, prevTerm, prevChain, commitIndex, blocks };
+  const append = { type: 'append' as const, term, prevIndex, prevTerm, prevChain, commitIndex, blocks };
+  return announcedIndex === 0 ? append : { ...append, announcedIndex };
 }
 
 function readAppendReply(reader: ByteReader): MessageOf<AppendMessage, 'appendReply'> {

@@ -22,6 +22,7 @@ const controlField: Readonly<Record<ControlMessage['type'], number>> = {
   probeReply: 12,
   membershipChange: 13,
   membershipChangeReply: 14,
+  durable: 15,
 };
 
 const NONE = new Uint8Array(0);
@@ -146,6 +147,10 @@ export function encodeControl(message: ControlMessage): Uint8Array {
     case 'timeoutNow':
       writer.integerField(1, message.term);
       break;
+    case 'durable':
+      writer.integerField(1, message.term);
+      writer.integerField(2, message.index);
+      break;
     case 'sessionReport':
       writer.integerField(1, message.term);
       writer.integerField(2, message.round);
@@ -154,6 +159,7 @@ export function encodeControl(message: ControlMessage): Uint8Array {
       writer.booleanField(6, message.commitsUnhurried);
       writer.integerField(7, message.featureLevel);
       writer.integerField(8, message.shortage);
+      writer.integerField(9, message.leaderPriority ?? 0);
       break;
     case 'sessionReportReply':
       writer.integerField(1, message.term);
@@ -294,16 +300,19 @@ function readSessionReport(reader: ByteReader): MessageOf<ControlMessage, 'sessi
   let commitsUnhurried = false;
   let featureLevel = 0;
   let shortage = 0;
+  let leaderPriority = 0;
   while (reader.next()) {
     if (reader.key === ((1 << 3) | 0)) term = reader.unsigned();
     else if (reader.key === ((2 << 3) | 0)) round = reader.unsigned();
     else if (reader.key === 8 << 3) shortage = reader.int32();
+    else if (reader.key === 9 << 3) leaderPriority = reader.int32();
     else if (reader.key === 5 << 3) valuesWanted = reader.boolean();
     else if (reader.key === 6 << 3) commitsUnhurried = reader.boolean();
     else if (reader.key === 7 << 3) featureLevel = reader.int32();
     else if (!readRepeatedInteger(reader, 3, sessionIds)) reader.skip();
   }
-  return { type: 'sessionReport', term, round, sessionIds, valuesWanted, commitsUnhurried, featureLevel, shortage };
+  const report = { type: 'sessionReport' as const, term, round, sessionIds, valuesWanted, commitsUnhurried, featureLevel, shortage };
+  return leaderPriority === 0 ? report : { ...report, leaderPriority };
 }
 
 function readSessionReportReply(reader: ByteReader): MessageOf<ControlMessage, 'sessionReportReply'> {
@@ -440,6 +449,10 @@ function readMember(reader: ByteReader): ControlMessage | null {
       return readMembershipChange(reader);
     case (14 << 3) | 2:
       return readMembershipChangeReply(reader);
+    case (15 << 3) | 2: {
+      const [term, index] = readIntegers(reader);
+      return { type: 'durable', term, index };
+    }
     default:
       return null;
   }
@@ -447,7 +460,7 @@ function readMember(reader: ByteReader): ControlMessage | null {
 
 /** Returns null if the input is malformed, a number is out of range, or the message type is unknown. */
 export function decodeControl(bytes: Uint8Array): ControlMessage | null {
-  return decodeOneof(bytes, 14, readMember);
+  return decodeOneof(bytes, 15, readMember);
 }
 
 /**

@@ -79,6 +79,7 @@ export type ControlMessage =
   | { readonly type: 'readIndex'; readonly term: number; readonly token: number }
   | { readonly type: 'readIndexReply'; readonly term: number; readonly token: number; readonly index: number }
   | { readonly type: 'timeoutNow'; readonly term: number }
+  | { readonly type: 'durable'; readonly term: number; readonly index: number }
   | {
       readonly type: 'sessionReport';
       readonly term: number;
@@ -95,6 +96,8 @@ export type ControlMessage =
       readonly featureLevel: number;
       /** The resources (memory, disk) that the sending replica is short of, as `Shortage` bit flags. */
       readonly shortage: number;
+      /** The sending replica's priority for leadership. Absent if it is not preferred. */
+      readonly leaderPriority?: number;
     }
   | {
       readonly type: 'sessionReportReply';
@@ -166,6 +169,7 @@ export type AppendMessage =
       readonly prevTerm: number;
       readonly prevChain: number;
       readonly commitIndex: number;
+      readonly announcedIndex?: number | undefined;
       readonly blocks: readonly Uint8Array[];
     }
   | {

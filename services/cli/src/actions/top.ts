@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Traffic } from '@grove/client';
-import { roundedRate, trafficRates, type Rate } from '@grove/diagnosis';
+import { identityRates, roundedRate, trafficRates, type IdentityRate, type Rate } from '@grove/diagnosis';
 import { unlessInterrupted } from '../client/context';
 import type { Context } from '../client/context';
 import { probeFailureOf, probeOptions } from '../diagnostics/probe';
@@ -32,7 +32,7 @@ interface Sample {
   readonly missing: readonly { readonly label: string; readonly reason: string }[];
 }
 
-/** Prints the busiest clients and paths. */
+/** Prints the busiest clients and paths, and the identities that are limited or have the most sessions. */
 export async function top(context: Context, options: TopOptions): Promise<void> {
   const { terminal } = context;
   if (options.watch === true) {
@@ -72,9 +72,15 @@ function noTraffic({ missing }: Sample): string {
 function printSample({ terminal, output }: Context, { reports, missing }: Sample, count: number, toJson: (fields: object) => string): void {
   const { total, clients, paths } = trafficRates(reports);
   const shown = { clients: clients.slice(0, count), paths: paths.slice(0, count) };
+  const identities = identityRates(reports).slice(0, count);
   if (output === 'json') {
     terminal.out(
-      toJson({ all: total === null ? null : rateFields(total), clients: shown.clients.map(clientJson), paths: shown.paths.map(pathJson) }),
+      toJson({
+        all: total === null ? null : rateFields(total),
+        clients: shown.clients.map(clientJson),
+        paths: shown.paths.map(pathJson),
+        identities: identities.map(identityJson),
+      }),
     );
   } else {
     terminal.out(`${roundedRate(total?.reads ?? 0)} reads/s and ${roundedRate(total?.writes ?? 0)} writes/s\n\n`);
@@ -82,6 +88,14 @@ function printSample({ terminal, output }: Context, { reports, missing }: Sample
     terminal.out(table([['CLIENT', 'REPLICA', ...COLUMNS, 'SESSIONS'], ...shown.clients.map(client)]));
     terminal.out('\n');
     terminal.out(table([['PATH', ...COLUMNS], ...shown.paths.map((rate) => [rate.name, ...columns(rate)])]));
+    const identity = (rate: IdentityRate): string[] => [
+      rate.name,
+      String(rate.sessions),
+      roundedRate(rate.delayed),
+      roundedRate(rate.rejected),
+    ];
+    if (identities.length > 0)
+      terminal.out(`\n${table([['IDENTITY', 'SESSIONS', 'DELAYED/S', 'REJECTED/S'], ...identities.map(identity)])}`);
   }
   for (const { label, reason } of missing) terminal.note(`grove: ${label}: ${reason}; its traffic is not included`);
 }
@@ -119,8 +133,15 @@ function sessionsText(ids: readonly number[]): string {
   return ids.length === 0 ? '-' : `${ids.slice(0, 3).join(' ')}${ids.length > 3 ? ' …' : ''}`;
 }
 
+function exact(value: number): number {
+  return Number(value.toFixed(2));
+}
+
+function identityJson({ name, sessions, delayed, rejected }: IdentityRate): unknown {
+  return { identity: name, sessions, delayedPerSecond: exact(delayed), rejectedPerSecond: exact(rejected) };
+}
+
 function rateFields({ reads, writes, bytes }: Rate): Readonly<Record<string, number>> {
-  const exact = (value: number): number => Number(value.toFixed(2));
   return { readsPerSecond: exact(reads), writesPerSecond: exact(writes), requestBytesPerSecond: exact(bytes) };
 }
 

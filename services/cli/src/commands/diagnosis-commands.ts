@@ -81,8 +81,10 @@ Shows request rates over the last 30 to 60 seconds, from all reachable replicas.
 the rates are accurate to within a few percent.
 
 Columns:
-  REPLICA   the replica that the client is connected to
-  SESSIONS  the client's session IDs; see \`grove sessions\`
+  REPLICA     the replica that the client is connected to
+  SESSIONS    a client's session IDs (see \`grove sessions\`), or the number of an identity's sessions
+  DELAYED/S   requests that waited for the identity's window or rate limit
+  REJECTED/S  requests and new sessions that exceeded a limit
 ${superuserHelp}
 
 Examples:
@@ -133,7 +135,7 @@ export function addDiagnosisCommands(program: Command, toAction: ToAction): void
   program
     .command('top')
     .description('show the busiest clients and paths')
-    .option('-n, --count <number>', 'number of rows to show in each of the client and path tables', parseCount, 10)
+    .option('-n, --count <number>', 'number of rows to show in each table', parseCount, 10)
     .option('-w, --watch', 'refresh until Ctrl-C; appends to a pipe, and prints one line per sample with --json')
     .option(
       '--interval <duration>',

@@ -143,6 +143,11 @@ describe('configuration', () => {
   test.each<[string, string[], RegExp]>([
     ['no replica', ['--members', members, '--data-dir', 'd'], /--replica \(GROVE_REPLICA\) is required/],
     ['a replica out of range', ['--replica', '10', '--members', members, '--data-dir', 'd'], /--replica '10' is invalid/],
+    [
+      'a repeated preferred leader',
+      ['--replica', '1', '--members', members, '--data-dir', 'd', '--preferred-leaders', '2,2'],
+      /distinct replica IDs/,
+    ],
     ['no members', ['--replica', '1', '--data-dir', 'd'], /--members \(GROVE_MEMBERS\) is required/],
     ['no data directory', ['--replica', '1', '--members', members], /--data-dir \(GROVE_DATA_DIR\) is required/],
     ['a member list without this replica', ['--replica', '4', '--members', members, '--data-dir', 'd'], /must include this replica \(4\)/],

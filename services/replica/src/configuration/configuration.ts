@@ -137,48 +137,10 @@ const BUFFER_BYTES_MIN = 64 * 1024;
  */
 const BACKLOG_HEADROOM_BYTES = 2 * 1024 * 1024;
 
-/** Placeholder values for the settings that have no default, used when such a setting is not specified. */
-const unset = {
-  replica: '',
-  members: '',
-  'data-dir': '',
-  'kubernetes-service': '',
-  join: false,
-  form: false,
-  'listen-host': '',
-  zookeeper: false,
-  'zookeeper-await-migration': false,
-  'zookeeper-reconfig': false,
-  'zookeeper-enforce-quota': false,
-  'otlp-endpoint': '',
-  'superuser-digest': '',
-  'superuser-x509': '',
-  'token-issuer': '',
-  'token-keys': '',
-  'token-kubernetes': false,
-  'kerberos-keytab': '',
-  'kerberos-principal': '',
-  'kerberos-remove-host': false,
-  'kerberos-remove-realm': false,
-  'kerberos-superusers': '',
-  'audit-log': '',
-  'backup-url': '',
-  'backup-s3-endpoint': '',
-  'backup-s3-region': '',
-  'backup-recipients': '',
-  'browser-origins': '',
-  'client-tls-cert': '',
-  'client-tls-key': '',
-  'client-tls-ca': '',
-  'client-tls-require': false,
-  'client-allow-plaintext': false,
-  'zookeeper-allow-plaintext': false,
-  'zookeeper-tls-port': '',
-  'peer-tls-cert': '',
-  'peer-tls-key': '',
-  'peer-tls-ca': '',
-  'peer-allow-plaintext': false,
-} as const;
+/** The value of each setting that is not specified, including the settings for which `--help` shows no default. */
+const unset = Object.fromEntries(
+  Object.values(settingGroups).flatMap((group) => Object.entries<Setting>(group).map(([flag, { initial }]) => [flag, initial])),
+);
 
 /** Removes line breaks from an error message. The message may quote user input that contains them. */
 function toSingleLine(message: string): string {
@@ -434,6 +396,12 @@ function readPeerTls(values: SettingValues): Tls | null {
   return peerTls;
 }
 
+function readPreferredLeaders(list: string): number[] {
+  const ids = list.trim() === '' ? [] : list.split(',').map((id) => id.trim());
+  if (ids.every((id) => /^[1-9]$/.test(id)) && new Set(ids).size === ids.length) return ids.map(Number);
+  throw new ConfigurationError(`--preferred-leaders must be a comma-separated list of distinct replica IDs from 1 to 9, not "${list}".`);
+}
+
 function engineOptions(values: SettingValues, bootstrap: BootstrapSettings, memoryBytes: number): EngineOptions {
   return {
     ...bootstrap,
@@ -444,6 +412,7 @@ function engineOptions(values: SettingValues, bootstrap: BootstrapSettings, memo
     electionTimeoutMsMax: values['election-timeout-max-ms'],
     quickElectionDelayMsMax: values['quick-election-delay-max-ms'],
     persistStallMs: values['persist-stall-ms'],
+    preferredLeaders: readPreferredLeaders(values['preferred-leaders']),
     sessionTimeoutMsMin: values['session-timeout-min-ms'],
     sessionTimeoutMsMax: values['session-timeout-max-ms'],
     sessionTimeoutMsDefault: values['session-timeout-default-ms'],
@@ -453,6 +422,9 @@ function engineOptions(values: SettingValues, bootstrap: BootstrapSettings, memo
     maxMultiParts: values['multi-max-parts'],
     maxOutstandingRequests: values['outstanding-max-requests'],
     maxSessions: values['sessions-max'],
+    identitySessionsMax: values['identity-sessions-max'],
+    identityRateMax: values['identity-requests-max-per-second'],
+    identityWindow: values['identity-window-requests'],
     maxWatchesPerSession: values['session-watches-max'],
     maxWatchBytes: values['watches-max-bytes'],
     maxPendingBytes: bufferLimit('pending-max-bytes', values, memoryBytes),

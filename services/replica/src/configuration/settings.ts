@@ -208,6 +208,11 @@ export const settingGroups = {
       10_000,
       'Maximum random delay before a follower starts an election after its connection to the leader is refused, in milliseconds. 0 means no delay.',
     ),
+    'preferred-leaders': text(
+      '',
+      'LIST',
+      'Comma-separated IDs of the replicas that should lead, most preferred first. The leader transfers leadership to a more preferred voter that has been healthy for 10 seconds.',
+    ),
     'persist-stall-ms': number(
       engine.persistStallMs,
       50,
@@ -286,6 +291,24 @@ export const settingGroups = {
       1,
       10_000_000,
       'Maximum number of sessions in the cluster. Further sessions are rejected with a retryable error (THROTTLEDOP).',
+    ),
+    'identity-sessions-max': number(
+      engine.identitySessionsMax,
+      0,
+      10_000_000,
+      'Maximum number of sessions of one identity (user, token subject, certificate or else IP address) in the cluster. Further sessions are rejected with THROTTLEDOP. 0 means no limit.',
+    ),
+    'identity-requests-max-per-second': number(
+      engine.identityRateMax,
+      0,
+      10_000_000,
+      'Maximum request rate of one identity on this replica. Further requests are delayed, or rejected with THROTTLEDOP if too many are waiting. 0 means no limit.',
+    ),
+    'identity-window-requests': number(
+      engine.identityWindow,
+      0,
+      10_000_000,
+      'Number of writes that one identity may have in flight on this replica, and of requests that it may start per event loop iteration. Further requests wait. 0 disables fair scheduling.',
     ),
     'session-watches-max': number(engine.maxWatchesPerSession, 1, 100_000_000, 'Maximum number of watches per session.'),
     'watches-max-bytes': number(

@@ -1,0 +1,73 @@
+import { TestClient, TestCluster, create } from '../testing/test-cluster';
+
+/** Starts a cluster with the preference that `preferredOf` derives from the first leader's followers. */
+function preferring(preferredOf: (followers: number[]) => number[]) {
+  const probe = new TestCluster(3);
+  probe.start();
+  probe.untilReady();
+  const first = probe.leader?.id ?? 0;
+  const followers = [1, 2, 3].filter((id) => id !== first);
+  const preferredLeaders = preferredOf(followers);
+  // The same seed elects the same first leader.
+  const cluster = new TestCluster(3, { preferredLeaders });
+  cluster.start();
+  cluster.untilReady();
+  expect(cluster.leader?.id).toBe(first);
+  return { cluster, first, followers, best: preferredLeaders[0] ?? 0 };
+}
+
+test('leadership moves to the most preferred voter after 10 s, and stays there', () => {
+  const { cluster, first, best } = preferring((followers) => followers);
+  cluster.clock.run(9_000);
+  expect(cluster.leader?.id).toBe(first);
+  cluster.clock.run(3_000);
+  expect(cluster.leader?.id).toBe(best);
+  const { term } = cluster.leader?.engine?.status() ?? {};
+  cluster.clock.run(60_000);
+  expect(cluster.leader?.engine?.status().term).toBe(term);
+});
+
+test('the next preferred voter leads while the first is down, and returns leadership once the first is stable', () => {
+  const { cluster, followers, best } = preferring((others) => others);
+  cluster.replica(best).crash();
+  cluster.clock.run(12_000);
+  expect(cluster.leader?.id).toBe(followers[1]);
+  for (let restart = 0; restart < 4; restart++) {
+    cluster.replica(best).start();
+    cluster.clock.run(6_000);
+    cluster.replica(best).crash();
+    cluster.clock.run(1_500);
+    expect(cluster.leader?.id).toBe(followers[1]);
+  }
+  cluster.replica(best).start();
+  cluster.clock.run(13_000);
+  expect(cluster.leader?.id).toBe(best);
+});
+
+test.each<[string, (cluster: TestCluster, id: number) => void]>([
+  ['is shutting down', (cluster, id) => cluster.replica(id).engine?.retire(() => undefined)],
+  ['is low on disk space', (cluster, id) => (cluster.replica(id).freeBytes = 400_000_000)],
+  [
+    'is behind',
+    (cluster, id) => {
+      cluster.hold('append', id);
+      new TestClient(cluster).open(cluster.leader?.id ?? 0, 40_000).do(create('/a'));
+    },
+  ],
+])('a preferred voter that %s is not asked to take over', (_, impair) => {
+  const { cluster, first, best } = preferring((followers) => followers.slice(0, 1));
+  impair(cluster, best);
+  cluster.clock.run(30_000);
+  expect(cluster.replica(first).logLines.join('\n')).not.toContain('preferred replica');
+  expect(cluster.leader?.id).toBe(first);
+});
+
+test('replicas that each prefer themselves do not pass leadership around', () => {
+  const cluster = new TestCluster(3);
+  for (const replica of cluster.replicas) replica.overrides = { preferredLeaders: [replica.id] };
+  cluster.start();
+  cluster.untilReady();
+  const { term } = cluster.leader?.engine?.status() ?? {};
+  cluster.clock.run(60_000);
+  expect(cluster.leader?.engine?.status().term).toBe(term);
+});

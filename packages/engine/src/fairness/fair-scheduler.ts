@@ -1,0 +1,86 @@
+import { SUPER_IDENTITY } from '../authentication/caller';
+import type { EngineOptions } from '../options';
+import type { Clock, TimerHandle } from '../ports';
+import { identityName } from './identity-name';
+import { IdentityShare } from './identity-share';
+import type { ShareHost } from './identity-share';
+
+/** Minimum interval between the batches of a rate-limited identity. */
+const BATCH_INTERVAL_MS = 2;
+
+export type FairnessLimits = Pick<EngineOptions, 'identityWindow' | 'identityRateMax'>;
+
+/** Keeps a share for each identity, and resumes the requests that wait for their shares. */
+export class FairScheduler implements ShareHost {
+  tick = 0;
+  private readonly shares = new Map<string, IdentityShare>();
+  private due = new Set<IdentityShare>();
+  private readonly timers = new Map<IdentityShare, TimerHandle>();
+
+  constructor(
+    private readonly limits: FairnessLimits,
+    private readonly clock: Pick<Clock, 'nowMs' | 'setTimer' | 'clearTimer'>,
+    private readonly wantFlush: () => void,
+    readonly count: ShareHost['count'],
+  ) {}
+
+  nowMs(): number {
+    return this.clock.nowMs();
+  }
+
+  shareOf(identities: readonly string[]): IdentityShare {
+    const name = identityName(identities);
+    let share = this.shares.get(name);
+    if (share === undefined) {
+      const { identityWindow: window, identityRateMax: rate } = this.limits;
+      const isInternal = name === '';
+      const hasRate = rate > 0 && !isInternal && name !== SUPER_IDENTITY;
+      share = new IdentityShare(name, window > 0 && !isInternal ? window : Infinity, hasRate ? rate : Infinity, this);
+      this.shares.set(name, share);
+    }
+    return share;
+  }
+
+  wake(share: IdentityShare): void {
+    if (this.timers.has(share)) return;
+    this.due.add(share);
+    this.wantFlush();
+  }
+
+  /** Called at the end of each tick. Waiting requests and the next tick's new requests each get a full turn, so neither starves the other. */
+  endTick(): void {
+    this.tick += 1;
+    if (this.due.size === 0) return;
+    const { due } = this;
+    this.due = new Set();
+    for (const share of due) {
+      const delayMs = share.resumeWaiters();
+      if (delayMs === 0) this.wake(share);
+      else if (delayMs !== null) this.wakeAfter(share, Math.max(BATCH_INTERVAL_MS, delayMs));
+    }
+    this.tick += 1;
+  }
+
+  private wakeAfter(share: IdentityShare, delayMs: number): void {
+    this.due.delete(share);
+    const fire = (): void => {
+      this.timers.delete(share);
+      this.wake(share);
+    };
+    this.timers.set(share, this.clock.setTimer(delayMs, fire));
+  }
+
+  /** Called periodically. */
+  dropUnused(): void {
+    for (const [name, share] of this.shares) if (share.isUnused) this.shares.delete(name);
+  }
+
+  stop(): void {
+    for (const timer of this.timers.values()) this.clock.clearTimer(timer);
+    this.timers.clear();
+  }
+}
+
+export function rateLimitMessage({ name, rate }: IdentityShare): string {
+  return `${name} has exceeded its limit of ${rate} requests per second (--identity-requests-max-per-second); send fewer requests`;
+}

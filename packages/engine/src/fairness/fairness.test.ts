@@ -1,0 +1,179 @@
+import { encodeLogin, openerMarkers } from '@grove/tree';
+import { ErrorCode, decodeUnaryAnswer, encodeOperation } from '@grove/wire';
+import type { Operation } from '@grove/wire';
+import type { Caller } from '../api';
+import type { EngineOptions } from '../options';
+import { TestClient, TestCluster, create } from '../testing/test-cluster';
+import { identityName } from './identity-name';
+
+const FLOODER: Caller = { identities: ['ip:10.0.0.1'] };
+const OTHER: Caller = { identities: ['ip:10.0.0.2'] };
+const SET: Operation = { type: 'setData', path: '/a', data: new Uint8Array(100), version: null };
+const GET: Operation = { type: 'getData', path: '/a', watch: false };
+
+function setUp(overrides: Partial<EngineOptions> = {}) {
+  const cluster = new TestCluster(3, overrides);
+  cluster.start();
+  cluster.untilReady();
+  const open = (caller: Caller, replica = 1): TestClient => {
+    const client = new TestClient(cluster, caller).open(replica, 40_000);
+    cluster.clock.until(() => client.sessionId !== 0 || client.ended !== null);
+    return client;
+  };
+  const other = open(OTHER);
+  other.do(create('/a'));
+  const usageOf = (name: string) => (cluster.replica(1).engine?.diagnosis.traffic(0).identities ?? []).find((usage) => usage.name === name);
+  return { cluster, open, other, usageOf };
+}
+
+function send(client: TestClient, count: number, operationOf: (n: number) => Operation): void {
+  for (let n = 0; n < count; n++) client.add(operationOf(n));
+  client.flush();
+}
+
+function callMany(cluster: TestCluster, count: number, operation: Operation): { code: number; message: string }[] {
+  const answers: { code: number; message: string }[] = [];
+  const call = { sessionId: 0, sessionSecret: new Uint8Array(0), linearizable: false, minZxid: 0, caller: FLOODER };
+  for (let n = 0; n < count; n++) {
+    cluster.replica(1).engine?.call({ ...call, operation: encodeOperation(operation) }, (bytes) => {
+      const { code = NaN, message = '' } = decodeUnaryAnswer(operation.type, bytes) ?? {};
+      answers.push({ code, message });
+    });
+  }
+  return answers;
+}
+
+const alice = encodeLogin({ identities: ['user:alice', 'sasl:alice'], expiresAtMs: 0, userId: '7' });
+
+test.each([
+  [[], ''],
+  [['ip:10.0.0.1', 'digest:made-up:hash'], 'ip:10.0.0.1'],
+  [['ip:10.0.0.1', 'x509:CN=web'], 'x509:CN=web'],
+  [['ip:10.0.0.1', 'x509:', 'spiffe://mesh/web'], 'spiffe://mesh/web'],
+  [['ip:10.0.0.1', 'x509:CN=web', alice], 'user:alice'],
+  [['ip:10.0.0.1', ...openerMarkers([alice])], 'user:alice'],
+  [['ip:10.0.0.1', alice, 'super:'], 'super:'],
+])('the identities %j are charged to "%s"', (identities, name) => {
+  expect(identityName(identities)).toBe(name);
+});
+
+describe('fair scheduling', () => {
+  test('a write waits for at most one window of a flood, however many sessions the flood uses', () => {
+    const { cluster, open, other } = setUp({ identityWindow: 100 });
+    const flooders = Array.from({ length: 10 }, () => open(FLOODER));
+    const before = other.do(SET).zxid;
+    for (const flooder of flooders) send(flooder, 1_000, () => SET);
+    expect(other.do(SET).zxid - before).toBe(101);
+    cluster.clock.until(() => flooders.some(({ answers }) => answers.length === 1_000));
+    // The flood's own sessions take turns.
+    expect(Math.min(...flooders.map(({ answers }) => answers.length))).toBeGreaterThan(700);
+    cluster.clock.until(() => flooders.every(({ answers }) => answers.length === 1_000));
+    expect(flooders.flatMap(({ answers }) => answers).filter(({ code }) => code !== 0)).toEqual([]);
+  });
+
+  test('a flood of unary writes shares the window, and completes', () => {
+    const { cluster, other } = setUp({ identityWindow: 100 });
+    const before = other.do(SET).zxid;
+    const answers = callMany(cluster, 1_000, SET);
+    expect(other.do(SET).zxid - before).toBe(101);
+    cluster.clock.until(() => answers.length === 1_000);
+    expect(new Set(answers.map(({ code }) => code))).toEqual(new Set([0]));
+  });
+
+  test('a read is answered after at most one window of a flood of reads', () => {
+    const { open, other, usageOf } = setUp({ identityWindow: 100 });
+    const flooder = open(FLOODER);
+    send(flooder, 9_000, () => GET);
+    other.do(GET);
+    expect(flooder.answers.length).toBe(200);
+    expect(usageOf('ip:10.0.0.1')).toEqual({ name: 'ip:10.0.0.1', sessions: 1, delayed: 8_900, rejected: 0 });
+  });
+
+  test('delayed requests keep their order (P2)', () => {
+    const { cluster, open } = setUp({ identityWindow: 3 });
+    const client = open(FLOODER);
+    send(client, 400, (n) => (n % 2 === 0 ? SET : GET));
+    cluster.clock.until(() => client.answers.length === 400);
+    const versions = client.answers.map(({ result }) => (result !== null && 'stat' in result ? result.stat?.version : NaN));
+    expect(versions).toEqual(client.answers.map((_, n) => 1 + (n >> 1)));
+  });
+
+  test('a session that disconnects returns its part of the window and its memory', () => {
+    const { cluster, open } = setUp({ identityWindow: 10 });
+    const [first, second] = [open(FLOODER), open(FLOODER)];
+    const memory = (): number | undefined => cluster.replica(1).engine?.status().memoryBytes;
+    second.do(SET);
+    const before = memory() ?? 0;
+    send(first, 5_000, () => SET);
+    const id = second.add(SET);
+    second.flush();
+    expect(memory()).toBeGreaterThan(before + 500_000);
+    first.disconnect();
+    expect(second.answerTo(id).code).toBe(0);
+    expect(memory()).toBeLessThan(before + 100_000);
+  });
+
+  test('requests beyond the outstanding limit are rejected in order, and consume their sequence numbers', () => {
+    const { cluster, open } = setUp({ identityWindow: 10, maxOutstandingRequests: 100 });
+    const client = open(FLOODER);
+    send(client, 150, () => SET);
+    cluster.clock.until(() => client.answers.length === 150);
+    expect(client.answers.map(({ code }) => code)).toEqual(client.answers.map((_, n) => (n < 100 ? 0 : ErrorCode.THROTTLEDOP)));
+    expect(client.do(SET).code).toBe(0);
+  });
+});
+
+describe('the rate limit', () => {
+  test("delays an identity's requests, but neither its pings nor other identities", () => {
+    const { cluster, open, other } = setUp({ identityRateMax: 100 });
+    const flooder = open(FLOODER);
+    cluster.clock.run(1_000);
+    send(flooder, 5_000, () => GET);
+    cluster.clock.run(3_000);
+    expect(Math.abs(flooder.answers.length - 400)).toBeLessThanOrEqual(1);
+    const nowMs = cluster.clock.nowMs;
+    flooder.ping();
+    other.do(GET);
+    expect([flooder.pongZxid > 0, cluster.clock.nowMs - nowMs]).toEqual([true, 0]);
+  });
+
+  test('lets one second of unary calls wait, and rejects the rest with the cause', () => {
+    const { cluster, usageOf } = setUp({ identityRateMax: 100 });
+    const answers = callMany(cluster, 250, GET);
+    cluster.clock.run(1_100);
+    expect(answers.filter(({ code }) => code === 0)).toHaveLength(200);
+    expect(answers.find(({ code }) => code !== 0)).toEqual({
+      code: ErrorCode.THROTTLEDOP,
+      message: expect.stringContaining('ip:10.0.0.1 has exceeded its limit of 100 requests per second'),
+    });
+    expect(usageOf('ip:10.0.0.1')).toMatchObject({ delayed: 100, rejected: 50 });
+  });
+
+  test('applies to new sessions', () => {
+    const { open } = setUp({ identityRateMax: 5 });
+    expect(Array.from({ length: 20 }, () => open(FLOODER)).filter(({ ended }) => ended === null)).toHaveLength(6);
+  });
+});
+
+describe('session limits', () => {
+  test('the limit per identity counts all replicas, survives a restart, and frees closed sessions', () => {
+    const { cluster, open } = setUp({ identitySessionsMax: 2 });
+    const first = open(FLOODER, 2);
+    open(FLOODER, 3);
+    cluster.replica(1).crash();
+    cluster.replica(1).start();
+    cluster.untilReady();
+    cluster.untilConverged();
+    expect(open(FLOODER).ended).toEqual({ code: ErrorCode.THROTTLEDOP, message: expect.stringContaining('its limit of 2 sessions') });
+    expect(open(OTHER).ended).toBeNull();
+    first.do({ type: 'close' });
+    cluster.untilConverged();
+    expect(open(FLOODER).ended).toBeNull();
+  });
+
+  test('a session loop that exhausts the cluster limit leaves a reserve for other identities', () => {
+    const { open } = setUp({ maxSessions: 50 });
+    const opened = (caller: Caller): number => Array.from({ length: 60 }, () => open(caller)).filter(({ ended }) => ended === null).length;
+    expect([opened(FLOODER), opened(OTHER), opened(FLOODER)]).toEqual([49, 5, 0]);
+  });
+});

@@ -1,0 +1,31 @@
+import { decodeLogin, isLogin, parseOpenerMarker } from '@grove/tree';
+import { SUPER_IDENTITY } from '../authentication/caller';
+
+/**
+ * Returns the identity to which a caller's requests and sessions are charged: the superuser, else its user or token subject, else its
+ * certificate, else its IP address. Returns an empty string for calls from within the replica. `digest` identities are ignored, because a
+ * client can make up any number of them.
+ */
+export function identityName(identities: readonly string[]): string {
+  let name = '';
+  let rank = 0;
+  for (const identity of identities) {
+    if (identity === SUPER_IDENTITY) return identity;
+    const own = rankOf(identity);
+    if (own <= rank) continue;
+    rank = own;
+    name = identity;
+  }
+  if (rank < USER_RANK) return name;
+  const opener = parseOpenerMarker(name);
+  return opener === null ? (decodeLogin(name).identities[0] ?? '') : `user:${opener.name}`;
+}
+
+const USER_RANK = 4;
+
+function rankOf(identity: string): number {
+  if (identity.startsWith('ip:')) return 1;
+  if (identity.startsWith('x509:')) return 2;
+  if (identity.startsWith('spiffe:')) return 3;
+  return isLogin(identity) || parseOpenerMarker(identity) !== null ? USER_RANK : 0;
+}

@@ -1,0 +1,137 @@
+/** A session or a unary call whose next request has to wait for its identity's share. */
+export interface ShareWaiter {
+  /** Starts some of the waiting requests. Calls `IdentityShare.wait` again if any remain. */
+  resume(): void;
+}
+
+/** A write takes up one slot of the window, and one more for each 2 KiB. */
+const SLOT_BYTES_LOG2 = 11;
+
+export function slotsOf(writeBytes: number): number {
+  return 1 + (writeBytes >>> SLOT_BYTES_LOG2);
+}
+
+/** The state that the shares of one replica have in common. */
+export interface ShareHost {
+  /** The number of the current tick. */
+  readonly tick: number;
+  nowMs(): number;
+  /** Schedules a call to `resumeWaiters`. */
+  wake(share: IdentityShare): void;
+  count(name: string, outcome: 'delayed' | 'rejected'): void;
+}
+
+/**
+ * One identity's share of a replica. All sessions and unary calls of the identity together may start `window` requests per tick, have
+ * `window` writes in flight, and start `rate` requests per second. Further requests wait, and the waiters take turns.
+ */
+export class IdentityShare {
+  /** Number of connections that use this share. */
+  connections = 0;
+  /** Number of unary calls that are waiting. */
+  waitingCalls = 0;
+  private slotsInFlight = 0;
+  private tick = 0;
+  private startedInTick = 0;
+  /** The token bucket of the rate limit. It holds the requests of one second. */
+  private tokens: number;
+  private refilledMs: number;
+  private readonly awaitingTurn = new Set<ShareWaiter>();
+  private readonly awaitingWindow = new Set<ShareWaiter>();
+
+  constructor(
+    readonly name: string,
+    private readonly window: number,
+    /** Requests per second, or Infinity. */
+    readonly rate: number,
+    private readonly host: ShareHost,
+  ) {
+    this.tokens = rate;
+    this.refilledMs = host.nowMs();
+  }
+
+  /** Charges one request and returns true, or returns false if the request must wait. */
+  tryStart(isWrite: boolean): boolean {
+    if ((isWrite && this.isWindowFull) || !this.hasTurn()) return false;
+    this.startedInTick += 1;
+    this.tokens -= 1;
+    return true;
+  }
+
+  /** Charges the rate limit for a request that cannot wait. Returns false if the request exceeds the limit. */
+  tryCharge(): boolean {
+    this.refill();
+    // Waiting requests take every token as soon as it is available, so the bucket may be overdrawn by a tenth of a second's requests.
+    if (this.tokens <= -this.rate / 10) return false;
+    this.tokens -= 1;
+    return true;
+  }
+
+  /** Queues a waiter whose request `tryStart` has refused. */
+  wait(waiter: ShareWaiter, isWrite: boolean): void {
+    if (isWrite && this.isWindowFull) this.awaitingWindow.add(waiter);
+    else {
+      this.awaitingTurn.add(waiter);
+      this.host.wake(this);
+    }
+  }
+
+  forget(waiter: ShareWaiter): void {
+    this.awaitingTurn.delete(waiter);
+    this.awaitingWindow.delete(waiter);
+  }
+
+  addInFlight(slots: number): void {
+    this.slotsInFlight += slots;
+  }
+
+  removeInFlight(slots: number): void {
+    this.slotsInFlight -= slots;
+    if (this.awaitingWindow.size > 0) this.host.wake(this);
+  }
+
+  count(outcome: 'delayed' | 'rejected'): void {
+    this.host.count(this.name, outcome);
+  }
+
+  /** Resumes waiters, oldest first. Returns the milliseconds until the next of the remaining waiters has its turn, or null if none has to. */
+  resumeWaiters(): number | null {
+    for (const waiter of this.awaitingWindow) {
+      if (this.isWindowFull) break;
+      this.awaitingWindow.delete(waiter);
+      waiter.resume();
+    }
+    for (const waiter of this.awaitingTurn) {
+      if (!this.hasTurn()) return this.tokens >= 1 ? 0 : ((1 - this.tokens) * 1_000) / this.rate;
+      this.awaitingTurn.delete(waiter);
+      waiter.resume();
+    }
+    return null;
+  }
+
+  /** True if the share is in the same state as a new one, so it can be dropped. */
+  get isUnused(): boolean {
+    this.refill();
+    return this.connections + this.waitingCalls + this.slotsInFlight === 0 && this.tokens === this.rate;
+  }
+
+  private get isWindowFull(): boolean {
+    return this.slotsInFlight >= this.window;
+  }
+
+  private hasTurn(): boolean {
+    if (this.tick !== this.host.tick) {
+      this.tick = this.host.tick;
+      this.startedInTick = 0;
+      this.refill();
+    } else if (this.tokens < 1) this.refill();
+    return this.startedInTick < this.window && this.tokens >= 1;
+  }
+
+  private refill(): void {
+    if (this.rate === Infinity) return;
+    const nowMs = this.host.nowMs();
+    this.tokens = Math.min(this.rate, this.tokens + ((nowMs - this.refilledMs) * this.rate) / 1_000);
+    this.refilledMs = nowMs;
+  }
+}

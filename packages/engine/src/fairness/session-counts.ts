@@ -1,0 +1,95 @@
+import type { SessionChange, TreeApi } from '@grove/tree';
+import { SUPER_IDENTITY } from '../authentication/caller';
+import type { EngineOptions } from '../options';
+import { identityName } from './identity-name';
+
+/** The fraction by which `maxSessions` may be exceeded for other identities, if one identity holds most of the sessions. */
+const RESERVE = 0.1;
+
+interface Holder {
+  readonly name: string;
+  /** Includes the sessions that this replica is opening. */
+  sessions: number;
+}
+
+/** Counts the cluster's sessions by identity, and enforces the session limits. A session counts for the identity that last connected it. */
+export class SessionCounts {
+  private readonly holders = new Map<string, Holder>();
+  private readonly holderOf = new Map<number, Holder>();
+  private opening = 0;
+  /** The holder that most recently had more than half of `maxSessions`. */
+  private dominant: Holder | null = null;
+
+  constructor(
+    private readonly limits: Pick<EngineOptions, 'maxSessions' | 'identitySessionsMax'>,
+    private readonly tree: () => Pick<TreeApi, 'session' | 'sessionCount' | 'forEachSession'>,
+  ) {}
+
+  /** Must be called at startup, and after the state is replaced. */
+  recount(): void {
+    for (const id of [...this.holderOf.keys()]) this.untrack(id);
+    this.tree().forEachSession(({ id, identities }) => this.holderOf.set(id, this.add(identityName(identities))));
+  }
+
+  onChange({ type, sessionId }: SessionChange): void {
+    this.untrack(sessionId);
+    const session = type === 'ended' ? undefined : this.tree().session(sessionId);
+    if (session !== undefined) this.holderOf.set(sessionId, this.add(identityName(session.identities)));
+  }
+
+  /** Returns the reason why this identity may not open another session, or null if it may. */
+  refusalOf(name: string): string | null {
+    const { maxSessions, identitySessionsMax } = this.limits;
+    const own = this.sessionsOf(name);
+    if (identitySessionsMax > 0 && own >= identitySessionsMax && name !== '' && name !== SUPER_IDENTITY) {
+      return `${name} has reached its limit of ${identitySessionsMax} sessions (--identity-sessions-max); close a session, or wait for one to expire`;
+    }
+    const total = this.tree().sessionCount + this.opening;
+    if (total < maxSessions) return null;
+    const { dominant } = this;
+    const isCrowdedOut = dominant !== null && dominant.name !== name && dominant.sessions * 2 > maxSessions;
+    if (isCrowdedOut && total < Math.floor(maxSessions * (1 + RESERVE))) return null;
+    return `the limit of ${maxSessions} sessions has been reached`;
+  }
+
+  /** Counts a session that is being opened. Returns the function to call once its log entry is applied or abandoned. */
+  beginOpening(name: string): () => void {
+    const holder = this.add(name);
+    this.opening += 1;
+    return () => {
+      this.opening -= 1;
+      this.remove(holder);
+    };
+  }
+
+  sessionsOf(name: string): number {
+    return this.holders.get(name)?.sessions ?? 0;
+  }
+
+  /** Returns the identities that have sessions. */
+  names(): Iterable<string> {
+    return this.holders.keys();
+  }
+
+  private untrack(sessionId: number): void {
+    const holder = this.holderOf.get(sessionId);
+    if (holder !== undefined) this.remove(holder);
+    this.holderOf.delete(sessionId);
+  }
+
+  private add(name: string): Holder {
+    let holder = this.holders.get(name);
+    if (holder === undefined) {
+      holder = { name, sessions: 0 };
+      this.holders.set(name, holder);
+    }
+    holder.sessions += 1;
+    if (holder.sessions * 2 > this.limits.maxSessions) this.dominant = holder;
+    return holder;
+  }
+
+  private remove(holder: Holder): void {
+    holder.sessions -= 1;
+    if (holder.sessions === 0) this.holders.delete(holder.name);
+  }
+}
