@@ -16,6 +16,7 @@ export const TARGETS: Readonly<Record<TargetName, Target>> = {
   'grove-access': groveAccess,
   'grove-quotas': groveQuotas,
   'grove-no-history': withFlags('grove-no-history', grove, { 'history-retention-ms': '0' }),
+  'grove-limits': withFlags('grove-limits', grove, { 'identity-requests-max-per-second': '10000', 'identity-sessions-max': '100' }),
   'grove-zookeeper': groveZooKeeper,
   'grove-tls': withTls('grove-tls', grove),
   'grove-five': withFiveServers('grove-five', grove),

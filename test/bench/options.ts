@@ -2,9 +2,13 @@ import { parseArgs } from 'node:util';
 import { backupSuite } from './backup';
 import { clientSuite } from './client';
 import { compareSuite } from './compare';
+import { discoverySuite } from './discovery';
+import { fleetSuite } from './fleet';
 import { growthSuite } from './growth';
 import { headlineSuite } from './headline';
 import { historySuite } from './history';
+import { isolationSuite } from './isolation';
+import { librariesSuite } from './libraries';
 import { locksSuite } from './locks';
 import { migrationSuite } from './migration';
 import { recoverySuite } from './recovery';
@@ -16,6 +20,7 @@ import { throughputSuite, unarySuite } from './throughput';
 import { treeSuite } from './tree';
 import { workersSuite } from './workers';
 import { WORKLOADS } from './workloads';
+import { zonesSuite } from './zones';
 
 export const SUITES: Readonly<Record<string, Suite>> = {
   headline: headlineSuite,
@@ -33,6 +38,11 @@ export const SUITES: Readonly<Record<string, Suite>> = {
   locks: locksSuite,
   tree: treeSuite,
   migration: migrationSuite,
+  zones: zonesSuite,
+  fleet: fleetSuite,
+  discovery: discoverySuite,
+  isolation: isolationSuite,
+  libraries: librariesSuite,
 };
 
 /** The targets that run by default. All other targets run only if they are requested on the command line. */
@@ -50,7 +60,7 @@ ${Object.entries(SUITES)
                      (default: ${DEFAULT_TARGETS.join(', ')});
                      grove-zookeeper uses ZooKeeper's wire protocol, baseline is the checkout in GROVE_BENCH_BASELINE,
                      grove-access has 1,000 rules and the audit log, grove-quotas has ACLs and quotas,
-                     grove-no-history keeps no history on disk,
+                     grove-no-history keeps no history on disk, grove-limits limits each identity's rate and sessions,
                      -tls uses TLS on all connections, -five has five servers;
                      targets that are not installed are skipped, with installation instructions
   --rounds N         measurements per workload and target (default depends on the suite)

@@ -2,7 +2,7 @@ import { withClusters } from './clusters';
 import { measure, noteMeasurement, prepare, type MeasureOptions } from './measure';
 import type { LoadResult, Protocol } from './load/job';
 import { Figures, type Suite, type SuiteContext } from './suite';
-import { TARGET_NAMES, type RunningTarget } from './targets/target';
+import { TARGET_NAMES, type RunningTarget, type TargetOptions } from './targets/target';
 import { QUICK_WORKLOADS, WORKLOADS, workload, type Workload } from './workloads';
 import type { Row } from './report';
 
@@ -57,12 +57,13 @@ const UNARY_WORKLOADS: readonly Workload[] = [
   workload('write', 100, 0, { sessions: 1, outstanding: 1, at: 'follower' }),
 ];
 
-function measureInTurn(
+export function measureInTurn(
   suite: string,
   workloads: readonly Workload[],
   context: SuiteContext,
   protocolOf: (target: RunningTarget) => Protocol,
   base = 'zookeeper',
+  start: Pick<TargetOptions, 'routePeers'> = {},
 ): Promise<Row[]> {
   const { log, profileDirectory } = context;
   if (workloads.length === 0) throw new RangeError(`no workload's name contains "${context.only}"`);
@@ -74,7 +75,7 @@ function measureInTurn(
     protocol: protocolOf(target),
   });
   const rounds = context.rounds ?? (context.quick ? 1 : ROUNDS);
-  return withClusters({ ...context, start: { profileDirectory } }, async (running) => {
+  return withClusters({ ...context, start: { ...start, profileDirectory } }, async (running) => {
     for (const dataBytes of new Set(workloads.map((one) => one.dataBytes))) {
       for (const target of running) await prepare(target, dataBytes, generator);
     }

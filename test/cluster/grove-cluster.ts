@@ -61,6 +61,8 @@ export interface GroveClusterOptions {
   readonly program?: string;
   /** Returns a replica's listen address and command prefix (for example, to enter a network namespace). Default: loopback. */
   readonly hostOf?: (id: number) => { readonly address: string; readonly launcher: readonly string[] };
+  /** Called with the peer ports. Returns the host of a proxy for these ports, through which the replicas then reach each other. */
+  readonly routePeers?: (ports: readonly number[]) => Promise<string>;
   /** Whether every replica also serves the ZooKeeper protocol, on a separate port. */
   readonly zooKeeper?: boolean;
   /** An existing directory to use. It is not removed when the cluster closes. */
@@ -84,6 +86,7 @@ export class GroveCluster {
     readonly directory: string,
     private readonly members: readonly Member[],
     private readonly options: GroveClusterOptions,
+    private readonly peerHost: string | undefined,
   ) {}
 
   /** Creates the directory and allocates ports, but does not start any replica. */
@@ -98,7 +101,8 @@ export class GroveCluster {
       zooKeeperPort: ports[4 * n + 3] ?? 0,
       process: null,
     }));
-    return new GroveCluster(options.directory ?? newDataDirectory(options.name), members, options);
+    const peerHost = await options.routePeers?.(members.map(({ peerPort }) => peerPort));
+    return new GroveCluster(options.directory ?? newDataDirectory(options.name), members, options, peerHost);
   }
 
   /** Starts a cluster and waits until all replicas are ready. */
@@ -135,7 +139,7 @@ export class GroveCluster {
 
   /** Returns a replica's peer address, as host:port. */
   peerAddress(id: number): string {
-    return `${this.host(id).address}:${this.member(id).peerPort}`;
+    return `${this.peerHost ?? this.host(id).address}:${this.member(id).peerPort}`;
   }
 
   httpUrl(id: number, path: string): string {
@@ -331,6 +335,7 @@ export class GroveCluster {
       'peer-port': peerPort,
       'http-port': httpPort,
       members: members.join(','),
+      ...(this.peerHost !== undefined && { 'listen-host': this.host(id).address }),
       ...this.options.flags,
     };
     const alone = known.length === 1 ? ['--form'] : [];

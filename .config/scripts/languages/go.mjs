@@ -6,7 +6,13 @@ import { node } from '../tools.mjs';
 
 const sources = ['packages/go', 'test'];
 /** The modules that are type-checked. The others have large dependencies that CI never builds, so they are only formatted. */
-const modules = ['packages/go', 'test/clients/conformance/go', 'test/clients/zookeeper/go'];
+const modules = [
+  'packages/go',
+  'test/clients/conformance/go',
+  'test/clients/zookeeper/go',
+  'test/bench/load/go-client',
+  'test/bench/targets/delay-proxy',
+];
 const generator = 'packages/go/tools/generate.mjs';
 const pinnedTools = join(repositoryRoot, 'packages', 'go', 'tools', 'go.mod');
 

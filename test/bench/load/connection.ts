@@ -45,8 +45,12 @@ export interface LoadConnection {
 
 export type Connect = (endpoint: string, znodes: ZnodeSet, events: ConnectionEvents, entry?: ConnectionAuth) => Promise<LoadConnection>;
 
-export function dial(endpoint: string, { ca }: ConnectionAuth = {}): Socket {
+export function dial(endpoint: string, { ca, localAddress }: ConnectionAuth = {}): Socket {
   const colon = endpoint.lastIndexOf(':');
-  const address = { host: endpoint.slice(0, colon), port: Number(endpoint.slice(colon + 1)) };
+  const address = {
+    host: endpoint.slice(0, colon),
+    port: Number(endpoint.slice(colon + 1)),
+    ...(localAddress !== undefined && { localAddress }),
+  };
   return (ca === undefined ? connect(address) : connectTls({ ...address, ca })).setNoDelay();
 }

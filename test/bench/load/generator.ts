@@ -4,6 +4,8 @@
  */
 import { alternate } from './alternate';
 import { fill } from './fill';
+import { fleet } from './fleet';
+import { flood } from './flood';
 import { intervals } from './intervals';
 import type { Job, JobReport, GeneratorCommand } from './job';
 import { list } from './list';
@@ -40,6 +42,10 @@ function work(job: Job): Promise<JobReport> {
       return probe(job, report, waitForCommand);
     case 'watchers':
       return watchers(job, report, () => waitForCommand('next'));
+    case 'flood':
+      return flood(job, report, waitForCommand('stop'));
+    case 'fleet':
+      return fleet(job, report, nextCommand);
     case 'list':
       return list(job);
   }

@@ -1,6 +1,7 @@
 import { Connection as Http2Connection, type ByteCall, type CallEvents } from '@grove/http2';
 import { BytesWriter, varintLength } from './bytes-writer';
 import { dial, type Connect, type ConnectionEvents, type LoadConnection, type ZnodeSet } from './connection';
+import type { ConnectionAuth } from './job';
 
 /**
  * A minimal hand-written codec for the grove.v1 session stream, so that the load generator uses less CPU than the server. Each protobuf tag
@@ -8,7 +9,7 @@ import { dial, type Connect, type ConnectionEvents, type LoadConnection, type Zn
  */
 const VARINT = 0;
 const BYTES = 2;
-const SESSION_METHOD = '/grove.v1.CoordinationService/Session';
+export const SESSION_METHOD = '/grove.v1.CoordinationService/Session';
 const SESSION_TIMEOUT_MS = 30_000;
 const NONODE = -101;
 const NODEEXISTS = -110;
@@ -45,7 +46,6 @@ const DAY_MS = 86_400_000;
  */
 export const connectGrove: Connect = (endpoint, znodes, events, entry) =>
   new Promise((resolve, reject) => {
-    const socket = dial(endpoint, entry);
     let started = false;
     const onLost = (error: Error): void => {
       if (started) events.onLost(error);
@@ -55,19 +55,7 @@ export const connectGrove: Connect = (endpoint, znodes, events, entry) =>
       started = true;
       resolve(connection);
     };
-    const http2 = new Http2Connection(
-      socket,
-      'client',
-      {
-        receiveWindowBytes: RECEIVE_WINDOW_BYTES,
-        messageBytesMax: MESSAGE_BYTES_MAX,
-        preallocatedBytesMax: MESSAGE_BYTES_MAX,
-        callsMax: 0,
-        keepaliveMs: DAY_MS,
-        keepaliveTimeoutMs: DAY_MS,
-      },
-      { onCall: () => ignoredCall, onClosed: (reason) => connection.onEnd(new Error(`the connection to ${endpoint} closed: ${reason}`)) },
-    );
+    const http2 = dialGrove(endpoint, entry, (reason) => connection.onEnd(new Error(`the connection to ${endpoint} closed: ${reason}`)));
     const connection: GroveConnection = new GroveConnection(
       http2,
       endpoint,
@@ -83,6 +71,22 @@ export const connectGrove: Connect = (endpoint, znodes, events, entry) =>
       () => (entry?.password === undefined ? start() : connection.logIn(entry.password)),
     );
   });
+
+export function dialGrove(endpoint: string, entry: ConnectionAuth | undefined, onClosed: (reason: string) => void): Http2Connection {
+  return new Http2Connection(
+    dial(endpoint, entry),
+    'client',
+    {
+      receiveWindowBytes: RECEIVE_WINDOW_BYTES,
+      messageBytesMax: MESSAGE_BYTES_MAX,
+      preallocatedBytesMax: MESSAGE_BYTES_MAX,
+      callsMax: 0,
+      keepaliveMs: DAY_MS,
+      keepaliveTimeoutMs: DAY_MS,
+    },
+    { onCall: () => ignoredCall, onClosed },
+  );
+}
 
 /** No-op handlers for incoming calls. They are unused, because servers never initiate calls. */
 const ignoredCall: CallEvents = {

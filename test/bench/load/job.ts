@@ -13,6 +13,8 @@ export interface ConnectionAuth {
   readonly password?: string;
   /** The CA certificate in PEM format. Enables TLS. */
   readonly ca?: string;
+  /** The address to connect from. */
+  readonly localAddress?: string;
 }
 
 /** The servers that a generator connects to. */
@@ -84,7 +86,20 @@ export interface ListJob extends Destination {
   readonly calls: number;
 }
 
-export type Job = FillJob | RunJob | IntervalsJob | AlternateJob | ProbeJob | WatchersJob | ListJob;
+/** Floods a server until the command `stop`. */
+export interface FloodJob extends Destination {
+  readonly type: 'flood';
+  readonly kind: 'reads' | 'writes' | 'sessions' | 'passwords';
+}
+
+/** Runs many sessions with persistent watches, and checks their events. */
+export interface FleetJob extends Destination {
+  readonly type: 'fleet';
+  readonly sessions: number;
+  readonly watchesEach: number;
+}
+
+export type Job = FloodJob | FleetJob | FillJob | RunJob | IntervalsJob | AlternateJob | ProbeJob | WatchersJob | ListJob;
 
 export interface LoadResult {
   readonly operations: number;
@@ -125,7 +140,7 @@ export type JobReport =
   /** Reported when a write that was sent after the `next` command has succeeded. */
   | { readonly type: 'recovered' }
   | { readonly type: 'probed'; readonly accepted: readonly ProbedWrite[] }
-  | { readonly type: 'step'; readonly name: WatchersStep; readonly values: readonly number[] }
+  | { readonly type: 'step'; readonly name: WatchersStep | FleetStep; readonly values: readonly number[] }
   | { readonly type: 'listed'; readonly callsMs: readonly number[] }
   | { readonly type: 'failed'; readonly reason: string };
 
@@ -137,6 +152,14 @@ export type JobReport =
  * - `watches`: the watches on distinct znodes are set.
  */
 export type WatchersStep = 'sessions' | 'fan-out' | 'watches';
+
+/**
+ * The steps of a `FleetJob`:
+ * - `open`: all sessions have set their watches.
+ * - `reconnected`: all sessions are connected again after a fault. The value is the time that this took, in milliseconds.
+ * - `checked`: the values are the numbers of expired sessions, of expected events, and of lost or repeated events.
+ */
+export type FleetStep = 'open' | 'reconnected' | 'checked';
 
 /** A command to a running generator: advance to the next step, or stop. */
 export type GeneratorCommand = 'next' | 'stop';

@@ -51,6 +51,7 @@ function groveBy(name: TargetName, program = REPLICA_PROGRAM): Target {
         directory,
         program,
         replicas: servers,
+        ...(options.routePeers !== undefined && { routePeers: options.routePeers }),
         nodeArgs: [
           '--require',
           EVENT_LOOP_METER,

@@ -6,6 +6,7 @@ export const GROVE_TARGETS = [
   'grove-access',
   'grove-quotas',
   'grove-no-history',
+  'grove-limits',
   'grove-tls',
   'grove-five',
   'grove-zookeeper',
@@ -77,6 +78,8 @@ export interface TargetOptions {
   readonly servers?: number;
   /** If set, enables TLS both for client connections and between the servers. */
   readonly tls?: TlsFiles;
+  /** Called with the servers' peer ports. Returns the host through which the servers must reach each other (Grove and ZooKeeper only). */
+  readonly routePeers?: (ports: readonly number[]) => Promise<string>;
   /** Additional flags for Grove replicas. */
   readonly flags?: Readonly<Record<string, string>>;
 }

@@ -32,7 +32,12 @@ export const zookeeper: Target = {
     const portOf = (server: number, which: 0 | 1 | 2 | 3): string => String(ports[4 * server + which]);
     const homeOf = (server: number): string => join(options.directory, String(server + 1));
     const addressOf = (server: number): string => hostOf(options, server).address;
-    const ensemble = all.map((server) => `server.${server + 1}=${addressOf(server)}:${portOf(server, 1)}:${portOf(server, 2)}`);
+    const route = await options.routePeers?.(all.flatMap((server) => [portOf(server, 1), portOf(server, 2)].map(Number)));
+    const ensembleOf = (own: number): string[] =>
+      all.map(
+        (server) =>
+          `server.${server + 1}=${server === own ? addressOf(own) : (route ?? addressOf(server))}:${portOf(server, 1)}:${portOf(server, 2)}`,
+      );
     const commands = all.map((server) => {
       const home = homeOf(server);
       mkdirSync(home, { recursive: true });
@@ -48,7 +53,7 @@ export const zookeeper: Target = {
         'maxClientCnxns=0',
         'admin.enableServer=false',
         '4lw.commands.whitelist=srvr',
-        ...ensemble,
+        ...ensembleOf(server),
         ...(tls === undefined ? [] : tlsConfig(tls, addressOf(server), portOf(server, 3))),
       ];
       writeFileSync(configFile, `${config.join('\n')}\n`);

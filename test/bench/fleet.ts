@@ -1,0 +1,85 @@
+import { pause } from '../cluster/until';
+import { allServe, withClusters } from './clusters';
+import type { FleetJob } from './load/job';
+import { runJob, type GeneratorOptions } from './load/start-generator';
+import { prepare, residentBytesOf } from './measure';
+import { Figures, type Suite } from './suite';
+import { SERVERS, type RunningTarget } from './targets/target';
+
+const SESSIONS = 100_000;
+const QUICK_SESSIONS = 5_000;
+const WATCHES_EACH = 10;
+const MEMORY_POLL_MS = 250;
+/** The time for which the fleet runs undisturbed before each fault, and after the last one. */
+const QUIET_MS = 5_000;
+/** The benchmark's own sessions come on top of the fleet's. */
+const FLAGS = { 'sessions-max': String(SESSIONS + 100) };
+
+export const fleetSuite: Suite = {
+  summary: '100,000 sessions with 1,000,000 watches, while a follower and then the leader are killed',
+  targets: ['grove', 'baseline'],
+  async run(context) {
+    const figures = new Figures('fleet', context.log);
+    const generator = context.generator();
+    const sessions = context.quick ? QUICK_SESSIONS : SESSIONS;
+    const name = `${sessions.toLocaleString('en-US')} sessions`;
+    for (let round = 0; round < (context.rounds ?? 1); round++) {
+      for (const targetName of context.targets) {
+        const start = { flags: FLAGS, profileDirectory: context.profileDirectory };
+        await withClusters({ ...context, targets: [targetName], start }, async ([target]) => {
+          if (target !== undefined) await runFleet(target, sessions, generator, (...figure) => figures.record(name, targetName, ...figure));
+        });
+      }
+    }
+    return figures.rows();
+  },
+};
+
+async function runFleet(
+  target: RunningTarget,
+  sessions: number,
+  generator: GeneratorOptions,
+  record: (metric: string, unit: string, value: number) => void,
+): Promise<void> {
+  await prepare(target, 100, generator);
+  const job: FleetJob = { type: 'fleet', protocol: 'grove', endpoints: target.endpoints, sessions, watchesEach: WATCHES_EACH };
+  const startMs = performance.now();
+  const faults: ('follower' | 'leader')[] = ['follower', 'leader'];
+  let killed: { readonly role: string; readonly server: number } | null = null;
+  let peakBytes = 0;
+  const sampling = setInterval(() => (peakBytes = Math.max(peakBytes, ...residentBytesOf(target))), MEMORY_POLL_MS);
+  /** Restarts the killed replica and kills the next. Returns false if no fault remains. */
+  const nextFault = async (): Promise<boolean> => {
+    if (killed !== null) target.restart(killed.server);
+    await allServe(target);
+    await pause(QUIET_MS);
+    const role = faults.shift();
+    if (role === undefined) return false;
+    const leader = await target.leader();
+    killed = { role, server: role === 'leader' ? leader : (SERVERS.find((server) => server !== leader) ?? 0) };
+    await target.kill(killed.server);
+    return true;
+  };
+  const failed = new AbortController();
+  try {
+    await runJob(job, { ...generator, signal: AbortSignal.any([generator.signal, failed.signal]) }, (report, sendCommand) => {
+      if (report.type !== 'step') return;
+      const [first = 0, events = 0, wrong = 0] = report.values;
+      if (report.name === 'checked') {
+        record('sessions expired', 'sessions', first);
+        record('events expected', 'events', events);
+        record('events lost or repeated', 'events', wrong);
+        return;
+      }
+      if (report.name === 'open') record('time to open', 's', (performance.now() - startMs) / 1000);
+      else record(`time to reconnect after the ${killed?.role} is killed`, 's', first / 1000);
+      nextFault().then(
+        (hasFault) => sendCommand(hasFault ? 'next' : 'stop'),
+        (error: unknown) => failed.abort(error),
+      );
+    });
+  } finally {
+    clearInterval(sampling);
+  }
+  record('peak resident memory of a replica', 'MiB', peakBytes / 2 ** 20);
+}

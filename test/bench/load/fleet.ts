@@ -1,0 +1,84 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import { connect } from '@grove/client';
+import { znodePaths } from '../workloads';
+import { FleetSession, SESSION_TIMEOUT_MS } from './fleet-session';
+import type { FleetJob, FleetStep, GeneratorCommand, JobReport } from './job';
+import { SharedConnections } from './shared-connections';
+
+const SESSIONS_PER_CONNECTION = 1_000;
+/** The rate of changes is chosen to produce this many events per second. */
+const EVENTS_PER_SECOND = 2_000;
+/** Each session pings three times per timeout, in one of this many slices. */
+const PING_SLICES = 100;
+const POLL_MS = 20;
+const SETTLE_MS_MAX = 90_000;
+
+/**
+ * Opens the sessions, then changes the watched znodes until the command `stop`. After each `next`, which follows a fault, it reports once
+ * every session has restored its watches.
+ */
+export async function fleet(
+  job: FleetJob,
+  report: (message: JobReport) => void,
+  command: () => Promise<GeneratorCommand>,
+): Promise<JobReport> {
+  const step = (name: FleetStep, ...values: number[]): void => report({ type: 'step', name, values });
+  const { paths } = znodePaths(100);
+  const writer = await connect({ endpoints: [...job.endpoints], sessionTimeoutMs: SESSION_TIMEOUT_MS });
+  const sessions = await open(job, paths);
+  const changes = new Map<string, number>();
+  const stopping = new AbortController();
+  const writing = (async (): Promise<void> => {
+    const intervalMs = (1_000 * job.sessions * job.watchesEach) / paths.length / EVENTS_PER_SECOND;
+    for (let n = 0; !stopping.signal.aborted; n++) {
+      const path = paths[(n * 37) % paths.length] ?? '';
+      await Promise.all([writer.setData(path, String(n)), pause(intervalMs)]);
+      changes.set(path, (changes.get(path) ?? 0) + 1);
+    }
+  })();
+  step('open');
+  while ((await command()) === 'next') {
+    const startMs = performance.now();
+    await settled(sessions);
+    step('reconnected', performance.now() - startMs);
+  }
+  stopping.abort();
+  await writing;
+  for (const session of sessions) session.sync();
+  await settled(sessions);
+  const sum = (valueOf: (session: FleetSession) => number): number => sessions.reduce((all, session) => all + valueOf(session), 0);
+  const expected = ({ paths: own }: FleetSession): number => own.reduce((all, path) => all + (changes.get(path) ?? 0), 0);
+  const wrong = sum((session) => Math.abs(expected(session) - session.events) + session.faults);
+  step('checked', sessions.filter(({ isExpired }) => isExpired).length, sum(expected), wrong);
+  return { type: 'done' };
+}
+
+async function open({ endpoints, sessions: count, watchesEach }: FleetJob, paths: readonly string[]): Promise<FleetSession[]> {
+  const sessions: FleetSession[] = [];
+  let slice = 0;
+  const pingSlice = (): void => {
+    slice = (slice + 1) % PING_SLICES;
+    const size = Math.ceil(count / PING_SLICES);
+    for (const session of sessions.slice(slice * size, (slice + 1) * size)) session.ping();
+  };
+  setInterval(pingSlice, SESSION_TIMEOUT_MS / 3 / PING_SLICES);
+  while (sessions.length < count) {
+    const connections = new SharedConnections(endpoints);
+    const batch = Array.from({ length: Math.min(SESSIONS_PER_CONNECTION, count - sessions.length) }, (_, n) => {
+      const first = (sessions.length + n) * watchesEach;
+      const own = Array.from({ length: watchesEach }, (_path, k) => paths[(first + k) % paths.length] ?? '');
+      return new FleetSession(connections, own);
+    });
+    sessions.push(...batch);
+    await settled(batch);
+  }
+  return sessions;
+}
+
+async function settled(sessions: readonly FleetSession[]): Promise<void> {
+  const endMs = performance.now() + SETTLE_MS_MAX;
+  do await pause(POLL_MS);
+  while (!sessions.every(({ isSettled }) => isSettled) && performance.now() < endMs);
+  const left = sessions.filter(({ isSettled }) => !isSettled).length;
+  if (left > 0) throw new Error(`${left} sessions are not connected after ${SETTLE_MS_MAX / 1000} s`);
+}

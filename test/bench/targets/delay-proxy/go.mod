@@ -1,0 +1,3 @@
+module grove.dev/bench/delay-proxy
+
+go 1.21
