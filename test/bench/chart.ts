@@ -22,7 +22,7 @@ const DRAWN = new Set([
   'longest stall',
 ]);
 
-const COLOURS: Readonly<Record<string, string>> = { grove: '#2a7f4f', zookeeper: '#b5651d', etcd: '#3b6fb5' };
+export const COLOURS: Readonly<Record<string, string>> = { grove: '#2a7f4f', zookeeper: '#b5651d', etcd: '#3b6fb5' };
 const WIDTH = 980;
 const LABEL_WIDTH = 330;
 const BAR_WIDTH = 380;

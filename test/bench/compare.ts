@@ -6,7 +6,7 @@ import { shown, type Row } from './report';
 import { ratioOfSums } from './statistics';
 import type { Suite, SuiteContext } from './suite';
 import { GROVE_TARGETS, type RunningTarget } from './targets/target';
-import { QUICK_WORKLOADS, SIZES, WORKLOADS, workload, type Workload } from './workloads';
+import { QUICK_WORKLOADS, SIZES, WORKLOADS, selected, workload, type Workload } from './workloads';
 
 const ROUNDS = 20;
 /**
@@ -25,7 +25,7 @@ export const compareSuite: Suite = {
   summary: 'throughput relative to the first target, in alternating time slices; min and max bound a 95% interval',
   targets: GROVE_TARGETS,
   run(context) {
-    const workloads = (context.quick ? QUICK_WORKLOADS : WORKLOADS).filter(({ name }) => name.includes(context.only));
+    const workloads = selected(context.quick ? QUICK_WORKLOADS : WORKLOADS, context.only);
     if (workloads.length === 0) throw new RangeError(`no workload's name contains "${context.only}"`);
     return withClusters({ ...context, start: { profileDirectory: context.profileDirectory } }, async (running) => {
       if (running.length < 2) throw new RangeError('the compare suite needs two targets, for example --targets grove,grove-access');

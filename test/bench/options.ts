@@ -67,7 +67,8 @@ ${Object.entries(SUITES)
   --seconds S        duration of a measurement (throughput, unary: default 5; tree: 2), after a warm-up of 0.4 * S
   --minutes M        duration of the steady suite per target (default 10)
   --only TEXT        only workloads (throughput, unary), faults (recovery) or parts (scale: znodes, children, sessions and
-                     watches; migration: 1,000,000 and 10,000,000) whose name contains TEXT
+                     watches; migration: 1,000,000 and 10,000,000) whose name contains TEXT; throughput, unary and compare
+                     accept several texts, separated by commas
   --quick            run each suite in under three minutes, with less precise results
   --json FILE        write rows of {suite, workload, target, metric, unit, median, min, max}; existing rows of other
                      suites are kept

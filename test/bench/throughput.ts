@@ -3,7 +3,7 @@ import { measure, noteMeasurement, prepare, type MeasureOptions } from './measur
 import type { LoadResult, Protocol } from './load/job';
 import { Figures, type Suite, type SuiteContext } from './suite';
 import { TARGET_NAMES, type RunningTarget, type TargetOptions } from './targets/target';
-import { QUICK_WORKLOADS, WORKLOADS, workload, type Workload } from './workloads';
+import { QUICK_WORKLOADS, WORKLOADS, selected, workload, type Workload } from './workloads';
 import type { Row } from './report';
 
 const SECONDS = 5;
@@ -26,7 +26,7 @@ export const throughputSuite: Suite = {
   run: (context) =>
     measureInTurn(
       'throughput',
-      (context.quick ? QUICK_WORKLOADS : WORKLOADS).filter(({ name }) => name.includes(context.only)),
+      selected(context.quick ? QUICK_WORKLOADS : WORKLOADS, context.only),
       context,
       (target) => target.protocol,
       BASES.find((name) => context.targets.includes(name)),
@@ -40,7 +40,7 @@ export const unarySuite: Suite = {
   run: (context) =>
     measureInTurn(
       'unary',
-      UNARY_WORKLOADS.filter(({ name }) => name.includes(context.only)),
+      selected(UNARY_WORKLOADS, context.only),
       { ...context, targets: context.targets.filter((name) => name !== 'zookeeper' && name !== 'grove-zookeeper') },
       (target) => (target.name === 'etcd' ? target.protocol : 'grove-unary'),
       context.targets.includes('etcd') ? 'etcd' : 'baseline',

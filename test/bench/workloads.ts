@@ -54,6 +54,11 @@ export function workload(
   return { name: `${label} ${size} ${shape.sessions}x${shape.outstanding}${where}`, dataBytes, readShare, ...shape };
 }
 
+/** Returns the workloads whose name contains any of the comma-separated texts. */
+export function selected(workloads: readonly Workload[], only: string): Workload[] {
+  return workloads.filter(({ name }) => only.split(',').some((text) => name.includes(text)));
+}
+
 /** Returns the paths that workloads with this data size use: a parent znode and its `ZNODES` children. */
 export function znodePaths(dataBytes: number): { readonly parent: string; readonly paths: readonly string[] } {
   const parent = `/bench-${dataBytes}`;

@@ -209,6 +209,9 @@ export class GroveClient implements AsyncDisposable {
     path: string,
     options: ReadOptions = noOptions,
   ): Promise<{ readonly children: readonly string[]; readonly stat: Stat; readonly zxid: number }> {
+    if ((options as ChildrenOptions).createdUpTo !== undefined) {
+      return Promise.reject(new TypeError('getChildren does not support createdUpTo; use children or getChildrenPages'));
+    }
     return this.sender.call({ type: 'getChildren', path, watch: typeof options.watch === 'function' }, path, options, listed);
   }
 

@@ -95,7 +95,8 @@ async function confirmCluster(client: GroveClient, core: SessionCore, check: Pro
 async function authenticate(client: GroveClient, auth: readonly Auth[], timeoutMs: number): Promise<void> {
   let timer: NodeJS.Timeout | undefined;
   const deadline = new Promise<never>((_, reject) => {
-    const message = 'authentication timed out; check that the token function returns and that the replicas can reach the token issuer';
+    const message =
+      'authentication timed out; if you use a token, check that the token function returns and that the replicas can reach the token issuer';
     timer = setTimeout(() => reject(new GroveError(ErrorCode.CONNECTIONLOSS, '', message)), timeoutMs);
   });
   try {

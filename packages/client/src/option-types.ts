@@ -87,7 +87,10 @@ export const unaryTypes = { timeoutMs: number, auth: list, clusterId, signal };
 const deleteTypes: TypesOf<DeleteOptions> = { version: int32, subtree: flag, expectedMzxid: mzxid, signal };
 const versionedTypes = { ...deleteTypes, expectedMzxid: noMzxid };
 const readTypes: TypesOf<ChildrenOptions> = {
-  createdUpTo: { expected: 'a zxid', accepts: (value) => typeof value === 'number' && Number.isSafeInteger(value + 1) && value >= 0 },
+  createdUpTo: {
+    expected: 'a zxid (an integer from 0 to 2^53 - 2)',
+    accepts: (value) => typeof value === 'number' && Number.isSafeInteger(value + 1) && value >= 0,
+  },
   watch: callback,
   consistency,
   minZxid: number,

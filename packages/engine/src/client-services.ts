@@ -26,6 +26,7 @@ import { EventDispatch } from './delivery/event-dispatch';
 import { OutgoingFrames } from './delivery/outgoing-frames';
 import { ValueInterest } from './delivery/value-interest';
 import { FairScheduler, rateLimitMessage } from './fairness/fair-scheduler';
+import type { IdentityShare } from './fairness/identity-share';
 import { SessionCounts } from './fairness/session-counts';
 import type { ApplyLoop } from './log/apply-loop';
 import type { Forwarder } from './log/forwarder';
@@ -41,6 +42,7 @@ import { WatchBudget } from './watches/watch-budget';
 import { WatchStreams } from './watches/watch-streams';
 
 const SECRET_BYTES = 16;
+const REFUSAL_LOG_INTERVAL_MS = 60_000;
 const IMPORTED_WITHOUT_EVENTS = 'an import from ZooKeeper has changed the tree without watch events: read it again, then start a new watch';
 
 /** Lazy access to the parts of the replica that are constructed after `ClientServices`. */
@@ -87,6 +89,7 @@ export class ClientServices implements ConnectionHost, UnaryServices {
   private readonly commitInterest: CommitInterest;
   private readonly startingTimer: TimerHandle;
   private importPhase: ImportPhase;
+  private refusalLoggedMs = -Infinity;
 
   constructor(
     options: EngineOptions,
@@ -289,9 +292,22 @@ export class ClientServices implements ConnectionHost, UnaryServices {
     if (overload !== null) return overload;
     const share = this.fairness.shareOf(identities);
     const refusal = this.sessionCounts.refusalOf(share.name) ?? (share.tryCharge() ? null : rateLimitMessage(share));
-    if (refusal === null) return null;
+    if (refusal !== null) this.onSessionRefused(share, refusal);
+    return refusal;
+  }
+
+  loginRefusal(sessionId: number, identities: readonly string[]): string | null {
+    const refusal = this.sessionCounts.loginRefusalOf(sessionId, identities);
+    if (refusal !== null) this.onSessionRefused(this.fairness.shareOf(identities), refusal);
+    return refusal;
+  }
+
+  /** Logs at most one refusal per minute. The log is the only place where the user of a ZooKeeper client can find the reason. */
+  private onSessionRefused(share: IdentityShare, reason: string): void {
     share.count('rejected');
-    return `${refusal}; retry in ${this.admission.retryAfterMs()} ms`;
+    if (this.nowMs() - this.refusalLoggedMs < REFUSAL_LOG_INTERVAL_MS) return;
+    this.refusalLoggedMs = this.nowMs();
+    this.ports.host.log('warn', 'rejected a new session', { identity: share.name, reason });
   }
 
   newSecret(): Uint8Array {

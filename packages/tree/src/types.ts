@@ -174,6 +174,7 @@ export interface OwnedEphemerals {
 export type SessionChange =
   | { readonly type: 'opened'; readonly sessionId: number; readonly timeoutMs: number }
   | { readonly type: 'attached'; readonly sessionId: number; readonly generation: number }
+  | { readonly type: 'authenticated'; readonly sessionId: number }
   | { readonly type: 'ended'; readonly sessionId: number; readonly expired: boolean };
 
 /**

@@ -27,6 +27,7 @@ test('grove top shows the busiest clients and paths across all replicas', async 
 
     const table = await grove([first], 'top', '-n', '1');
     expect(table.out).toMatch(/CLIENT +REPLICA +READS\/S.*\n127\.0\.0\.1:\d+ +1 .*\n\nPATH.*\n\/hot +[\d.]+ +0\.\d+ /);
+    expect(table.out).toMatch(/\n\nIDENTITY +SESSIONS +DELAYED\/S +REJECTED\/S\nip:127\.0\.0\.1 +1 +[\d.]+ +0\n$/);
     await reader.close();
     writer.close();
   });

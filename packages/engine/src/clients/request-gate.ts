@@ -158,6 +158,8 @@ export class RequestGate implements ShareWaiter {
     }
     this.bytes -= oldest.bytes;
     this.host.requestMemory.bytes -= oldest.bytes;
+    // A ZooKeeper client such as kazoo sends no pings while it receives responses, and takes each response as proof that its session is alive.
+    if (this.connection.caller?.protocol === 'zookeeper') this.host.reports.recordActivity(this.connection.sessionId);
     this.connection.takeRequest(oldest.frame, oldest.request);
   }
 }

@@ -416,11 +416,13 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     // A credential was already rejected and the stream is about to end, so do not let the client try more credentials.
     if (this.lastRequestId !== NO_REQUEST) return;
     const request = { ...view };
-    const onChecked = (result: CallerResult): void => {
+    const onChecked = (checked: CallerResult): void => {
+      const overLimit = checked.ok && this.isLive ? this.host.loginRefusal(this.sessionId, checked.identities) : null;
+      const result: CallerResult = overLimit === null ? checked : { ok: false, code: ErrorCode.THROTTLEDOP, message: overLimit };
       if (!result.ok && result.code === ErrorCode.AUTHFAILED) {
         this.lastRequestId = request.id;
         this.authFailureMessage = result.message;
-      }
+      } else this.authFailureMessage = overLimit ?? '';
       if (this.phase === 'readOnly') this.addLocalIdentities(request, result);
       // A step in the middle of a handshake adds no identity, so it needs no log entry.
       else if (result.ok && result.identities.length === 0) this.reads.fail(request.id, ErrorCode.OK, '');
@@ -501,7 +503,8 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
         `session ${this.sessionId}: expected a write at the head of the queue for the response to request ${requestId}, but found none`,
       );
     }
-    if (this.queue.headField() === OperationField.addAuth) this.onIdentities();
+    const isLogin = this.queue.headField() === OperationField.addAuth;
+    if (isLogin) this.onIdentities();
     // A write that was rejected at admission has no payload.
     const wasRefused = this.queue.headEnd() === 0;
     this.writes.popApplied();
@@ -514,7 +517,8 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
       const { admission } = this.host;
       // If the request is a retry, report the zxid of the original rejection.
       const refusedAt = outcome.repeated ? zxidOf(outcome.answer) : zxid;
-      this.builder.failure(requestId, refusedAt, outcome.code, admission.reason(outcome.code), admission.retryAfterMs());
+      const message = isLogin && this.authFailureMessage !== '' ? this.authFailureMessage : admission.reason(outcome.code);
+      this.builder.failure(requestId, refusedAt, outcome.code, message, admission.retryAfterMs());
     } else if (outcome.code === ErrorCode.AUTHFAILED)
       this.builder.failure(requestId, zxidOf(outcome.answer), outcome.code, this.authFailureMessage, 0);
     else if (wasRefused && (outcome.code === ErrorCode.BADARGUMENTS || outcome.code === ErrorCode.UNIMPLEMENTED))

@@ -145,6 +145,8 @@ export class SessionManager {
         if (connection !== undefined && connection.generation < change.generation) endAsMoved(connection);
         return;
       }
+      case 'authenticated':
+        return;
       case 'ended':
         this.expiry.remove(change.sessionId);
         this.hosted.get(change.sessionId)?.onSessionEnded(change.expired);

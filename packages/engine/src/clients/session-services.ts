@@ -44,6 +44,8 @@ export interface SessionServices {
   negotiateTimeoutMs(requestedMs: number): number;
   /** Returns the reason why a caller with these identities cannot open a session now, or null if it can. */
   openRefusal(identities: readonly string[]): string | null;
+  /** Returns the reason why the session cannot log in with these identities now, or null if it can. */
+  loginRefusal(sessionId: number, identities: readonly string[]): string | null;
   /** Generates a session secret. */
   newSecret(): Uint8Array;
   hashSecret(secret: Uint8Array): Uint8Array;

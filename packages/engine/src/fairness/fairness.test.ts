@@ -3,16 +3,25 @@ import { ErrorCode, decodeUnaryAnswer, encodeOperation } from '@grove/wire';
 import type { Operation } from '@grove/wire';
 import type { Caller } from '../api';
 import type { EngineOptions } from '../options';
-import { TestClient, TestCluster, create } from '../testing/test-cluster';
+import { TestClient, TestCluster, create, type TestReplica } from '../testing/test-cluster';
 import { identityName } from './identity-name';
 
 const FLOODER: Caller = { identities: ['ip:10.0.0.1'] };
 const OTHER: Caller = { identities: ['ip:10.0.0.2'] };
-const SET: Operation = { type: 'setData', path: '/a', data: new Uint8Array(100), version: null };
-const GET: Operation = { type: 'getData', path: '/a', watch: false };
+const SET = { type: 'setData', path: '/a', data: new Uint8Array(100), version: null } as const;
+const GET = { type: 'getData', path: '/a', watch: false } as const;
 
-function setUp(overrides: Partial<EngineOptions> = {}) {
+const tokens: TestReplica['access'] = {
+  verifier: {
+    takesTokens: true,
+    token: (_token, _address, done) => done({ type: 'valid', verified: { identities: ['jwt:bob'], expiresAtMs: 2e12 } }),
+    password: () => undefined,
+  },
+};
+
+function setUp(overrides: Partial<EngineOptions> = {}, access: TestReplica['access'] = {}) {
   const cluster = new TestCluster(3, overrides);
+  for (const replica of cluster.replicas) replica.access = access;
   cluster.start();
   cluster.untilReady();
   const open = (caller: Caller, replica = 1): TestClient => {
@@ -31,7 +40,7 @@ function send(client: TestClient, count: number, operationOf: (n: number) => Ope
   client.flush();
 }
 
-function callMany(cluster: TestCluster, count: number, operation: Operation): { code: number; message: string }[] {
+function callMany(cluster: TestCluster, count: number, operation: typeof SET | typeof GET): { code: number; message: string }[] {
   const answers: { code: number; message: string }[] = [];
   const call = { sessionId: 0, sessionSecret: new Uint8Array(0), linearizable: false, minZxid: 0, caller: FLOODER };
   for (let n = 0; n < count; n++) {
@@ -149,6 +158,17 @@ describe('the rate limit', () => {
     expect(usageOf('ip:10.0.0.1')).toMatchObject({ delayed: 100, rejected: 50 });
   });
 
+  test.each([
+    ['keeps the session of a ZooKeeper client alive while it receives responses', { protocol: 'zookeeper' } as const, 600],
+    ['does not keep the session of a silent gRPC client alive', {}, 409],
+  ])('%s', (_, protocol, answered) => {
+    const { cluster, open } = setUp({ identityRateMax: 10 });
+    const client = open({ ...FLOODER, ...protocol });
+    send(client, 600, () => GET);
+    cluster.clock.run(61_000);
+    expect(Math.abs(client.answers.length - answered)).toBeLessThan(5);
+  });
+
   test('applies to new sessions', () => {
     const { open } = setUp({ identityRateMax: 5 });
     expect(Array.from({ length: 20 }, () => open(FLOODER)).filter(({ ended }) => ended === null)).toHaveLength(6);
@@ -169,6 +189,19 @@ describe('session limits', () => {
     first.do({ type: 'close' });
     cluster.untilConverged();
     expect(open(FLOODER).ended).toBeNull();
+  });
+
+  test('a session moves from its address to its user when it logs in, unless the user has reached the limit', () => {
+    const { cluster, open } = setUp({ identitySessionsMax: 1 }, tokens);
+    const login: Operation = { type: 'addAuth', credential: { scheme: 'bearer', credential: Uint8Array.of(1) } };
+    const first = open(FLOODER);
+    expect([first.do(login).code, first.do(login).code]).toEqual([0, 0]);
+    cluster.untilConverged();
+    expect(open(FLOODER, 2).do(login)).toMatchObject({
+      code: ErrorCode.THROTTLEDOP,
+      message: expect.stringMatching(/^jwt:bob has reached/),
+    });
+    expect(cluster.replica(2).logLines.join()).toContain('rejected a new session {"identity":"jwt:bob"');
   });
 
   test('a session loop that exhausts the cluster limit leaves a reserve for other identities', () => {

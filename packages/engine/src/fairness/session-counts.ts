@@ -12,7 +12,7 @@ interface Holder {
   sessions: number;
 }
 
-/** Counts the cluster's sessions by identity, and enforces the session limits. A session counts for the identity that last connected it. */
+/** Counts the cluster's sessions by identity, and enforces the session limits. A session moves to its user when it logs in. */
 export class SessionCounts {
   private readonly holders = new Map<string, Holder>();
   private readonly holderOf = new Map<number, Holder>();
@@ -39,17 +39,27 @@ export class SessionCounts {
 
   /** Returns the reason why this identity may not open another session, or null if it may. */
   refusalOf(name: string): string | null {
-    const { maxSessions, identitySessionsMax } = this.limits;
-    const own = this.sessionsOf(name);
-    if (identitySessionsMax > 0 && own >= identitySessionsMax && name !== '' && name !== SUPER_IDENTITY) {
-      return `${name} has reached its limit of ${identitySessionsMax} sessions (--identity-sessions-max); close a session, or wait for one to expire`;
-    }
+    const { maxSessions } = this.limits;
+    const ownRefusal = this.ownRefusalOf(name);
+    if (ownRefusal !== null) return ownRefusal;
     const total = this.tree().sessionCount + this.opening;
     if (total < maxSessions) return null;
     const { dominant } = this;
     const isCrowdedOut = dominant !== null && dominant.name !== name && dominant.sessions * 2 > maxSessions;
     if (isCrowdedOut && total < Math.floor(maxSessions * (1 + RESERVE))) return null;
-    return `the limit of ${maxSessions} sessions has been reached`;
+    return `the limit of ${maxSessions} sessions has been reached (--sessions-max); close unused sessions, or raise the limit`;
+  }
+
+  /** Returns the reason why a session may not log in with these identities, or null if it may. */
+  loginRefusalOf(sessionId: number, identities: readonly string[]): string | null {
+    const name = identityName([...(this.tree().session(sessionId)?.identities ?? []), ...identities]);
+    return name === this.holderOf.get(sessionId)?.name ? null : this.ownRefusalOf(name);
+  }
+
+  private ownRefusalOf(name: string): string | null {
+    const max = this.limits.identitySessionsMax;
+    if (max === 0 || this.sessionsOf(name) < max || name === '' || name === SUPER_IDENTITY) return null;
+    return `${name} has reached its limit of ${max} sessions (--identity-sessions-max); close a session, or wait for one to expire`;
   }
 
   /** Counts a session that is being opened. Returns the function to call once its log entry is applied or abandoned. */

@@ -151,6 +151,7 @@ export class SessionExecutor {
     this.saver?.beforeSessionChange(session);
     session.setIdentities(withoutReplacedToken(session.connectionIdentities, this.identities), added, this.state.hasher);
     this.state.sessions.changed(session);
+    this.changes.push({ type: 'authenticated', sessionId: entry.sessionId });
     return ErrorCode.OK;
   }
 

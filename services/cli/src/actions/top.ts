@@ -94,8 +94,10 @@ function printSample({ terminal, output }: Context, { reports, missing }: Sample
       roundedRate(rate.delayed),
       roundedRate(rate.rejected),
     ];
-    if (identities.length > 0)
-      terminal.out(`\n${table([['IDENTITY', 'SESSIONS', 'DELAYED/S', 'REJECTED/S'], ...identities.map(identity)])}`);
+    if (identities.length > 0) {
+      terminal.out('\n');
+      terminal.out(table([['IDENTITY', 'SESSIONS', 'DELAYED/S', 'REJECTED/S'], ...identities.map(identity)]));
+    }
   }
   for (const { label, reason } of missing) terminal.note(`grove: ${label}: ${reason}; its traffic is not included`);
 }

@@ -97,7 +97,8 @@ Transfers leadership to the given replica, or by default to the most up-to-date 
 of a few milliseconds.
 
 A leader transfers leadership automatically during a graceful shutdown. Use this command before maintenance on
-a machine whose replica keeps running, or to keep the leader close to its clients.
+a machine whose replica keeps running. If the replicas have --preferred-leaders, leadership returns to a more
+preferred replica after 10 seconds.
 ${superuserHelp}
 
 Examples:

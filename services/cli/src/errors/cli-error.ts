@@ -68,6 +68,8 @@ export function hasWildcard(path: string): boolean {
 function hintOf(error: GroveError): string | undefined {
   // An unfinished migration has the same error code as a missing leader, and its message already names the remedy.
   if (hasCode(error, ErrorCode.NOTREADONLY) && error.message.includes('grove migrate')) return undefined;
+  // A replica is running, and has named the limit that prevents a new session.
+  if (hasCode(error, ErrorCode.CONNECTIONLOSS) && error.message.includes('THROTTLEDOP')) return undefined;
   if (hasCode(error, ErrorCode.NONODE) && hasWildcard(error.path)) return `the znode or its parent does not exist, and ${WILDCARD_HINT}`;
   const character = hasCode(error, ErrorCode.BADARGUMENTS) ? forbiddenPathCharacter(error.path) : null;
   return character === null ? hints.get(error.code) : `the path contains ${character}; ${PATH_CHARACTER_RULE}`;

@@ -302,7 +302,7 @@ export const settingGroups = {
       engine.identityRateMax,
       0,
       10_000_000,
-      'Maximum request rate of one identity on this replica. Further requests are delayed, or rejected with THROTTLEDOP if too many are waiting. 0 means no limit.',
+      'Maximum request rate of one identity on this replica. Further requests wait. Unary calls that would wait for more than a second are rejected with THROTTLEDOP. 0 means no limit.',
     ),
     'identity-window-requests': number(
       engine.identityWindow,
