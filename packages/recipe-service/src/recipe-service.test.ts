@@ -239,6 +239,7 @@ describe('FollowHolders', () => {
   test('truncates the list to the requested limit', () => {
     const world = new RecipeTestCluster();
     for (const name of ['a', 'b', 'c']) world.held(1, { id: idOf(name), data: bytes(name), waitMs: 1 });
+    world.cluster.untilConverged();
     const { lists, stream } = follow(world, 2, 2);
     world.cluster.clock.until(() => lists.length === 1);
     expect(lists[0]?.count).toBe(3);

@@ -1,7 +1,7 @@
 import { ErrorCode, SessionRequestBuilder, encodeOperation, visitSessionResponse } from '@grove/wire';
 import type { AnswerView, Operation, SessionResponseVisitor, SessionStarted } from '@grove/wire';
 import type { ByteCall } from '@grove/http2';
-import type { SharedConnections } from './shared-connections';
+import type { MultiplexedConnections } from './multiplexed-connections';
 
 export const SESSION_TIMEOUT_MS = 30_000;
 const RETRY_MS_MAX = 1_000;
@@ -26,7 +26,7 @@ export class FleetSession implements SessionResponseVisitor {
   private watchedZxid = 0;
 
   constructor(
-    private readonly connections: SharedConnections,
+    private readonly connections: MultiplexedConnections,
     readonly paths: readonly string[],
   ) {
     this.dial();

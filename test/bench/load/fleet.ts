@@ -3,7 +3,7 @@ import { connect } from '@grove/client';
 import { znodePaths } from '../workloads';
 import { FleetSession, SESSION_TIMEOUT_MS } from './fleet-session';
 import type { FleetJob, FleetStep, GeneratorCommand, JobReport } from './job';
-import { SharedConnections } from './shared-connections';
+import { MultiplexedConnections } from './multiplexed-connections';
 
 const SESSIONS_PER_CONNECTION = 1_000;
 /** The rate of changes is chosen to produce this many events per second. */
@@ -63,7 +63,7 @@ async function open({ endpoints, sessions: count, watchesEach }: FleetJob, paths
   };
   setInterval(pingSlice, SESSION_TIMEOUT_MS / 3 / PING_SLICES);
   while (sessions.length < count) {
-    const connections = new SharedConnections(endpoints);
+    const connections = new MultiplexedConnections(endpoints);
     const batch = Array.from({ length: Math.min(SESSIONS_PER_CONNECTION, count - sessions.length) }, (_, n) => {
       const first = (sessions.length + n) * watchesEach;
       const own = Array.from({ length: watchesEach }, (_path, k) => paths[(first + k) % paths.length] ?? '');

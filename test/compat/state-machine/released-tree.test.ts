@@ -46,7 +46,8 @@ class Replica {
       repeated,
       answer: Buffer.from(outcome.answer).toString('latin1'),
       digest: tree.digest(),
-      sessions: [...tree.takeSessionChanges()],
+      // The releases do not notify the engine of logins. The notification is neither stored nor sent.
+      sessions: tree.takeSessionChanges().filter(({ type }) => type !== 'authenticated'),
     };
   }
 

@@ -153,7 +153,7 @@ describe('the rate limit', () => {
     expect(answers.filter(({ code }) => code === 0)).toHaveLength(200);
     expect(answers.find(({ code }) => code !== 0)).toEqual({
       code: ErrorCode.THROTTLEDOP,
-      message: expect.stringContaining('ip:10.0.0.1 has exceeded its limit of 100 requests per second'),
+      message: expect.stringContaining('ip:10.0.0.1 has exceeded its limit of 100 requests per second') as string,
     });
     expect(usageOf('ip:10.0.0.1')).toMatchObject({ delayed: 100, rejected: 50 });
   });
@@ -184,7 +184,10 @@ describe('session limits', () => {
     cluster.replica(1).start();
     cluster.untilReady();
     cluster.untilConverged();
-    expect(open(FLOODER).ended).toEqual({ code: ErrorCode.THROTTLEDOP, message: expect.stringContaining('its limit of 2 sessions') });
+    expect(open(FLOODER).ended).toEqual({
+      code: ErrorCode.THROTTLEDOP,
+      message: expect.stringContaining('its limit of 2 sessions') as string,
+    });
     expect(open(OTHER).ended).toBeNull();
     first.do({ type: 'close' });
     cluster.untilConverged();
@@ -199,7 +202,7 @@ describe('session limits', () => {
     cluster.untilConverged();
     expect(open(FLOODER, 2).do(login)).toMatchObject({
       code: ErrorCode.THROTTLEDOP,
-      message: expect.stringMatching(/^jwt:bob has reached/),
+      message: expect.stringMatching(/^jwt:bob has reached/) as string,
     });
     expect(cluster.replica(2).logLines.join()).toContain('rejected a new session {"identity":"jwt:bob"');
   });

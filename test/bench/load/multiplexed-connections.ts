@@ -2,7 +2,7 @@ import type { ByteCall, CallEvents, Connection } from '@grove/http2';
 import { SESSION_METHOD, dialGrove } from './grove-connection';
 
 /** Multiplexes the streams of many sessions over one HTTP/2 connection per replica. */
-export class SharedConnections {
+export class MultiplexedConnections {
   private readonly connections = new Map<string, Connection>();
 
   constructor(private readonly endpoints: readonly string[]) {}
