@@ -9,8 +9,6 @@ import { workload } from './workloads';
 const ROUNDS = 5;
 const SECONDS = 1.5;
 const FLOODS: readonly FloodJob['kind'][] = ['reads', 'writes', 'sessions', 'passwords'];
-/** The flooding client connects from another address than the normal client, so that the two have different identities. */
-const FLOODER_ADDRESS = '127.0.0.3';
 const NORMAL = workload('90/10', 100, 0.9, { sessions: 1, outstanding: 1, at: 'leader' });
 const WARM_UP = workload('warm-up', 100, 0.5, { sessions: 30, outstanding: 10 });
 
@@ -31,7 +29,9 @@ export const isolationSuite: Suite = {
           const alone = (await measure(NORMAL, target, options, generator)).load;
           figures.record('no flood', name, 'latency p99', 'ms', alone.p99Ms);
           for (const kind of FLOODS.filter((one) => one.includes(context.only))) {
-            const { p99Ms } = await measureBeside(kind, target, options, generator);
+            // Each flood has its own address, and so an identity that has no sessions left from earlier floods.
+            const localAddress = `127.${1 + (round % 250)}.0.${1 + FLOODS.indexOf(kind)}`;
+            const { p99Ms } = await measureBeside({ kind, entry: { localAddress } }, target, options, generator);
             figures.record(`flood of ${kind}`, name, 'latency p99', 'ms', p99Ms);
             figures.note(`flood of ${kind}`, name, 'latency p99 / alone', 'x', p99Ms / alone.p99Ms);
           }
@@ -43,13 +43,13 @@ export const isolationSuite: Suite = {
 };
 
 async function measureBeside(
-  kind: FloodJob['kind'],
+  flood: Pick<FloodJob, 'kind' | 'entry'>,
   target: RunningTarget,
   options: MeasureOptions,
   generator: GeneratorOptions,
 ): Promise<LoadResult> {
   const endpoints = [endpointOf(target, await target.leader())];
-  const job: FloodJob = { type: 'flood', kind, protocol: 'grove', endpoints, entry: { localAddress: FLOODER_ADDRESS } };
+  const job: FloodJob = { type: 'flood', ...flood, protocol: 'grove', endpoints };
   const measurements: ReturnType<typeof measure>[] = [];
   await runJob(job, generator, (report, sendCommand) => {
     if (report.type !== 'measuring') return;
@@ -59,6 +59,6 @@ async function measureBeside(
     measurements.push(measurement);
   });
   const [measured] = await Promise.all(measurements);
-  if (measured === undefined) throw new Error(`the flood of ${kind} did not start`);
+  if (measured === undefined) throw new Error(`the flood of ${flood.kind} did not start`);
   return measured.load;
 }

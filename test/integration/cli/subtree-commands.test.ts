@@ -318,5 +318,5 @@ test('version works and top --watch continues while the replica is down', async 
   await until('samples are printed again', 30_000, () => output.out !== '');
   interrupt();
   expect(await watching).toMatchObject({ code: 0 });
-  expect(Object.keys(JSON.parse(output.out.split('\n')[0] ?? '') as object)).toEqual(['time', 'all', 'clients', 'paths']);
+  expect(Object.keys(JSON.parse(output.out.split('\n')[0] ?? '') as object)).toEqual(['time', 'all', 'clients', 'paths', 'identities']);
 }, 90_000);

@@ -1,0 +1,98 @@
+import { shown, type Row } from '../report';
+
+interface Column {
+  readonly title: string;
+  readonly target: string;
+  readonly metric: string;
+}
+
+/** A table with one line per workload of a suite, or per metric if `columns` is absent. */
+interface TableSpec {
+  readonly suite: string;
+  /** Selects the workloads whose name contains this text. */
+  readonly only?: string;
+  readonly columns?: readonly Column[];
+}
+
+const column = (title: string, target: string, metric: string): Column => ({ title, target, metric });
+const systems = (metric: string, ...names: readonly string[]): Column[] => names.map((name) => column(name, name.toLowerCase(), metric));
+const over = (name: string, metric: string): Column => column(`Grove / ${name}`, 'grove', `${metric} / ${name.toLowerCase()}`);
+
+/** The generated tables of docs/benchmarks.md, by the name in their marker. */
+const TABLES: Readonly<Record<string, TableSpec>> = {
+  throughput: {
+    suite: 'throughput',
+    only: '30x100',
+    columns: [...systems('throughput', 'Grove', 'ZooKeeper', 'etcd'), over('ZooKeeper', 'throughput')],
+  },
+  latency: {
+    suite: 'throughput',
+    only: '1x1',
+    columns: [...systems('latency p50', 'Grove', 'ZooKeeper', 'etcd'), over('ZooKeeper', 'latency p50')],
+  },
+  unary: {
+    suite: 'unary',
+    columns: [
+      ...systems('throughput', 'Grove', 'etcd'),
+      over('etcd', 'throughput'),
+      column('Server CPU, Grove / etcd', 'grove', 'server cpu / etcd'),
+    ],
+  },
+  zones: { suite: 'zones', columns: [...systems('latency p50', 'Grove', 'ZooKeeper'), over('ZooKeeper', 'latency p50')] },
+  libraries: { suite: 'libraries', columns: ['TypeScript', 'Python', 'Go'].map((name) => column(name, name, 'throughput')) },
+  features: {
+    suite: 'compare',
+    columns: [
+      column('TLS', 'grove-tls', 'throughput / grove'),
+      column('ACLs and quotas', 'grove-quotas', 'throughput / grove'),
+      column('1,000 rules and the audit log', 'grove-access', 'throughput / grove'),
+    ],
+  },
+  isolation: {
+    suite: 'isolation',
+    columns: [
+      column('p99 by default', 'grove', 'latency p99'),
+      column('Over p99 alone', 'grove', 'latency p99 / alone'),
+      column('p99 with limits', 'grove-limits', 'latency p99'),
+      column('Over p99 alone', 'grove-limits', 'latency p99 / alone'),
+    ],
+  },
+  failover: { suite: 'recovery', columns: systems('time to the next accepted write', 'Grove', 'ZooKeeper', 'etcd') },
+  fleet: { suite: 'fleet' },
+  locks: { suite: 'locks', columns: [column('Time', 'grove', 'time')] },
+  discovery: { suite: 'discovery', columns: [column('Time', 'grove', 'time')] },
+};
+
+/** Replaces the text between each pair of `<!-- table: NAME -->` and `<!-- end -->` markers. @throws Error if a table has no results. */
+export function withTables(page: string, rows: readonly Row[]): string {
+  return page.replaceAll(/<!-- table: (\S+) -->\n[^]*?<!-- end -->/g, (_match, name: string) => {
+    const spec = TABLES[name];
+    const own = rows.filter(({ suite, workload }) => suite === spec?.suite && workload.includes(spec.only ?? ''));
+    if (spec === undefined || own.length === 0) throw new Error(`there are no results for the table "${name}"`);
+    const [head = [], ...body] = spec.columns === undefined ? byMetric(own) : byWorkload(own, spec.columns);
+    const lines = [head, head.map(() => '---'), ...body].map((cells) => `| ${cells.join(' | ')} |`);
+    return `<!-- table: ${name} -->\n\n${lines.join('\n')}\n\n<!-- end -->`;
+  });
+}
+
+function byWorkload(rows: readonly Row[], columns: readonly Column[]): string[][] {
+  const cellsOf = (workload: string): string[] =>
+    columns.map(({ target, metric }) =>
+      cell(rows.find((row) => row.workload === workload && row.target === target && row.metric === metric)),
+    );
+  const workloads = [...new Set(rows.map(({ workload }) => workload))];
+  return [['Workload', ...columns.map(({ title }) => title)], ...workloads.map((workload) => [workload, ...cellsOf(workload)])];
+}
+
+function byMetric(rows: readonly Row[]): string[][] {
+  return [['Measurement', 'Result'], ...rows.map((row) => [row.metric, cell(row)])];
+}
+
+/** Absolute throughput is shown without its range, to keep the tables narrow. */
+function cell(row: Row | undefined): string {
+  if (row === undefined) return '';
+  const { median, min, max, unit } = row;
+  const text = (value: number): string => (value === 0 ? '0' : shown(value));
+  const range = min === max || unit === 'op/s' ? '' : ` (${text(min)}–${text(max)})`;
+  return `${text(median)}${unit === 'x' ? '' : ` ${unit}`}${range}`;
+}
