@@ -39,6 +39,8 @@ export const PLANTED_FAULTS = [
   'read-index-below-announced',
   'early-commit-without-quorum',
   'early-commit-during-change',
+  'early-commit-while-damaged',
+  'early-commit-across-terms',
 ] as const;
 export type PlantedFault = (typeof PLANTED_FAULTS)[number];
 

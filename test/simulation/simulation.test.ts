@@ -34,6 +34,7 @@ const FROM: Readonly<Partial<Record<PlantedFault, number>>> = {
   'read-index-below-announced': 32,
   'early-commit-without-quorum': 6,
   'early-commit-during-change': 51,
+  'early-commit-while-damaged': 16,
 };
 const built = join(__dirname, '..', 'dist', 'simulation');
 const workerFile = join(built, 'worker.js');

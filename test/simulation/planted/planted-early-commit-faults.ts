@@ -4,10 +4,17 @@ import { raftModuleExporting } from './planted-membership-faults';
 
 interface Leading {
   announcedIndex: number;
+  readonly peers: ReadonlyMap<number, { awaitedIndex: number }>;
 }
 
 interface Core {
   readonly log: { readonly lastIndex: number };
+  readonly following: { readonly leaderCommit: number; readonly leaderDurable: number; readonly matched: number };
+  readonly leader: number | null;
+  readonly isConfigPending: boolean;
+  commitIndex: number;
+  isQuorumOfThreeWith(peer: number): boolean;
+  mayCommitEarlyWith(peer: number): boolean;
   readonly persists: { durableIndex: number };
 }
 
@@ -47,4 +54,35 @@ export function commitEarlyWithAnyone(): void {
 
 export function commitEarlyDuringChange(): void {
   Object.defineProperty(corePrototype(), 'isConfigPending', { value: false });
+}
+
+/** Announces every block to every follower. This is safe, and reaches followers that serve no clients and leaders that are not ready. */
+function announceToAll(): void {
+  wrapAnnounce((announce) => (core, leading) => {
+    for (const progress of leading.peers.values()) progress.awaitedIndex = core.log.lastIndex;
+    announce(core, leading);
+  });
+}
+
+/** Deliberate bug: a follower whose log is damaged counts itself toward the quorum. */
+export function commitEarlyWhileDamaged(): void {
+  announceToAll();
+  corePrototype().mayCommitEarlyWith = function (this: Core, peer) {
+    return this.isQuorumOfThreeWith(peer) && !this.isConfigPending;
+  };
+  // The early commit usually completes the repair in the same step, which hides it from the invariants. Delaying a repair is safe.
+  const commit = raftModuleExporting('commit.js', 'checkLogRepaired');
+  const checkLogRepaired = commit.checkLogRepaired as (core: Core) => void;
+  commit.checkLogRepaired = (core: Core): void => {
+    if (core.commitIndex <= core.following.leaderCommit) checkLogRepaired(core);
+  };
+}
+
+/** Deliberate bug: a follower commits blocks of earlier terms by counting replicas. */
+export function commitEarlyAcrossTerms(): void {
+  announceToAll();
+  raftModuleExporting('early-commit.js', 'commitEarly').commitEarly = (core: Core): void => {
+    const index = Math.min(core.following.leaderDurable, core.following.matched, core.persists.durableIndex);
+    if (index > core.commitIndex && core.leader !== null && core.mayCommitEarlyWith(core.leader)) core.commitIndex = index;
+  };
 }

@@ -16,7 +16,14 @@ import {
   skipHistorySync,
   keepPurgedSnapshots,
 } from './planted-replica-faults';
-import { announceUnsynced, commitEarlyDuringChange, commitEarlyWithAnyone, readBelowAnnounced } from './planted-early-commit-faults';
+import {
+  announceUnsynced,
+  commitEarlyAcrossTerms,
+  commitEarlyDuringChange,
+  commitEarlyWhileDamaged,
+  commitEarlyWithAnyone,
+  readBelowAnnounced,
+} from './planted-early-commit-faults';
 import { wrapJournalEarly, ignoreJournal } from './planted-journal-faults';
 import { changeMembersEarly, forgetJointMajority, raftModuleExporting } from './planted-membership-faults';
 import {
@@ -75,6 +82,8 @@ const PLANTS: Readonly<Partial<Record<PlantedFault, () => void>>> = {
   'read-index-below-announced': readBelowAnnounced,
   'early-commit-without-quorum': commitEarlyWithAnyone,
   'early-commit-during-change': commitEarlyDuringChange,
+  'early-commit-while-damaged': commitEarlyWhileDamaged,
+  'early-commit-across-terms': commitEarlyAcrossTerms,
 };
 
 export function engineFactory(fault: PlantedFault | null): EngineFactory {
