@@ -52,7 +52,7 @@ export function callFailure(facts: FailureDetails): CallFailure {
     part: facts.multi?.part ?? null,
     multiResponse: facts.multi !== undefined && facts.multi.response.length <= multiResponseBytesMax ? facts.multi.response : null,
   });
-  return { code, details, status };
+  return { code, details, status, ...(facts.retryAfterMs > 0 && { retryAfterMs: facts.retryAfterMs }) };
 }
 
 function truncate(text: string): string {

@@ -47,6 +47,18 @@ describe('deadlines', () => {
     expect(jest.getTimerCount()).toBe(0);
   });
 
+  test('releasing a call does not affect a later call in the same slot', () => {
+    const deadlines = new Deadlines();
+    const [released, early, late] = [new Timed(10), new Timed(60_000), new Timed(70)];
+    const slot = deadlines.add(early);
+    deadlines.release(released, deadlines.add(released));
+    jest.advanceTimersByTime(60);
+    expect(deadlines.add(late)).toBe(slot);
+    deadlines.release(early, slot);
+    jest.advanceTimersByTime(100);
+    expect([released.isOver, late.isOver]).toEqual([false, true]);
+  });
+
   test('a finished call is not expired and is released within a second', () => {
     const deadlines = new Deadlines();
     const [quick, slow] = [new Timed(60_000), new Timed(60_000)];

@@ -31,18 +31,25 @@ const KEPT_MS_MAX = 1_000;
  * checked once per second and at their deadline.
  */
 export class Deadlines {
-  private fresh: Expiring[] = [];
+  /** Calls added since the last tick. */
+  private fresh: (Expiring | null)[] = [];
   /** Calls to check later, keyed by tick number. */
   private readonly later = new Map<number, Expiring[]>();
   private tick = 0;
   private timer: NodeJS.Timeout | null = null;
 
-  add(call: Expiring): void {
-    this.fresh.push(call);
-    if (this.timer !== null) return;
-    this.tick = tickOf(performance.now());
-    this.timer = setInterval(this.onTick, TICK_MS);
-    this.timer.unref();
+  /** Returns the call's slot, for `release`. */
+  add(call: Expiring): number {
+    if (this.timer === null) {
+      this.tick = tickOf(performance.now());
+      this.timer = setInterval(this.onTick, TICK_MS).unref();
+    }
+    return this.fresh.push(call) - 1;
+  }
+
+  /** Drops a finished call before the next tick. Under load, a call that is referenced for a whole tick moves to V8's old generation. */
+  release(call: Expiring, slot: number): void {
+    if (this.fresh[slot] === call) this.fresh[slot] = null;
   }
 
   private readonly onTick = (): void => {
@@ -55,7 +62,7 @@ export class Deadlines {
       this.later.delete(this.tick);
       due.push(some);
     }
-    for (const some of due) for (const call of some) this.expireOrReschedule(call, nowMs);
+    for (const some of due) for (const call of some) if (call !== null) this.expireOrReschedule(call, nowMs);
     if (this.later.size > 0 || this.fresh.length > 0 || this.timer === null) return;
     clearInterval(this.timer);
     this.timer = null;

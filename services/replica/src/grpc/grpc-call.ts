@@ -52,6 +52,8 @@ export interface CallFailure {
   readonly details: string;
   /** An encoded google.rpc.Status. */
   readonly status?: Uint8Array;
+  /** The retry delay in `status`, for protocols that also send it as a header. */
+  readonly retryAfterMs?: number;
 }
 
 const responseHeaders = constantHeaders([
@@ -85,6 +87,7 @@ export interface CallDeps {
 export class GrpcCall implements Call, CallEvents, Expiring {
   isOver = false;
   deadlineMs = Infinity;
+  private deadlineSlot = 0;
   private handler = noopHandler;
   private hasSentHeaders = false;
   private encoding = 'identity';
@@ -124,7 +127,7 @@ export class GrpcCall implements Call, CallEvents, Expiring {
     }
     this.deadlineMs = performance.now() + timeoutMs;
     if (timeoutMs === 0) this.expire();
-    else this.deps.deadlines.add(this);
+    else this.deadlineSlot = this.deps.deadlines.add(this);
     return timeoutMs > 0;
   }
 
@@ -230,6 +233,7 @@ export class GrpcCall implements Call, CallEvents, Expiring {
   private over(): void {
     if (this.isOver) return;
     this.isOver = true;
+    this.deps.deadlines.release(this, this.deadlineSlot);
     const { handler } = this;
     this.handler = noopHandler;
     handler.onClose();

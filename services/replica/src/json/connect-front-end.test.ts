@@ -1,11 +1,12 @@
 import { Client, credentials } from '@grpc/grpc-js';
-import { ByteReader, ByteWriter, GrpcStatus } from '@grove/wire';
+import { ByteReader, ByteWriter, ErrorCode, GrpcStatus } from '@grove/wire';
 import { connect as connectHttp2, type ClientHttp2Session } from 'node:http2';
 import { connect, type Socket } from 'node:net';
 import { gzipSync } from 'node:zlib';
 import { callFailure } from '../grpc/call-failure';
 import { singleRequest, type Call } from '../grpc/grpc-call';
 import { GrpcServer } from '../grpc/grpc-server';
+import { decodeFailure, encodeFailure } from '../workers/relay-codec';
 import { ConnectFrontEnd } from './connect-front-end';
 
 const MESSAGE_BYTES_MAX = 100_000;
@@ -84,6 +85,10 @@ describe('JSON over HTTP', () => {
         const path = pathOf(request);
         if (path === '/held') {
           held.push(call);
+        } else if (path === '/busy') {
+          call.fail(
+            decodeFailure(encodeFailure(callFailure({ code: ErrorCode.THROTTLEDOP, message: '', path, zxid: 0, retryAfterMs: 1_500 }))),
+          );
         } else if (path === '/none') {
           call.fail(callFailure({ code: -101, message: '', path, zxid: 7, retryAfterMs: 0 }));
         } else {
@@ -251,6 +256,11 @@ describe('JSON over HTTP', () => {
       expect(response.status).toBe(status);
       expect(JSON.parse(response.body.toString())).toMatchObject({ code, message: expect.stringContaining(words) as string });
       expect(gone.filter((path) => path !== '/held')).toEqual([]);
+    });
+
+    test('a throttled call has a Retry-After header, also if a worker has relayed it', async () => {
+      expect(await callMethod('GetData', '{"path": "/busy"}')).toMatchObject({ status: 429, headers: { 'retry-after': '2' } });
+      expect((await callMethod('GetData', '{"path": "/none"}')).headers['retry-after']).toBeUndefined();
     });
 
     test('rejects an unknown method, and a unary content type for a streaming method', async () => {

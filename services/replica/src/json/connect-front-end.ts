@@ -47,7 +47,7 @@ const lineForm: ContentFormat = { ...single, isJson: true, answer: ndjsonFormat 
 const corsRules: CorsRules = {
   methods: 'POST',
   requestHeaders: 'connect-protocol-version, connect-timeout-ms, grpc-timeout, x-grpc-web, x-user-agent',
-  responseHeaders: 'grpc-status, grpc-message, grpc-status-details-bin',
+  responseHeaders: 'grpc-status, grpc-message, grpc-status-details-bin, retry-after',
 };
 
 /** Limit on queued request bytes across all clients. Further requests are rejected. */

@@ -58,10 +58,14 @@ export function unaryFormat(type: string): ResponseFormat {
       },
       end: (error, sent) => {
         if (error === null) sendResponse(call, 200, type, body, fields, sent, whenWritten);
-        else sendResponse(call, error.httpStatus, 'application/json', Buffer.from(`${error.json}\n`), fields, sent);
+        else sendResponse(call, error.httpStatus, 'application/json', Buffer.from(`${error.json}\n`), withRetry(fields, error), sent);
       },
     };
   };
+}
+
+function withRetry(fields: readonly HeaderField[], { failure: { retryAfterMs } }: ConnectError): readonly HeaderField[] {
+  return retryAfterMs === undefined ? fields : [...fields, field('retry-after', String(Math.ceil(retryAfterMs / 1_000)))];
 }
 
 /** Streaming format. The HTTP status is always 200, because it is sent before the outcome is known. */

@@ -21,11 +21,11 @@ export function decodeOpening(bytes: Buffer): { readonly path: string; readonly 
   };
 }
 
-export function encodeFailure({ code, details, status }: CallFailure): Buffer {
-  return Buffer.from(JSON.stringify([code, details, status === undefined ? null : base64(status)]));
+export function encodeFailure({ code, details, status, retryAfterMs = 0 }: CallFailure): Buffer {
+  return Buffer.from(JSON.stringify([code, details, status === undefined ? null : base64(status), retryAfterMs]));
 }
 
 export function decodeFailure(bytes: Buffer): CallFailure {
-  const [code, details, status] = JSON.parse(bytes.toString()) as [number, string, string | null];
-  return { code, details, ...(status !== null && { status: Buffer.from(status, 'base64') }) };
+  const [code, details, status, retryAfterMs] = JSON.parse(bytes.toString()) as [number, string, string | null, number];
+  return { code, details, ...(status !== null && { status: Buffer.from(status, 'base64') }), ...(retryAfterMs > 0 && { retryAfterMs }) };
 }

@@ -9,7 +9,7 @@ export const RecordKind = {
   written: 4,
   /** Sent in both directions. The sender will send no more messages on this call. */
   end: 5,
-  /** Sent by the replica to fail a call. The payload has the failure's code, details and status, as JSON. */
+  /** Sent by the replica to fail a call. The payload has the failure's fields, as JSON. */
   fail: 6,
   /** Sent in both directions when the call is closed. */
   gone: 7,
