@@ -20,6 +20,7 @@ import type { SessionReports } from './clients/session-reports';
 import { StateImport } from './clients/state-import';
 import { UnaryCalls } from './clients/unary-calls';
 import type { UnaryServices } from './clients/unary-calls';
+import { UnarySessions } from './clients/unary-sessions';
 import { leaderPriorityOf } from './consensus/leader-preference';
 import { CommitInterest } from './delivery/commit-interest';
 import { EventDispatch } from './delivery/event-dispatch';
@@ -74,6 +75,7 @@ export class ClientServices implements ConnectionHost, UnaryServices {
   readonly values: ValueInterest;
   readonly events: EventDispatch;
   readonly unary: UnaryCalls;
+  readonly unarySessions: UnarySessions;
   readonly stateImport: StateImport;
   readonly watchStreams: WatchStreams;
   readonly watchBudget: WatchBudget;
@@ -221,6 +223,7 @@ export class ClientServices implements ConnectionHost, UnaryServices {
       },
     });
     this.unary = new UnaryCalls(this);
+    this.unarySessions = new UnarySessions(this, this.unary);
     this.stateImport = new StateImport(this);
     this.importPhase = currentTree.imports.phase;
     this.watchStreams = new WatchStreams({

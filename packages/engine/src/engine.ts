@@ -320,7 +320,7 @@ export class Engine implements EngineApi {
   ): void {
     const live = this.serving;
     if (live === null) done(this.unavailable());
-    else live.clients.unary.openSession(timeoutMs, done, caller, secret, credentials);
+    else live.clients.unarySessions.openSession(timeoutMs, done, caller, secret, credentials);
   }
 
   authenticate(
@@ -330,7 +330,7 @@ export class Engine implements EngineApi {
   ): void {
     const live = this.serving;
     if (live === null) done(this.unavailable());
-    else live.clients.unary.authenticate(caller, credentials, done);
+    else live.clients.unarySessions.authenticate(caller, credentials, done);
   }
 
   keepAlive(
@@ -339,23 +339,23 @@ export class Engine implements EngineApi {
   ): void {
     const live = this.serving;
     if (live === null) done(this.unavailable());
-    else live.clients.unary.keepAlive(credentials, done);
+    else live.clients.unarySessions.keepAlive(credentials, done);
   }
 
   closeSession(credentials: SessionCredentials, done: (result: SessionResult<{ zxid: number }>) => void): void {
     const live = this.serving;
     if (live === null) done(this.unavailable());
-    else live.clients.unary.closeSession(credentials, done);
+    else live.clients.unarySessions.closeSession(credentials, done);
   }
 
   findSession(secret: Uint8Array, beforeZxid: number): number {
-    return this.serving?.clients.unary.findSession(secret, beforeZxid) ?? 0;
+    return this.serving?.clients.unarySessions.findSession(secret, beforeZxid) ?? 0;
   }
 
   terminateSession(sessionId: number, done: (result: SessionResult<{ zxid: number }>) => void): void {
     const live = this.serving;
     if (live === null) done(this.unavailable());
-    else live.clients.unary.terminateSession(sessionId, done);
+    else live.clients.unarySessions.terminateSession(sessionId, done);
   }
 
   admitHistoryCall(call: MembershipCall, done: (result: SessionResult<HistoryAccess>) => void): void {

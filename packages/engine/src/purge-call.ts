@@ -3,14 +3,15 @@ import type { ReadCaller, TreeApi } from '@grove/tree';
 import { EntryKind, ErrorCode } from '@grove/wire';
 import type { MembershipCall, SessionResult } from './api';
 import type { Authenticator } from './authentication/authenticator';
-import { LINEARIZABLE, messageOf } from './clients/unary-calls';
+import { messageOf } from './clients/empty-answer';
+import { LINEARIZABLE } from './clients/unary-calls';
 import type { UnaryCalls } from './clients/unary-calls';
 import type { EngineOptions } from './options';
 import type { LocalPurge } from './state/local-purge';
 
 export interface PurgeCallDeps {
   readonly options: Pick<EngineOptions, 'superuserDigest' | 'superuserX509'>;
-  readonly unary: Pick<UnaryCalls, 'resolveCaller' | 'permitsSuperuser' | 'whenFresh' | 'submitAlone'>;
+  readonly unary: Pick<UnaryCalls, 'resolveCaller' | 'permitsSuperuser' | 'whenFresh' | 'pending'>;
   readonly logins: Pick<Authenticator, 'record'>;
   readonly purge: Pick<LocalPurge, 'whenPurged'>;
   tree(): TreeApi;
@@ -42,7 +43,7 @@ export function purgeHistory(deps: PurgeCallDeps, call: MembershipCall, done: (r
       if (deps.tree().featureLevel < Feature.purge) fail(ErrorCode.UNIMPLEMENTED, LEVEL_REQUIRED);
       else if (!authorize(deps, caller)) fail(ErrorCode.NOAUTH, SUPERUSER_REQUIRED);
       else {
-        unary.submitAlone(
+        unary.pending.submitAlone(
           EntryKind.purge,
           NO_OPERATION,
           (zxid, { code, answer }) => {

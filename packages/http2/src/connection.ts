@@ -19,7 +19,7 @@ import { HeaderBlock } from './header-block';
 import { HeaderDecoder, LIST_BYTES_MAX } from './header-codec';
 import type { HeaderField, Headers } from './header-fields';
 import { Keepalive } from './keepalive';
-import { OpenCall, type CallOwner } from './open-call';
+import { noopEvents, OpenCall, type CallOwner } from './open-call';
 import { Outbox } from './outbox';
 import { errorCode, ProtocolError, type ErrorCode } from './protocol-error';
 import type { Reader, ReadScheduler } from './read-scheduler';
@@ -658,5 +658,3 @@ function fourBytes(payload: Buffer): number {
 function refuseStream(stream: number, frameName: string): void {
   if (stream !== 0) throw new ProtocolError(errorCode.protocolError, `${frameName} frame with a non-zero stream ID`);
 }
-
-const noopEvents: CallEvents = { onMessage: () => undefined, onEnd: () => undefined, onLost: () => undefined };

@@ -1,4 +1,5 @@
 import { indexOfField, indexOfName, staticTable, type HeaderField, type Headers } from './header-fields';
+import { headerListOf, TIMEOUT_FIELD } from './header-list';
 import { decodeHuffman } from './huffman';
 import { errorCode, ProtocolError } from './protocol-error';
 
@@ -8,7 +9,6 @@ import { errorCode, ProtocolError } from './protocol-error';
  */
 export const TABLE_BYTES_MAX = 4_096;
 const ENTRY_BYTES = 32;
-const COLON = 0x3a;
 const capitals = /[A-Z]/;
 /**
  * Limit on the total size of all fields in one header block. The size of a field is the length of its name and value plus 32 bytes. The
@@ -87,27 +87,21 @@ export class HeaderDecoder {
    * @throws ProtocolError
    */
   decode(block: Buffer): Headers {
-    const headers = new Map<string, string>();
+    const fields: HeaderField[] = [];
     const reader = new BlockReader(block);
     this.isTruncated = false;
     this.isMalformed = false;
-    this.pseudoFields = 0;
     let bytes = 0;
     while (!reader.isAtEnd) {
       const field = this.field(reader, bytes > 0);
       if (field === null) continue;
       bytes += sizeOf(field);
-      if (bytes > LIST_BYTES_MAX) {
-        this.isTruncated = true;
-        continue;
-      }
-      const before = headers.get(field.name);
-      if (field.name.charCodeAt(0) === COLON) {
-        if (before !== undefined || headers.size > this.pseudoFields) this.isMalformed = true;
-        this.pseudoFields += 1;
-      }
-      headers.set(field.name, before === undefined ? field.value : `${before},${field.value}`);
+      if (bytes > LIST_BYTES_MAX) this.isTruncated = true;
+      else fields.push(field);
     }
+    const { headers, isMisordered, pseudoFields } = headerListOf(fields);
+    if (isMisordered) this.isMalformed = true;
+    this.pseudoFields = pseudoFields;
     return headers;
   }
 
@@ -125,8 +119,7 @@ export class HeaderDecoder {
     const name = index === 0 ? this.newName(reader) : this.entry(index).name;
     const value = reader.string();
     if (!isKept) return { name, value };
-    // A timeout differs in every call.
-    const field = name === 'grpc-timeout' ? { name, value } : intern(name, value);
+    const field = name === TIMEOUT_FIELD ? { name, value } : intern(name, value);
     this.keep(field);
     return field;
   }

@@ -1,4 +1,7 @@
-/** Header values by lowercase name. Repeated fields are joined with commas (RFC 9110, section 5.3). */
+/**
+ * Header values by lowercase name. Repeated fields are joined with commas (RFC 9110, section 5.3). `grpc-timeout` must be read before the
+ * callback that received the headers returns, because calls that differ only in that field share one map.
+ */
 export type Headers = ReadonlyMap<string, string>;
 
 export interface HeaderField {

@@ -11,6 +11,7 @@ import type { ReassemblyShare } from './reassembly-budget';
 
 const noBytes = Buffer.alloc(0);
 const noTrailers: readonly HeaderField[] = [];
+export const noopEvents: CallEvents = { onMessage: () => undefined, onEnd: () => undefined, onLost: () => undefined };
 
 /** The fields and methods of a connection that its calls may use. */
 export interface CallOwner {
@@ -110,6 +111,8 @@ export class OpenCall implements ByteCall, MessageEvents {
       trailers.length > 0 ? this.headersFrame(flag.endStream, trailers) : smallFrame(frameType.data, flag.endStream, this.stream, noBytes);
     this.queue.frame(frame, () => {
       this.owner.localEnd(this);
+      // The discarded hash tables of the connection's map of calls may refer to this object until the next major garbage collection.
+      if (this.isClosed) this.events = noopEvents;
       sent?.();
     });
   }

@@ -1,4 +1,4 @@
-import { ByteReader, ByteWriter } from '@grove/wire';
+import { ByteReader, ByteWriter, decodeUnaryAnswer } from '@grove/wire';
 
 const writer = new ByteWriter(32);
 
@@ -18,4 +18,9 @@ export function zxidOf(answer: Uint8Array): number {
     reader.skip();
   }
   return 0;
+}
+
+/** Returns the message of an encoded error response. */
+export function messageOf(answer: Uint8Array): string {
+  return decodeUnaryAnswer('sync', answer)?.message ?? '';
 }

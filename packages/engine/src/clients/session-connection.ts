@@ -1,26 +1,15 @@
 import { zxidOfPreviousPage } from '@grove/tree';
 import type { Outcome, ReadCaller } from '@grove/tree';
-import {
-  EntryKind,
-  ErrorCode,
-  OperationField,
-  SessionResponseBuilder,
-  encodeSessionAuthenticated,
-  visitSessionRequest,
-  encodeCursor,
-} from '@grove/wire';
+import { EntryKind, ErrorCode, OperationField, SessionResponseBuilder, visitSessionRequest, encodeCursor } from '@grove/wire';
 import type { EncodedEventDetails, RequestView, SessionRequestVisitor } from '@grove/wire';
 import { isWrite } from '../admission/admission';
-import type { CallerResult } from '../authentication/caller';
-import { mergeIdentities } from '../authentication/authenticator';
 import { withoutUnsetLimits } from '../admission/quota-limits';
-import { fixedLimits } from '../defaults';
 import type { EntryOwner } from '../log/forwarder';
 import type { Caller, ClientSink, SessionStream, StreamOptions } from '../api';
 import { detailsBytes } from '../watches/event-details';
+import { AddAuthRequests } from './add-auth-requests';
 import { ClientBacklog } from './client-backlog';
 import type { AuthenticatingConnection, ReadingConnection } from './connection-roles';
-import { decodeCredential } from './credential';
 import { zxidOf } from './empty-answer';
 import { HeldFrames } from './held-frames';
 import { FRAME_BYTES_MAX } from './read-executor';
@@ -81,9 +70,8 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   /** ID of the latest in-flight close request. The response to that request ends the stream. */
   private closeRequestId = NO_REQUEST;
   private readonly start: SessionStart;
-  /** ID of a request whose credential was rejected, or NO_REQUEST. The response to that request ends the stream. */
-  private lastRequestId = NO_REQUEST;
-  private authFailureMessage = '';
+  /** Created by the first addAuth request. */
+  private addAuth: AddAuthRequests | null = null;
   private readonly login: SessionLogin;
   /** Frames received before the session started. */
   private early: HeldFrames | null = null;
@@ -165,7 +153,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   }
 
   /** Must be called when the session's identities may have changed. */
-  private onIdentities(): void {
+  onIdentities(): void {
     const { sessionId, identities } = this.reader;
     this.login.onIdentities();
     this.gate.setShare(this.host.fairness.shareOf([...identities, ...(this.host.tree().session(sessionId)?.identities ?? [])]));
@@ -412,53 +400,12 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     }
   }
 
-  private takeCredential(frame: Uint8Array, view: RequestView): void {
-    // A credential was already rejected and the stream is about to end, so do not let the client try more credentials.
-    if (this.lastRequestId !== NO_REQUEST) return;
-    const request = { ...view };
-    const onChecked = (checked: CallerResult): void => {
-      const overLimit = checked.ok && this.isLive ? this.host.loginRefusal(this.sessionId, checked.identities) : null;
-      const result: CallerResult = overLimit === null ? checked : { ok: false, code: ErrorCode.THROTTLEDOP, message: overLimit };
-      if (!result.ok && result.code === ErrorCode.AUTHFAILED) {
-        this.lastRequestId = request.id;
-        this.authFailureMessage = result.message;
-      } else this.authFailureMessage = overLimit ?? '';
-      if (this.phase === 'readOnly') this.addLocalIdentities(request, result);
-      // A step in the middle of a handshake adds no identity, so it needs no log entry.
-      else if (result.ok && result.identities.length === 0) this.reads.fail(request.id, ErrorCode.OK, '');
-      else this.forwardIdentities(request, result);
-    };
-    const credential = decodeCredential(frame, request.operationStart, request.operationEnd);
-    if (credential === null) onChecked({ ok: false, code: ErrorCode.MARSHALLINGERROR, message: '' });
-    else this.login.check(credential, onChecked);
+  private takeCredential(frame: Uint8Array, request: RequestView): void {
+    this.addAuth ??= new AddAuthRequests(this.host, this, this.login);
+    this.addAuth.take(frame, request);
   }
 
-  /**
-   * Handles an addAuth request without a sequence number on a read-only connection. As in ZooKeeper, the identity applies only to this
-   * connection, and clients resend the credential after reconnecting. An addAuth request with a sequence number is rejected like any write,
-   * because a read-only replica cannot record that the number has been used.
-   */
-  private addLocalIdentities(request: RequestView, result: CallerResult): void {
-    const identities = mergeIdentities(this.reader.identities, result.ok ? result.identities : NO_IDENTITIES);
-    const fits = identities.length <= fixedLimits.maxIdentities;
-    if (fits) this.reader = { ...this.reader, identities };
-    this.onIdentities();
-    this.reads.fail(request.id, !result.ok ? result.code : fits ? ErrorCode.OK : ErrorCode.BADARGUMENTS, '');
-  }
-
-  /**
-   * Forwards an addAuth request to the leader. Only the authenticated identity is written to the log, never the credential. A rejected
-   * request still consumes its sequence number.
-   */
-  private forwardIdentities(request: RequestView, result: CallerResult): void {
-    const payload = encodeSessionAuthenticated({ identities: result.ok ? result.identities : [] });
-    const refusal = result.ok
-      ? this.host.admission.refusal(request.operationField, payload, 0, 0, this.queue.length, this.waits)
-      : result.code;
-    this.forward(EntryKind.sessionAuth, refusal, request, payload, 0, payload.length);
-  }
-
-  private get waits(): boolean {
+  get waits(): boolean {
     return this.options.waitsForCapacity === true;
   }
 
@@ -472,7 +419,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     } else this.forward(EntryKind.command, refusal, request, frame, start, end);
   }
 
-  private forward(kind: number, refusal: number, request: RequestView, buffer: Uint8Array, start: number, end: number): void {
+  forward(kind: number, refusal: number, request: RequestView, buffer: Uint8Array, start: number, end: number): void {
     this.host.countWrite();
     if (refusal !== 0 && request.sequence === 0) this.reads.fail(request.id, refusal, this.host.admission.reason(refusal));
     else this.writes.forward(kind, refusal, request, buffer, start, end);
@@ -480,7 +427,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
 
   /** Ends the stream if `id` identifies the request whose credential was rejected. */
   endAfter(id: number): void {
-    if (id === this.lastRequestId) this.end(ErrorCode.AUTHFAILED, this.authFailureMessage);
+    if (id === this.addAuth?.rejectedId) this.end(ErrorCode.AUTHFAILED, this.addAuth.failure);
   }
 
   // Methods that handle notifications from the rest of the replica.
@@ -517,15 +464,16 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
       const { admission } = this.host;
       // If the request is a retry, report the zxid of the original rejection.
       const refusedAt = outcome.repeated ? zxidOf(outcome.answer) : zxid;
-      const message = isLogin && this.authFailureMessage !== '' ? this.authFailureMessage : admission.reason(outcome.code);
+      const loginFailure = isLogin ? (this.addAuth?.failure ?? '') : '';
+      const message = loginFailure === '' ? admission.reason(outcome.code) : loginFailure;
       this.builder.failure(requestId, refusedAt, outcome.code, message, admission.retryAfterMs());
     } else if (outcome.code === ErrorCode.AUTHFAILED)
-      this.builder.failure(requestId, zxidOf(outcome.answer), outcome.code, this.authFailureMessage, 0);
+      this.builder.failure(requestId, zxidOf(outcome.answer), outcome.code, this.addAuth?.failure ?? '', 0);
     else if (wasRefused && (outcome.code === ErrorCode.BADARGUMENTS || outcome.code === ErrorCode.UNIMPLEMENTED))
       this.builder.failure(requestId, zxidOf(outcome.answer), outcome.code, this.host.admission.reason(outcome.code), 0);
     else this.builder.answer(requestId, outcome.answer);
     this.host.markDirty(this);
-    if (requestId === this.lastRequestId) {
+    if (requestId === this.addAuth?.rejectedId) {
       this.endAfter(requestId);
       return;
     }

@@ -6,11 +6,12 @@ import type { Admission } from '../admission/admission';
 import type { ClusterPressure } from '../admission/cluster-pressure';
 import type { MembershipCall, SessionResult } from '../api';
 import { skipFor } from '../log/index-skip';
-import { LINEARIZABLE, messageOf } from './unary-calls';
+import { messageOf } from './empty-answer';
+import { LINEARIZABLE } from './unary-calls';
 import type { UnaryCalls } from './unary-calls';
 
 export interface StateImportDeps {
-  readonly unary: Pick<UnaryCalls, 'resolveCaller' | 'permitsSuperuser' | 'whenFresh' | 'submitAlone'>;
+  readonly unary: Pick<UnaryCalls, 'resolveCaller' | 'permitsSuperuser' | 'whenFresh' | 'pending'>;
   readonly admission: Admission;
   readonly shortage: Pick<ClusterPressure, 'refused'>;
   tree(): TreeApi;
@@ -50,7 +51,7 @@ export class StateImport {
         const refusal = isPermitted ? this.refusalOf(batch) : refused(ErrorCode.NOAUTH, SUPERUSER_REQUIRED);
         if (refusal !== null) done(refusal);
         // Encoding the batch again leaves out the credentials and any unknown fields.
-        else unary.submitAlone(EntryKind.import, encodeImportBatch(batch), (zxid, outcome) => done(resultOf(zxid, outcome)), fail);
+        else unary.pending.submitAlone(EntryKind.import, encodeImportBatch(batch), (zxid, outcome) => done(resultOf(zxid, outcome)), fail);
       });
     });
   }

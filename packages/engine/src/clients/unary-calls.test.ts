@@ -15,7 +15,8 @@ import type { Clock } from '../ports';
 import type { ReadBarrier } from '../reads/read-barrier';
 import { READ_WORK_PER_TURN, ReadBudget } from '../reads/read-budget';
 import { SessionReports } from './session-reports';
-import { UnaryCalls } from './unary-calls';
+import { UnaryCalls, type UnaryServices } from './unary-calls';
+import { UnarySessions } from './unary-sessions';
 
 interface Submitted {
   readonly requestId: number;
@@ -46,7 +47,7 @@ function setUp(sessions: { sessionSecretMatches?: () => boolean; session?: () =>
   } as unknown as TreeApi;
   const clock = { nowMs: 0 };
   const readTurn = new ReadBudget(() => undefined);
-  const calls = new UnaryCalls({
+  const host: UnaryServices = {
     forwarder,
     barrier: { linearizable: () => undefined } as unknown as ReadBarrier,
     readTurn,
@@ -84,7 +85,8 @@ function setUp(sessions: { sessionSecretMatches?: () => boolean; session?: () =>
     countReads: () => undefined,
     countWrite: () => undefined,
     countAnswer: () => undefined,
-  });
+  };
+  const calls = new UnaryCalls(host);
   const responses: { code: number; retryAfterMs: number }[] = [];
   const call = (operation: Operation, options: Partial<UnaryCall> = {}): void => {
     calls.call(
@@ -102,7 +104,7 @@ function setUp(sessions: { sessionSecretMatches?: () => boolean; session?: () =>
       },
     );
   };
-  return { calls, call, submitted, reads, answers: responses, clock, forwarder, readTurn };
+  return { calls, sessions: new UnarySessions(host, calls), call, submitted, reads, answers: responses, clock, forwarder, readTurn };
 }
 
 const removal: Operation = { type: 'delete', path: '/a', version: null };
@@ -123,17 +125,22 @@ test('S45 resubmits a write with an unknown outcome if it has a request ID and i
   const { calls, call, submitted, answers, clock } = setUp();
   call(removal, { requestId, caller });
   call(removal);
-  for (const { requestId: id } of [...submitted]) calls.onOutcomeUnknown(id);
+  for (const { requestId: id } of [...submitted]) calls.pending.onOutcomeUnknown(id);
   expect(answers.map(({ code }) => code)).toEqual([ErrorCode.OUTCOMEUNKNOWN]);
   expect(submitted).toHaveLength(3);
   expect({ ...submitted[2], requestId: 0 }).toEqual({ ...submitted[0], requestId: 0 });
-  calls.onApplied(submitted[2]?.requestId ?? 0, 60, { disposition: 'applied', code: 0, answer: new Uint8Array(0), repeated: false });
+  calls.pending.onApplied(submitted[2]?.requestId ?? 0, 60, {
+    disposition: 'applied',
+    code: 0,
+    answer: new Uint8Array(0),
+    repeated: false,
+  });
   expect(answers).toHaveLength(2);
   expect(answers[1]?.code).toBe(0);
   // The original deadline also applies to the retry.
   call(removal, { requestId });
   clock.nowMs = 14_000;
-  calls.onOutcomeUnknown(submitted[3]?.requestId ?? 0);
+  calls.pending.onOutcomeUnknown(submitted[3]?.requestId ?? 0);
   calls.sweep(15_000);
   expect(answers[2]?.code).toBe(ErrorCode.OUTCOMEUNKNOWN);
   // The outcome of forwarded writes is also unknown at shutdown.
@@ -207,12 +214,12 @@ test('accepts every operation except the stream-only ones', () => {
 });
 
 test('does not report an unknown session as expired if the replica cannot catch up', () => {
-  const { calls, call, answers, clock } = setUp({ sessionSecretMatches: () => false, session: () => undefined });
+  const { calls, sessions, call, answers, clock } = setUp({ sessionSecretMatches: () => false, session: () => undefined });
   const codes: number[] = [];
   const credentials = { sessionId: 60, sessionSecret: new Uint8Array(16) };
   call({ type: 'getData', path: '/a', watch: false }, credentials);
-  calls.keepAlive(credentials, (result) => void codes.push(result.ok ? 0 : result.code));
-  calls.closeSession(credentials, (result) => void codes.push(result.ok ? 0 : result.code));
+  sessions.keepAlive(credentials, (result) => void codes.push(result.ok ? 0 : result.code));
+  sessions.closeSession(credentials, (result) => void codes.push(result.ok ? 0 : result.code));
   clock.nowMs = 60_000;
   calls.sweep(clock.nowMs);
   expect(answers.map(({ code }) => code)).toEqual([ErrorCode.OPERATIONTIMEOUT]);

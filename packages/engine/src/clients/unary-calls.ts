@@ -1,15 +1,6 @@
-import { openerMarkers, zxidOfPreviousPage } from '@grove/tree';
-import type { Outcome, ReadCaller, ReadOutcome, TreeApi } from '@grove/tree';
-import {
-  ByteWriter,
-  EntryKind,
-  ErrorCode,
-  OperationField,
-  closeOperation,
-  decodeUnaryAnswer,
-  encodeSessionOpened,
-  pooledCopy,
-} from '@grove/wire';
+import { zxidOfPreviousPage } from '@grove/tree';
+import type { ReadCaller, ReadOutcome, TreeApi } from '@grove/tree';
+import { ByteWriter, EntryKind, ErrorCode, OperationField, pooledCopy } from '@grove/wire';
 import { isWrite } from '../admission/admission';
 import type { TrafficSampler } from '../traffic/traffic-sampler';
 import type { Admission } from '../admission/admission';
@@ -17,18 +8,19 @@ import type { Authenticator } from '../authentication/authenticator';
 import { withoutUnsetLimits } from '../admission/quota-limits';
 import type { RequestMemory } from '../admission/request-memory';
 import type { FairScheduler } from '../fairness/fair-scheduler';
-import { identityName } from '../fairness/identity-name';
 import { slotsOf } from '../fairness/identity-share';
 import type { IdentityShare } from '../fairness/identity-share';
 import type { SessionCounts } from '../fairness/session-counts';
-import type { EntryOwner, Forwarder } from '../log/forwarder';
-import type { AnswerBytes, Caller, Credential, MembershipCall, SessionCredentials, SessionResult, UnaryCall } from '../api';
+import type { Forwarder } from '../log/forwarder';
+import type { AnswerBytes, MembershipCall, SessionCredentials, UnaryCall } from '../api';
 import { FRESH_WAIT_MS, NOT_FRESH, RETRY_AFTER_MS } from '../reads/freshness';
 import type { ReadBarrier } from '../reads/read-barrier';
 import { readWork } from '../reads/read-budget';
 import type { ReadBudget } from '../reads/read-budget';
 import { DelayedCalls } from './delayed-calls';
 import { emptyAnswer } from './empty-answer';
+import { CALL_TIMEOUT_MS, NOT_LOGGED, PendingCalls } from './pending-calls';
+import type { Fail } from './pending-calls';
 import type { SessionReports } from './session-reports';
 
 export interface UnaryServices {
@@ -57,12 +49,7 @@ export interface UnaryServices {
   countAnswer(): void;
 }
 
-/** Maximum time that a call waits for a leader or a zxid. */
-const CALL_TIMEOUT_MS = 15_000;
-const SESSION_NOT_FOUND = 'session not found, or wrong session secret';
-
-/** Number of zxids that `findSession` examines. The search is bounded because unauthenticated callers can cause it. */
-const SESSION_SEARCH_ZXIDS = 10_000;
+export const SESSION_NOT_FOUND = 'session not found, or wrong session secret';
 
 const REQUEST_ID_BYTES = 16;
 /** Reads smaller than this do not count towards the request memory limit; the limit on concurrent calls already bounds their memory. */
@@ -82,34 +69,11 @@ const readFields = new Set<number>([
   OperationField.listQuotas,
 ]);
 
-type Opened = (result: SessionResult<{ sessionId: number; sessionSecret: Uint8Array; timeoutMs: number; zxid: number }>) => void;
-type Fail = (code: number, message: string, retryAfterMs?: number) => void;
-
 /** The consistency that a read requires. */
 export type ReadConsistency = Pick<UnaryCall, 'sessionId' | 'linearizable' | 'minZxid' | 'allowReadOnly'>;
 
 /** The consistency options for a linearizable read. */
 export const LINEARIZABLE: ReadConsistency = { sessionId: 0, linearizable: true, minZxid: 0 };
-
-/** The parts of a call that go into its log entry. */
-interface Submission {
-  readonly kind: number;
-  readonly sessionId: number;
-  readonly operation: Uint8Array;
-  readonly requestId?: Uint8Array;
-  readonly caller?: readonly string[];
-}
-
-/** An in-flight call. Exactly one of `applied` and `failed` is called, once. */
-interface Pending {
-  readonly deadlineMs: number;
-  readonly applied: (zxid: number, outcome: Outcome) => void;
-  readonly failed: Fail;
-  /**
-   * Resubmits the call if its outcome is unknown. Null if the call has no request ID, because only calls with a request ID are idempotent.
-   */
-  readonly retry: (() => void) | null;
-}
 
 /** A local read that waits for the replica to catch up. */
 interface LocalRead {
@@ -123,8 +87,8 @@ interface LocalRead {
 }
 
 /** Handles calls made without a session stream. Calls are not ordered relative to each other, and each gets one response. */
-export class UnaryCalls implements EntryOwner {
-  private readonly pending = new Map<number, Pending>();
+export class UnaryCalls {
+  readonly pending: PendingCalls;
   /** Reads that wait for this replica to catch up, ordered by deadline. */
   private readonly catchingUp = new Map<number, LocalRead>();
   private nextId = 1;
@@ -134,6 +98,7 @@ export class UnaryCalls implements EntryOwner {
   private readonly delayed: DelayedCalls;
 
   constructor(private readonly host: UnaryServices) {
+    this.pending = new PendingCalls(host);
     this.delayed = new DelayedCalls(host);
   }
 
@@ -306,7 +271,7 @@ export class UnaryCalls implements EntryOwner {
       return;
     }
     host.countWrite();
-    this.submit(
+    this.pending.submit(
       {
         kind: EntryKind.command,
         sessionId: call.sessionId,
@@ -334,7 +299,7 @@ export class UnaryCalls implements EntryOwner {
       return;
     }
     this.waitingReads += 1;
-    const id = this.add(
+    const id = this.pending.add(
       () => undefined,
       () => {
         fail(ErrorCode.OPERATIONTIMEOUT, 'the read timed out in the queue because the replica is overloaded');
@@ -344,7 +309,7 @@ export class UnaryCalls implements EntryOwner {
       identity,
       drain: () => {
         this.waitingReads -= 1;
-        if (this.settle(id) !== null) then();
+        if (this.pending.settle(id) !== null) then();
       },
     });
   }
@@ -364,7 +329,7 @@ export class UnaryCalls implements EntryOwner {
       else this.whenCaughtUp({ allowReadOnly, mayBeBehind }, fail, then);
       return;
     }
-    const id = this.add(NOT_LOGGED, (code, message) => {
+    const id = this.pending.add(NOT_LOGGED, (code, message) => {
       if (code === ErrorCode.CONNECTIONLOSS) fail(code, message, RETRY_AFTER_MS);
       else fail(ErrorCode.OPERATIONTIMEOUT, 'the replica did not catch up with the leader in time');
     });
@@ -372,7 +337,7 @@ export class UnaryCalls implements EntryOwner {
     if (!linearizable) {
       this.host.barrier.atLeast(minZxid, {
         onBarrier: () => {
-          if (this.settle(id) !== null) then();
+          if (this.pending.settle(id) !== null) then();
         },
         isGone,
       });
@@ -380,7 +345,7 @@ export class UnaryCalls implements EntryOwner {
     // This replica has not reached `minZxid`. Only the leader can confirm that this zxid exists.
     this.host.barrier.linearizable({
       onBarrier: () => {
-        if (this.settle(id) === null) return;
+        if (this.pending.settle(id) === null) return;
         if (minZxid <= this.host.tree().appliedZxid) then();
         else fail(ErrorCode.BADARGUMENTS, `the cluster has not reached zxid ${minZxid}, the minimum zxid of this call`);
       },
@@ -400,34 +365,11 @@ export class UnaryCalls implements EntryOwner {
     });
   }
 
-  private submit(submission: Submission, applied: (zxid: number, outcome: Outcome) => void, failed: Fail, deadlineMs?: number): void {
-    const deadline = deadlineMs ?? this.host.nowMs() + CALL_TIMEOUT_MS;
-    const mayRepeat = (submission.requestId?.length ?? 0) > 0;
-    const retry = (): void => {
-      this.submit(submission, applied, failed, deadline);
-    };
-    const id = this.add(applied, failed, deadline, mayRepeat ? retry : null);
-    const { kind, sessionId, operation, requestId = NO_BYTES, caller = NO_IDENTITIES } = submission;
-    const entry = { kind, sessionId, generation: 0, sequence: 0, acknowledgedSequence: 0, refusalCode: 0, requestId, caller };
-    this.host.forwarder.add(this, id, entry, operation, 0, operation.length);
-  }
-
-  /** Logs an entry that has no session, in a group of its own. If the call fails, the entry is withdrawn. */
-  submitAlone(kind: number, payload: Uint8Array, applied: (zxid: number, outcome: Outcome) => void, failed: Fail): void {
-    const { forwarder } = this.host;
-    const id = this.add(applied, (code, message) => {
-      forwarder.withdrawEntry(number);
-      failed(code, message);
-    });
-    const entry = { kind, sessionId: 0, generation: 0, sequence: 0, acknowledgedSequence: 0, refusalCode: 0 };
-    const number = forwarder.addWithdrawable(this, id, entry, payload, 'owner');
-  }
-
   /**
    * Verifies a session's secret. If the session is unknown, first catches up with the leader, because the session may be newer than the
    * local state. Calls `failed` if catching up fails; the session must not be reported as expired in that case.
    */
-  private verifySecret(credentials: SessionCredentials, done: (known: boolean) => void, failed: Fail): void {
+  verifySecret(credentials: SessionCredentials, done: (known: boolean) => void, failed: Fail): void {
     const hash = this.host.hashSecret(credentials.sessionSecret);
     if (this.host.tree().sessionSecretMatches(credentials.sessionId, hash)) {
       done(true);
@@ -442,156 +384,7 @@ export class UnaryCalls implements EntryOwner {
     });
   }
 
-  authenticate(
-    caller: Caller | undefined,
-    credentials: readonly Credential[],
-    done: (result: SessionResult<readonly string[]>) => void,
-  ): void {
-    this.resolveCaller(
-      { sessionId: 0, sessionSecret: NO_BYTES, credentials, ...(caller !== undefined && { caller }) },
-      (code, message) => done({ ok: false, code, message }),
-      ({ identities }) => done({ ok: true, value: identities }),
-    );
-  }
-
-  /**
-   * Opens a session. The session stores only the connection's identities. Passwords and tokens authorize only this call, so later calls
-   * must send their own credentials.
-   */
-  openSession(
-    requestedTimeoutMs: number,
-    done: Opened,
-    caller?: Caller,
-    secret = this.host.newSecret(),
-    credentials: readonly Credential[] = [],
-  ): void {
-    this.authenticate(caller, credentials, (result) => {
-      if (!result.ok) done(result);
-      else this.open(requestedTimeoutMs, done, [...this.host.logins.ofConnection(caller), ...openerMarkers(result.value)], secret);
-    });
-  }
-
-  private open(requestedTimeoutMs: number, done: Opened, identities: readonly string[], secret: Uint8Array): void {
-    const { admission } = this.host;
-    const message = this.host.openRefusal(identities);
-    if (message !== null) {
-      done({ ok: false, code: ErrorCode.THROTTLEDOP, message, retryAfterMs: admission.retryAfterMs() });
-      return;
-    }
-    const timeoutMs = this.host.negotiateTimeoutMs(requestedTimeoutMs);
-    const operation = encodeSessionOpened({ timeoutMs, secretHash: this.host.hashSecret(secret), identities });
-    const endOpening = this.host.sessionCounts.beginOpening(identityName(identities));
-    this.submit(
-      { kind: EntryKind.sessionOpen, sessionId: 0, operation },
-      (zxid, outcome) => {
-        endOpening();
-        if (outcome.code === 0) done({ ok: true, value: { sessionId: zxid, sessionSecret: secret, timeoutMs, zxid } });
-        else done({ ok: false, code: outcome.code, message: 'failed to create the session' });
-      },
-      (code, message) => {
-        endOpening();
-        done({ ok: false, code, message });
-      },
-    );
-  }
-
-  keepAlive(
-    credentials: SessionCredentials,
-    done: (result: SessionResult<{ confirmedMsAgo: number; timeoutMs: number; zxid: number }>) => void,
-  ): void {
-    const expired = (): void => {
-      done({ ok: false, code: ErrorCode.SESSIONEXPIRED, message: SESSION_NOT_FOUND });
-    };
-    const respond = (): void => {
-      const session = this.host.tree().session(credentials.sessionId);
-      const at = this.host.reports.confirmedAt(credentials.sessionId);
-      if (session === undefined || at === undefined) {
-        expired();
-        return;
-      }
-      const confirmedMsAgo = Math.max(0, Math.ceil(this.host.nowMs() - at));
-      done({ ok: true, value: { confirmedMsAgo, timeoutMs: session.timeoutMs, zxid: this.host.tree().appliedZxid } });
-    };
-    const failed: Fail = (code, message) => {
-      done({ ok: false, code, message });
-    };
-    const confirm = (known: boolean): void => {
-      if (!known) {
-        expired();
-        return;
-      }
-      const refusal = this.host.logins.renewalRefusalOf(credentials.sessionId);
-      if (refusal !== null) {
-        failed(ErrorCode.AUTHFAILED, refusal);
-        return;
-      }
-      this.host.reports.recordActivity(credentials.sessionId);
-      if (this.host.reports.confirmedAt(credentials.sessionId) !== undefined) {
-        respond();
-        return;
-      }
-      // The session was never confirmed through this replica, so the time since its last confirmation is unknown. Wait for the leader to
-      // confirm it.
-      const id = this.add(
-        () => undefined,
-        () => {
-          failed(ErrorCode.CONNECTIONLOSS, 'the leader did not confirm the session in time');
-        },
-      );
-      this.host.reports.whenConfirmed(credentials.sessionId, () => {
-        if (this.settle(id) !== null) respond();
-      });
-    };
-    this.verifySecret(credentials, confirm, failed);
-  }
-
-  closeSession(credentials: SessionCredentials, done: (result: SessionResult<{ zxid: number }>) => void): void {
-    this.verifySecret(
-      credentials,
-      (known) => {
-        if (known) this.terminateSession(credentials.sessionId, done);
-        else done({ ok: false, code: ErrorCode.SESSIONEXPIRED, message: SESSION_NOT_FOUND });
-      },
-      (code, message) => done({ ok: false, code, message }),
-    );
-  }
-
-  findSession(secret: Uint8Array, beforeZxid: number): number {
-    const tree = this.host.tree();
-    const hash = this.host.hashSecret(secret);
-    const newest = Math.min(beforeZxid - 1, tree.appliedZxid);
-    // A session's ID is the zxid at which it was opened.
-    for (let id = newest; id > 0 && id > newest - SESSION_SEARCH_ZXIDS; id -= 1) if (tree.sessionSecretMatches(id, hash)) return id;
-    return 0;
-  }
-
-  terminateSession(sessionId: number, done: (result: SessionResult<{ zxid: number }>) => void): void {
-    this.submit(
-      { kind: EntryKind.command, sessionId, operation: closeOperation },
-      (zxid, { code, answer }) => {
-        if (code === ErrorCode.OK) done({ ok: true, value: { zxid } });
-        else
-          done({ ok: false, code, message: code === ErrorCode.SESSIONEXPIRED ? `session ${sessionId} does not exist` : messageOf(answer) });
-      },
-      (code, message) => done({ ok: false, code, message }),
-    );
-  }
-
-  onApplied(requestId: number, zxid: number, outcome: Outcome): void {
-    this.settle(requestId)?.applied(zxid, outcome);
-  }
-
-  onOutcomeUnknown(requestId: number): void {
-    const call = this.settle(requestId);
-    if (call === null) return;
-    if (call.retry !== null) call.retry();
-    else call.failed(ErrorCode.OUTCOMEUNKNOWN, 'the replica installed a snapshot; the write may or may not have been applied');
-  }
-
-  /**
-   * Fails calls that have timed out. Called periodically. Calls are roughly ordered by deadline, so the scan stops at the first call whose
-   * deadline has not passed.
-   */
+  /** Fails calls that have timed out. Called periodically. */
   sweep(nowMs: number): void {
     this.delayed.sweep(nowMs);
     const isCutOff = this.catchingUp.size > 0 && this.host.isCutOff();
@@ -603,10 +396,7 @@ export class UnaryCalls implements EntryOwner {
       if (isAllowed) read.then();
       else read.failed(ErrorCode.CONNECTIONLOSS, NOT_FRESH, RETRY_AFTER_MS);
     }
-    for (const [id, call] of this.pending) {
-      if (call.deadlineMs > nowMs) return;
-      this.settle(id)?.failed(ErrorCode.OUTCOMEUNKNOWN, 'timed out waiting for a leader; the write may still be applied');
-    }
+    this.pending.sweep(nowMs);
   }
 
   /** Fails all pending calls when the replica stops serving. */
@@ -615,30 +405,7 @@ export class UnaryCalls implements EntryOwner {
     for (const [id, read] of [...this.catchingUp]) {
       if (this.catchingUp.delete(id)) read.failed(ErrorCode.CONNECTIONLOSS, 'the replica is shutting down');
     }
-    for (const id of [...this.pending.keys()]) {
-      const call = this.settle(id);
-      if (call?.applied === NOT_LOGGED) call.failed(ErrorCode.CONNECTIONLOSS, 'this replica has stopped serving: call another replica');
-      else call?.failed(ErrorCode.OUTCOMEUNKNOWN, 'the replica is shutting down; the write may still be applied');
-    }
-  }
-
-  private add(
-    applied: (zxid: number, outcome: Outcome) => void,
-    failed: Fail,
-    deadlineMs = this.host.nowMs() + CALL_TIMEOUT_MS,
-    retry: (() => void) | null = null,
-  ): number {
-    const id = this.nextId;
-    this.nextId += 1;
-    this.pending.set(id, { deadlineMs, applied, failed, retry });
-    return id;
-  }
-
-  private settle(id: number): Pending | null {
-    const call = this.pending.get(id);
-    if (call === undefined) return null;
-    this.pending.delete(id);
-    return call;
+    this.pending.failAll();
   }
 }
 
@@ -647,11 +414,6 @@ function fieldOf(operation: Uint8Array): number {
   const first = operation[0] ?? 0;
   if (first < 0x80) return first >> 3;
   return ((first & 0x7f) | ((operation[1] ?? 0) << 7)) >> 3;
-}
-
-/** Returns the message of an encoded error response. */
-export function messageOf(answer: Uint8Array): string {
-  return decodeUnaryAnswer('sync', answer)?.message ?? '';
 }
 
 function failedAnswer(zxid: number, code: number, message: string, retryAfterMs: number): Uint8Array {
@@ -663,7 +425,4 @@ function failedAnswer(zxid: number, code: number, message: string, retryAfterMs:
   return writer.take();
 }
 
-/** Placeholder callback that marks a pending call as a read. A read changes nothing, so it can be retried on another replica. */
-const NOT_LOGGED = (): void => undefined;
 const NO_BYTES = new Uint8Array(0);
-const NO_IDENTITIES: readonly string[] = [];

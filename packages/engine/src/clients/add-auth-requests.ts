@@ -1,0 +1,83 @@
+import type { ReadCaller } from '@grove/tree';
+import { EntryKind, ErrorCode, encodeSessionAuthenticated } from '@grove/wire';
+import type { RequestView } from '@grove/wire';
+import { mergeIdentities } from '../authentication/authenticator';
+import type { CallerResult } from '../authentication/caller';
+import { fixedLimits } from '../defaults';
+import { decodeCredential } from './credential';
+import type { SessionLogin } from './session-login';
+import type { SessionReads } from './session-reads';
+import type { SessionServices } from './session-services';
+
+export interface AddAuthConnection {
+  readonly sessionId: number;
+  /** False on a read-only connection. */
+  readonly isLive: boolean;
+  /** True if requests wait for capacity instead of being rejected. */
+  readonly waits: boolean;
+  readonly outstanding: number;
+  readonly reads: Pick<SessionReads, 'fail'>;
+  reader: ReadCaller;
+  onIdentities(): void;
+  forward(kind: number, refusal: number, request: RequestView, buffer: Uint8Array, start: number, end: number): void;
+}
+
+/** Verifies the credentials of one stream's addAuth requests, and adds the resulting identities to its session. */
+export class AddAuthRequests {
+  /** ID of the request whose credential was rejected. The response to that request ends the stream. */
+  rejectedId: number | null = null;
+  /** The reason why the latest login failed, or an empty string. */
+  failure = '';
+
+  constructor(
+    private readonly host: SessionServices,
+    private readonly connection: AddAuthConnection,
+    private readonly login: SessionLogin,
+  ) {}
+
+  take(frame: Uint8Array, view: RequestView): void {
+    // A credential was already rejected and the stream is about to end, so do not let the client try more credentials.
+    if (this.rejectedId !== null) return;
+    const request = { ...view };
+    const onChecked = (checked: CallerResult): void => {
+      const overLimit = checked.ok && this.connection.isLive ? this.host.loginRefusal(this.connection.sessionId, checked.identities) : null;
+      const result: CallerResult = overLimit === null ? checked : { ok: false, code: ErrorCode.THROTTLEDOP, message: overLimit };
+      if (!result.ok && result.code === ErrorCode.AUTHFAILED) {
+        this.rejectedId = request.id;
+        this.failure = result.message;
+      } else this.failure = overLimit ?? '';
+      if (!this.connection.isLive) this.addLocalIdentities(request, result);
+      // A step in the middle of a handshake adds no identity, so it needs no log entry.
+      else if (result.ok && result.identities.length === 0) this.connection.reads.fail(request.id, ErrorCode.OK, '');
+      else this.forwardIdentities(request, result);
+    };
+    const credential = decodeCredential(frame, request.operationStart, request.operationEnd);
+    if (credential === null) onChecked({ ok: false, code: ErrorCode.MARSHALLINGERROR, message: '' });
+    else this.login.check(credential, onChecked);
+  }
+
+  /**
+   * Handles an addAuth request without a sequence number on a read-only connection. As in ZooKeeper, the identity applies only to this
+   * connection, and clients resend the credential after reconnecting. An addAuth request with a sequence number is rejected like any write,
+   * because a read-only replica cannot record that the number has been used.
+   */
+  private addLocalIdentities(request: RequestView, result: CallerResult): void {
+    const identities = mergeIdentities(this.connection.reader.identities, result.ok ? result.identities : []);
+    const fits = identities.length <= fixedLimits.maxIdentities;
+    if (fits) this.connection.reader = { ...this.connection.reader, identities };
+    this.connection.onIdentities();
+    this.connection.reads.fail(request.id, !result.ok ? result.code : fits ? ErrorCode.OK : ErrorCode.BADARGUMENTS, '');
+  }
+
+  /**
+   * Forwards an addAuth request to the leader. Only the authenticated identity is written to the log, never the credential. A rejected
+   * request still consumes its sequence number.
+   */
+  private forwardIdentities(request: RequestView, result: CallerResult): void {
+    const payload = encodeSessionAuthenticated({ identities: result.ok ? result.identities : [] });
+    const refusal = result.ok
+      ? this.host.admission.refusal(request.operationField, payload, 0, 0, this.connection.outstanding, this.connection.waits)
+      : result.code;
+    this.connection.forward(EntryKind.sessionAuth, refusal, request, payload, 0, payload.length);
+  }
+}

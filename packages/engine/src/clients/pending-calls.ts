@@ -1,0 +1,120 @@
+import type { Outcome } from '@grove/tree';
+import { ErrorCode } from '@grove/wire';
+import type { EntryOwner, Forwarder } from '../log/forwarder';
+
+/** Maximum time that a call waits for a leader or a zxid. */
+export const CALL_TIMEOUT_MS = 15_000;
+
+export type Fail = (code: number, message: string, retryAfterMs?: number) => void;
+
+/** The parts of a call that go into its log entry. */
+interface Submission {
+  readonly kind: number;
+  readonly sessionId: number;
+  readonly operation: Uint8Array;
+  readonly requestId?: Uint8Array;
+  readonly caller?: readonly string[];
+}
+
+/** An in-flight call. Exactly one of `applied` and `failed` is called, once. */
+interface Pending {
+  readonly deadlineMs: number;
+  readonly applied: (zxid: number, outcome: Outcome) => void;
+  readonly failed: Fail;
+  /**
+   * Resubmits the call if its outcome is unknown. Null if the call has no request ID, because only calls with a request ID are idempotent.
+   */
+  readonly retry: (() => void) | null;
+}
+
+/** Placeholder callback that marks a pending call as a read. A read changes nothing, so it can be retried on another replica. */
+export const NOT_LOGGED = (): void => undefined;
+const NO_BYTES = new Uint8Array(0);
+const NO_IDENTITIES: readonly string[] = [];
+
+/** Tracks the unary calls that wait for their log entry or for the leader, and fails them at their deadline. */
+export class PendingCalls implements EntryOwner {
+  /**
+   * `settle` empties each holder. A map's discarded hash tables refer to their values until the next major garbage collection, which would
+   * move every call's state to the old generation.
+   */
+  private readonly pending = new Map<number, { call: Pending | null }>();
+  private nextId = 1;
+
+  constructor(private readonly host: { readonly forwarder: Forwarder; nowMs(): number }) {}
+
+  submit(submission: Submission, applied: (zxid: number, outcome: Outcome) => void, failed: Fail, deadlineMs?: number): void {
+    const deadline = deadlineMs ?? this.host.nowMs() + CALL_TIMEOUT_MS;
+    const mayRepeat = (submission.requestId?.length ?? 0) > 0;
+    const retry = (): void => {
+      this.submit(submission, applied, failed, deadline);
+    };
+    const id = this.add(applied, failed, deadline, mayRepeat ? retry : null);
+    const { kind, sessionId, operation, requestId = NO_BYTES, caller = NO_IDENTITIES } = submission;
+    const entry = { kind, sessionId, generation: 0, sequence: 0, acknowledgedSequence: 0, refusalCode: 0, requestId, caller };
+    this.host.forwarder.add(this, id, entry, operation, 0, operation.length);
+  }
+
+  /** Logs an entry that has no session, in a group of its own. If the call fails, the entry is withdrawn. */
+  submitAlone(kind: number, payload: Uint8Array, applied: (zxid: number, outcome: Outcome) => void, failed: Fail): void {
+    const { forwarder } = this.host;
+    const id = this.add(applied, (code, message) => {
+      forwarder.withdrawEntry(number);
+      failed(code, message);
+    });
+    const entry = { kind, sessionId: 0, generation: 0, sequence: 0, acknowledgedSequence: 0, refusalCode: 0 };
+    const number = forwarder.addWithdrawable(this, id, entry, payload, 'owner');
+  }
+
+  onApplied(requestId: number, zxid: number, outcome: Outcome): void {
+    this.settle(requestId)?.applied(zxid, outcome);
+  }
+
+  onOutcomeUnknown(requestId: number): void {
+    const call = this.settle(requestId);
+    if (call === null) return;
+    if (call.retry !== null) call.retry();
+    else call.failed(ErrorCode.OUTCOMEUNKNOWN, 'the replica installed a snapshot; the write may or may not have been applied');
+  }
+
+  add(
+    applied: (zxid: number, outcome: Outcome) => void,
+    failed: Fail,
+    deadlineMs = this.host.nowMs() + CALL_TIMEOUT_MS,
+    retry: (() => void) | null = null,
+  ): number {
+    const id = this.nextId;
+    this.nextId += 1;
+    this.pending.set(id, { call: { deadlineMs, applied, failed, retry } });
+    return id;
+  }
+
+  settle(id: number): Pending | null {
+    const holder = this.pending.get(id);
+    if (holder === undefined) return null;
+    const { call } = holder;
+    holder.call = null;
+    this.pending.delete(id);
+    return call;
+  }
+
+  has(id: number): boolean {
+    return this.pending.has(id);
+  }
+
+  /** Fails the calls that have timed out. Calls are roughly ordered by deadline, so the scan stops at the first call that has time left. */
+  sweep(nowMs: number): void {
+    for (const [id, { call }] of this.pending) {
+      if (call !== null && call.deadlineMs > nowMs) return;
+      this.settle(id)?.failed(ErrorCode.OUTCOMEUNKNOWN, 'timed out waiting for a leader; the write may still be applied');
+    }
+  }
+
+  failAll(): void {
+    for (const id of [...this.pending.keys()]) {
+      const call = this.settle(id);
+      if (call?.applied === NOT_LOGGED) call.failed(ErrorCode.CONNECTIONLOSS, 'this replica has stopped serving: call another replica');
+      else call?.failed(ErrorCode.OUTCOMEUNKNOWN, 'the replica is shutting down; the write may still be applied');
+    }
+  }
+}

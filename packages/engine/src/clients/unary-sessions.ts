@@ -1,0 +1,158 @@
+import { openerMarkers } from '@grove/tree';
+import { EntryKind, ErrorCode, closeOperation, encodeSessionOpened } from '@grove/wire';
+import type { Caller, Credential, SessionCredentials, SessionResult } from '../api';
+import { identityName } from '../fairness/identity-name';
+import { messageOf } from './empty-answer';
+import type { Fail } from './pending-calls';
+import { SESSION_NOT_FOUND } from './unary-calls';
+import type { UnaryCalls, UnaryServices } from './unary-calls';
+
+/** Number of zxids that `findSession` examines. The search is bounded because unauthenticated callers can cause it. */
+const SESSION_SEARCH_ZXIDS = 10_000;
+
+const NO_BYTES = new Uint8Array(0);
+
+type Opened = (result: SessionResult<{ sessionId: number; sessionSecret: Uint8Array; timeoutMs: number; zxid: number }>) => void;
+
+/** Opens, renews and closes sessions for clients that have no session stream. */
+export class UnarySessions {
+  constructor(
+    private readonly host: UnaryServices,
+    private readonly calls: UnaryCalls,
+  ) {}
+
+  authenticate(
+    caller: Caller | undefined,
+    credentials: readonly Credential[],
+    done: (result: SessionResult<readonly string[]>) => void,
+  ): void {
+    this.calls.resolveCaller(
+      { sessionId: 0, sessionSecret: NO_BYTES, credentials, ...(caller !== undefined && { caller }) },
+      (code, message) => done({ ok: false, code, message }),
+      ({ identities }) => done({ ok: true, value: identities }),
+    );
+  }
+
+  /**
+   * Opens a session. The session stores only the connection's identities. Passwords and tokens authorize only this call, so later calls
+   * must send their own credentials.
+   */
+  openSession(
+    requestedTimeoutMs: number,
+    done: Opened,
+    caller?: Caller,
+    secret = this.host.newSecret(),
+    credentials: readonly Credential[] = [],
+  ): void {
+    this.authenticate(caller, credentials, (result) => {
+      if (!result.ok) done(result);
+      else this.open(requestedTimeoutMs, done, [...this.host.logins.ofConnection(caller), ...openerMarkers(result.value)], secret);
+    });
+  }
+
+  private open(requestedTimeoutMs: number, done: Opened, identities: readonly string[], secret: Uint8Array): void {
+    const { admission } = this.host;
+    const message = this.host.openRefusal(identities);
+    if (message !== null) {
+      done({ ok: false, code: ErrorCode.THROTTLEDOP, message, retryAfterMs: admission.retryAfterMs() });
+      return;
+    }
+    const timeoutMs = this.host.negotiateTimeoutMs(requestedTimeoutMs);
+    const operation = encodeSessionOpened({ timeoutMs, secretHash: this.host.hashSecret(secret), identities });
+    const endOpening = this.host.sessionCounts.beginOpening(identityName(identities));
+    this.calls.pending.submit(
+      { kind: EntryKind.sessionOpen, sessionId: 0, operation },
+      (zxid, outcome) => {
+        endOpening();
+        if (outcome.code === 0) done({ ok: true, value: { sessionId: zxid, sessionSecret: secret, timeoutMs, zxid } });
+        else done({ ok: false, code: outcome.code, message: 'failed to create the session' });
+      },
+      (code, message) => {
+        endOpening();
+        done({ ok: false, code, message });
+      },
+    );
+  }
+
+  keepAlive(
+    credentials: SessionCredentials,
+    done: (result: SessionResult<{ confirmedMsAgo: number; timeoutMs: number; zxid: number }>) => void,
+  ): void {
+    const expired = (): void => {
+      done({ ok: false, code: ErrorCode.SESSIONEXPIRED, message: SESSION_NOT_FOUND });
+    };
+    const respond = (): void => {
+      const session = this.host.tree().session(credentials.sessionId);
+      const at = this.host.reports.confirmedAt(credentials.sessionId);
+      if (session === undefined || at === undefined) {
+        expired();
+        return;
+      }
+      const confirmedMsAgo = Math.max(0, Math.ceil(this.host.nowMs() - at));
+      done({ ok: true, value: { confirmedMsAgo, timeoutMs: session.timeoutMs, zxid: this.host.tree().appliedZxid } });
+    };
+    const failed: Fail = (code, message) => {
+      done({ ok: false, code, message });
+    };
+    const confirm = (known: boolean): void => {
+      if (!known) {
+        expired();
+        return;
+      }
+      const refusal = this.host.logins.renewalRefusalOf(credentials.sessionId);
+      if (refusal !== null) {
+        failed(ErrorCode.AUTHFAILED, refusal);
+        return;
+      }
+      this.host.reports.recordActivity(credentials.sessionId);
+      if (this.host.reports.confirmedAt(credentials.sessionId) !== undefined) {
+        respond();
+        return;
+      }
+      // The session was never confirmed through this replica, so the time since its last confirmation is unknown. Wait for the leader to
+      // confirm it.
+      const id = this.calls.pending.add(
+        () => undefined,
+        () => {
+          failed(ErrorCode.CONNECTIONLOSS, 'the leader did not confirm the session in time');
+        },
+      );
+      this.host.reports.whenConfirmed(credentials.sessionId, () => {
+        if (this.calls.pending.settle(id) !== null) respond();
+      });
+    };
+    this.calls.verifySecret(credentials, confirm, failed);
+  }
+
+  closeSession(credentials: SessionCredentials, done: (result: SessionResult<{ zxid: number }>) => void): void {
+    this.calls.verifySecret(
+      credentials,
+      (known) => {
+        if (known) this.terminateSession(credentials.sessionId, done);
+        else done({ ok: false, code: ErrorCode.SESSIONEXPIRED, message: SESSION_NOT_FOUND });
+      },
+      (code, message) => done({ ok: false, code, message }),
+    );
+  }
+
+  findSession(secret: Uint8Array, beforeZxid: number): number {
+    const tree = this.host.tree();
+    const hash = this.host.hashSecret(secret);
+    const newest = Math.min(beforeZxid - 1, tree.appliedZxid);
+    // A session's ID is the zxid at which it was opened.
+    for (let id = newest; id > 0 && id > newest - SESSION_SEARCH_ZXIDS; id -= 1) if (tree.sessionSecretMatches(id, hash)) return id;
+    return 0;
+  }
+
+  terminateSession(sessionId: number, done: (result: SessionResult<{ zxid: number }>) => void): void {
+    this.calls.pending.submit(
+      { kind: EntryKind.command, sessionId, operation: closeOperation },
+      (zxid, { code, answer }) => {
+        if (code === ErrorCode.OK) done({ ok: true, value: { zxid } });
+        else
+          done({ ok: false, code, message: code === ErrorCode.SESSIONEXPIRED ? `session ${sessionId} does not exist` : messageOf(answer) });
+      },
+      (code, message) => done({ ok: false, code, message }),
+    );
+  }
+}
