@@ -423,7 +423,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     const { barrier, clients, writes } = this;
     const nowMs = this.ports.clock.nowMs();
     writes.resend(nowMs);
-    clients.fairness.endTick();
+    clients.fairness.endTick(nowMs);
     clients.readTurn.end();
     clients.forwarder.flush(nowMs);
     barrier.flush();

@@ -45,6 +45,9 @@ export class PeriodicTasks {
   private lateRounds = 0;
   private handoverDueMs = 0;
   private damaged: boolean;
+  private readonly preferredLeaders: readonly number[];
+  /** The preferred leaders that were not voters at the last check, comma-separated. */
+  private ignoredPreferences = '';
 
   constructor(
     options: EngineOptions,
@@ -55,6 +58,7 @@ export class PeriodicTasks {
     const { clock, host } = ports;
     const { clients } = deps;
     this.damaged = recovered.damaged;
+    this.preferredLeaders = options.preferredLeaders;
     this.reaper = new Reaper({
       forwarder: clients.forwarder,
       intervalMs: options.reapIntervalMs,
@@ -108,6 +112,7 @@ export class PeriodicTasks {
       clients.sessions.endUnread();
       clients.fairness.dropUnused();
       if (leader.isReadyLeader) this.noteAcknowledged();
+      if (leader.id !== 0) this.warnOfIgnoredPreferences();
     }
     clients.barrier.retry();
     clients.unary.sweep(nowMs);
@@ -157,6 +162,14 @@ export class PeriodicTasks {
     if (to === null) return;
     this.ports.host.log('info', 'transferring leadership to a preferred replica', { to });
     this.deps.writes.consensus.step({ type: 'transferLeadership', to });
+  }
+
+  private warnOfIgnoredPreferences(): void {
+    const { members } = this.deps.writes.consensus.raft.config;
+    const ignored = this.preferredLeaders.filter((id) => !members.some((member) => member.id === id && member.voter)).join();
+    if (ignored !== '' && ignored !== this.ignoredPreferences)
+      this.ports.host.log('warn', '--preferred-leaders lists replicas that are not voters; they are ignored', { replicas: ignored });
+    this.ignoredPreferences = ignored;
   }
 
   private noteAcknowledged(): void {

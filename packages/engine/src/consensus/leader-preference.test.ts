@@ -71,3 +71,11 @@ test('replicas that each prefer themselves do not pass leadership around', () =>
   cluster.clock.run(60_000);
   expect(cluster.leader?.engine?.status().term).toBe(term);
 });
+
+test('a preferred replica that is not a voter is reported once', () => {
+  const { cluster } = preferring((followers) => [7, ...followers]);
+  cluster.clock.run(5_000);
+  expect(cluster.replica(1).logLines.filter((line) => line.includes('--preferred-leaders'))).toEqual([
+    expect.stringContaining('are not voters; they are ignored {"replicas":"7"}'),
+  ]);
+});

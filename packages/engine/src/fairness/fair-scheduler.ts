@@ -13,6 +13,9 @@ export type FairnessLimits = Pick<EngineOptions, 'identityWindow' | 'identityRat
 /** Keeps a share for each identity, and resumes the requests that wait for their shares. */
 export class FairScheduler implements ShareHost {
   tick = 0;
+  tickMs = 0;
+  lightWriter: IdentityShare | null = null;
+  lightWriteMs = -Infinity;
   private readonly shares = new Map<string, IdentityShare>();
   private due = new Set<IdentityShare>();
   private readonly timers = new Map<IdentityShare, TimerHandle>();
@@ -48,7 +51,8 @@ export class FairScheduler implements ShareHost {
   }
 
   /** Called at the end of each tick. Waiting requests and the next tick's new requests each get a full turn, so neither starves the other. */
-  endTick(): void {
+  endTick(nowMs: number): void {
+    this.tickMs = nowMs;
     this.tick += 1;
     if (this.due.size === 0) return;
     const { due } = this;

@@ -31,6 +31,7 @@ function setUp(overrides: Partial<EngineOptions> = {}, access: TestReplica['acce
   };
   const other = open(OTHER);
   other.do(create('/a'));
+  cluster.clock.run(1_100);
   const usageOf = (name: string) => (cluster.replica(1).engine?.diagnosis.traffic(0).identities ?? []).find((usage) => usage.name === name);
   return { cluster, open, other, usageOf };
 }
@@ -70,7 +71,7 @@ describe('fair scheduling', () => {
   test('a write waits for at most one window of a flood, however many sessions the flood uses', () => {
     const { cluster, open, other } = setUp({ identityWindow: 100 });
     const flooders = Array.from({ length: 10 }, () => open(FLOODER));
-    const before = other.do(SET).zxid;
+    const before = other.do(GET).zxid;
     for (const flooder of flooders) send(flooder, 1_000, () => SET);
     expect(other.do(SET).zxid - before).toBe(101);
     cluster.clock.until(() => flooders.some(({ answers }) => answers.length === 1_000));
@@ -80,9 +81,25 @@ describe('fair scheduling', () => {
     expect(flooders.flatMap(({ answers }) => answers).filter(({ code }) => code !== 0)).toEqual([]);
   });
 
+  test.each([
+    ['shrinks to an eighth after a few writes by another identity', 1, 0, 10],
+    ['is restored a second after those writes', 1, 1_100, 80],
+    ['does not shrink for another heavy writer', 500, 0, 80],
+  ])('the write window %s', (_, otherWrites, pauseMs, window) => {
+    const { cluster, open, other } = setUp({ identityWindow: 80 });
+    const flooder = open(FLOODER);
+    send(other, otherWrites, () => SET);
+    other.do(GET);
+    cluster.clock.run(pauseMs);
+    const before = other.do(GET).zxid;
+    send(flooder, 1_000, () => SET);
+    expect(other.do(SET).zxid - before).toBe(window + 1);
+    cluster.clock.until(() => flooder.answers.length === 1_000);
+  });
+
   test('a flood of unary writes shares the window, and completes', () => {
     const { cluster, other } = setUp({ identityWindow: 100 });
-    const before = other.do(SET).zxid;
+    const before = other.do(GET).zxid;
     const answers = callMany(cluster, 1_000, SET);
     expect(other.do(SET).zxid - before).toBe(101);
     cluster.clock.until(() => answers.length === 1_000);

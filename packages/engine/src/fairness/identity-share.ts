@@ -11,10 +11,20 @@ export function slotsOf(writeBytes: number): number {
   return 1 + (writeBytes >>> SLOT_BYTES_LOG2);
 }
 
+/** While another identity sends only a few writes, the write window shrinks by this factor. */
+const CONTENDED_DIVISOR = 8;
+/** How long an identity counts as a light or a heavy writer after its last write of that kind. */
+const CONTENTION_MS = 1_000;
+
 /** The state that the shares of one replica have in common. */
 export interface ShareHost {
   /** The number of the current tick. */
   readonly tick: number;
+  /** The time at which the previous tick ended. Cheaper than `nowMs`. */
+  readonly tickMs: number;
+  /** The light writer that most recently completed a write, and when. A light writer stays within the shrunken window. */
+  lightWriter: IdentityShare | null;
+  lightWriteMs: number;
   nowMs(): number;
   /** Schedules a call to `resumeWaiters`. */
   wake(share: IdentityShare): void;
@@ -24,6 +34,8 @@ export interface ShareHost {
 /**
  * One identity's share of a replica. All sessions and unary calls of the identity together may start `window` requests per tick, have
  * `window` writes in flight, and start `rate` requests per second. Further requests wait, and the waiters take turns.
+ *
+ * A write waits behind all writes in flight, so heavy writers get a smaller write window while a light writer is active.
  */
 export class IdentityShare {
   /** Number of connections that use this share. */
@@ -31,6 +43,9 @@ export class IdentityShare {
   /** Number of unary calls that are waiting. */
   waitingCalls = 0;
   private slotsInFlight = 0;
+  private readonly contendedWindow: number;
+  /** The last time at which the writes in flight filled `contendedWindow`. */
+  private heavyMs = -Infinity;
   private tick = 0;
   private startedInTick = 0;
   /** The token bucket of the rate limit. It holds the requests of one second. */
@@ -46,6 +61,7 @@ export class IdentityShare {
     readonly rate: number,
     private readonly host: ShareHost,
   ) {
+    this.contendedWindow = Math.ceil(window / CONTENDED_DIVISOR);
     this.tokens = rate;
     this.refilledMs = host.nowMs();
   }
@@ -86,8 +102,14 @@ export class IdentityShare {
   }
 
   removeInFlight(slots: number): void {
+    const { host } = this;
+    if (this.slotsInFlight >= this.contendedWindow) this.heavyMs = host.tickMs;
+    else if (slots > 0 && this.window !== Infinity && host.tickMs - this.heavyMs > CONTENTION_MS) {
+      host.lightWriter = this;
+      host.lightWriteMs = host.tickMs;
+    }
     this.slotsInFlight -= slots;
-    if (this.awaitingWindow.size > 0) this.host.wake(this);
+    if (this.awaitingWindow.size > 0) host.wake(this);
   }
 
   count(outcome: 'delayed' | 'rejected'): void {
@@ -116,7 +138,9 @@ export class IdentityShare {
   }
 
   private get isWindowFull(): boolean {
-    return this.slotsInFlight >= this.window;
+    if (this.slotsInFlight < this.contendedWindow) return false;
+    const { lightWriter, lightWriteMs, tickMs } = this.host;
+    return this.slotsInFlight >= this.window || (lightWriter !== this && tickMs - lightWriteMs <= CONTENTION_MS);
   }
 
   private hasTurn(): boolean {

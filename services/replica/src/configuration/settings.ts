@@ -308,7 +308,7 @@ export const settingGroups = {
       engine.identityWindow,
       0,
       10_000_000,
-      'Number of writes that one identity may have in flight on this replica, and of requests that it may start per event loop iteration. Further requests wait. 0 disables fair scheduling.',
+      'Number of writes that one identity may have in flight on this replica, and of requests that it may start per event loop iteration. Further requests wait. The write window shrinks to an eighth while another identity sends occasional writes. 0 disables fair scheduling.',
     ),
     'session-watches-max': number(engine.maxWatchesPerSession, 1, 100_000_000, 'Maximum number of watches per session.'),
     'watches-max-bytes': number(
