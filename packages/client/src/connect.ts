@@ -1,15 +1,21 @@
-import { ErrorCode } from '@grove/wire';
+import type { ChannelCredentials } from '@grpc/grpc-js';
+import { ErrorCode, decodeCloseSessionResponse, encodeCloseSessionRequest } from '@grove/wire';
 import { checkOptions } from './argument-checks';
 import { GroveClient } from './client';
 import type { Auth, ConnectOptions } from './client-options';
 import { checkEndpoints, waitAfter } from './cluster-check';
 import { parseEndpoints } from './endpoints';
+import { methods, openChannel } from './grpc-channel';
 import { GrpcTransport } from './grpc-transport';
 import { TIMER_MS_MAX, nodeClock, nodeRandom } from './node-clock';
 import { connectTypes } from './option-types';
 import { GroveError, SessionCore, defaultSessionOptions } from './session';
 import type { SessionPorts } from './session';
 import { channelCredentials } from './tls';
+import { unaryCall } from './unary';
+
+/** Time allowed for closing the session after `connect` has failed. */
+const CLEANUP_MS = 1_000;
 
 /**
  * Connects to one of the replicas, opens a session and authenticates it.
@@ -42,7 +48,15 @@ export async function connect(options: ConnectOptions): Promise<GroveClient> {
     const waitMs = Math.min(waitAfter(elapsedMs), (connectTimeoutMs - elapsedMs) / 2);
     if (!skipsOtherClusters)
       await confirmCluster(client, core, checkEndpoints(endpoints, credentials, core.cluster, waitMs, core.endpoint));
-    await authenticate(client, options.auth ?? [], Math.max(0, connectTimeoutMs - (performance.now() - startMs)));
+    const { endpoint } = core;
+    try {
+      await authenticate(client, options.auth ?? [], Math.max(0, connectTimeoutMs - (performance.now() - startMs)));
+    } catch (error) {
+      // Close the session, which would count toward the session limits until it expires.
+      if (core.state === 'AUTH_FAILED' && endpoint !== null) await closeRejected(core, endpoint, credentials, signal);
+      await client.close(CLEANUP_MS);
+      throw error;
+    }
     return client;
   } finally {
     signal?.removeEventListener('abort', abort);
@@ -85,7 +99,7 @@ async function confirmCluster(client: GroveClient, core: SessionCore, check: Pro
   try {
     await Promise.race([check, ended]);
   } catch (error) {
-    await client.close(1_000);
+    await client.close(CLEANUP_MS);
     throw error;
   } finally {
     stop();
@@ -101,11 +115,21 @@ async function authenticate(client: GroveClient, auth: readonly Auth[], timeoutM
   });
   try {
     await Promise.race([Promise.all(auth.map(({ scheme, credential }) => client.addAuth(scheme, credential))), deadline]);
-  } catch (error) {
-    // Authentication failed. Close the session so that it does not leak.
-    await client.close(1_000);
-    throw error;
   } finally {
     clearTimeout(timer);
   }
+}
+
+/** Closes a session whose stream was ended by a rejected credential. If this fails, the session expires. */
+async function closeRejected(
+  core: SessionCore,
+  endpoint: string,
+  credentials: ChannelCredentials | undefined,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  const channel = openChannel(endpoint, credentials);
+  const request = encodeCloseSessionRequest(core.credentials);
+  const options = { clusterId: core.cluster?.clusterId ?? null, ...(signal !== undefined && { signal }) };
+  await unaryCall(channel, endpoint, methods.closeSession, request, decodeCloseSessionResponse, CLEANUP_MS, options).catch(() => undefined);
+  channel.close();
 }

@@ -76,6 +76,7 @@ export function asBuffer(bytes: Uint8Array): Buffer {
 export const methods = {
   session: '/grove.v1.CoordinationService/Session',
   watch: '/grove.v1.CoordinationService/Watch',
+  closeSession: '/grove.v1.CoordinationService/CloseSession',
   serverInfo: '/grove.v1.CoordinationService/GetServerInfo',
   status: '/grove.v1.MaintenanceService/Status',
   listMembers: '/grove.v1.MaintenanceService/ListMembers',

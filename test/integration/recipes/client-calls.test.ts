@@ -180,7 +180,11 @@ test('a wrong password and a removed user fail with a clear error, and leave no 
   await api.createPolicy(client, { anonymous: true, users: [await api.newUser('bob', 'secret')], roles, rules });
   const login = (credential: string): Promise<Recipes> =>
     connectRecipes({ endpoints: [client.endpoint ?? ''], sessionTimeoutMs: 4_000, auth: [{ scheme: 'password', credential }] });
+  const sessionIds = async (): Promise<number[]> =>
+    (await api.listSessions(client.endpoint ?? '', {}, { auth: superuser.auth })).map(({ sessionId }) => sessionId);
+  const before = await sessionIds();
   await expect(login('bob:wrong')).rejects.toThrow('AUTHFAILED');
+  expect((await sessionIds()).filter((id) => !before.includes(id))).toEqual([]);
   await using grove = await login('bob:secret');
   const holder = failureOf(grove.lock('/removed', ({ signal }) => once(signal, 'abort')));
   await untilQueued('/removed', 1);
