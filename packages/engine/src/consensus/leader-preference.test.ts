@@ -79,3 +79,13 @@ test('a preferred replica that is not a voter is reported once', () => {
     expect.stringContaining('are not voters; they are ignored {"replicas":"7"}'),
   ]);
 });
+
+test('leadership skips the second choice if the first becomes stable just after it', () => {
+  const { cluster, first, best } = preferring((followers) => followers);
+  cluster.replica(best).crash();
+  cluster.clock.run(1_200);
+  cluster.replica(best).start();
+  cluster.clock.run(13_000);
+  expect(cluster.leader?.id).toBe(best);
+  expect(cluster.replica(first).logLines.join('\n')).toContain(`preferred replica {"to":${best}}`);
+});

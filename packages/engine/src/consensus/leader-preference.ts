@@ -8,6 +8,8 @@ const STABLE_MS_MAX = 320_000;
 const SILENT_MS = 1_000;
 /** A voter is caught up if its log reaches the commit index of this long ago. */
 const CATCH_UP_MS = 500;
+/** A stable voter waits for a more preferred voter that will be stable within this time, which saves a second transfer. */
+const LEAD_MS = 2_000;
 const REPLICAS_MAX = 9;
 
 /** Returns a replica's priority for leadership: highest for the first of the preferred replicas, and 0 if it is not among them. */
@@ -58,9 +60,9 @@ export class LeaderPreference {
     if (this.candidates.size === 0 || configIndex > commitIndex || config.joint !== undefined) return null;
     const [best] = [...this.candidates]
       .filter(([id]) => config.members.some((member) => member.id === id && member.voter && member.replaced !== true))
-      .filter(([, { healthySinceMs, reportedMs }]) => nowMs - reportedMs <= SILENT_MS && nowMs - healthySinceMs >= this.stableMs)
+      .filter(([, { healthySinceMs, reportedMs }]) => nowMs - reportedMs <= SILENT_MS && nowMs - healthySinceMs >= this.stableMs - LEAD_MS)
       .sort(([, one], [, other]) => other.priority - one.priority);
-    if (best === undefined) return null;
+    if (best === undefined || nowMs - best[1].healthySinceMs < this.stableMs) return null;
     this.candidates.clear();
     this.stableMs = Math.min(2 * this.stableMs, STABLE_MS_MAX);
     return best[0];
