@@ -229,6 +229,7 @@ export class ClientServices implements ConnectionHost, UnaryServices {
     this.watchStreams = new WatchStreams({
       ...watchDeps,
       budget: this.watchBudget,
+      rateRefusal: (identities) => this.fairness.rateRefusal(identities),
       missedEvents: ports.missedEvents,
       maxBacklogBytes: options.maxBacklogBytes,
       barrier,

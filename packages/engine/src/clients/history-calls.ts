@@ -3,12 +3,14 @@ import { ErrorCode } from '@grove/wire';
 import type { HistoryAccess, MembershipCall, Refusal, SessionResult } from '../api';
 import type { Authenticator } from '../authentication/authenticator';
 import { QueryRights } from '../authentication/query-rights';
+import type { FairScheduler } from '../fairness/fair-scheduler';
 import { RETRY_AFTER_MS } from '../reads/freshness';
 import type { UnaryCalls } from './unary-calls';
 
 export interface HistoryCallServices {
   readonly unary: UnaryCalls;
   readonly logins: Authenticator;
+  readonly fairness: Pick<FairScheduler, 'rateRefusal'>;
   tree(): TreeApi;
 }
 
@@ -32,6 +34,11 @@ export function admitHistoryCall(
     done({ ok: false, code, message, retryAfterMs });
   };
   host.unary.resolveCaller(call, fail, (caller) => {
+    const overRate = host.fairness.rateRefusal(caller.identities);
+    if (overRate !== null) {
+      fail(ErrorCode.THROTTLEDOP, overRate, RETRY_AFTER_MS);
+      return;
+    }
     const linearizable = call.linearizable || call.allowReadOnly !== true;
     host.unary.whenFresh({ ...call, linearizable }, fail, () => {
       // The entries that were applied meanwhile may have ended the session or removed the user.

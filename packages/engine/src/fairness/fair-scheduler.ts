@@ -44,6 +44,14 @@ export class FairScheduler implements ShareHost {
     return share;
   }
 
+  /** Charges a call that cannot wait to its identity's rate limit. Returns the reason to reject the call, or null. */
+  rateRefusal(identities: readonly string[]): string | null {
+    const share = this.shareOf(identities);
+    if (share.tryCharge()) return null;
+    share.count('rejected');
+    return rateLimitMessage(share);
+  }
+
   wake(share: IdentityShare): void {
     if (this.timers.has(share)) return;
     this.due.add(share);

@@ -186,6 +186,21 @@ describe('the rate limit', () => {
     expect(Math.abs(client.answers.length - answered)).toBeLessThan(5);
   });
 
+  test.each(['Watch streams', 'history queries'])('applies to new %s', (kind) => {
+    const { cluster, usageOf } = setUp({ identityRateMax: 5 });
+    const { engine } = cluster.replica(1);
+    const codes: number[] = [];
+    const call = { sessionId: 0, sessionSecret: new Uint8Array(0), linearizable: false, minZxid: 0, caller: FLOODER };
+    const watch = { ...call, path: '/a', recursive: false, startCursor: new Uint8Array(0), types: [] };
+    const sink = { send: () => undefined, backlogBytes: () => 0, end: (code: number) => void codes.push(code) };
+    for (let n = 0; n < 20; n++) {
+      if (kind === 'Watch streams') engine?.openWatch(watch, sink);
+      else engine?.admitHistoryCall(call, (result) => result.ok || codes.push(result.code));
+    }
+    expect(codes).toEqual(Array(14).fill(ErrorCode.THROTTLEDOP));
+    expect(usageOf('ip:10.0.0.1')).toMatchObject({ rejected: 14 });
+  });
+
   test('applies to new sessions', () => {
     const { open } = setUp({ identityRateMax: 5 });
     expect(Array.from({ length: 20 }, () => open(FLOODER)).filter(({ ended }) => ended === null)).toHaveLength(6);

@@ -30,6 +30,7 @@ class Watched {
   isFresh = true;
   readonly streams = new WatchStreams({
     budget: { admits: () => true, refusal: '' },
+    rateRefusal: () => null,
     maxBacklogBytes: Infinity,
     barrier: new ReadBarrier(
       () => undefined,

@@ -16,6 +16,8 @@ import { replay } from './watch-rearm';
 export interface WatchServices {
   readonly barrier: ReadBarrier;
   readonly budget: Pick<WatchBudget, 'admits' | 'refusal'>;
+  /** Charges a new stream to its identity. Returns the reason to reject the stream, or null. */
+  rateRefusal(identities: readonly string[]): string | null;
   readonly missedEvents?: MissedEventsPort | undefined;
   /** Limit on the total unread responses of all streams. */
   readonly maxBacklogBytes: number;
@@ -149,6 +151,11 @@ export class WatchStreams {
     };
     if (!this.host.budget.admits(stream.bytes, this.streams.size)) {
       this.fail(stream, ErrorCode.THROTTLEDOP, this.host.budget.refusal);
+      return stream;
+    }
+    const overRate = this.host.rateRefusal(stream.reader.identities);
+    if (overRate !== null) {
+      this.fail(stream, ErrorCode.THROTTLEDOP, overRate, RETRY_AFTER_MS);
       return stream;
     }
     this.streams.add(stream);
