@@ -54,7 +54,8 @@ function contextOf(options: BenchOptions): SuiteContext {
       process.exitCode = EXIT_FAILED;
     },
     generator: () => {
-      const unary = options.targets.some((name) => name.startsWith('etcd')) || options.suites.some(([name]) => name === 'unary');
+      const etcdTargets = options.targets.filter((name) => name.startsWith('etcd'));
+      const unary = options.suites.some(([name, { targets }]) => name === 'unary' || etcdTargets.some((one) => targets.includes(one)));
       if (unaryGenerator === undefined) unaryGenerator = unary ? buildUnaryGenerator(log) : null;
       return { unaryGenerator, profileDirectory, signal };
     },

@@ -52,9 +52,9 @@ const TABLES: Readonly<Record<string, TableSpec>> = {
     suite: 'isolation',
     columns: [
       column('p99 by default', 'grove', 'latency p99'),
-      column('Over p99 alone', 'grove', 'latency p99 / alone'),
+      column('Default / no flood', 'grove', 'latency p99 / alone'),
       column('p99 with limits', 'grove-limits', 'latency p99'),
-      column('Over p99 alone', 'grove-limits', 'latency p99 / alone'),
+      column('With limits / no flood', 'grove-limits', 'latency p99 / alone'),
     ],
   },
   failover: { suite: 'recovery', columns: systems('time to the next accepted write', 'Grove', 'ZooKeeper', 'etcd') },
