@@ -76,6 +76,10 @@ describe('the simulation', () => {
     600_000,
   );
 
+  it("corrects a stale address that blocks another replica's move", async () => {
+    expect(await runSeeds({ ...run, from: 4_300_106, seeds: 1, jobs: 1 })).toMatchObject({ seeds: 1, violations: [] });
+  }, 60_000);
+
   it('produces an identical trace for the same seed', () => {
     const trace = (): string => {
       const { status, stdout } = spawnSync(process.execPath, [join(built, 'main.js'), '--trace', '--from', '7'], {

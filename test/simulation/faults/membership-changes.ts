@@ -210,13 +210,24 @@ export class MembershipChanges {
     });
   }
 
-  /** Periodically checks the members' peer addresses, and corrects any address that a delayed request has set back to an old value. */
+  /**
+   * Periodically checks the members' peer addresses, and corrects any address that a delayed request has set back to an old value. The
+   * correction interrupts the move of another replica, which the leader refuses while it would leave no reachable quorum.
+   */
   watchAddresses(): void {
-    const live = this.isBusy ? null : (this.leader()?.live ?? null);
+    const { task } = this;
+    const isMoving = task !== null && task.address !== task.replica.peerAddress;
+    const live = this.isBusy && !isMoving ? null : (this.leader()?.live ?? null);
     for (const { id, peerAddress } of live?.committedConfig.members ?? []) {
       const replica = this.replicas[id - 1];
-      if (replica === undefined || replica.peerAddress === peerAddress || this.isBusy) continue;
-      this.begin({ replica, backAtMs: this.queue.nowMs, wipes: false, address: replica.peerAddress, movesFirst: true });
+      if (replica === undefined || replica.peerAddress === peerAddress || replica === task?.replica) continue;
+      const correction = { replica, backAtMs: this.queue.nowMs, wipes: false, address: replica.peerAddress, movesFirst: true };
+      if (task === null) this.begin(correction);
+      else {
+        this.next.unshift(task);
+        this.task = correction;
+      }
+      break;
     }
     this.queue.after(WATCH_EVERY_MS, null, Phase.io, () => this.watchAddresses());
   }
