@@ -76,9 +76,17 @@ describe('the simulation', () => {
     600_000,
   );
 
-  it("corrects a stale address that blocks another replica's move", async () => {
-    expect(await runSeeds({ ...run, from: 4_300_106, seeds: 1, jobs: 1 })).toMatchObject({ seeds: 1, violations: [] });
-  }, 60_000);
+  it.each([
+    ['corrects a stale address that blocks a move', 4_300_106],
+    ['corrects a stale address that blocks a swap', 4_300_977],
+    ['corrupts memory only after every pause has ended', 4_301_616],
+  ])(
+    '%s',
+    async (_, seed) => {
+      expect(await runSeeds({ ...run, from: seed, seeds: 1, jobs: 1 })).toMatchObject({ seeds: 1, violations: [] });
+    },
+    60_000,
+  );
 
   it('produces an identical trace for the same seed', () => {
     const trace = (): string => {

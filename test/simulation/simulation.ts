@@ -338,10 +338,11 @@ class Simulation implements LogListener, ReplicaListener, ClientListener {
   /** Silently corrupts one replica's in-memory state and checks that the cluster detects it and recovers. */
   private corruptMemory(random: SeededRandom): void {
     const { divergence } = this;
+    // A pause can outlast fault injection, and a paused replica still reports that it is ready.
     this.await(
       'liveness',
       RECOVERY_MS_MAX,
-      () => this.replicas.every(({ id }) => this.hasRecovered(id)),
+      () => this.replicas.every(({ id, process }) => this.hasRecovered(id) && (process?.pausedUntilMs ?? 0) <= this.queue.nowMs),
       () => `a replica has not caught up: ${this.describeReplicas()}`,
     );
     const replica = random.pick(this.replicas);

@@ -212,12 +212,12 @@ export class MembershipChanges {
 
   /**
    * Periodically checks the members' peer addresses, and corrects any address that a delayed request has set back to an old value. The
-   * correction interrupts the move of another replica, which the leader refuses while it would leave no reachable quorum.
+   * correction does not wait for a move or a swap, which the leader refuses while it would leave no reachable quorum.
    */
   watchAddresses(): void {
     const { task } = this;
     const isMoving = task !== null && task.address !== task.replica.peerAddress;
-    const live = this.isBusy && !isMoving ? null : (this.leader()?.live ?? null);
+    const live = task !== null && !isMoving ? null : (this.leader()?.live ?? null);
     for (const { id, peerAddress } of live?.committedConfig.members ?? []) {
       const replica = this.replicas[id - 1];
       if (replica === undefined || replica.peerAddress === peerAddress || replica === task?.replica) continue;
