@@ -29,6 +29,19 @@ test('transfers leadership to the requested voter, or to the most up-to-date vot
   expect([`replica ${one} leads`, `replica ${leader.id} leads`]).toContain(next);
 });
 
+test('every voter tells transfers from failovers', () => {
+  const { cluster, leader, others } = running();
+  const counts = (): number[][] => others.map(({ leaderChanges, leaderTransfers }) => [leaderChanges, leaderTransfers]);
+  for (const to of [...others, leader]) {
+    transfer(cluster, cluster.leader ?? leader, to.id);
+    cluster.clock.run(200);
+  }
+  expect([...counts(), [leader.leaderChanges, leader.leaderTransfers]]).toEqual(Array(3).fill([3, 3]));
+  leader.crash();
+  cluster.clock.run(2_000);
+  expect(counts()).toEqual(Array(2).fill([4, 3]));
+});
+
 test('a follower names the leader, and an invalid target is rejected', () => {
   const { cluster, leader, others } = running();
   expect(transfer(cluster, others[0] ?? leader, null)).toBe(

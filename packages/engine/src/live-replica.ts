@@ -409,6 +409,9 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
       leader: () => this.leader.id,
       appliedIndex: () => this.appliedIndex,
       isReadyLeader: () => this.leader.isReadyLeader,
+      onTransfer: (term) => {
+        this.leader.transferTerm = term;
+      },
       onLeaderContact: () => {
         this.leader.lastContactMs = clock.nowMs();
         this.clients.freshness.touch(this.leader.lastContactMs);
@@ -511,7 +514,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
       );
       clients.reports.onLeaderChanged();
       if (leader !== null) {
-        if (this.leader.hasSeenLeader) ports.host.observe.leaderChanged();
+        if (this.leader.hasSeenLeader) ports.host.observe.leaderChanged(term === this.leader.transferTerm);
         this.leader.hasSeenLeader = true;
         writes.resendLater();
       }

@@ -39,6 +39,8 @@ export interface PeerInboxDeps {
   isReadyLeader(): boolean;
   /** Called for each Raft message from the current leader. */
   onLeaderContact(): void;
+  /** Called if the election for this term is a leadership transfer. */
+  onTransfer(term: number): void;
   nowMs(): number;
   wantFlush(): void;
 }
@@ -99,6 +101,8 @@ export class PeerInbox {
 
   private deliver(from: ReplicaId, message: Message): void {
     if (from === this.host.leader()) this.host.onLeaderContact();
+    if (message.type === 'timeoutNow') this.host.onTransfer(message.term + 1);
+    else if (message.type === 'vote' && message.transfer) this.host.onTransfer(message.term);
     this.host.consensus.step({ type: 'message', from, message });
   }
 

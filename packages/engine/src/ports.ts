@@ -145,7 +145,8 @@ export interface EngineObserver {
   proposed(entries: number, bytes: number): void;
   applied(entries: number, durationMs: number): void;
   fsync(durationMs: number, bytes: number): void;
-  leaderChanged(): void;
+  /** `isTransfer` is true if the previous leader handed over. Only voters can tell. */
+  leaderChanged(isTransfer: boolean): void;
   snapshot(durationMs: number, bytes: number): void;
   watchEvents(count: number): void;
   sessionsExpired(count: number): void;

@@ -121,6 +121,10 @@ export function createMetrics(gauges: () => ReplicaGauges | null) {
       'grove_leader_changes_total',
       'Number of leader changes seen by this replica, excluding the first leader after startup.',
     ),
+    leaderTransfersTotal: counter(
+      'grove_leader_transfers_total',
+      'Number of leader changes in which the previous leader transferred leadership. Only voters count them.',
+    ),
 
     fsyncSeconds: histogram('grove_fsync_seconds', 'Time to write a batch of log entries and sync it to disk, in seconds.', fsyncSeconds),
     logWrittenBytesTotal: counter('grove_log_written_bytes_total', 'Bytes written to the log and synced to disk.'),

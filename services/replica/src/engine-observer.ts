@@ -23,7 +23,10 @@ export function engineObserver(metrics: Metrics, onSlow: (request: SlowRequest) 
       metrics.fsyncSeconds.observeMany(durationMs / 1_000, 1);
       metrics.logWrittenBytesTotal.inc(bytes);
     },
-    leaderChanged: () => metrics.leaderChangesTotal.inc(),
+    leaderChanged: (isTransfer) => {
+      metrics.leaderChangesTotal.inc();
+      if (isTransfer) metrics.leaderTransfersTotal.inc();
+    },
     snapshot: (durationMs, bytes) => {
       metrics.snapshotsTotal.inc();
       metrics.snapshotSeconds.observeMany(durationMs / 1_000, 1);

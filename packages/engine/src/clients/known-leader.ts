@@ -21,6 +21,8 @@ export class KnownLeader {
    * replica's session reports even after this replica had been removed from the cluster.
    */
   lastContactMs = 0;
+  /** The term of the latest election that a leader started in order to transfer leadership. */
+  transferTerm = 0;
   /** When this replica lost its leader, or null while it has one. */
   private leaderlessSinceMs: number | null;
 

@@ -100,6 +100,7 @@ export class TestReplica {
   readonly slowRequests: SlowRequest[] = [];
   /** Number of leader changes reported to the observer. */
   leaderChanges = 0;
+  leaderTransfers = 0;
   /** Number of sessions that this replica expired as leader. */
   sessionsExpired = 0;
   /** Verifier and audit log for the next start. */
@@ -209,8 +210,9 @@ export class TestReplica {
           slowRequest: (request) => {
             this.slowRequests.push(request);
           },
-          leaderChanged: () => {
+          leaderChanged: (isTransfer) => {
             this.leaderChanges += 1;
+            if (isTransfer) this.leaderTransfers += 1;
           },
           sessionsExpired: (count) => {
             this.sessionsExpired += count;

@@ -28,6 +28,7 @@ export class DiagnosticsCollector {
     this.counts = new CountHistory(async () => ({
       syncs: await this.read('grove_fsync_seconds'),
       leaderChanges: await this.valueOf('grove_leader_changes_total'),
+      leaderTransfers: await this.valueOf('grove_leader_transfers_total'),
       sessionsExpired: await this.valueOf('grove_sessions_expired_total'),
     }));
   }

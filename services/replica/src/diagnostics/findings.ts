@@ -60,7 +60,7 @@ const diskHangsMs = 5_000;
 /** A disk that has been stalled for this long is unlikely to recover, so the remedy mentions replacing it. */
 const diskLostMs = 5 * 60_000;
 /** Maximum number of leader changes in five minutes that is not reported as a finding. A rolling restart causes up to three. */
-const leaderChangesMax = 3;
+const failoversMax = 3;
 /**
  * Maximum number of session expirations in five minutes that is not reported as a finding. A few expirations are normal, because some
  * clients exit without closing their sessions.
@@ -137,12 +137,14 @@ function* state({ differences, status }: HealthInputs): Iterable<ReplicaFinding>
   };
 }
 
-function* elections({ recent: { leaderChanges } }: HealthInputs): Iterable<ReplicaFinding> {
-  if (leaderChanges <= leaderChangesMax) return;
+function* elections({ recent, status }: HealthInputs): Iterable<ReplicaFinding> {
+  const failovers = recent.leaderChanges - recent.leaderTransfers;
+  // A learner receives no vote requests, so it cannot tell a transfer from a failover.
+  if (failovers <= failoversMax || status.role === 'learner') return;
   yield {
     severity: 'warning',
     name: 'leader-unstable',
-    problem: `the leader changed ${leaderChanges} times in the last five minutes; each change delays writes`,
+    problem: `the leader changed ${failovers} times in the last five minutes, not counting transfers; each change delays writes`,
     remedy: 'check the former leaders for a slow disk, high CPU load or packet loss; their logs show when they lost leadership',
   };
 }

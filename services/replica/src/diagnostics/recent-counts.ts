@@ -5,6 +5,7 @@ export type Buckets = readonly { readonly value: number; readonly labels: { read
 export interface Counts {
   readonly syncs: Buckets;
   readonly leaderChanges: number;
+  readonly leaderTransfers: number;
   readonly sessionsExpired: number;
 }
 
@@ -17,6 +18,7 @@ export interface RecentCounts {
   /** The p99 fsync latency, rounded up to a bucket boundary, or 0 if there were no fsyncs. */
   readonly syncP99Ms: number;
   readonly leaderChanges: number;
+  readonly leaderTransfers: number;
   readonly sessionsExpired: number;
 }
 
@@ -25,7 +27,7 @@ export const slowSeconds = 0.1;
 
 const sampleIntervalMs = 60_000;
 const samplesKept = 5;
-const zeroCounts: Counts = { syncs: [], leaderChanges: 0, sessionsExpired: 0 };
+const zeroCounts: Counts = { syncs: [], leaderChanges: 0, leaderTransfers: 0, sessionsExpired: 0 };
 
 /** Samples the counters every minute, to compute their increase over the last five minutes. */
 export class CountHistory {
@@ -54,6 +56,7 @@ export class CountHistory {
 export function countsBetween(before: Counts, after: Counts): RecentCounts {
   const others = {
     leaderChanges: after.leaderChanges - before.leaderChanges,
+    leaderTransfers: after.leaderTransfers - before.leaderTransfers,
     sessionsExpired: after.sessionsExpired - before.sessionsExpired,
   };
   const since = after.syncs.flatMap(({ labels: { le }, value }) => {
