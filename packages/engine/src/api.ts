@@ -252,6 +252,8 @@ export type MissedEventsEnd = { readonly type: 'complete' | 'interrupted' } | ({
 
 /** Receives one read of missed events. Its methods are never called synchronously by the port, and never after `cancel`. */
 export interface MissedEventsListener {
+  /** The identity to which the read is charged. */
+  readonly identity: string;
   /** Called when the read leaves the queue. Returns the query for the events after `after`, up to `view.nowZxid`. */
   begin(): { readonly watches: readonly MissedWatch[]; readonly after: ChangePosition; readonly view: QueryView };
   /** Passes the encoded WatchEvent messages up to `position`. No further page follows until `next` is called. */

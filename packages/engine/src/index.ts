@@ -5,6 +5,7 @@ export * from './ports';
 export { defaultEngineOptions, fixedLimits } from './defaults';
 export { SUPER_IDENTITY } from './authentication/caller';
 export { Engine } from './engine';
+export { identityName } from './fairness/identity-name';
 export { clusterMembers } from './membership/configuration-rules';
 export { LogReplay } from './state/log-replay';
 export { beginRecoveredCluster, readDataDir, savedStateLoader } from './state/new-cluster';

@@ -13,7 +13,7 @@ import { encodeHello, pathOfChannel } from './peers/peer-protocol';
 import { PeerServer } from './peers/peer-server';
 import { FakeEngine } from './testing/fake-engine.testkit';
 import { SilentLogger } from './testing/silent-logger.testkit';
-import { AddressCounts } from './zookeeper/address-counts';
+import { AddressCounts } from './connections/address-counts';
 import { ReplyTranslation } from './zookeeper/reply-translation';
 import { ConnectionStatistics } from './zookeeper/statistics';
 

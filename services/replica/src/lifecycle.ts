@@ -252,7 +252,7 @@ export class Replica {
     const plaintextClients = new PlaintextConnections('client', this.metrics, logger);
     const port =
       configuration.client.workers === 0
-        ? inProcessClientPort(configuration, plaintextClients)
+        ? inProcessClientPort(configuration, plaintextClients, (message) => logger.log('warn', message))
         : new WorkerPool(configuration, logger, (error) => this.fatal('cannot serve clients', error), plaintextClients);
     this.clientServer = new ClientServer(frontEndEngine, configuration, this.clock, this.metrics, port);
     this.clientServer.add('grove.v1.RecipeService', recipeMethods(engine, configuration.client.streamsMax, this.clock, this.metrics));

@@ -245,3 +245,15 @@ describe('session limits', () => {
     expect([opened(FLOODER), opened(OTHER), opened(FLOODER)]).toEqual([49, 5, 0]);
   });
 });
+
+test("one identity's Watch streams leave watch memory for other identities", () => {
+  const { cluster } = setUp({ maxWatchBytes: 1024 * 1024 });
+  const isAdmitted = (identity: string): boolean => {
+    const call = { sessionId: 0, minZxid: 0, path: '/a', recursive: false, startCursor: new Uint8Array(0), types: [] };
+    const sink = { send: () => undefined, backlogBytes: () => 0, end: jest.fn() };
+    cluster.replica(1).engine?.openWatch({ ...call, caller: { identities: [identity] } }, sink);
+    return sink.end.mock.calls.length === 0;
+  };
+  expect(Array.from({ length: 1_000 }, () => isAdmitted('ip:10.0.0.1')).at(-1)).toBe(false);
+  expect(isAdmitted('ip:10.0.0.2')).toBe(true);
+});

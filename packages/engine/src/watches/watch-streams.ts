@@ -4,6 +4,7 @@ import { ByteWriter, ErrorCode, writeWatchEvent, WHOLE_ZXID, decodeCursor, encod
 import type { CallerResult } from '../authentication/caller';
 import type { Authenticator } from '../authentication/authenticator';
 import type { MissedEventsPort, MissedWatch, WatchCall, WatchSink } from '../api';
+import { identityName } from '../fairness/identity-name';
 import { FRESH_WAIT_MS, NOT_FRESH, RETRY_AFTER_MS } from '../reads/freshness';
 import type { ReadBarrier } from '../reads/read-barrier';
 import { DiskReplay, eventsField, isInMemory, isOnDisk } from './disk-replay';
@@ -70,6 +71,8 @@ interface Stream {
   readonly sink: WatchSink;
   readonly authResult: CallerResult;
   readonly reader: ReadCaller;
+  /** The identity to which the stream is charged. */
+  readonly identity: string;
   /** The values that the stream's events must include, as a bit set of `RequestedValues`. */
   readonly wanted: number;
   /** The next history position to examine, or -1 until the stream has started. */
@@ -91,6 +94,7 @@ interface Stream {
  */
 export class WatchStreams {
   private readonly streams = new Set<Stream>();
+  private readonly streamsByIdentity = new Map<string, number>();
   /** No stream has work before this time, unless the state advances past `idleZxid`. */
   private idleUntilMs = 0;
   private idleZxid = -1;
@@ -134,12 +138,14 @@ export class WatchStreams {
     const nowMs = this.host.nowMs();
     const wanted =
       (call.withData === true ? RequestedValues.data : 0) | (call.withPreviousData === true ? RequestedValues.previousData : 0);
+    const identities = authResult.ok ? authResult.identities : [];
     const stream: Stream = {
       bytes: STREAM_BYTES + textBytes(call.path) + call.startCursor.length + (call.sessionSecret?.length ?? 0),
       call,
       sink,
       authResult,
-      reader: { sessionId: call.sessionId ?? 0, identities: authResult.ok ? authResult.identities : [] },
+      reader: { sessionId: call.sessionId ?? 0, identities },
+      identity: identityName(identities),
       wanted,
       position: -1,
       disk: null,
@@ -149,16 +155,18 @@ export class WatchStreams {
       sentZxid: -1,
       bookmarkIntervalMs: bookmarkIntervalMs(call.bookmarkIntervalMs ?? 0),
     };
-    if (!this.host.budget.admits(stream.bytes, this.streams.size)) {
+    const ownStreams = this.streamsByIdentity.get(stream.identity) ?? 0;
+    if (!this.host.budget.admits(stream.bytes, ownStreams)) {
       this.fail(stream, ErrorCode.THROTTLEDOP, this.host.budget.refusal);
       return stream;
     }
-    const overRate = this.host.rateRefusal(stream.reader.identities);
+    const overRate = this.host.rateRefusal(identities);
     if (overRate !== null) {
       this.fail(stream, ErrorCode.THROTTLEDOP, overRate, RETRY_AFTER_MS);
       return stream;
     }
     this.streams.add(stream);
+    this.streamsByIdentity.set(stream.identity, ownStreams + 1);
     this.bytes += stream.bytes;
     this.idleUntilMs = 0;
     if (wanted !== 0) this.host.valuesWanted();
@@ -435,7 +443,11 @@ export class WatchStreams {
 
   private remove(stream: Stream): void {
     stream.disk?.cancel();
-    if (this.streams.delete(stream)) this.bytes -= stream.bytes;
+    if (!this.streams.delete(stream)) return;
+    this.bytes -= stream.bytes;
+    const ownStreams = this.streamsByIdentity.get(stream.identity) ?? 0;
+    if (ownStreams > 1) this.streamsByIdentity.set(stream.identity, ownStreams - 1);
+    else this.streamsByIdentity.delete(stream.identity);
   }
 
   private fail(stream: Stream, code: number, message: string, retryAfterMs?: number): void {

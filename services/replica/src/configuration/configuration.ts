@@ -78,6 +78,8 @@ export interface PeerResolver {
 
 export interface ClientSettings {
   readonly connectionsMax: number;
+  /** Maximum number of connections per client address, or 0 for no limit. */
+  readonly addressConnectionsMax: number;
   readonly streamsMax: number;
   /** Maximum number of concurrent calls and streams per connection. */
   readonly connectionStreamsMax: number;
@@ -464,6 +466,7 @@ function peerSettings(values: SettingValues, tls: Tls | null): PeerSettings {
 function clientSettings(values: SettingValues, tls: Tls | null): ClientSettings {
   return {
     connectionsMax: values['client-connections-max'],
+    addressConnectionsMax: values['client-address-connections-max'],
     streamsMax: values['client-streams-max'],
     workers: values['client-workers'],
     connectionStreamsMax: values['client-connection-streams-max'],

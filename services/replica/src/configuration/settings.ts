@@ -347,6 +347,12 @@ export const settingGroups = {
       10_000_000,
       'Maximum number of client connections to this replica. Further connections are closed immediately.',
     ),
+    'client-address-connections-max': number(
+      0,
+      0,
+      1_000_000,
+      'Maximum number of connections per client address on the client port. Further connections are closed immediately. 0 means no limit. Clients behind a proxy share one address. With --client-workers, the limit applies to each worker.',
+    ),
     'client-streams-max': number(
       100_000,
       1,

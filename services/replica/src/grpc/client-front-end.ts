@@ -23,8 +23,9 @@ export class ClientFrontEnd {
   ) {}
 
   readonly open: Method = (call) => {
-    if (this.limit.tryAcquire()) return new ClientStream(call, this.engine, this.metrics, this.unwritten, () => this.limit.release());
-    call.fail(callFailure({ code: ErrorCode.THROTTLEDOP, message: 'too many streams on this replica', path: '', zxid: 0, retryAfterMs }));
+    const release = this.limit.tryAcquire(call.caller);
+    if (release !== null) return new ClientStream(call, this.engine, this.metrics, this.unwritten, release);
+    call.fail(callFailure({ code: ErrorCode.THROTTLEDOP, message: this.limit.refusal, path: '', zxid: 0, retryAfterMs }));
     return noopHandler;
   };
 }

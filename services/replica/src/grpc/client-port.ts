@@ -1,4 +1,5 @@
 import type { Configuration } from '../configuration/configuration';
+import { addressLimit } from '../connections/address-limit';
 import type { PlaintextObserver } from '../connections/plaintext-connections';
 import { reportFault } from '../process/fault-scope';
 import { GrpcServer } from './grpc-server';
@@ -19,7 +20,11 @@ export interface ClientPortSettings {
   readonly engine: Pick<Configuration['engine'], 'maxDataBytes' | 'maxFrameBytes' | 'maxBacklogBytes'>;
 }
 
-export function clientPort({ client, engine }: ClientPortSettings, plaintextObserver?: PlaintextObserver): GrpcServer {
+export function clientPort(
+  { client, engine }: ClientPortSettings,
+  plaintextObserver?: PlaintextObserver,
+  warn: (message: string) => void = () => undefined,
+): GrpcServer {
   const { tls, tlsRequire, connectionsMax, connectionStreamsMax, keepaliveMs, keepaliveTimeoutMs } = client;
   return new GrpcServer(
     {
@@ -37,6 +42,6 @@ export function clientPort({ client, engine }: ClientPortSettings, plaintextObse
     tls,
     tls === null || tls.ca === null ? 'none' : tlsRequire ? 'required' : 'asked',
     connectionsMax,
-    { allowsPlaintext: client.allowsPlaintext, plaintextObserver },
+    { admits: addressLimit(client.addressConnectionsMax, warn), allowsPlaintext: client.allowsPlaintext, plaintextObserver },
   );
 }

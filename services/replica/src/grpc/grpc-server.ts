@@ -57,7 +57,7 @@ export class GrpcServer {
     tls: Tls | null,
     clientCertificate: ClientCertificate,
     connectionsMax: number,
-    plaintext: Pick<AcceptorOptions, 'allowsPlaintext' | 'plaintextObserver'> = {},
+    admission: Pick<AcceptorOptions, 'admits' | 'allowsPlaintext' | 'plaintextObserver'> = {},
   ) {
     this.options = { ...options, turns: this.turns, frameBytesMax: FRAME_BYTES_MAX };
     this.callDeps = { messageBytesMax: options.messageBytesMax, decompression: new DecompressionQueue(), deadlines: new Deadlines() };
@@ -65,7 +65,7 @@ export class GrpcServer {
       tls === null
         ? null
         : { ...listenerOptions(tls, clientCertificate), ALPNProtocols: ['h2', 'http/1.1'], handshakeTimeout: HANDSHAKE_MS_MAX };
-    this.acceptor = new ConnectionAcceptor({ connectionsMax, tls: tlsOptions, ...plaintext }, (socket) => this.take(socket));
+    this.acceptor = new ConnectionAcceptor({ connectionsMax, tls: tlsOptions, ...admission }, (socket) => this.take(socket));
   }
 
   /** Registers a method at a path of the form `/package.Service/Method`. */

@@ -46,17 +46,17 @@ export class ReflectionService {
   }
 
   private open(service: string, call: Call): CallHandler {
-    const isFull = !this.limit.tryAcquire();
+    const release = this.limit.tryAcquire(call.caller);
     const stream = new ReflectionStream(
       call,
       (request) => this.thread.handle(service, request),
       () => {
-        if (!isFull) this.limit.release();
+        release?.();
         this.streams.delete(stream);
       },
     );
     this.streams.add(stream);
-    if (isFull) stream.fail(GrpcStatus.RESOURCE_EXHAUSTED, 'too many reflection streams on this replica');
+    if (release === null) stream.fail(GrpcStatus.RESOURCE_EXHAUSTED, 'too many reflection streams on this replica');
     else if (this.closed) stream.shutDown();
     return stream;
   }

@@ -14,11 +14,12 @@ const endGraceMs = 5_000;
 export function watchMethod(engine: EngineApi, limit: StreamLimit, metrics: Metrics): Method {
   return singleRequest((bytes, call) => {
     const request = decodeWatchRequest(bytes);
-    if (request !== null && limit.tryAcquire()) return new WatchStream(call, request, engine, metrics, () => limit.release());
+    const release = request === null ? null : limit.tryAcquire(call.caller);
+    if (request !== null && release !== null) return new WatchStream(call, request, engine, metrics, release);
     const failure =
       request === null
         ? endStatus(ErrorCode.MARSHALLINGERROR, 'malformed Watch request', '', 0)
-        : endStatus(ErrorCode.THROTTLEDOP, 'too many streams on this replica', '', retryAfterMs);
+        : endStatus(ErrorCode.THROTTLEDOP, limit.refusal, '', retryAfterMs);
     call.fail(failure);
     return null;
   });

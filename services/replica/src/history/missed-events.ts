@@ -30,7 +30,7 @@ class Read implements MissedEventsRead {
   ) {
     // Any other exception comes from the engine. It becomes an unhandled rejection, which terminates the replica.
     void deps.slots
-      .use('replay', this.abort.signal, () => this.run())
+      .use('replay', listener.identity, this.abort.signal, () => this.run())
       .catch((error: unknown): MissedEventsEnd => {
         if (!(error instanceof HistoryError)) throw error;
         const isTemporary = error.code === ErrorCode.THROTTLEDOP;

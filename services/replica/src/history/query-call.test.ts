@@ -81,6 +81,7 @@ function call(deps: QueryDeps, isReading = true) {
 function replay(deps: QueryDeps, isReading: boolean) {
   const seen = { pages: 0, end: null as MissedEventsEnd | null };
   const read = missedEventsPort(deps).read({
+    identity: 'user:alice',
     begin: () => ({ watches: [], after: { zxid: 5, ordinal: 0 }, view }),
     onPage: () => {
       seen.pages += 1;

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import type { HistoryAccess, PartSink, SessionResult } from '@grove/engine';
+import { identityName, type HistoryAccess, type PartSink, type SessionResult } from '@grove/engine';
 import { HistoryError } from '@grove/history';
 import { ErrorCode } from '@grove/wire';
 import { retryAfterMs } from '../grpc/call-failure';
@@ -57,7 +57,7 @@ export class QueryCall {
       return;
     }
     try {
-      await this.deps.slots.use('call', this.abort.signal, () => this.stream(admission.value));
+      await this.deps.slots.use('call', identityName(admission.value.authenticated), this.abort.signal, () => this.stream(admission.value));
       sink.end(ErrorCode.OK, '');
     } catch (error) {
       if (!(error instanceof HistoryError)) {

@@ -4,14 +4,14 @@ import { CALL_WAIT_MS, QuerySlots, WAITING_CALLS_MAX, type SlotUser } from './qu
 beforeEach(() => jest.useFakeTimers());
 afterEach(() => jest.useRealTimers());
 
-function user(slots: QuerySlots, kind: SlotUser) {
+function user(slots: QuerySlots, kind: SlotUser, identity = 'user:flooder') {
   const abort = new AbortController();
   const state = { status: 'waiting' as string | number, finish: (): void => undefined, cancel: () => abort.abort({ code: 'cancelled' }) };
   const work = (): Promise<void> => {
     state.status = 'running';
     return new Promise((resolve) => (state.finish = resolve));
   };
-  slots.use(kind, abort.signal, work).then(
+  slots.use(kind, identity, abort.signal, work).then(
     () => (state.status = 'done'),
     (error: unknown) => (state.status = (error as { code: number }).code),
   );
@@ -37,6 +37,24 @@ test('replays wait without a limit, and leave a slot to calls', async () => {
   const replays = Array.from({ length: 1_000 }, () => user(slots, 'replay'));
   expect(await statusesOf(replays, 10 * CALL_WAIT_MS)).toEqual(['running', 'running', ...Array<string>(998).fill('waiting')]);
   expect(await statusesOf([user(slots, 'call')])).toEqual(['running']);
+});
+
+test.each(['call', 'replay'] as const)("a %s waits for one query of another identity's flood", async (kind) => {
+  const slots = new QuerySlots(1);
+  const flood = Array.from({ length: 1 + WAITING_CALLS_MAX }, () => user(slots, kind));
+  const other = user(slots, kind, 'user:other');
+  expect(await statusesOf([...flood.slice(-1), other])).toEqual([kind === 'call' ? ErrorCode.THROTTLEDOP : 'waiting', 'waiting']);
+  for (const query of flood.slice(0, 2)) {
+    expect(await statusesOf([query])).toEqual(['running']);
+    query.finish();
+  }
+  expect(await statusesOf([other])).toEqual(['running']);
+});
+
+test('a full queue with one call per identity rejects the newcomer', async () => {
+  const slots = new QuerySlots(1);
+  const calls = Array.from({ length: 2 + WAITING_CALLS_MAX }, (_, n) => user(slots, 'call', `user:${n}`));
+  expect(await statusesOf(calls)).toEqual(['running', ...Array<string>(WAITING_CALLS_MAX).fill('waiting'), ErrorCode.THROTTLEDOP]);
 });
 
 test('calls and replays take turns for a single slot, and a cancelled one leaves the queue', async () => {

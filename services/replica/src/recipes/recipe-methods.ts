@@ -45,8 +45,9 @@ function followMethod(holding: RecipeService, limit: StreamLimit, metrics: Metri
       fail(call, metrics, 'FollowHolders', ErrorCode.MARSHALLINGERROR, 'malformed FollowHolders request');
       return null;
     }
-    if (!limit.tryAcquire()) {
-      fail(call, metrics, 'FollowHolders', ErrorCode.THROTTLEDOP, 'too many streams on this replica', request.path);
+    const release = limit.tryAcquire(call.caller);
+    if (release === null) {
+      fail(call, metrics, 'FollowHolders', ErrorCode.THROTTLEDOP, limit.refusal, request.path);
       return null;
     }
     const count = (code: number): void => metrics.unaryCallsTotal.add('FollowHolders', code);
@@ -55,7 +56,7 @@ function followMethod(holding: RecipeService, limit: StreamLimit, metrics: Metri
     );
     return {
       onClose: () => {
-        limit.release();
+        release();
         stream.onClose();
       },
     };

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 
-/** Counts connections per client address, like ZooKeeper's `maxClientCnxns`. */
+/** Counts connections per client address. */
 export class AddressCounts {
   private readonly counts = new Map<string, number>();
 
