@@ -597,7 +597,7 @@ export class Engine implements EngineApi {
       return;
     }
     const deadlineMs = this.ports.clock.nowMs() + HANDOVER_MS_MAX;
-    live.consensus.step({ type: 'transferLeadership', to: null });
+    live.consensus.step({ type: 'transferLeadership', to: live.preference.successorAtShutdown(this.ports.clock.nowMs()) });
     const poll = (): void => {
       const known = live.leaderKnown;
       if ((known !== null && known !== this.options.replica) || this.ports.clock.nowMs() >= deadlineMs) finish();

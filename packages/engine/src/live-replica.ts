@@ -53,7 +53,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
   private readonly barrier: ReadBarrier;
   private readonly levels: FeatureLevels;
   private readonly inbox: PeerInbox;
-  private readonly preference: LeaderPreference;
+  readonly preference: LeaderPreference;
   private readonly addresses: PeerAddresses;
   private readonly digests: DigestGuard;
   private readonly divergence: Divergence;

@@ -27,6 +27,15 @@ test('leadership moves to the most preferred voter after 10 s, and stays there',
   expect(cluster.leader?.engine?.status().term).toBe(term);
 });
 
+test.each([[[1, 2]], [[1, 3]]])('a leader that shuts down hands over to the next preferred voter of %j', (preferredLeaders) => {
+  const { cluster } = preferring(() => preferredLeaders);
+  cluster.clock.run(14_000);
+  expect(cluster.leader?.id).toBe(1);
+  cluster.replica(1).engine?.retire(() => undefined);
+  cluster.clock.run(100);
+  expect(cluster.leader?.id).toBe(preferredLeaders[1]);
+});
+
 test('the next preferred voter leads while the first is down, and returns leadership once the first is stable', () => {
   const { cluster, followers, best } = preferring((others) => others);
   cluster.replica(best).crash();

@@ -10,6 +10,8 @@ const SILENT_MS = 1_000;
 const CATCH_UP_MS = 500;
 /** A stable voter waits for a more preferred voter that will be stable within this time, which saves a second transfer. */
 const LEAD_MS = 2_000;
+/** A leader that shuts down hands over to a preferred voter only if that has reported within this time. */
+const RECENT_MS = 250;
 const REPLICAS_MAX = 9;
 
 /** Returns a replica's priority for leadership: highest for the first of the preferred replicas, and 0 if it is not among them. */
@@ -42,7 +44,7 @@ export class LeaderPreference {
   onReport(from: ReplicaId, priority: number, nowMs: number): void {
     const known = this.candidates.get(from);
     const { commitIndex } = this.raft;
-    if (priority <= this.ownPriority) this.candidates.delete(from);
+    if (priority === 0) this.candidates.delete(from);
     else if (known?.priority !== priority || nowMs - known.reportedMs > SILENT_MS) {
       this.candidates.set(from, { priority, healthySinceMs: nowMs, reportedMs: nowMs, target: commitIndex, targetDueMs: nowMs });
     } else {
@@ -56,12 +58,10 @@ export class LeaderPreference {
 
   /** Returns the voter to which leadership should be transferred now, or null. */
   takeSuccessor(nowMs: number): ReplicaId | null {
-    const { config, configIndex, commitIndex } = this.raft;
-    if (this.candidates.size === 0 || configIndex > commitIndex || config.joint !== undefined) return null;
-    const [best] = [...this.candidates]
-      .filter(([id]) => config.members.some((member) => member.id === id && member.voter && member.replaced !== true))
-      .filter(([, { healthySinceMs, reportedMs }]) => nowMs - reportedMs <= SILENT_MS && nowMs - healthySinceMs >= this.stableMs - LEAD_MS)
-      .sort(([, one], [, other]) => other.priority - one.priority);
+    const best = this.rankedVoters().find(
+      ([, { priority, healthySinceMs, reportedMs }]) =>
+        priority > this.ownPriority && nowMs - reportedMs <= SILENT_MS && nowMs - healthySinceMs >= this.stableMs - LEAD_MS,
+    );
     if (best === undefined || nowMs - best[1].healthySinceMs < this.stableMs) return null;
     this.candidates.clear();
     this.stableMs = Math.min(2 * this.stableMs, STABLE_MS_MAX);
@@ -71,5 +71,21 @@ export class LeaderPreference {
   endLeading(): void {
     this.candidates.clear();
     this.stableMs = STABLE_MS;
+  }
+
+  /** Returns the most preferred voter that can take over from a leader that shuts down, or null. */
+  successorAtShutdown(nowMs: number): ReplicaId | null {
+    const isFit = ({ reportedMs, healthySinceMs }: Candidate): boolean =>
+      nowMs - reportedMs <= RECENT_MS && nowMs - healthySinceMs >= 2 * CATCH_UP_MS;
+    return this.rankedVoters().find(([, candidate]) => isFit(candidate))?.[0] ?? null;
+  }
+
+  /** Returns the preferred voters, best first, or none during a membership change. */
+  private rankedVoters(): [ReplicaId, Candidate][] {
+    const { config, configIndex, commitIndex } = this.raft;
+    if (this.candidates.size === 0 || configIndex > commitIndex || config.joint !== undefined) return [];
+    return [...this.candidates]
+      .filter(([id]) => config.members.some((member) => member.id === id && member.voter && member.replaced !== true))
+      .sort(([, one], [, other]) => other.priority - one.priority);
   }
 }

@@ -23,14 +23,10 @@ export function runWorker(): void {
 
 function serve({ settings, paths }: Extract<WorkerCommand, { type: 'start' }>): void {
   onContainedFault((error) => report({ type: 'fault', error }));
-  const server = clientPort(
-    settings,
-    {
-      opened: (address) => report({ type: 'plaintextOpened', address }),
-      closed: () => report({ type: 'plaintextClosed' }),
-    },
-    (message) => report({ type: 'warning', message }),
-  );
+  const server = clientPort(settings, {
+    opened: (address) => report({ type: 'plaintextOpened', address }),
+    closed: () => report({ type: 'plaintextClosed' }),
+  });
   const relay = new CallRelay(writeBlocking);
   for (const path of paths) server.add(path, relay.method(path));
   const { browserOrigins } = settings.client;

@@ -47,7 +47,6 @@ export class WorkerProcess {
         plaintext?.closed();
       }
       if (report.type === 'fault') reportFault(report.error);
-      if (report.type === 'warning') logger.log('warn', report.message);
       if (report.type === 'jsonThreadLost') logger.log('warn', 'the JSON conversion thread exited unexpectedly', { reason: report.reason });
     });
     // Unlike 'exit', 'close' follows the worker's last message.

@@ -25,6 +25,5 @@ export type WorkerCommand =
 export type WorkerEvent =
   | { readonly type: 'started' | 'drained' | 'connectionClosed' | 'plaintextClosed' | 'beat' }
   | { readonly type: 'plaintextOpened'; readonly address: string }
-  | { readonly type: 'warning'; readonly message: string }
   | { readonly type: 'jsonThreadLost'; readonly reason: string }
   | { readonly type: 'fault'; readonly error: Error };
