@@ -179,6 +179,8 @@ export interface WatchCall {
   readonly sessionSecret?: Uint8Array;
   readonly caller?: Caller;
   readonly credentials?: readonly Credential[];
+  /** The client to which the stream's memory is charged if `caller` has no identity, because several clients share the stream. */
+  readonly opener?: Caller | undefined;
 }
 
 /** The output of a Watch stream. */
@@ -229,6 +231,8 @@ export interface HistoryAccess {
   revocation(): Refusal | null;
   /** Writes an audit record for a query that failed with NOAUTH. */
   auditDenial(operation: string, path: string): void;
+  /** Counts a rejected request for the caller's identity. */
+  countRejection(): void;
 }
 
 /** A watch's position: it has seen every change up to this one. */

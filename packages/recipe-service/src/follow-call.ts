@@ -44,12 +44,13 @@ export class FollowCall implements QueueListener {
         who,
         this.onSuccess(({ queue }) => {
           this.queue = queue;
-          queue.subscribe(this);
+          queue.subscribe(this, who);
           this.sendIfDue();
         }),
       );
     };
-    parts.calls.waitForZxid(minZxid, path, who, this.onSuccess(readQueue));
+    const waitForZxid = (): void => parts.calls.waitForZxid(minZxid, path, who, this.onSuccess(readQueue));
+    parts.calls.charge(path, who, this.onSuccess(waitForZxid));
   }
 
   cancel(): void {

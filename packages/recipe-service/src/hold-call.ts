@@ -257,7 +257,7 @@ export class HoldCall implements QueueListener {
       this.onOrder(order);
       if (this.isDone || this.holds) return;
       this.queue = queue;
-      queue.subscribe(this);
+      queue.subscribe(this, this.auth);
     });
   }
 

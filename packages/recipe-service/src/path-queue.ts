@@ -80,11 +80,11 @@ export class PathQueue {
   }
 
   /** Notifies the listener of later changes. Must be called in the same event loop iteration as the preceding read. */
-  subscribe(listener: QueueListener): void {
+  subscribe(listener: QueueListener, auth: CallerAuth): void {
     this.listeners.add(listener);
     if (this.watchLingerTimer !== null) this.ports.clock.clearTimer(this.watchLingerTimer);
     this.watchLingerTimer = null;
-    if (this.watch === null) this.openWatch();
+    if (this.watch === null) this.openWatch(auth);
   }
 
   unsubscribe(listener: QueueListener): void {
@@ -137,28 +137,31 @@ export class PathQueue {
     return this.isCurrent && this.policyZxid === this.ports.engine.policyZxid;
   }
 
-  private openWatch(): void {
+  private openWatch({ caller: opener }: CallerAuth): void {
     const call = { path: this.path, recursive: false, startCursor: NO_BYTES, types: WATCHED_EVENT_TYPES, minZxid: 0, ...this.auth };
     let hasEnded = false;
-    const watch = this.ports.engine.openWatch(call, {
-      send: (response) => {
-        // The first watch response has no events and marks the start of the watch. If a later response has no events, list the children
-        // only if the last listing is at least RELIST_INTERVAL_MS old. That occasional listing detects a revoked READ permission, which
-        // would otherwise go unnoticed because the watch would just stop reporting events.
-        const hasEvents = decodeWatchResponse(response)?.events.length !== 0;
-        const isOld = this.ports.clock.nowMs() - this.listedMs >= RELIST_INTERVAL_MS;
-        if (hasEnded || (this.isWatching && !hasEvents && !isOld)) return;
-        this.isWatching = true;
-        this.isCurrent = false;
-        this.list();
+    const watch = this.ports.engine.openWatch(
+      { ...call, opener },
+      {
+        send: (response) => {
+          // The first watch response has no events and marks the start of the watch. If a later response has no events, list the children
+          // only if the last listing is at least RELIST_INTERVAL_MS old. That occasional listing detects a revoked READ permission, which
+          // would otherwise go unnoticed because the watch would just stop reporting events.
+          const hasEvents = decodeWatchResponse(response)?.events.length !== 0;
+          const isOld = this.ports.clock.nowMs() - this.listedMs >= RELIST_INTERVAL_MS;
+          if (hasEnded || (this.isWatching && !hasEvents && !isOld)) return;
+          this.isWatching = true;
+          this.isCurrent = false;
+          this.list();
+        },
+        backlogBytes: () => 0,
+        end: (code, message, retryAfterMs = 0) => {
+          if (hasEnded) return;
+          hasEnded = true;
+          this.fail({ ok: false, code: code === ErrorCode.OK ? ErrorCode.CONNECTIONLOSS : code, message, retryAfterMs });
+        },
       },
-      backlogBytes: () => 0,
-      end: (code, message, retryAfterMs = 0) => {
-        if (hasEnded) return;
-        hasEnded = true;
-        this.fail({ ok: false, code: code === ErrorCode.OK ? ErrorCode.CONNECTIONLOSS : code, message, retryAfterMs });
-      },
-    });
+    );
     if (hasEnded) return;
     this.watch = {
       cancel: () => {

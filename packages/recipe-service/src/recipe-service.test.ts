@@ -184,7 +184,7 @@ describe('other kinds', () => {
   });
 });
 
-function follow(world: RecipeTestCluster, replica: number, limit = 0, heartbeatIntervalMs = 0) {
+function follow(world: RecipeTestCluster, replica: number, limit = 0, heartbeatIntervalMs = 0, auth = ANONYMOUS_CALLER, path = '/lock') {
   const lists: HoldersList[] = [];
   const reader = { backlogBytes: 0, ended: null as number | null };
   const sink = {
@@ -198,13 +198,34 @@ function follow(world: RecipeTestCluster, replica: number, limit = 0, heartbeatI
   return {
     lists,
     reader,
-    stream: world
-      .holding(replica)
-      .follow({ path: '/lock', limit, heartbeatIntervalMs, minZxid: 0, credentials: [] }, ANONYMOUS_CALLER, sink),
+    stream: world.holding(replica).follow({ path, limit, heartbeatIntervalMs, minZxid: 0, credentials: [] }, auth, sink),
   };
 }
 
 describe('FollowHolders', () => {
+  const from = (address: string): CallerAuth => ({ caller: { identities: [`ip:${address}`] }, credentials: [] });
+
+  test("is charged to the caller's rate limit", () => {
+    const world = new RecipeTestCluster({ identityRateMax: 10 });
+    const flood = Array.from({ length: 100 }, () => follow(world, 1, 0, 0, from('10.0.0.1')));
+    const other = follow(world, 1, 0, 0, from('10.0.0.2'));
+    world.cluster.clock.run(2_000);
+    // The burst of one second, and the calls that wait for at most a second.
+    expect(flood.filter(({ lists }) => lists.length > 0)).toHaveLength(20);
+    expect(flood.filter(({ reader }) => reader.ended === ErrorCode.THROTTLEDOP)).toHaveLength(80);
+    expect(other.lists).toHaveLength(1);
+  });
+
+  test("charges a shared queue's watch to the client that opened it", () => {
+    const world = new RecipeTestCluster({ maxWatchBytes: 1024 * 1024 });
+    const flood = Array.from({ length: 600 }, (_, n) => follow(world, 1, 0, 0, from('10.0.0.1'), `/flood-${n}`));
+    world.cluster.clock.run(500);
+    expect(flood.at(-1)?.reader.ended).toBe(ErrorCode.THROTTLEDOP);
+    const other = follow(world, 1, 0, 0, from('10.0.0.2'));
+    world.cluster.clock.run(500);
+    expect([other.reader.ended, other.lists.length]).toEqual([null, 1]);
+  });
+
   test('sends the full list immediately, after changes at a limited rate, and periodically', () => {
     const world = new RecipeTestCluster();
     const { lists, stream } = follow(world, 2);

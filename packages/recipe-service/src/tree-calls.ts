@@ -6,6 +6,7 @@ export interface CallDetails {
   readonly requestId?: Uint8Array;
   readonly minZxid?: number;
   readonly linearizable?: boolean;
+  readonly allowReadOnly?: boolean;
 }
 
 const NO_BYTES = new Uint8Array(0);
@@ -18,7 +19,7 @@ export class TreeCalls {
     operation: Operation & { readonly type: Kind },
     auth: CallerAuth,
     done: (response: UnaryAnswer<Kind>) => void,
-    { session, requestId, minZxid = 0, linearizable = false }: CallDetails = {},
+    { session, requestId, minZxid = 0, linearizable = false, allowReadOnly = false }: CallDetails = {},
   ): void {
     const { engine, clock } = this.ports;
     const call = {
@@ -26,6 +27,7 @@ export class TreeCalls {
       sessionId: session?.sessionId ?? 0,
       sessionSecret: session?.sessionSecret ?? NO_BYTES,
       linearizable,
+      allowReadOnly,
       minZxid,
       ...(requestId === undefined ? {} : { requestId }),
       ...auth,
@@ -38,6 +40,18 @@ export class TreeCalls {
       if (isDeferred) clock.defer(() => done(response));
       else done(response);
     });
+  }
+
+  /** Charges one read to the caller's rate limit, which the reads of a shared queue bypass. Fails only with THROTTLEDOP. */
+  charge(path: string, auth: CallerAuth, done: (result: Result<null>) => void): void {
+    this.do(
+      { type: 'exists', path, watch: false },
+      auth,
+      ({ code, message, retryAfterMs }) => {
+        done(code === ErrorCode.THROTTLEDOP ? { ok: false, code, message, retryAfterMs } : reached);
+      },
+      { allowReadOnly: true },
+    );
   }
 
   /** Waits until this replica has applied `zxid`. It does so by reading `path` and ignoring the result. */

@@ -318,7 +318,7 @@ function declareGauges(read: () => ReplicaGauges | null, registers: Registry[]):
   );
   declare('grove_watches', 'Number of watches registered on this replica.', (g) => g.watches);
   declare('grove_sessions', 'Number of active sessions in the cluster.', (g) => g.sessions);
-  declare('grove_connections', 'Number of client connections to this replica.', (g) => g.connections);
+  declare('grove_connections', 'Number of Session streams and ZooKeeper connections on this replica.', (g) => g.connections);
   declare('grove_members', 'Number of cluster members, voting and non-voting, known to this replica.', (g) => g.members);
   declare('grove_feature_level', 'Current feature level of the cluster.', (g) => g.featureLevel);
 }

@@ -10,6 +10,7 @@ import { backupProgramPath } from './backup-program-path';
 import type { Configuration } from './configuration/configuration';
 import { settingGroups } from './configuration/settings';
 import { usableHost } from './configuration/listen-host';
+import { AddressLimit } from './connections/address-limit';
 import { PlaintextConnections } from './connections/plaintext-connections';
 import { diagnosticsMethods } from './diagnostics/diagnostics-methods';
 import { DiagnosticsCollector } from './diagnostics/diagnostics-collector';
@@ -252,10 +253,13 @@ export class Replica {
     const plaintextClients = new PlaintextConnections('client', this.metrics, logger);
     const port =
       configuration.client.workers === 0
-        ? inProcessClientPort(configuration, plaintextClients, (message) => logger.log('warn', message))
+        ? inProcessClientPort(configuration, plaintextClients, new AddressLimit(configuration.client.addressConnectionsMax, logger))
         : new WorkerPool(configuration, logger, (error) => this.fatal('cannot serve clients', error), plaintextClients);
-    this.clientServer = new ClientServer(frontEndEngine, configuration, this.clock, this.metrics, port);
-    this.clientServer.add('grove.v1.RecipeService', recipeMethods(engine, configuration.client.streamsMax, this.clock, this.metrics));
+    this.clientServer = new ClientServer(frontEndEngine, configuration, this.clock, this.metrics, port, logger);
+    this.clientServer.add(
+      'grove.v1.RecipeService',
+      recipeMethods(engine, configuration.client.streamsMax, this.clock, this.metrics, logger),
+    );
     this.clientServer.add('grove.v1.HistoryService', historyService.methods(frontEndEngine, this.clock, this.metrics));
     this.diagnostics = new DiagnosticsCollector(
       engine,

@@ -7,7 +7,7 @@ import { withCluster } from '../../cluster/with-cluster';
 // Other systems have only one loopback address by default.
 const onLinux = process.platform === 'linux' ? test : test.skip;
 
-onLinux.each([0, 1])(
+onLinux.each([0, 2])(
   'an address at its connection limit does not lock out other addresses, with %i workers',
   async (workers) => {
     const flags = { 'client-workers': workers, 'client-address-connections-max': 5 };

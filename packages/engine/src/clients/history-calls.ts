@@ -10,7 +10,7 @@ import type { UnaryCalls } from './unary-calls';
 export interface HistoryCallServices {
   readonly unary: UnaryCalls;
   readonly logins: Authenticator;
-  readonly fairness: Pick<FairScheduler, 'rateRefusal'>;
+  readonly fairness: Pick<FairScheduler, 'rateRefusal' | 'shareOf'>;
   tree(): TreeApi;
 }
 
@@ -52,6 +52,9 @@ export function admitHistoryCall(
         view: rights.view,
         authenticated: caller.identities,
         revocation: () => unavailable() ?? loginRefusal(host, caller) ?? (rights.isCurrent(host.tree()) ? null : PERMISSIONS_CHANGED),
+        countRejection: () => {
+          host.fairness.shareOf(caller.identities).count('rejected');
+        },
         auditDenial: (operation, path) => {
           host.logins.record(operation, caller, ErrorCode.NOAUTH, path);
         },

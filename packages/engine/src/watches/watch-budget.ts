@@ -63,7 +63,7 @@ export class WatchBudget {
    * Returns true if a client that already has `ownWatches` watches may use `bytes` more bytes of watch memory. Rejections are logged
    * because ZooKeeper clients receive no error message.
    */
-  admits(bytes: number, ownWatches: number): boolean {
+  admits(bytes: number, ownWatches: number, identity?: string): boolean {
     const isSmall = ownWatches < SMALL_CLIENT.watches && bytes <= SMALL_CLIENT.requestBytes;
     const limit = isSmall ? this.maxBytes : this.maxBytes * LARGE_CLIENT_SHARE;
     if (bytes === 0 || this.deps.usedBytes() + this.reservedBytes + bytes <= limit) return true;
@@ -71,7 +71,7 @@ export class WatchBudget {
     this.refusedAtMs = nowMs;
     if (nowMs - this.warnedAtMs >= WARNING_INTERVAL_MS) {
       this.warnedAtMs = nowMs;
-      this.deps.log('warn', this.refusal, { maxBytes: this.maxBytes });
+      this.deps.log('warn', this.refusal, { maxBytes: this.maxBytes, ...(identity !== undefined && { identity, watches: ownWatches }) });
     }
     return false;
   }

@@ -145,7 +145,7 @@ export class WatchStreams {
       sink,
       authResult,
       reader: { sessionId: call.sessionId ?? 0, identities },
-      identity: identityName(identities),
+      identity: identityName(identities) || identityName(call.opener?.identities ?? []),
       wanted,
       position: -1,
       disk: null,
@@ -156,7 +156,7 @@ export class WatchStreams {
       bookmarkIntervalMs: bookmarkIntervalMs(call.bookmarkIntervalMs ?? 0),
     };
     const ownStreams = this.streamsByIdentity.get(stream.identity) ?? 0;
-    if (!this.host.budget.admits(stream.bytes, ownStreams)) {
+    if (!this.host.budget.admits(stream.bytes, ownStreams, stream.identity)) {
       this.fail(stream, ErrorCode.THROTTLEDOP, this.host.budget.refusal);
       return stream;
     }

@@ -351,13 +351,13 @@ export const settingGroups = {
       0,
       0,
       1_000_000,
-      'Maximum number of connections per client address on the client port. Further connections are closed immediately. 0 means no limit. Clients behind a proxy share one address. With --client-workers, the limit applies to each worker.',
+      'Maximum number of connections per client address on the client port. Further connections are closed immediately. 0 means no limit. Clients behind a proxy share one address.',
     ),
     'client-streams-max': number(
       100_000,
       1,
       10_000_000,
-      'Maximum number of Session and Watch streams on this replica. Further streams are rejected.',
+      'Maximum number of Session and Watch streams on this replica, and separately of FollowHolders streams. Further streams are rejected.',
     ),
     'client-connection-streams-max': number(
       10_000,

@@ -9,14 +9,20 @@ export class AddressCounts {
    * A `max` of 0 means no limit.
    */
   take(socket: Socket, max: number): boolean {
+    const release = this.tryAcquire(socket, max);
+    if (release !== null) socket.once('close', release);
+    return release !== null;
+  }
+
+  /** Like `take`, but counts the connection until the returned function is called. Returns null at the limit. */
+  tryAcquire(socket: Socket, max: number): (() => void) | null {
     const address = socket.remoteAddress;
     // A socket that is already closed has no address.
-    if (max === 0 || address === undefined) return true;
+    if (max === 0 || address === undefined) return () => undefined;
     const count = this.counts.get(address) ?? 0;
-    if (count >= max) return false;
+    if (count >= max) return null;
     this.counts.set(address, count + 1);
-    socket.once('close', () => this.release(address));
-    return true;
+    return () => this.release(address);
   }
 
   private release(address: string): void {

@@ -1,5 +1,5 @@
 import type { Configuration } from '../configuration/configuration';
-import { addressLimit } from '../connections/address-limit';
+import type { AddressLimit } from '../connections/address-limit';
 import type { PlaintextObserver } from '../connections/plaintext-connections';
 import { reportFault } from '../process/fault-scope';
 import { GrpcServer } from './grpc-server';
@@ -23,7 +23,7 @@ export interface ClientPortSettings {
 export function clientPort(
   { client, engine }: ClientPortSettings,
   plaintextObserver?: PlaintextObserver,
-  warn: (message: string) => void = () => undefined,
+  addressLimit?: AddressLimit,
 ): GrpcServer {
   const { tls, tlsRequire, connectionsMax, connectionStreamsMax, keepaliveMs, keepaliveTimeoutMs } = client;
   return new GrpcServer(
@@ -42,6 +42,6 @@ export function clientPort(
     tls,
     tls === null || tls.ca === null ? 'none' : tlsRequire ? 'required' : 'asked',
     connectionsMax,
-    { admits: addressLimit(client.addressConnectionsMax, warn), allowsPlaintext: client.allowsPlaintext, plaintextObserver },
+    { admits: (socket) => addressLimit?.admits(socket) ?? true, allowsPlaintext: client.allowsPlaintext, plaintextObserver },
   );
 }

@@ -1,6 +1,6 @@
 import type { Clock, EngineApi } from '@grove/engine';
 import type { CallEvents } from '@grove/http2';
-import type { Metrics } from '@grove/telemetry';
+import type { Logger, Metrics } from '@grove/telemetry';
 import type { Configuration } from '../configuration/configuration';
 import { ClientFrontEnd } from './client-front-end';
 import { clientPort, type ClientPort } from './client-port';
@@ -29,10 +29,11 @@ export class ClientServer {
     clock: Clock,
     metrics: Metrics,
     private readonly server: ClientPort = clientPort(configuration),
+    logger?: Pick<Logger, 'log'>,
   ) {
     const messageBytesMax = configuration.engine.maxFrameBytes;
     const [coordination, maintenance] = clientServices;
-    const limit = new StreamLimit(configuration.client.streamsMax);
+    const limit = new StreamLimit(configuration.client.streamsMax, logger);
     this.addMethod(methodPath(coordination, 'Session'), new ClientFrontEnd(engine, limit, metrics).open);
     this.addMethod(methodPath(coordination, 'Watch'), watchMethod(engine, limit, metrics));
     for (const [name, handler] of Object.entries({ ...operationCalls(engine), ...sessionCalls(engine, configuration.engine) })) {

@@ -5,10 +5,12 @@ function acquire(limit: StreamLimit, address: string, count: number): (() => voi
 }
 
 test('if one client holds most streams, others may exceed the limit by a tenth', () => {
-  const limit = new StreamLimit(100);
+  const logger = { log: jest.fn() };
+  const limit = new StreamLimit(100, logger);
   const flood = acquire(limit, '10.0.0.1', 200);
   expect(flood).toHaveLength(100);
   expect(acquire(limit, '10.0.0.2', 200)).toHaveLength(10);
+  expect(logger.log.mock.calls).toEqual([['warn', limit.refusal, { mostStreams: 'ip:10.0.0.1' }]]);
   flood.pop()?.();
   expect(acquire(limit, '10.0.0.1', 1)).toHaveLength(0);
   for (const release of flood) release();

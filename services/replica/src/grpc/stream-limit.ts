@@ -1,4 +1,6 @@
 import { identityName, type Caller } from '@grove/engine';
+import type { Logger } from '@grove/telemetry';
+import { RefusalLog } from '../connections/refusal-log';
 
 /** The fraction by which the limit may be exceeded for other identities, if one identity holds most of the streams. */
 const RESERVE = 0.1;
@@ -10,7 +12,14 @@ export class StreamLimit {
   /** The identity that most recently had more than half of `max`. */
   private dominant = '';
 
-  constructor(private readonly max: number) {}
+  private readonly log: RefusalLog | null;
+
+  constructor(
+    private readonly max: number,
+    logger?: Pick<Logger, 'log'>,
+  ) {
+    this.log = logger === undefined ? null : new RefusalLog(logger);
+  }
 
   get refusal(): string {
     return `too many streams on this replica: the limit is ${this.max} (--client-streams-max); close unused streams, or raise the limit`;
@@ -20,7 +29,10 @@ export class StreamLimit {
   tryAcquire(caller: Caller): (() => void) | null {
     const name = identityName(caller.identities);
     const isCrowdedOut = name !== this.dominant && this.isDominant(this.dominant);
-    if (this.open >= (isCrowdedOut ? Math.floor(this.max * (1 + RESERVE)) : this.max)) return null;
+    if (this.open >= (isCrowdedOut ? Math.floor(this.max * (1 + RESERVE)) : this.max)) {
+      this.log?.warn(this.refusal, this.isDominant(this.dominant) ? { mostStreams: this.dominant } : {});
+      return null;
+    }
     this.add(name, 1);
     if (this.isDominant(name)) this.dominant = name;
     return () => this.add(name, -1);

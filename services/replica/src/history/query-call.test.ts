@@ -54,6 +54,7 @@ function call(deps: QueryDeps, isReading = true) {
   const access: HistoryAccess = {
     view,
     authenticated: [],
+    countRejection: jest.fn(),
     revocation: () => seen.revocation,
     auditDenial: (operation, path) => seen.denials.push(`${operation} ${path}`),
   };

@@ -66,6 +66,7 @@ export class QueryCall {
       }
       const { code, message } = error;
       if (code === ErrorCode.NOAUTH) admission.value.auditDenial(plan.operation, plan.path);
+      if (code === ErrorCode.THROTTLEDOP) admission.value.countRejection();
       sink.end(code, message, code === ErrorCode.THROTTLEDOP || code === ErrorCode.CONNECTIONLOSS ? retryAfterMs : 0);
     }
   }

@@ -1,6 +1,6 @@
 import type { Clock, EngineApi } from '@grove/engine';
 import { RecipeService } from '@grove/recipe-service';
-import type { Metrics } from '@grove/telemetry';
+import type { Logger, Metrics } from '@grove/telemetry';
 import { ErrorCode, decodeFollowHoldersRequest, decodeHoldRequest, encodeHoldResponse } from '@grove/wire';
 import { callFailure, retryAfterMs } from '../grpc/call-failure';
 import { singleRequest, type Call, type Method } from '../grpc/grpc-call';
@@ -8,9 +8,15 @@ import { PartStream } from '../grpc/part-stream';
 import { StreamLimit } from '../grpc/stream-limit';
 
 /** Returns the methods of grove.v1.RecipeService, keyed by name. */
-export function recipeMethods(engine: EngineApi, streamsMax: number, clock: Clock, metrics: Metrics): Readonly<Record<string, Method>> {
+export function recipeMethods(
+  engine: EngineApi,
+  streamsMax: number,
+  clock: Clock,
+  metrics: Metrics,
+  logger?: Pick<Logger, 'log'>,
+): Readonly<Record<string, Method>> {
   const holding = new RecipeService({ engine, clock });
-  return { Hold: holdMethod(holding, metrics), FollowHolders: followMethod(holding, new StreamLimit(streamsMax), metrics) };
+  return { Hold: holdMethod(holding, metrics), FollowHolders: followMethod(holding, new StreamLimit(streamsMax, logger), metrics) };
 }
 
 /**

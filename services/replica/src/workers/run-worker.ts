@@ -41,10 +41,10 @@ function serve({ settings, paths }: Extract<WorkerCommand, { type: 'start' }>): 
 
   let silentBeats = 0;
   setInterval(() => (++silentBeats > SILENT_BEATS_MAX ? process.exit(1) : report({ type: 'beat' })), HEARTBEAT_MS);
-  const closed = (): void => report({ type: 'connectionClosed' });
   process.on('message', (order: WorkerCommand, socket: unknown) => {
     silentBeats = 0;
     if (order.type === 'connection') {
+      const closed = (): void => report({ type: 'connectionClosed', id: order.id });
       if (socket instanceof Socket) server.adopt(socket.once('close', closed));
       else closed();
     } else if (order.type === 'certificates') Object.assign(settings.client.tls ?? {}, order.tls);

@@ -3,6 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { ReadScheduler } from '@grove/http2';
 import type { Logger } from '@grove/telemetry';
 import type { Tls } from '../configuration/tls';
+import { AddressLimit } from '../connections/address-limit';
 import { listenOn } from '../connections/connection-acceptor';
 import type { PlaintextObserver } from '../connections/plaintext-connections';
 import type { ClientPort, ClientPortSettings } from '../grpc/client-port';
@@ -23,6 +24,7 @@ export class WorkerPool implements ClientPort {
   private readonly methods = new Map<string, Method>();
   private readonly turns = new ReadScheduler();
   private readonly workers = new Set<WorkerProcess>();
+  private readonly addressLimit: AddressLimit;
   /** The certificates last sent to the workers. */
   private tls: Tls | null = null;
   private isHeld = false;
@@ -34,7 +36,9 @@ export class WorkerPool implements ClientPort {
     private readonly logger: Logger,
     private readonly onFailure: (error: Error) => void,
     private readonly plaintextObserver?: PlaintextObserver,
-  ) {}
+  ) {
+    this.addressLimit = new AddressLimit(settings.client.addressConnectionsMax, logger);
+  }
 
   add(path: string, method: Method): void {
     this.methods.set(path, method);
@@ -103,8 +107,11 @@ export class WorkerPool implements ClientPort {
     const workers = [...this.workers].sort((a, b) => a.connections - b.connections);
     const isFull = workers.reduce((sum, { connections }) => sum + connections, 0) >= this.settings.client.connectionsMax;
     this.syncCertificates();
-    if (workers[0] === undefined || isFull || workers[0].connections >= openFiles.shares.client) socket.destroy();
-    else workers[0].handOver(socket);
+    const [worker] = workers;
+    const hasRoom = worker !== undefined && !isFull && worker.connections < openFiles.shares.client;
+    const release = hasRoom ? this.addressLimit.tryAcquire(socket) : null;
+    if (release === null) socket.destroy();
+    else worker?.handOver(socket, release);
   }
 
   private syncCertificates(): void {

@@ -18,12 +18,14 @@ import {
 
 /** The replica's handle to one worker process. */
 export class WorkerProcess {
-  connections = 0;
   /** Resolves with the signal, exit code or error when the worker exits. */
   readonly ended: Promise<string>;
   private readonly child: ChildProcess;
   /** Sockets waiting to be sent to the worker. Node.js transfers one at a time. */
   private readonly unsent = new Set<Socket>();
+  /** For each connection that was handed over, the function to call once it has closed. */
+  private readonly open = new Map<number, () => void>();
+  private lastId = 0;
 
   constructor(methods: ReadonlyMap<string, Method>, turns: ReadScheduler, logger: Logger, plaintext?: PlaintextObserver) {
     const child = fork(process.argv[1] ?? '', [WORKER_ARGUMENT], {
@@ -37,7 +39,7 @@ export class WorkerProcess {
     const beats = setInterval(() => (++silentBeats > SILENT_BEATS_MAX ? this.kill() : this.send({ type: 'beat' })), HEARTBEAT_MS);
     child.on('message', (report: WorkerEvent) => {
       silentBeats = 0;
-      if (report.type === 'connectionClosed') this.connections -= 1;
+      if (report.type === 'connectionClosed') this.onClosed(report.id);
       if (report.type === 'plaintextOpened') {
         plaintextOpen += 1;
         plaintext?.opened(report.address);
@@ -61,7 +63,12 @@ export class WorkerProcess {
       this.kill();
       calls.closeAll();
       for (const socket of this.unsent) socket.destroy();
+      for (const id of this.open.keys()) this.onClosed(id);
     });
+  }
+
+  get connections(): number {
+    return this.open.size;
   }
 
   send(command: WorkerCommand): void {
@@ -76,11 +83,12 @@ export class WorkerProcess {
     return Promise.race([received, this.ended.then(() => false)]);
   }
 
-  handOver(socket: Socket): void {
-    this.connections += 1;
+  handOver(socket: Socket, closed: () => void): void {
+    const id = (this.lastId += 1);
+    this.open.set(id, closed);
     this.unsent.add(socket);
-    this.child.send({ type: 'connection' } satisfies WorkerCommand, socket, { keepOpen: true }, (error) => {
-      if (error !== null) this.connections -= 1;
+    this.child.send({ type: 'connection', id } satisfies WorkerCommand, socket, { keepOpen: true }, (error) => {
+      if (error !== null) this.onClosed(id);
       this.unsent.delete(socket);
       socket.destroy();
     });
@@ -88,5 +96,10 @@ export class WorkerProcess {
 
   kill(): void {
     this.child.kill('SIGKILL');
+  }
+
+  private onClosed(id: number): void {
+    this.open.get(id)?.();
+    this.open.delete(id);
   }
 }

@@ -20,10 +20,12 @@ export type WorkerCommand =
   | { readonly type: 'start'; readonly settings: ClientPortSettings; readonly paths: readonly string[] }
   | { readonly type: 'certificates'; readonly tls: Tls }
   | { readonly type: 'drain' | 'close'; readonly ms: number }
-  | { readonly type: 'connection' | 'open' | 'leave' | 'beat' };
+  | { readonly type: 'connection'; readonly id: number }
+  | { readonly type: 'open' | 'leave' | 'beat' };
 
 export type WorkerEvent =
-  | { readonly type: 'started' | 'drained' | 'connectionClosed' | 'plaintextClosed' | 'beat' }
+  | { readonly type: 'started' | 'drained' | 'plaintextClosed' | 'beat' }
+  | { readonly type: 'connectionClosed'; readonly id: number }
   | { readonly type: 'plaintextOpened'; readonly address: string }
   | { readonly type: 'jsonThreadLost'; readonly reason: string }
   | { readonly type: 'fault'; readonly error: Error };
