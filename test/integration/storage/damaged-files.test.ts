@@ -1,10 +1,12 @@
 import { readFileSync, readdirSync, truncateSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { connect } from '@grove/client';
+import { buffer } from 'node:stream/consumers';
+import { connect, saveSnapshot } from '@grove/client';
 import { JOURNAL_PAGE_BYTES } from '@grove/storage';
 import { missingWrites } from '../../cluster/acknowledged-writes';
 import type { GroveCluster } from '../../cluster/grove-cluster';
 import { buildShim, losePower, removeFile, shimEnvironment, shimFiles } from '../../cluster/power-loss';
+import { superuser } from '../../cluster/superuser';
 import { UnaryClient } from '../../cluster/unary-client';
 import { until } from '../../cluster/until';
 import { withCluster } from '../../cluster/with-cluster';
@@ -29,16 +31,31 @@ function flip(file: string, ...offsets: readonly number[]): void {
   const bytes = readFileSync(file);
   for (const offset of offsets) {
     const at = offset < 0 ? bytes.length + offset : offset;
-    bytes[at] = (bytes[at] ?? 0) ^ 0x10;
+    bytes.writeUInt8(bytes.readUInt8(at) ^ 0x10, at);
   }
   writeFileSync(file, bytes);
 }
 
-const DAMAGES: readonly (readonly [string, (dataDir: string) => void])[] = [
-  ['a block in a table of the log', (dataDir) => flip(fileOf(join(dataDir, 'log'), '.sst'), 2_000)],
-  ['the end of a table of the log', (dataDir) => flip(fileOf(join(dataDir, 'log'), '.sst'), -3)],
-  ['both slots of the tail marker', (dataDir) => flip(join(dataDir, 'witness'), 20, 4096 + 20)],
-  ['a table of the snapshots', (dataDir) => flip(fileOf(join(dataDir, 'snapshots'), '.sst'), 40)],
+/** Corrupts `text` in every table of an uncompressed RocksDB directory that contains it. */
+function flipText(directory: string, text: string): void {
+  const tables = readdirSync(directory)
+    .filter((name) => name.endsWith('.sst'))
+    .map((name) => join(directory, name))
+    .filter((file) => readFileSync(file).includes(text));
+  if (tables.length === 0) throw new Error(`no table in ${directory} contains ${text}`);
+  for (const file of tables) flip(file, readFileSync(file).indexOf(text));
+}
+
+const LOG_REPAIRED = /log repair complete/;
+const SNAPSHOTS_REPLACED = /"store":"snapshots".*moved a corrupted store aside/;
+
+/** Each case has a name, a function that corrupts a file, and the message that the replica logs once it has handled the corruption. */
+const DAMAGES: readonly (readonly [string, (dataDir: string) => void, RegExp])[] = [
+  ['a block in a table of the log', (dataDir) => flipText(join(dataDir, 'log'), `/before-${WRITES - 1}`), LOG_REPAIRED],
+  ['the end of a table of the log', (dataDir) => flip(fileOf(join(dataDir, 'log'), '.sst'), -3), LOG_REPAIRED],
+  ['both slots of the tail marker', (dataDir) => flip(join(dataDir, 'witness'), 20, 4096 + 20), LOG_REPAIRED],
+  // The newest snapshot is the last one in its table. It is over 5,000 bytes long, and fewer than 2,000 bytes follow it.
+  ['the newest snapshot', (dataDir) => flip(fileOf(join(dataDir, 'snapshots'), '.sst'), -3_500), SNAPSHOTS_REPLACED],
 ];
 
 /**
@@ -59,8 +76,20 @@ async function startUntilCaughtUp(cluster: GroveCluster, id: number, other: numb
   }
 }
 
+/**
+ * Moves the snapshot that the replica will load at its next start into the newest table file. Corruption of an older snapshot would be
+ * detected at an unpredictable time, or never.
+ */
+async function flushNewestSnapshot(cluster: GroveCluster, id: number, other: number): Promise<void> {
+  // Downloading a snapshot makes the replica store an up-to-date one, so it takes no other snapshot after the restart.
+  const { chunks } = await saveSnapshot(cluster.endpoint(id), { auth: superuser.auth });
+  await buffer(chunks);
+  await cluster.kill(id);
+  await startUntilCaughtUp(cluster, id, other);
+}
+
 test('S23 a replica recovers from its peers after each kind of file corruption, without data loss', async () => {
-  await withCluster({ name: 'damaged-files', flags: { 'snapshot-every-entries': 50 } }, async (cluster) => {
+  await withCluster({ name: 'damaged-files', flags: { 'snapshot-every-entries': 50, ...superuser.flags } }, async (cluster) => {
     const victim = await cluster.follower();
     const others = cluster.ids.filter((id) => id !== victim);
     const client = await connect({ endpoints: cluster.endpoints(others) });
@@ -77,19 +106,25 @@ test('S23 a replica recovers from its peers after each kind of file corruption, 
     };
     const start = (): Promise<void> => startUntilCaughtUp(cluster, victim, others[0] ?? 0);
     await write('before');
-    // Restart the replica so that there are table files to corrupt: RocksDB flushes its write-ahead log to table files on startup.
-    await cluster.kill(victim);
-    await start();
-    for (const [at, [what, damage]] of DAMAGES.entries()) {
+    expect(await missingWrites(cluster.endpoint(victim), acknowledged)).toEqual([]);
+    // Restart twice, so that the writes are in table files. The first start copies the journal into RocksDB's write-ahead log, and the
+    // second flushes that log to a table.
+    for (let restart = 0; restart < 2; restart++) {
+      await cluster.kill(victim);
+      await start();
+    }
+    for (const [at, [what, damage, handled]] of DAMAGES.entries()) {
+      if (handled === SNAPSHOTS_REPLACED) await flushNewestSnapshot(cluster, victim, others[0] ?? 0);
       await cluster.kill(victim);
       damage(cluster.dataDirectory(victim));
       await write(`damage${at}`);
+      const from = readFileSync(cluster.logFile(victim), 'utf8').length;
       await start();
-      const missing = await until(`${what}: every write can be read`, READY_MS, async () => {
+      await until(`${what}: the corruption is detected and repaired`, READY_MS, async () => {
         if (!cluster.isRunning(victim)) await start();
-        return missingWrites(cluster.endpoint(victim), acknowledged);
+        return handled.test(readFileSync(cluster.logFile(victim), 'utf8').slice(from));
       });
-      expect({ what, missing }).toEqual({ what, missing: [] });
+      expect({ what, missing: await missingWrites(cluster.endpoint(victim), acknowledged) }).toEqual({ what, missing: [] });
     }
     await client.close();
     // Check that the repaired replica votes again: kill another replica, so that the quorum depends on the repaired replica.
@@ -155,6 +190,9 @@ const JOURNAL_DAMAGES: readonly (readonly [string, (file: string, otherJournal: 
   ],
 ];
 
+/** Reported instead of a case's own message if the tail marker, which is updated in the background, already covers a lost entry. */
+const SHORT_LOG = /the log ends at index \d+, but the tail marker file shows that index \d+ was synced/;
+
 onThisMachine('journal corruption while the newest writes are only in the journal', () => {
   const journalOf = (cluster: GroveCluster, id: number): string => join(cluster.dataDirectory(id), 'journal');
 
@@ -194,10 +232,9 @@ onThisMachine('journal corruption while the newest writes are only in the journa
         await writeSequentially(cluster.endpoint(other), `meanwhile${at}`, acknowledged);
         const from = readFileSync(cluster.logFile(victim), 'utf8').length;
         await startUntilCaughtUp(cluster, victim, other);
-        expect({ what, told: reportedDamage(cluster, victim, from) }).toEqual({
-          what,
-          told: told === null ? null : (expect.stringMatching(told) as string),
-        });
+        const reported = reportedDamage(cluster, victim, from);
+        const expected = what !== 'nothing' && SHORT_LOG.test(reported ?? '') ? SHORT_LOG : told;
+        expect({ what, reported }).toEqual({ what, reported: expected === null ? null : (expect.stringMatching(expected) as string) });
         expect({ what, missing: await missingWrites(cluster.endpoint(victim), acknowledged) }).toEqual({ what, missing: [] });
       }
       // Check that the repaired replica votes again and writes to its journal (write-ahead file) again.

@@ -3,7 +3,8 @@ import { runInNewContext } from 'node:vm';
 import type { ClientSink } from '../api';
 import { TestCluster } from '../testing/test-cluster';
 
-const STREAMS = 2_000;
+/** Enough streams that compiled code and other one-time allocations, which vary by about 500 KB between runs, do not affect the mean. */
+const STREAMS = 40_000;
 const HEAP_BYTES_MAX = 2_000;
 const BUFFER_BYTES_MAX = 50;
 
