@@ -1,3 +1,4 @@
+import { learnRepairTarget } from './commit';
 import { configOf, type Core } from './core';
 import { fail } from './invariant';
 import type { Block, LogPosition, Message, ReplicaId } from './types';
@@ -19,7 +20,7 @@ export function onAppend(core: Core, from: ReplicaId, append: Append): void {
   }
   const { following } = core;
   following.leaderCommit = Math.max(following.leaderCommit, append.commitIndex);
-  following.learntCommit = Math.max(append.commitIndex, append.announcedIndex ?? 0);
+  if (core.damaged) learnRepairTarget(following, append);
   following.appendReceived = true;
   const blocks = skipCompacted(core, append);
   if (blocks === null) {

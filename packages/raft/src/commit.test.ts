@@ -1,8 +1,8 @@
 import { configOfIds, TestCluster } from './testing/cluster';
 import { effectsOf } from './testing/expect';
-import { emptyDisk } from './testing/replica';
+import { emptyDisk, type TestMessage } from './testing/replica';
 import { testSealer, textBytes } from './testing/sealer';
-import type { Block } from './types';
+import type { Block, Message } from './types';
 
 describe('commit', () => {
   it('happens once an entry is durable on a majority (§3.5)', () => {
@@ -210,6 +210,72 @@ describe('a replica with a damaged log', () => {
     expect(cluster.at(3).raft).toMatchObject({ commitIndex: 1, damaged: true });
     cluster.advance(200);
     expect(cluster.at(3).raft.damaged).toBe(false);
+  });
+
+  /** Replica 3 acknowledges index 2 and restarts without it. The acknowledgement is still in flight, and replica 2 never has the block. */
+  function withDelayedAcknowledgement() {
+    const cluster = new TestCluster();
+    cluster.elect(1);
+    const delayed: TestMessage[] = [];
+    const appends: Message[] = [];
+    cluster.lose = (sent) => {
+      if (sent.from === 3 && sent.message.type === 'appendReply') delayed.push(sent);
+      if (sent.to === 3 && sent.message.type === 'append' && delayed.length > 0) appends.push(sent.message);
+      return sent.to === 2 || (delayed.length > 0 && sent.message.type.startsWith('append'));
+    };
+    cluster.propose('acknowledged');
+    cluster.settle();
+    cluster.crash(3, false);
+    cluster.disks.get(3)?.blocks.pop();
+    const follower = cluster.start(3, undefined, true);
+    /** Lets the leader commit index 2 with the delayed acknowledgement, and checks that replica 3 votes only once it has that index. */
+    const expectNoVoteUntilRestored = (): void => {
+      for (const { message } of delayed.slice(0, 1)) cluster.receive(1, 3, message);
+      expect(cluster.at(1).appliedBodies).toEqual(['acknowledged']);
+      expect(follower.raft).toMatchObject({ lastIndex: 1, commitIndex: 1, canVote: false });
+      cluster.lose = ({ to }) => to === 2;
+      cluster.advance(1_000);
+      expect([follower.raft.canVote, follower.appliedBodies[0]]).toEqual([true, 'acknowledged']);
+    };
+    return { cluster, follower, appends, expectNoVoteUntilRestored };
+  }
+
+  it('S23 is not repaired by empty probes while its acknowledgement of a lost block is in flight', () => {
+    const { cluster, appends, expectNoVoteUntilRestored } = withDelayedAcknowledgement();
+    cluster.advance(700);
+    expect(appends.length).toBeGreaterThan(1);
+    for (const append of appends) {
+      expect(append).toMatchObject({ commitIndex: 1, announcedIndex: 2, blocks: [] });
+      cluster.receive(3, 1, append);
+    }
+    expectNoVoteUntilRestored();
+  });
+
+  it('S23 is not repaired by the commit index of an append that follows a lost block', () => {
+    const { cluster, follower, appends, expectNoVoteUntilRestored } = withDelayedAcknowledgement();
+    cluster.receive(3, 1, { type: 'append', term: 1, prev: follower.raft.lastPosition, commitIndex: 0, blocks: [] });
+    cluster.propose('next');
+    cluster.settle();
+    expect(appends).toMatchObject([{ prev: { index: 2 }, commitIndex: 1 }]);
+    for (const append of appends) cluster.receive(3, 1, append);
+    expectNoVoteUntilRestored();
+  });
+
+  it('S23 is not repaired by the first empty probe of a leader that does not announce its last index', () => {
+    const { cluster, follower, expectNoVoteUntilRestored } = withDelayedAcknowledgement();
+    cluster.receive(3, 1, { type: 'append', term: 1, prev: follower.raft.lastPosition, commitIndex: 1, blocks: [] });
+    expectNoVoteUntilRestored();
+  });
+
+  it('S23 is repaired while the leader always has uncommitted blocks', () => {
+    const { cluster, disk } = damaged();
+    const follower = cluster.start(3, disk, true);
+    for (let count = 0; count < 20; count++) {
+      cluster.propose(`more ${count}`);
+      for (let inFlight = cluster.queue.length; inFlight > 0; inFlight--) cluster.deliverOne();
+      expect(cluster.at(1).raft.commitIndex).toBeLessThan(cluster.at(1).raft.lastIndex);
+    }
+    expect(follower.raft.damaged).toBe(false);
   });
 
   it('S23 is repaired in an idle cluster', () => {

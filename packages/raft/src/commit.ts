@@ -1,5 +1,7 @@
-import type { Core } from './core';
+import type { Core, FollowerState } from './core';
 import { fail } from './invariant';
+import type { Progress } from './progress';
+import type { Block, Message } from './types';
 
 /**
  * Advances the leader's commit index to the highest index that is durable on a quorum (Raft §3.5, §3.6.2). The leader counts itself only up
@@ -32,15 +34,38 @@ export function followCommit(core: Core): void {
 }
 
 /**
- * Clears the `damaged` flag once the log is complete again. A damaged log may lack blocks that this replica acknowledged. The log is
- * complete when it is durable up to a commit index that the current leader reached in its own term. Such an index covers everything that
- * was committed earlier.
+ * Returns the `announcedIndex` of an append with these blocks. Every append reveals where the leader's log ends, either with its last block
+ * or with this index. The leader cannot know whether the follower has just restarted with a damaged log.
+ */
+export function indexToAnnounce(core: Core, progress: Progress, blocks: readonly Block[]): number {
+  const { lastIndex } = core.log;
+  return blocks[blocks.length - 1]?.lastIndex === lastIndex ? progress.announcedIndex : lastIndex;
+}
+
+/**
+ * Records how far a damaged log must be restored. Appends arrive in order, so any append that arrives after the restart was sent after
+ * every block that this replica has lost. One such append is enough, and a fixed target is reached even under constant load.
+ */
+export function learnRepairTarget(following: FollowerState, append: Extract<Message, { type: 'append' }>): void {
+  const { blocks, prev, commitIndex, announcedIndex = 0 } = append;
+  // A leader of version 0.2.0 does not announce its last index, and may begin with an empty probe from the middle of its log. The reply to
+  // that probe makes it send the rest.
+  const mayBeProbe = blocks.length === 0 && following.learntCommit === 0;
+  following.learntCommit = Math.max(commitIndex, announcedIndex);
+  if (following.leaderEnd === 0 && !mayBeProbe)
+    following.leaderEnd = Math.max(following.learntCommit, blocks.at(-1)?.lastIndex ?? prev.index);
+}
+
+/**
+ * Clears the `damaged` flag once the log is complete again. A damaged log may lack blocks that this replica acknowledged, and the leader may
+ * still commit them on the strength of those acknowledgements. The log is therefore complete only when it is committed and durable up to the
+ * end of the leader's log. A commit in the leader's own term also covers everything that earlier leaders committed.
  */
 export function checkLogRepaired(core: Core): void {
-  const { learntCommit } = core.following;
-  if (!core.damaged || learntCommit === 0 || core.reportedCommit < learntCommit) return;
+  const { learntCommit, leaderEnd } = core.following;
+  if (!core.damaged || learntCommit === 0 || leaderEnd === 0 || core.reportedCommit < Math.max(learntCommit, leaderEnd)) return;
   if (core.log.positionAt(learntCommit)?.term !== core.term) return;
   core.damaged = false;
-  core.note(`the damaged log has been repaired up to index ${learntCommit}`);
+  core.note(`the damaged log has been repaired up to index ${core.reportedCommit}`);
   core.restartElectionTimer();
 }

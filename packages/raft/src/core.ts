@@ -64,11 +64,15 @@ export interface FollowerState {
   /** Highest durable index that this leader has announced. */
   leaderDurable: number;
   /**
-   * The index up to which this follower may have lost committed entries, or 0 before the first append: the leader's actual commit index
-   * or, if higher, the durable index that it has announced to this follower. Only appends supply this value, because heartbeats cap the
-   * commit index at what this follower has acknowledged.
+   * The higher of the commit index and the announced index of the latest append, or 0 before the first append. Only appends supply this
+   * value, because heartbeats cap the commit index at what this follower has acknowledged. Maintained only while the log is damaged.
    */
   learntCommit: number;
+  /**
+   * The leader's last index at some time after it sent every block that this follower acknowledged before its restart, or 0 if unknown.
+   * Maintained only while the log is damaged.
+   */
+  leaderEnd: number;
   /** True if an append has arrived since the last heartbeat. */
   appendReceived: boolean;
 }
@@ -527,7 +531,7 @@ export class Core {
 }
 
 function newFollowerState(matched: number): FollowerState {
-  return { matched, leaderCommit: 0, leaderDurable: 0, learntCommit: 0, appendReceived: false };
+  return { matched, leaderCommit: 0, leaderDurable: 0, learntCommit: 0, leaderEnd: 0, appendReceived: false };
 }
 
 export function configOf(block: Block): ClusterConfig {

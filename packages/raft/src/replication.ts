@@ -1,4 +1,5 @@
 import { validateAppend } from './append';
+import { indexToAnnounce } from './commit';
 import type { Core, LeaderState } from './core';
 import { fail } from './invariant';
 import { resumeAt, type Progress } from './progress';
@@ -62,7 +63,7 @@ function sendBlocks(core: Core, id: ReplicaId, progress: Progress, prev: LogPosi
   const append: Append = { type: 'append', term: core.term, prev, commitIndex: core.commitIndex, blocks };
   const problem = validateAppend(append);
   if (problem !== null) fail(`invalid append to replica ${id}: ${problem}`);
-  const { announcedIndex } = progress;
+  const announcedIndex = indexToAnnounce(core, progress, blocks);
   core.send(id, announcedIndex > core.commitIndex ? { ...append, announcedIndex } : append);
   progress.sentCommit = core.commitIndex;
   if (progress.state === 'probe') {

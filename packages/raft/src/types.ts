@@ -132,7 +132,10 @@ export type Message =
       readonly term: number;
       readonly prev: LogPosition;
       readonly commitIndex: number;
-      /** The durable index announced to the recipient. Present only if it is higher than `commitIndex`. */
+      /**
+       * An index that a recipient with a damaged log must reach before it votes: the leader's last index if `blocks` do not end there, and
+       * otherwise the durable index announced to the recipient. Present only if it is higher than `commitIndex`.
+       */
       readonly announcedIndex?: number;
       /** The log blocks to append after `prev`. The caller has already verified their headers and cumulative checksums. */
       readonly blocks: readonly Block[];
@@ -310,8 +313,8 @@ export interface RaftStart {
   /** The initial configuration, used if there is no snapshot. Configuration blocks in the log override it. */
   readonly config: ClusterConfig;
   /**
-   * True if the log is damaged but the term and vote are intact. The replica then takes no part in votes or pre-votes until its log has
-   * caught up to a commit index that it received from a leader after starting.
+   * True if the log is damaged but the term and vote are intact. The replica then takes no part in votes or pre-votes until it has
+   * committed everything that a leader had in its log after this start.
    */
   readonly damaged: boolean;
   /** Index up to which the log is known to be committed. After startup, the core emits a `commit` effect for this index again. */
